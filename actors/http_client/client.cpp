@@ -15,6 +15,7 @@ namespace asio = boost::asio;
 
 namespace {
 constexpr size_t response_header_bytes_max = 256 * 1024;
+constexpr Duration finish_timeout = std::chrono::seconds(10);
 
 std::string print_request(const ClientRequest& request, const ClientOptions& options) {
   std::string out = request.method + " " + request.target + " HTTP/1.1\r\n";
@@ -94,11 +95,29 @@ class Client::Impl::Exchanging final : public Call,
     };
     loop_->here() ? set() : loop_->post(set);
   }
+  void write(std::string bytes) override {
+    auto job = [self = shared_from_this(), bytes = std::move(bytes)] {
+      if (!self->connection_ || !self->upgraded_ || bytes.empty()) return;
+      self->sending_ = true;
+      self->connection_->send(bytes);
+    };
+    loop_->here() ? job() : loop_->post(std::move(job));
+  }
+  void finish() override {
+    loop_->post([self = shared_from_this()] {
+      self->finishing_ = true;
+      if (self->client_ && self->sending_) return self->end_after(finish_timeout);
+      self->cancel();
+    });
+  }
   void start();
   void end(Status status);
 
  private:
   void new_parser();
+  void end_after(Duration timeout);
+  void upgrade();
+  void on_sent();
   void attempt(bool fresh);
   void send();
   void on_bytes(std::string_view bytes);
@@ -116,18 +135,40 @@ class Client::Impl::Exchanging final : public Call,
   size_t body_bytes_ = 0;
   bool fresh_ = true;
   bool told_head_ = false;
+  bool upgraded_ = false;
+  bool sending_ = false;  // bytes of write() are not sent yet
+  bool finishing_ = false;
 };
 
 void Client::Impl::Exchanging::start() {
   client_->calls_.insert(shared_from_this());
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
-  timer_.expires_after(request_.timeout);
+  end_after(request_.timeout);
+  connection_ = client_->take_idle();
+  attempt(connection_ == nullptr);
+}
+
+void Client::Impl::Exchanging::end_after(Duration timeout) {
+  timer_.expires_after(timeout);
   timer_.async_wait([self = shared_from_this()](auto error) {
     if (!error) self->end(Status(Code::timeout, "no complete response in time"));
   });
-  connection_ = client_->take_idle();
-  attempt(connection_ == nullptr);
+}
+
+void Client::Impl::Exchanging::upgrade() {
+  if (!request_.headers.has("upgrade"))
+    return end(Status(Code::unavailable, "the server switched protocols without being asked"));
+  upgraded_ = true;
+  timer_.cancel();
+  if (events_.on_start) events_.on_start(parser_->head().status, parser_->head().headers);
+  if (!input_.empty()) on_bytes(std::exchange(input_, {}));
+}
+
+void Client::Impl::Exchanging::on_sent() {
+  if (!std::exchange(sending_, false)) return;
+  if (events_.on_sent) events_.on_sent();
+  if (finishing_) cancel();
 }
 
 void Client::Impl::Exchanging::new_parser() {
@@ -145,9 +186,9 @@ void Client::Impl::Exchanging::attempt(bool fresh) {
   new_parser();
   if (fresh) connection_ = make_client_connection(client_->loop_, client_->tls_);
   auto self = shared_from_this();
-  connection_->set_events({[self] { self->send(); },
-                           [self](std::string_view bytes) { self->on_bytes(bytes); },
-                           [self](Status status) { self->on_broken(std::move(status)); }});
+  connection_->set_events(
+      {[self] { self->send(); }, [self](std::string_view bytes) { self->on_bytes(bytes); },
+       [self](Status status) { self->on_broken(std::move(status)); }, [self] { self->on_sent(); }});
   if (!fresh) return send();
   connect_timer_.expires_after(client_->options_.connect_timeout);
   connect_timer_.async_wait([self](auto error) {
@@ -163,6 +204,10 @@ void Client::Impl::Exchanging::send() {
 
 void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
   auto self = shared_from_this();
+  if (upgraded_) {
+    if (events_.on_body) events_.on_body(bytes);
+    return;
+  }
   input_ += bytes;
   while (client_ && !input_.empty() && !parser_->done()) {
     auto used = parser_->put(input_);
@@ -173,7 +218,8 @@ void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
     }
     input_.erase(0, *used);
     bool interim = parser_->head_done() && parser_->head().status / 100 == 1;
-    if (interim && parser_->head().status != 101) {
+    if (interim && parser_->head().status == 101) return upgrade();
+    if (interim) {
       new_parser();  // status 100 or similar: the actual response follows
       continue;
     }
@@ -188,6 +234,7 @@ void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
 void Client::Impl::Exchanging::on_broken(Status status) {
   auto self = shared_from_this();
   if (!client_) return;
+  if (upgraded_) return end(Status());
   bool nothing_came = !parser_->started();
   bool safe = request_.repeatable || request_.method == "GET" || request_.method == "HEAD";
   // The server may have closed the idle connection just when it was used again, so send the request
@@ -266,13 +313,14 @@ std::shared_ptr<Call> Client::Impl::stream(ClientRequest request, StreamEvents e
 
 void Client::Impl::shut_down() {
   std::promise<void> done;
-  loop_->post([this, &done] {
+  const auto close = [this, &done] {
     auto calls = calls_;
     for (const auto& call : calls) call->end(Status(Code::unavailable, "the client was closed"));
     for (const auto& connection : idle_) connection->close();
     idle_.clear();
     done.set_value();
-  });
+  };
+  loop_->here() ? close() : loop_->post(close);
   done.get_future().wait();
   if (!options_.loop) loop_->stop();
 }

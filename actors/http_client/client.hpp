@@ -42,7 +42,7 @@ struct ClientRequest {
   std::string target = "/";  // path and query, encoded
   Headers headers;
   Bytes body;
-  // From the call to the end of the response. Does not limit streams.
+  // From the call to the end of the response. Does not limit an upgraded connection.
   Duration timeout = std::chrono::seconds(30);
   size_t response_max = response_bytes_max;
   // Whether a POST may be sent again if the server closes an idle connection at the same moment.
@@ -56,20 +56,28 @@ class Call {
   virtual void cancel() = 0;  // the completion gets Code::unavailable
   // While held, nothing more is read from the server; what was read already is still delivered.
   virtual void hold(bool held) = 0;
+  // Sends bytes after the server has answered with status 101. To bound the memory that they use,
+  // wait for StreamEvents::on_sent.
+  virtual void write(std::string bytes) = 0;
+  // Ends the call like cancel(), but first tries for some seconds to send what write() was given.
+  virtual void finish() = 0;
 };
 
 // Callbacks for responses without an end, such as watches. They are called on the I/O thread, in
-// order. on_end is called exactly once.
+// order. on_end is called exactly once. After status 101, on_body gets all bytes of the connection.
 struct StreamEvents {
   std::function<void(int status, const Headers&)> on_start;
   std::function<void(std::string_view)> on_body;
   std::function<void(Status)> on_end;
+  std::function<void()> on_sent = {};  // everything that Call::write() was given has been sent
 };
 
 class Client {
  public:
   explicit Client(ClientOptions options);
-  ~Client();  // cancels requests in flight and waits for them; must not be called from a callback
+  // Cancels requests in flight and waits for them. Must not be called from a callback, unless the
+  // client shares its I/O thread.
+  ~Client();
 
   // Blocks until the response is complete. Must not be called from a callback. Expected errors:
   // unavailable (connection refused or broken), timeout, too_large, unauthorized (the server's

@@ -13,6 +13,7 @@ using boost::system::error_code;
 namespace {
 
 constexpr size_t read_bytes = 64 * 1024;
+constexpr int keep_alive_s = 10;
 
 class SocketClient final : public ClientConnection,
                            public std::enable_shared_from_this<SocketClient> {
@@ -37,6 +38,7 @@ class SocketClient final : public ClientConnection,
   void take(std::string_view bytes);
   void opened();
   void write();
+  void written();
   void end(Status status);
   void fail(const char* doing, const error_code& error);
 
@@ -85,6 +87,10 @@ void SocketClient::on_connected() {
   error_code ignored;
   socket_.non_blocking(true, ignored);
   socket_.set_option(tcp::no_delay(true), ignored);
+  // Otherwise, a quiet stream would never notice that the server's machine is gone.
+  socket_.set_option(tcp::socket::keep_alive(true), ignored);
+  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &keep_alive_s, sizeof keep_alive_s);
   wait_readable();
   if (channel_) return take({});  // the client begins the TLS handshake
   opened();
@@ -155,8 +161,14 @@ void SocketClient::write() {
                       self->writing_.clear();
                       // Ignore errors here: a server that refuses an upload has already sent its
                       // response, and reading it gives the result.
-                      if (!error) self->write();
+                      if (!error) self->written();
                     });
+}
+
+void SocketClient::written() {
+  if (!output_.empty()) return write();
+  const auto on_sent = events_.on_sent;
+  if (on_sent && !closed_) on_sent();
 }
 
 void SocketClient::end(Status status) {

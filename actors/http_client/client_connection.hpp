@@ -17,6 +17,7 @@ struct ConnectionEvents {
   std::function<void()> on_open;
   std::function<void(std::string_view)> on_bytes;
   std::function<void(Status)> on_end;  // called once, unless close() ended the connection
+  std::function<void()> on_sent = {};  // the kernel has taken everything that send() was given
 };
 
 class ClientConnection {

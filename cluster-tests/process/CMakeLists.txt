@@ -19,6 +19,11 @@ add_test(NAME webhooks
          COMMAND ${Python3_EXECUTABLE} -B webhooks_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(webhooks PROPERTIES TIMEOUT 600)
+# Only Debian's own interpreter finds the package python3-websocket.
+add_test(NAME websocket
+         COMMAND /usr/bin/python3 -B websocket_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(websocket PROPERTIES TIMEOUT 600)
 add_test(NAME identities
          COMMAND ${Python3_EXECUTABLE} -B identities_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

@@ -91,7 +91,6 @@ Status Node::open_state() {
                                    " reason=" + quoted_text(why_held(held)));
   SHOAL_ASSIGN(auto keys, objects::make_keyring({identity_.secrets.data_key}));
   state_->cache()->use(std::move(keys));
-  cleanup_ = replica::make_thread_executor("shoal-cleanup");
   outbox_ = std::make_shared<replica::Outbox>(log::Origin{
       log::node_origin(options_.name), static_cast<uint64_t>(to_unix_ns(clock_.wall()))});
   return {};
@@ -261,6 +260,7 @@ Node::~Node() {
     certificates_.clear();  // they are the server's
   }
   server_.reset();
+  proxy_->close();
   if (api_ && api_->external_tokens) api_->external_tokens->close();
   if (cluster_) cluster_->close();
   system_.reset();

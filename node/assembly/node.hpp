@@ -11,6 +11,7 @@
 #include "actors/apiserver/http/server.hpp"
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/cluster/cluster.hpp"
+#include "actors/http_client/proxy.hpp"
 #include "actors/supervision/running_page.hpp"
 #include "actors/supervision/system.hpp"
 #include "node/assembly/agents.hpp"
@@ -90,12 +91,12 @@ class Node {
   std::shared_ptr<const api::Tokens> tokens_;
   Refs refs_;
   std::shared_ptr<replica::Outbox> outbox_;
-  std::unique_ptr<Executor> cleanup_;
   std::unique_ptr<State> state_;
   webhook::Webhooks webhooks_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<ControlPlane> control_plane_;
   std::unique_ptr<Agents> agents_;
+  std::shared_ptr<http::Proxy> proxy_ = std::make_shared<http::Proxy>();
   std::shared_ptr<const api::ApiSetup> api_;
   std::unique_ptr<RunningPage> running_page_;
   std::unique_ptr<System> system_;

@@ -5,7 +5,7 @@
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/http_client/relay.hpp"
+#include "actors/http_client/proxy.hpp"
 #include "node/agent/log_query.hpp"
 #include "node/agent/log_reader.hpp"
 #include "node/assembly/node.hpp"
@@ -81,8 +81,6 @@ static NodeName host_of(const objects::View& view, const std::string& node) {
   return host ? *host : node;
 }
 
-// Uses a new connection for each stream, because logs of other nodes are requested rarely and take
-// long.
 void Node::pass_on(const std::string& node, const api::Call& call,
                    std::shared_ptr<http::Exchange> exchange) {
   auto refuse = [exchange, node](const Status& why) {
@@ -104,13 +102,10 @@ void Node::pass_on(const std::string& node, const api::Call& call,
   options.ca_pem = identity_.secrets.ca_certificate_pem;
   options.server_name = "localhost";
   options.certificate = *inner_client_.load();
-  auto client = std::make_shared<http::Client>(options);
   http::ClientRequest request;
   request.target = call.url;
   request.timeout = log_stream_max;
-  // The client's thread must not end itself.
-  auto over = [client, executor = cleanup_.get()] { executor->post([client] {}); };
-  http::relay(*client, std::move(request), exchange, {refuse, over});
+  proxy_->forward(std::move(options), std::move(request), std::move(exchange), refuse);
 }
 
 }  // namespace shoal::node

@@ -239,9 +239,12 @@ void SocketConnection::linger() {
 void SocketConnection::tick(MonoTime now) {
   const ServerLimits& limits = context_->limits;
   if (closed_) return;
-  if (writing_ && now - began_ > limits.write_timeout) return close();
+  const bool upgraded = protocol_ && protocol_->upgraded();
+  const Duration write_max = upgraded ? limits.upgraded_idle_timeout : limits.write_timeout;
+  if (writing_ && now - began_ > write_max) return close();
   if (lingers_) {
-    if (now - began_ > linger_max) close();
+    // A slow client of an upgraded connection sends pings while it reads the end of the output.
+    if (now - began_ > (upgraded && !ending_ ? write_max : linger_max)) close();
     return;
   }
   if (!protocol_) {

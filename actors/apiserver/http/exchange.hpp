@@ -12,27 +12,13 @@
 
 namespace shoal::http {
 
-// A WebSocket after the upgrade. Thread safe. Callbacks run on the connection's I/O thread.
-class WebSocket {
- public:
-  virtual ~WebSocket() = default;
-  // Returns false if the socket is closed, or if the buffer is over its limit and the message was
-  // dropped.
-  virtual bool send(Bytes message, bool binary = true) = 0;
-  virtual void close(uint16_t code, std::string reason) = 0;
-  virtual size_t buffered() const = 0;  // bytes accepted but not yet passed to the kernel
-};
-
-struct WebSocketEvents {
-  std::function<void(Bytes message, bool binary)> on_message;
-  std::function<void()> on_drained;                   // the buffer fell below half of its limit
-  std::function<void(uint16_t close_code)> on_close;  // called once; 1006 if the connection broke
-};
-
-// Answers one request in one of three ways: call respond() once; call start() once, write() any
-// number of times and finish(); or call upgrade() once. Calls in a wrong order, and calls after the
-// client has disconnected, do nothing. If all references are dropped without an answer, the client
-// gets status 500, or its stream is reset if the response had started. Thread safe.
+// Answers one request in one of two ways: call respond() once; or call start() once, write() any
+// number of times and finish(). Calls in a wrong order, and calls after the client has
+// disconnected, do nothing. If all references are dropped without an answer, the client gets status
+// 500, or its stream is reset if the response had started. Thread safe.
+//
+// start() with status 101 upgrades an HTTP/1.1 connection to another protocol. From then on,
+// write() sends bytes without framing, and on_input() receives the bytes of the client.
 class Exchange {
  public:
   virtual ~Exchange() = default;
@@ -55,10 +41,11 @@ class Exchange {
   // half of its limit.
   virtual void on_drained(std::function<void()> callback) = 0;
 
-  // Answers a WebSocket request (wants_websocket) with status 101 and the chosen subprotocol, which
-  // may be empty. Returns null if the request is not a WebSocket request or if the client has
-  // disconnected. Only for HTTP/1.1. No message is delivered before this function returns.
-  virtual std::shared_ptr<WebSocket> upgrade(std::string subprotocol, WebSocketEvents events) = 0;
+  // Call this before an upgrade. Afterwards, `callback` gets the bytes of the client, in order and
+  // one call at a time. It must not block. An exchange that cannot be upgraded has no input.
+  virtual void on_input(std::function<void(std::string_view)> /*callback*/) {}
+  // While input is held, nothing more is read from the client. What was read is still delivered.
+  virtual void hold_input(bool /*held*/) {}
 };
 
 class Responder {
@@ -68,9 +55,5 @@ class Responder {
   // any thread.
   virtual void handle(Request&& request, std::shared_ptr<Exchange> exchange) = 0;
 };
-
-bool wants_websocket(const Request& request);
-// The subprotocols that the client offers, in its order.
-std::vector<std::string> offered_subprotocols(const Request& request);
 
 }  // namespace shoal::http

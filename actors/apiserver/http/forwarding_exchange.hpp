@@ -24,9 +24,10 @@ class ForwardingExchange : public Exchange {
   void on_drained(std::function<void()> callback) override {
     under_->on_drained(std::move(callback));
   }
-  std::shared_ptr<WebSocket> upgrade(std::string subprotocol, WebSocketEvents events) override {
-    return under_->upgrade(std::move(subprotocol), std::move(events));
+  void on_input(std::function<void(std::string_view)> callback) override {
+    under_->on_input(std::move(callback));
   }
+  void hold_input(bool held) override { under_->hold_input(held); }
 
  private:
   const std::shared_ptr<Exchange> under_;

@@ -26,7 +26,10 @@ class H1Protocol final : public Protocol, public StreamHost {
   void pull(std::string& out, size_t bytes_max, MonoTime now) override;
   void tick(MonoTime now) override;
   void shut_down() override;
-  bool wants_input() const override { return input_.size() < input_bytes_max(); }
+  bool wants_input() const override {
+    return input_.size() < input_bytes_max() && !(stream_ && stream_->input_held());
+  }
+  bool upgraded() const override { return upgraded_; }
   bool done() const override { return done_; }
   void disconnected() override;
   void on_ready(Stream&) override { context_->wake(); }
@@ -58,6 +61,7 @@ class H1Protocol final : public Protocol, public StreamHost {
   bool http1_0_ = false;
   bool chunked_ = false;
   bool head_sent_ = false;
+  bool upgraded_ = false;
   bool done_ = false;
   bool stopping_ = false;
 };
@@ -74,6 +78,7 @@ void H1Protocol::receive(std::string_view bytes, MonoTime now) {
   if (done_) return;
   if (stream_) {
     input_ += bytes;  // the next request (limited by wants_input) or input of an upgraded stream
+    if (upgraded_) since_ = now;
     return feed_upgraded();
   }
   if (!parser_->started()) since_ = now;
@@ -82,8 +87,7 @@ void H1Protocol::receive(std::string_view bytes, MonoTime now) {
 }
 
 void H1Protocol::feed_upgraded() {
-  auto input = stream_->input();
-  if (input && !input_.empty()) input->receive(std::exchange(input_, {}));
+  if (upgraded_ && !input_.empty()) stream_->receive(std::exchange(input_, {}));
 }
 
 void H1Protocol::parse(MonoTime now) {
@@ -168,7 +172,7 @@ void H1Protocol::refuse(int status, const std::string& why) {
 }
 
 void H1Protocol::write_head(std::string& out, Stream::Head head) {
-  bool upgraded = head.status == 101;
+  upgraded_ = head.status == 101;
   if (stopping_) keep_alive_ = false;
   out += "HTTP/1.1 " + std::to_string(head.status) + " ";
   out += reason_phrase(head.status);
@@ -179,17 +183,17 @@ void H1Protocol::write_head(std::string& out, Stream::Head head) {
     if (value.find_first_of("\r\n") != std::string::npos) continue;
     out.append(name).append(": ").append(value).append("\r\n");
   }
-  chunked_ = !upgraded && !head.size && !head.bodiless && !http1_0_;
+  chunked_ = !upgraded_ && !head.size && !head.bodiless && !http1_0_;
   if (head.size && head.status != 204) {
     out += "content-length: " + std::to_string(*head.size) + "\r\n";
   }
   if (chunked_) out += "transfer-encoding: chunked\r\n";
   if (http1_0_ && !head.size) keep_alive_ = false;
-  if (!upgraded && !keep_alive_) out += "connection: close\r\n";
+  if (!upgraded_ && !keep_alive_) out += "connection: close\r\n";
   if (keep_alive_ && http1_0_) out += "connection: keep-alive\r\n";
   out += "\r\n";
   head_sent_ = true;
-  if (upgraded) {
+  if (upgraded_) {
     keep_alive_ = false;
     feed_upgraded();  // data that the client sent after its request
   }
@@ -243,6 +247,10 @@ void H1Protocol::tick(MonoTime now) {
   if (done_) return;
   const ServerLimits& limits = context_->limits;
   Duration waited = now - since_;
+  if (upgraded_) {
+    done_ = waited > limits.upgraded_idle_timeout;
+    return;
+  }
   if (stream_) {
     // The timeout applies only while the client does not read the output. The API server may take
     // any time.

@@ -78,6 +78,34 @@ Bytes Response::whole_body() const {
   return std::move(whole.bytes);
 }
 
+std::vector<std::string> Headers::items(std::string_view name) const {
+  std::vector<std::string> found;
+  for (std::string_view value : find_all(name)) {
+    while (!value.empty()) {
+      const size_t comma = std::min(value.find(','), value.size());
+      const std::string_view item = value.substr(0, comma);
+      value.remove_prefix(std::min(comma + 1, value.size()));
+      const size_t first = item.find_first_not_of(" \t");
+      if (first == std::string_view::npos) continue;
+      found.emplace_back(item.substr(first, item.find_last_not_of(" \t") - first + 1));
+    }
+  }
+  return found;
+}
+
+std::string to_lower(std::string text) {
+  for (char& c : text)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return text;
+}
+
+std::string wanted_upgrade(const Request& request) {
+  if (request.version != Version::http1_1) return {};
+  for (const std::string& item : request.headers.items("connection"))
+    if (to_lower(item) == "upgrade") return to_lower(std::string(request.headers.find("upgrade")));
+  return {};
+}
+
 std::string_view reason_phrase(int status) {
   struct Row {
     int status;

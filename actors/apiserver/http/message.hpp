@@ -28,6 +28,8 @@ class Headers {
   bool has(std::string_view name) const;
   // Returns all values of a repeated field, such as Impersonate-Group, in order.
   std::vector<std::string_view> find_all(std::string_view name) const;
+  // Returns the items of a field whose values are comma-separated lists, without spaces around.
+  std::vector<std::string> items(std::string_view name) const;
   const std::vector<Field>& fields() const { return fields_; }
 
  private:
@@ -65,6 +67,11 @@ struct Request {
   uint16_t remote_port = 0;
   Version version = Version::http1_1;
 };
+
+// Returns the protocol that the client wants to switch to, in lower case, or an empty string.
+std::string wanted_upgrade(const Request& request);
+// Converts ASCII letters. Header names and many of their values are compared in this form.
+std::string to_lower(std::string text);
 
 struct Response {
   int status = 200;

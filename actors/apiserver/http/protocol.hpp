@@ -39,8 +39,10 @@ class Protocol {
   virtual void tick(MonoTime now) = 0;
   // Accepts no new requests; the connection ends when the open ones have finished.
   virtual void shut_down() = 0;
-  // False while input that the client sent ahead fills its buffer.
+  // False while input that the client sent ahead fills its buffer, or while input is held.
   virtual bool wants_input() const = 0;
+  // Whether the connection has switched to another protocol (status 101).
+  virtual bool upgraded() const { return false; }
   // The connection should be closed after the output has been sent.
   virtual bool done() const = 0;
   // Call this when the socket is closed. Ends all streams.

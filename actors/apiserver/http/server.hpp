@@ -31,6 +31,9 @@ struct ServerLimits {
   Duration body_timeout = std::chrono::seconds(60);
   Duration idle_timeout = std::chrono::seconds(180);  // time without a request
   Duration write_timeout = std::chrono::seconds(60);  // time in which the client accepts no output
+  // Time in which an upgraded connection transfers nothing. It replaces write_timeout, because a
+  // user may pause the output of a command.
+  Duration upgraded_idle_timeout = std::chrono::hours(4);
   // Limits for HTTP/2 control frames (PING, SETTINGS, PRIORITY, resets) from one client per second.
   uint32_t control_frames_per_second = 1000;
   uint32_t resets_per_second = 200;

@@ -9,7 +9,7 @@
 
 #include "actors/apiserver/http/gzip.hpp"
 #include "actors/apiserver/http/test_server.hpp"
-#include "actors/apiserver/http/websocket_codec.hpp"
+#include "actors/apiserver/http/websocket.hpp"
 
 namespace shoal::http {
 namespace {
@@ -320,12 +320,10 @@ TEST(Server, garbage_never_stops_it) {
 TEST(Server, a_websocket_echoes_and_says_its_subprotocol) {
   TestServer test(
       [](Request&& request, std::shared_ptr<Exchange> exchange) {
-        auto socket = std::make_shared<std::weak_ptr<WebSocket>>();
-        WebSocketEvents events;
-        events.on_message = [socket](Bytes message, bool binary) {
-          if (auto alive = socket->lock()) alive->send(message, binary);
-        };
-        *socket = exchange->upgrade(offered_subprotocols(request).at(1), std::move(events));
+        auto socket = over_websocket(request, offered_subprotocols(request).at(1),
+                                     std::make_unique<Subprotocol>(), std::move(exchange));
+        socket->on_input([socket](std::string_view bytes) { socket->write(Bytes::copy(bytes)); });
+        socket->start(200, {});
       },
       {}, true);
   RawPeer peer(test.server->port());

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/gzip.hpp"
-#include "actors/apiserver/http/websocket_session.hpp"
 
 namespace shoal::http {
 
@@ -13,8 +12,7 @@ Stream::Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_byt
       host_(host),
       buffer_bytes_(buffer_bytes),
       gzip_(accepts_gzip(request.headers.find("accept-encoding"))),
-      head_request_(request.method == "HEAD"),
-      websocket_key_(wants_websocket(request) ? request.headers.find("sec-websocket-key") : "") {}
+      head_request_(request.method == "HEAD") {}
 
 std::shared_ptr<Exchange> Stream::caller_end() {
   return {this, [self = shared_from_this()](Exchange*) { self->abandon(); }};
@@ -124,7 +122,7 @@ void Stream::abandon() {
   {
     std::lock_guard lock(mutex_);
     unanswered = state_ == State::unanswered;
-    open = state_ == State::started && !input_;
+    open = state_ == State::started;
   }
   if (unanswered) respond(Response{500, {}, Bytes::copy("the request was dropped\n")});
   if (open) abort();
@@ -156,21 +154,13 @@ void Stream::on_drained(std::function<void()> callback) {
   if (!closed_) on_drained_ = std::move(callback);
 }
 
-std::shared_ptr<WebSocket> Stream::upgrade(std::string subprotocol, WebSocketEvents events) {
-  std::shared_ptr<WebSocketSession> session;
-  {
-    std::lock_guard lock(mutex_);
-    if (websocket_key_.empty() || state_ != State::unanswered || closed_) return nullptr;
-    state_ = State::started;
-    session = std::make_shared<WebSocketSession>(weak_from_this(), std::move(events));
-    input_ = session;
-    head_ = Head{101, websocket_answer(websocket_key_, subprotocol), std::nullopt, false};
-    on_drained_ = [weak = std::weak_ptr(session)] {
-      if (auto alive = weak.lock()) alive->drained();
-    };
-  }
-  wake();
-  return session;
+void Stream::on_input(std::function<void(std::string_view)> callback) {
+  std::lock_guard lock(mutex_);
+  if (!closed_) on_input_ = std::move(callback);
+}
+
+void Stream::hold_input(bool held) {
+  if (input_held_.exchange(held) && !held) wake();
 }
 
 std::optional<Stream::Head> Stream::take_head() {
@@ -213,16 +203,18 @@ bool Stream::aborted() const {
   return state_ == State::aborted;
 }
 
-std::shared_ptr<StreamInput> Stream::input() const {
-  std::lock_guard lock(mutex_);
-  return input_;
+void Stream::receive(std::string_view bytes) {
+  std::unique_lock lock(mutex_);
+  const auto callback = on_input_;
+  lock.unlock();
+  if (callback) callback(bytes);
 }
 
 void Stream::close() {
   host_ = nullptr;
   std::vector<std::function<void()>> callbacks;
-  std::shared_ptr<StreamInput> input;
-  // Destroyed after the lock is released, because it may own state of the caller.
+  // Destroyed after the lock is released, because they may own state of the caller.
+  std::function<void(std::string_view)> input;
   std::function<void()> drained;
   {
     std::lock_guard lock(mutex_);
@@ -232,9 +224,8 @@ void Stream::close() {
     buffered_ = 0;
     callbacks.swap(on_close_);
     drained.swap(on_drained_);
-    input.swap(input_);
+    input.swap(on_input_);
   }
-  if (input) input->disconnected();
   for (auto& callback : callbacks) callback();
 }
 

@@ -3,6 +3,7 @@
 // thread. The caller fills a bounded queue, and the protocol sends from it as fast as the client
 // reads.
 
+#include <atomic>
 #include <deque>
 #include <memory>
 #include <mutex>
@@ -24,14 +25,6 @@ class StreamHost {
   virtual void on_ready(Stream& stream) = 0;
 };
 
-// Receives the input of a stream after an upgrade.
-class StreamInput {
- public:
-  virtual ~StreamInput() = default;
-  virtual void receive(std::string_view bytes) = 0;
-  virtual void disconnected() = 0;
-};
-
 class Stream final : public Exchange, public std::enable_shared_from_this<Stream> {
  public:
   Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
@@ -50,7 +43,8 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   bool closed() const override;
   void on_close(std::function<void()> callback) override;
   void on_drained(std::function<void()> callback) override;
-  std::shared_ptr<WebSocket> upgrade(std::string subprotocol, WebSocketEvents events) override;
+  void on_input(std::function<void(std::string_view)> callback) override;
+  void hold_input(bool held) override;
 
   // The following functions are for the protocol, on the I/O thread only.
   struct Head {
@@ -63,9 +57,10 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   Bytes take(size_t bytes_max);     // empty if nothing waits
   bool at_end() const;              // finished, and everything was taken
   bool aborted() const;
-  std::shared_ptr<StreamInput> input() const;  // set when upgraded
-  void close();                                // calls the on_close callbacks and forgets the host
-  int32_t id = 0;                              // the stream's id in HTTP/2
+  void receive(std::string_view bytes);  // passes on input after an upgrade
+  bool input_held() const { return input_held_; }
+  void close();    // calls the on_close callbacks and forgets the host
+  int32_t id = 0;  // the stream's id in HTTP/2
 
  private:
   enum class State : uint8_t { unanswered, started, finished, aborted };
@@ -78,7 +73,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   const size_t buffer_bytes_;
   const bool gzip_;
   const bool head_request_;
-  const std::string websocket_key_;  // empty if this is not a WebSocket request
+  std::atomic<bool> input_held_ = false;
 
   mutable std::mutex mutex_;  // guards all members below
   State state_ = State::unanswered;
@@ -90,7 +85,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   size_t buffered_ = 0;
   std::vector<std::function<void()>> on_close_;
   std::function<void()> on_drained_;
-  std::shared_ptr<StreamInput> input_;
+  std::function<void(std::string_view)> on_input_;
 };
 
 }  // namespace shoal::http

@@ -102,7 +102,7 @@ class MeasuredExchange final : public http::ForwardingExchange {
         began_(series_->clock.mono()) {
     gauge().add(1);
   }
-  ~MeasuredExchange() override { end(500, 0); }  // there was no answer
+  ~MeasuredExchange() override { end(status_ == 101 ? 101 : 500, 0); }  // 500: there was no answer
 
   void respond(http::Response response) override {
     end(response.status, response.body_size());
@@ -119,11 +119,6 @@ class MeasuredExchange final : public http::ForwardingExchange {
   void abort() override {
     end(status_, 0);
     ForwardingExchange::abort();
-  }
-  std::shared_ptr<http::WebSocket> upgrade(std::string subprotocol,
-                                           http::WebSocketEvents events) override {
-    status_ = 101;
-    return ForwardingExchange::upgrade(std::move(subprotocol), std::move(events));
   }
 
  private:

@@ -27,7 +27,7 @@ class IdentifiedExchange final : public http::ForwardingExchange {
 
  private:
   void show(int status, http::Headers& headers) {
-    headers.add("audit-id", print(request_.id));
+    headers.set("audit-id", print(request_.id));
     if (status < 500 || !on_failed_) return;
     auto failed = request_;
     failed.status = status;

@@ -13,6 +13,7 @@
 #include "actors/apiserver/server/pretty.hpp"
 #include "actors/apiserver/server/resolve.hpp"
 #include "actors/apiserver/server/unstored.hpp"
+#include "actors/apiserver/streams/websocket_reads.hpp"
 #include "schema/actor/trace.hpp"
 
 namespace shoal::api {
@@ -61,6 +62,7 @@ Authentication ApiResponder::identify(const http::Request& request) const {
 }
 
 void ApiResponder::handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) {
+  streams::move_token_to_header(request);
   auto who = identify(request);
   if (!who.from_state || setup_->leadership->sole_replica())
     return handle_known(std::move(who), std::move(request), std::move(exchange));
@@ -106,6 +108,7 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
   if (!who.status.ok()) return respond(*exchange, status_answer(who.status, {}));
+  if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
   auto acts_as = impersonation_of(request.headers.fields());
   if (!acts_as.ok()) return respond(*exchange, status_answer(acts_as.status(), {}));
   call.acts_as = std::move(*acts_as);

@@ -33,9 +33,6 @@ class Answered final : public http::Exchange {
   bool closed() const override { return false; }
   void on_close(std::function<void()>) override {}
   void on_drained(std::function<void()>) override {}
-  std::shared_ptr<http::WebSocket> upgrade(std::string, http::WebSocketEvents) override {
-    return nullptr;
-  }
 };
 
 }  // namespace shoal::api::testing

@@ -32,9 +32,6 @@ class SimExchange final : public http::Exchange {
   bool closed() const override { return state_ == State::over; }
   void on_close(std::function<void()> callback) override;
   void on_drained(std::function<void()> callback) override { on_drained_ = std::move(callback); }
-  std::shared_ptr<http::WebSocket> upgrade(std::string, http::WebSocketEvents) override {
-    return nullptr;
-  }
 
  private:
   enum class State : uint8_t { waiting, streaming, over };

@@ -51,11 +51,6 @@ class AuditedExchange final : public http::ForwardingExchange {
     end(status_);
     ForwardingExchange::abort();
   }
-  std::shared_ptr<http::WebSocket> upgrade(std::string subprotocol,
-                                           http::WebSocketEvents events) override {
-    started(101);
-    return ForwardingExchange::upgrade(std::move(subprotocol), std::move(events));
-  }
 
  private:
   void add(AuditEvent event) const {
