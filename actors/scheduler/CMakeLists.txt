@@ -5,4 +5,4 @@ shoal_subfolders()
 file(GLOB plugins CONFIGURE_DEPENDS plugins/*.cpp)
 shoal_module(scheduler PURE LINKS vocab values descriptor kinds walk objects store registry log_format
              SOURCES ${plugins}
-             ACTOR_LINKS actor metrics TEST_LINKS supervision_actor scheduler_testing)
+             ACTOR_LINKS actor metrics TEST_LINKS supervision_actor scheduler_testing scheduler_config)

@@ -28,45 +28,77 @@ int64_t scaled(Scale scale, int64_t raw, int64_t least, int64_t most) {
 
 }  // namespace
 
-Choice::Choice(const Cluster& cluster, ClassPtr pod)
-    : cluster_(cluster), pod_(std::move(pod)), known_(cluster.nodes().size()) {
-  for (const auto& row : relations())
+Choice::Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile)
+    : cluster_(cluster), profile_(profile), pod_(std::move(pod)) {
+  for (const auto& precondition : profile.preconditions)
+    if ((obstacle_ = precondition.check(cluster, *pod_))) return;
+  known_.resize(cluster.nodes().size());
+  for (const auto& row : profile.relations)
     if (auto relation = row.prepare(cluster, *pod_))
       relations_.push_back({&row, std::move(relation)});
 }
 
-const Choice::Known& Choice::local(size_t at) {
-  const auto& node = *cluster_.nodes()[at];
-  auto& known = known_[at];
+const Choice::Known& Choice::local(const NodeState& node) {
+  auto& known = known_[node.position];
   if (known.generation == node.generation) return known;
   known.generation = node.generation;
-  known.verdict.reset();
-  for (const auto& filter : local_filters())
-    if ((known.verdict = filter.check(*pod_, node))) return known;
-  for (size_t i = 0; i < local_scores().size(); ++i)
-    known.scores[i] = local_scores()[i].score(*pod_, node);
+  known.fits = false;
+  for (const auto& filter : profile_.filters)
+    if (filter.check(*pod_, node)) return known;
+  known.fits = true;
+  for (size_t i = 0; i < profile_.scores.size(); ++i)
+    if (const auto& row = profile_.scores[i]; row.weight)
+      known.scores[i] = static_cast<int32_t>(row.score(*pod_, node));
   return known;
 }
 
-Verdict Choice::check(size_t node) {
-  if (const auto& known = local(node); known.verdict) return known.verdict;
+bool Choice::fits(const NodeState& node) {
   for (const auto& [row, relation] : relations_)
-    if (auto verdict = relation->check(node)) return verdict;
+    if (row->filters && !relation->fits(node)) return false;
+  return local(node).fits && (node.nominees.empty() || !check(node));
+}
+
+Verdict Choice::run_filters(const NodeState& node) const {
+  for (const auto& filter : profile_.filters)
+    if (auto verdict = filter.check(*pod_, node)) return verdict;
+  for (const auto& [row, relation] : relations_)
+    if (auto verdict = row->filters ? relation->check(node) : Verdict()) return verdict;
   return {};
+}
+
+Verdict Choice::check(const NodeState& node) {
+  if (obstacle_) return Refusal{{*obstacle_}, false, ""};
+  if (auto verdict = run_filters(node); verdict || node.nominees.empty()) return verdict;
+  NodeState fuller = node;
+  const auto count_nominees = [&](PodCount pods) {
+    for (const auto& [key, nominee] : node.nominees) {
+      if (nominee->priority < pod_->priority) continue;
+      fuller.count(*nominee, pods.all);
+      count(*nominee, node.position, pods);
+    }
+  };
+  count_nominees(one_pod);
+  auto verdict = run_filters(fuller);
+  count_nominees(-one_pod);
+  return verdict;
 }
 
 const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_t& looked_at) {
   feasible_.clear();
-  const size_t nodes = cluster_.nodes().size();
-  for (looked_at = 0; looked_at < nodes && feasible_.size() < enough; ++looked_at) {
-    size_t node = (start + looked_at) % nodes;
-    if (!check(node)) feasible_.push_back(static_cast<uint32_t>(node));
+  looked_at = 0;
+  const auto& nodes = cluster_.nodes();
+  if (obstacle_) return feasible_;
+  for (size_t at = start; looked_at < nodes.size() && feasible_.size() < enough;
+       ++looked_at, ++at) {
+    if (at >= nodes.size()) at = 0;
+    if (fits(*nodes[at])) feasible_.push_back(static_cast<uint32_t>(at));
   }
   return feasible_;
 }
 
 template <class Raw>
 void Choice::add_scores(int64_t weight, Scale scale, Raw raw) {
+  if (weight == 0) return;
   int64_t least = INT64_MAX, most = 0;
   if (scale == Scale::between) most = INT64_MIN;
   for (size_t i = 0; i < feasible_.size(); ++i) {
@@ -75,18 +107,21 @@ void Choice::add_scores(int64_t weight, Scale scale, Raw raw) {
     least = std::min(least, raw_[i]);
     most = std::max(most, raw_[i]);
   }
+  if (std::ranges::count(raw_, raw_.front()) == std::ssize(raw_)) return;  // it favours no node
   for (size_t i = 0; i < feasible_.size(); ++i)
     totals_[i] += weight * scaled(scale, raw_[i], least, most);
 }
 
 size_t Choice::best(uint64_t seed) {
+  const auto& nodes = cluster_.nodes();
   raw_.assign(feasible_.size(), 0);
   totals_.assign(feasible_.size(), 0);
-  for (size_t i = 0; i < local_scores().size(); ++i)
-    add_scores(local_scores()[i].weight, local_scores()[i].scale,
+  for (size_t i = 0; i < profile_.scores.size(); ++i)
+    add_scores(profile_.scores[i].weight, profile_.scores[i].scale,
                [&](uint32_t node) { return known_[node].scores[i]; });
   for (const auto& [row, relation] : relations_)
-    add_scores(row->weight, row->scale, [&](uint32_t node) { return relation->score(node); });
+    add_scores(row->weight, row->scale,
+               [&](uint32_t node) { return relation->score(*nodes[node]); });
   const int64_t highest = *std::max_element(totals_.begin(), totals_.end());
   auto ties = static_cast<uint64_t>(std::count(totals_.begin(), totals_.end(), highest));
   uint64_t skip = Random(seed).below(ties);
@@ -95,14 +130,14 @@ size_t Choice::best(uint64_t seed) {
   return feasible_.front();
 }
 
-void Choice::placed(const PodClass& pod, size_t node) {
-  for (auto& [row, relation] : relations_) relation->placed(pod, node);
+void Choice::count(const PodClass& pod, size_t node, PodCount pods) {
+  for (auto& [row, relation] : relations_) relation->count(pod, node, pods);
 }
 
 std::vector<RefusedNode> Choice::refusals() {
   std::vector<RefusedNode> out;
   for (size_t node = 0; node < cluster_.nodes().size(); ++node) {
-    auto verdict = check(node);
+    auto verdict = check(*cluster_.nodes()[node]);
     if (!verdict) continue;
     out.push_back(
         {{cluster_.nodes()[node]->name, std::move(verdict->reasons), std::move(verdict->detail)},

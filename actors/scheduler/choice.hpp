@@ -18,8 +18,15 @@ namespace shoal::scheduler {
 class Choice {
  public:
   // Becomes invalid when a node is added or removed, or when a pod is placed without a call of
-  // placed().
-  Choice(const Cluster& cluster, ClassPtr pod);
+  // count(). The cluster and the profile must outlive it.
+  Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile = default_profile());
+
+  const PodClass& pod() const { return *pod_; }
+  // Why the pod cannot run on any node, if a precondition does not hold.
+  const std::optional<std::string>& obstacle() const { return obstacle_; }
+  // Runs all filters. The pod must fit with and without the node's nominees of the same or a higher
+  // priority. `node` may be a copy with other pods, if count() was called for the difference.
+  Verdict check(const NodeState& node);
 
   // Returns the positions in Cluster::nodes() of up to `enough` nodes that pass all filters. The
   // search begins at position `start`; `looked_at` is set to the number of nodes that were checked.
@@ -28,7 +35,8 @@ class Choice {
   // empty. `seed` decides between equal scores.
   size_t best(uint64_t seed);
 
-  void placed(const PodClass& pod, size_t node);
+  // Records that pods were added to the node at this position, or removed from it.
+  void count(const PodClass& pod, size_t node, PodCount pods);
 
   // Returns every node with the reasons why it was refused. For pods that fit no node.
   std::vector<RefusedNode> refusals();
@@ -36,20 +44,23 @@ class Choice {
  private:
   struct Known {
     uint64_t generation = 0;  // the node's generation when it was evaluated; 0: never
-    Verdict verdict;
-    std::array<int64_t, local_scores_max> scores{};
+    bool fits = false;
+    std::array<int32_t, local_scores_max> scores{};
   };
   struct Prepared {
     const RelationRow* row;
     std::unique_ptr<Relation> relation;
   };
-  const Known& local(size_t node);
-  Verdict check(size_t node);
+  const Known& local(const NodeState& node);
+  bool fits(const NodeState& node);
+  Verdict run_filters(const NodeState& node) const;
   template <class Raw>
   void add_scores(int64_t weight, Scale scale, Raw raw);
 
   const Cluster& cluster_;
+  const Profile& profile_;
   ClassPtr pod_;
+  std::optional<std::string> obstacle_;
   std::vector<Known> known_;
   std::vector<Prepared> relations_;
   std::vector<uint32_t> feasible_;

@@ -42,6 +42,19 @@ void add_value(std::string& out, const T& value) {
   out += writer.take();
 }
 
+void add_volumes(std::string& out, const PodClass& pod) {
+  for (const auto& claim : pod.claims) {
+    add(out, claim.name);
+    add(out, claim.pod_uid);
+  }
+  out += '|';
+  for (const auto& disk : pod.disks) {
+    add(out, disk.id);
+    add(out, disk.shareable);
+  }
+  out += '|';
+}
+
 }  // namespace
 
 std::string class_key(const core::Pod& pod, const PodClass& cheap) {
@@ -53,6 +66,13 @@ std::string class_key(const core::Pod& pod, const PodClass& cheap) {
   add(out, cheap.requests);
   add(out, cheap.assumed.cpu_milli);
   add(out, cheap.assumed.memory_bytes);
+  for (const auto& image : cheap.images) add(out, image);
+  add(out, cheap.priority);
+  add(out, cheap.scheduler);
+  add(out, cheap.claims_devices);
+  add(out, cheap.group);
+  add(out, static_cast<int64_t>(cheap.group_min));
+  add_volumes(out, cheap);
   add(out, pod.spec.nodeSelector);
   for (const auto& port : cheap.ports) {
     add(out, port.port);

@@ -7,8 +7,8 @@
 
 namespace shoal::scheduler {
 
-// `cheap` is a class that contains the parts that are cheap to compute: space, owner, labels,
-// requests and ports. The rest is read from the pod.
+// `cheap` is a class without selectors, tolerations, affinities and spread constraints, which are
+// expensive to compute. These are read from the pod.
 std::string class_key(const core::Pod& pod, const PodClass& cheap);
 
 }  // namespace shoal::scheduler

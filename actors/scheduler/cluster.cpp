@@ -5,12 +5,16 @@
 namespace shoal::scheduler {
 namespace {
 
-void adjust(std::map<uint64_t, ClassCount>& classes, const ClassPtr& cls, int sign, bool leaving) {
-  auto& same = classes[cls->id];
-  if (!same.cls) same.cls = cls;
-  same.pods += static_cast<uint32_t>(sign);
-  if (leaving) same.leaving += static_cast<uint32_t>(sign);
-  if (same.pods == 0) classes.erase(cls->id);
+int32_t counter(const std::map<std::string, int32_t>& counters, const std::string& key) {
+  const auto found = counters.find(key);
+  return found == counters.end() ? 0 : found->second;
+}
+
+api::StringMap<int64_t> images_of(const core::Node& node) {
+  api::StringMap<int64_t> sizes;
+  for (const auto& image : node.status.images)
+    for (const auto& name : image.names) sizes[name] = image.sizeBytes;
+  return sizes;
 }
 
 }  // namespace
@@ -22,53 +26,61 @@ std::string pod_key(std::string_view namespace_, std::string_view name) {
   return key;
 }
 
-NodeState& Cluster::state_of(const NodeName& name) {
-  auto& state = nodes_[name];
-  if (!state) {
-    state = std::make_unique<NodeState>();
-    state->name = name;
+Cluster::Node& Cluster::node_of(const NodeName& name) {
+  auto& node = nodes_[name];
+  if (!node) {
+    node = std::make_unique<Node>();
+    node->state.name = name;
   }
-  return *state;
+  return *node;
 }
 
-bool Cluster::put_node(const core::Node& node) {
-  auto& state = state_of(node.metadata.name);
-  Resources allocatable = resources_of(node.status.allocatable);
-  const auto* pods = node.status.allocatable.get("pods");
-  int64_t pods_max = pods ? pods->value() : 0;
-  bool labels_differ = state.labels != node.metadata.labels;
-  if (state.present && !labels_differ && state.taints == node.spec.taints &&
-      state.unschedulable == node.spec.unschedulable && state.allocatable == allocatable &&
-      state.pods_max == pods_max)
-    return false;
-  state.labels = node.metadata.labels;
-  state.taints = node.spec.taints;
-  state.unschedulable = node.spec.unschedulable;
-  state.allocatable = std::move(allocatable);
-  state.pods_max = pods_max;
-  state.generation = ++generation_;
-  bool added = !state.present;
-  state.present = true;
-  if (added) reorder();
-  if (labels_differ) topologies_.clear();
+void Cluster::drop_if_unused(const Node& node) {
+  if (!node.state.present && node.pods.empty() && node.state.nominees.empty())
+    nodes_.erase(nodes_.find(node.state.name));
+}
+
+void Cluster::set_images(Node& node, api::StringMap<int64_t> images) {
+  if (images == node.images) return;
+  for (const auto& [image, bytes] : node.images) {
+    auto& holders = images_[image];
+    holders.erase(node.state.name);
+    if (holders.empty()) images_.erase(image);
+  }
+  node.images = std::move(images);
+  for (const auto& [image, bytes] : node.images) images_[image][node.state.name] = bytes;
+}
+
+bool Cluster::put_node(const core::Node& object) {
+  auto& node = node_of(object.metadata.name);
+  set_images(node, images_of(object));
+  if (!node.state.present) in_order_ = false;
+  if (!node.state.present || node.state.labels != object.metadata.labels) topologies_.clear();
+  if (!node.state.describe(object)) return false;
+  node.state.generation = ++generation_;
   return true;
 }
 
 bool Cluster::remove_node(std::string_view name) {
   auto found = nodes_.find(name);
-  if (found == nodes_.end() || !found->second->present) return false;
-  found->second->present = false;
-  found->second->generation = ++generation_;
-  if (found->second->pods == 0) nodes_.erase(found);
-  reorder();
+  if (found == nodes_.end() || !found->second->state.present) return false;
+  auto& node = *found->second;
+  node.state.present = false;
+  set_images(node, {});
+  drop_if_unused(node);
+  in_order_ = false;
+  topologies_.clear();
   return true;
 }
 
-void Cluster::reorder() {
+void Cluster::reorder() const {
   ordered_.clear();
-  for (const auto& [name, state] : nodes_)
-    if (state->present) ordered_.push_back(state.get());
-  topologies_.clear();
+  for (const auto& [name, node] : nodes_) {
+    if (!node->state.present) continue;
+    node->state.position = ordered_.size();
+    ordered_.push_back(&node->state);
+  }
+  in_order_ = true;
 }
 
 void Cluster::put_namespace(std::string_view name, const Labels& labels) {
@@ -84,33 +96,44 @@ const Labels* Cluster::namespace_labels(std::string_view name) const {
   return found == namespaces_.end() ? nullptr : &found->second;
 }
 
-void Cluster::count(const Placed& pod, int sign) {
-  auto& node = state_of(pod.node);
+// `key` and `pod` must be an entry of pods_.
+void Cluster::count(std::string_view key, const PlacedPod& pod, PodCount pods) {
+  auto& node = node_of(pod.node);
   const auto& cls = *pod.cls;
-  sign > 0 ? node.used += cls.requests : node.used -= cls.requests;
-  node.assumed.cpu_milli += sign * cls.assumed.cpu_milli;
-  node.assumed.memory_bytes += sign * cls.assumed.memory_bytes;
-  node.pods += sign;
-  for (const auto& port : cls.ports) {
-    auto& users = node.ports[port];
-    users += static_cast<uint32_t>(sign);
-    if (users == 0) node.ports.erase(port);
-  }
-  adjust(node.classes, pod.cls, sign, pod.leaving);
-  if (!cls.apart.empty()) adjust(repelling_, pod.cls, sign, pod.leaving);
-  node.generation = ++generation_;
-  if (node.pods == 0 && !node.present) nodes_.erase(pod.node);
+  node.state.count(cls, pods.all);
+  node.state.generation = ++generation_;
+  if (pods.all > 0)
+    node.pods[key] = &pod;
+  else
+    node.pods.erase(key);
+  placed_.count(pod.cls, node.state, pods);
+  add_to_counter(priorities_, cls.priority, pods.all);
+  for (const auto& claim : cls.claims) add_to_counter(claim_users_, claim.key, pods.all);
+  if (!cls.group.empty()) add_to_counter(group_members_, cls.group, pods.staying);
+  drop_if_unused(node);
 }
 
-void Cluster::place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving) {
-  auto& pod = pods_[key];
-  if (pod.cls == cls && pod.node == node && pod.leaving == leaving) {
-    pod.assumed = false;
-    return;
+void Cluster::place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
+                    int64_t started_unix_s) {
+  auto& [stored_key, pod] = *pods_.try_emplace(key).first;
+  const bool differs = pod.cls != cls || pod.node != node || pod.leaving != leaving;
+  if (differs && pod.cls) count(stored_key, pod, -pod.count());
+  pod = {std::move(cls), node, leaving, false, started_unix_s};
+  if (differs) count(stored_key, pod, pod.count());
+}
+
+bool Cluster::nominate(const std::string& key, const ClassPtr& cls, const NodeName& node) {
+  const auto before = nominations_.extract(key);
+  if (before) {
+    auto& old = node_of(before.mapped());
+    old.state.nominees.erase(key);
+    drop_if_unused(old);
   }
-  if (pod.cls) count(pod, -1);
-  pod = {std::move(cls), node, leaving, false};
-  count(pod, 1);
+  if (!node.empty()) {
+    nominations_[key] = node;
+    node_of(node).state.nominees[key] = cls;
+  }
+  return before && before.mapped() != node;
 }
 
 void Cluster::assume(const std::string& key, ClassPtr cls, const NodeName& node) {
@@ -122,9 +145,8 @@ void Cluster::assume(const std::string& key, ClassPtr cls, const NodeName& node)
 bool Cluster::remove_pod(const std::string& key) {
   auto found = pods_.find(key);
   if (found == pods_.end()) return false;
-  Placed gone = std::move(found->second);
+  count(found->first, found->second, -found->second.count());
   pods_.erase(found);
-  count(gone, -1);
   return true;
 }
 
@@ -134,11 +156,30 @@ void Cluster::forget_assumed() {
     if (found != pods_.end() && found->second.assumed) remove_pod(key);
   }
   assumed_.clear();
+  storage.forget_assumed();
+}
+
+bool Cluster::has_pods_below(int32_t priority) const {
+  return !priorities_.empty() && priorities_.begin()->first < priority;
+}
+
+int32_t Cluster::users_of(const ClaimUse& claim) const {
+  return counter(claim_users_, claim.key);
+}
+
+int32_t Cluster::members_of(const std::string& group) const {
+  return counter(group_members_, group);
+}
+
+const std::map<NodeName, int64_t>* Cluster::nodes_with(const std::string& image) const {
+  const auto found = images_.find(image);
+  return found == images_.end() ? nullptr : &found->second;
 }
 
 const NodeState* Cluster::find(std::string_view name) const {
+  if (!in_order_) reorder();
   auto found = nodes_.find(name);
-  return found == nodes_.end() || !found->second->present ? nullptr : found->second.get();
+  return found == nodes_.end() || !found->second->state.present ? nullptr : &found->second->state;
 }
 
 const Topology& Cluster::topology(const std::string& key) const {
@@ -146,7 +187,7 @@ const Topology& Cluster::topology(const std::string& key) const {
   if (!added) return found->second;
   auto& topology = found->second;
   std::map<std::string, int32_t> numbers;
-  for (const auto* node : ordered_) {
+  for (const auto* node : nodes()) {
     const auto* value = node->labels.get(key);
     int32_t domain = -1;
     if (value) {

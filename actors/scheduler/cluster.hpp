@@ -1,6 +1,6 @@
 #pragma once
 // Cluster is the scheduler's model of the nodes and the pods on them. It is updated with each
-// change. Sums per node (resources, ports, pods of each class) are adjusted and never recomputed,
+// change. Sums per node (resources, ports, volumes) are adjusted and never recomputed,
 // so the cost of a round depends on what changed. The model includes *assumed* pods: a node was
 // chosen for them, but their binding has not been seen yet. Not thread safe; pure.
 
@@ -11,36 +11,25 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/scheduler/pod_class.hpp"
-
-namespace shoal::core {
-struct Node;
-}
+#include "actors/scheduler/class_index.hpp"
+#include "actors/scheduler/node_state.hpp"
+#include "actors/scheduler/storage.hpp"
 
 namespace shoal::scheduler {
 
-struct ClassCount {
+struct PlacedPod {
   ClassPtr cls;
-  uint32_t pods = 0;
-  uint32_t leaving = 0;  // number of these pods that are being deleted
+  NodeName node;
+  bool leaving = false;  // being deleted
+  bool assumed = false;
+  int64_t started_unix_s = INT64_MAX;  // the maximum if the pod has not started
+  PodCount count() const { return {1, leaving ? 0 : 1}; }
 };
 
-struct NodeState {
-  NodeName name;
-  Labels labels;
-  std::vector<core::Taint> taints;
-  bool unschedulable = false;
-  Resources allocatable;
-  int64_t pods_max = 0;
-
-  Resources used;
-  Assumed assumed;  // requests as scores count them
-  int64_t pods = 0;
-  std::map<HostPort, uint32_t> ports;
-  std::map<uint64_t, ClassCount> classes;  // by PodClass::id
-
-  bool present = false;     // false: pods refer to this node, but it does not exist
-  uint64_t generation = 0;  // changes with every change of the node
+// What preemption needs to know about a PodDisruptionBudget.
+struct Budget {
+  schema::LabelSelector pods;
+  int32_t disruptions_allowed = 0;
 };
 
 // Groups nodes by the value of one label. Each value is a domain with a number.
@@ -61,45 +50,67 @@ class Cluster {
   void remove_namespace(std::string_view name);
 
   // Records a pod that was seen on its node, and replaces what was known or assumed about it.
-  void place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving);
+  void place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
+             int64_t started_unix_s = INT64_MAX);
   void assume(const std::string& key, ClassPtr cls, const NodeName& node);
   // Returns false if the pod was not on any node.
   bool remove_pod(const std::string& key);
-  // Removes every pod that is still only assumed.
+  // Removes every pod and choice of a volume that is still only assumed.
   void forget_assumed();
   bool knows(const std::string& key) const { return pods_.contains(key); }
   size_t pods() const { return pods_.size(); }
+  // Keeps room on a node for a pod that has preempted others. An empty `node` ends the nomination.
+  // Returns true if the pod was nominated for another node before.
+  bool nominate(const std::string& key, const ClassPtr& cls, const NodeName& node);
 
   // Sorted by name. Positions are stable until a node is added or removed.
-  const std::vector<const NodeState*>& nodes() const { return ordered_; }
+  const std::vector<const NodeState*>& nodes() const {
+    if (!in_order_) reorder();
+    return ordered_;
+  }
   const NodeState* find(std::string_view name) const;
   // Computed once for each label key after the nodes have changed.
   const Topology& topology(const std::string& key) const;
   const Labels* namespace_labels(std::string_view name) const;
-  // The classes of placed pods that have a required anti-affinity, by PodClass::id.
-  const std::map<uint64_t, ClassCount>& repelling() const { return repelling_; }
+  const ClassIndex& placed() const { return placed_; }
+  using Pods = std::map<std::string_view, const PlacedPod*>;  // by pod_key()
+  const Pods& pods_on(const NodeState& node) const { return nodes_.at(node.name)->pods; }
+  bool has_pods_below(int32_t priority) const;
+  int32_t users_of(const ClaimUse& claim) const;
+  // The number of placed pods of a group that are not being deleted.
+  int32_t members_of(const std::string& group) const;
+  // The nodes that have an image, and its size in bytes there. Null if no node has it.
+  const std::map<NodeName, int64_t>* nodes_with(const std::string& image) const;
 
+  Storage storage;
+  std::map<std::string, Budget> budgets;  // by namespace/name
   ClassTable& classes() { return classes_; }
   // The position at which the next search for nodes begins, so that all nodes are used in turn.
   size_t next_start = 0;
 
  private:
-  struct Placed {
-    ClassPtr cls;
-    NodeName node;
-    bool leaving = false;
-    bool assumed = false;
+  struct Node {
+    NodeState state;
+    Pods pods;
+    api::StringMap<int64_t> images;
   };
-  NodeState& state_of(const NodeName& name);
-  void count(const Placed& pod, int sign);
-  void reorder();
+  Node& node_of(const NodeName& name);
+  void drop_if_unused(const Node& node);
+  void set_images(Node& node, api::StringMap<int64_t> images);
+  void count(std::string_view key, const PlacedPod& pod, PodCount pods);
+  void reorder() const;
 
-  std::map<NodeName, std::unique_ptr<NodeState>, std::less<>> nodes_;
-  std::vector<const NodeState*> ordered_;
+  std::map<NodeName, std::unique_ptr<Node>, std::less<>> nodes_;
+  mutable std::vector<const NodeState*> ordered_;
+  mutable bool in_order_ = true;
   // For lookups only; the order of iteration is not deterministic.
-  std::unordered_map<std::string, Placed> pods_;
+  std::unordered_map<std::string, PlacedPod> pods_;
   std::vector<std::string> assumed_;
-  std::map<uint64_t, ClassCount> repelling_;
+  std::map<std::string, NodeName> nominations_;
+  ClassIndex placed_;
+  std::map<int32_t, int32_t> priorities_;  // the number of pods with each
+  std::map<std::string, int32_t> claim_users_, group_members_;
+  std::map<std::string, std::map<NodeName, int64_t>> images_;
   std::map<std::string, Labels, std::less<>> namespaces_;
   mutable std::map<std::string, Topology> topologies_;
   ClassTable classes_;

@@ -1,6 +1,7 @@
 #include "actors/scheduler/pod_class.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "actors/scheduler/class_key.hpp"
 #include "schema/kinds/pod.hpp"
@@ -107,28 +108,86 @@ void add_spread(const core::PodSpec& spec, PodClass& self) {
   }
 }
 
-}  // namespace
-
-bool PodClass::has_required_spread() const {
-  return std::any_of(spread.begin(), spread.end(), [](const auto& term) { return term.required; });
+void add_claim(ClaimUse claim, PodClass& self) {
+  claim.key = self.namespace_ + "/" + claim.name;
+  if (std::ranges::find(self.claims, claim.key, &ClaimUse::key) == self.claims.end())
+    self.claims.push_back(std::move(claim));
 }
 
-ClassPtr ClassTable::of(const core::Pod& pod) {
+void add_volume(const core::Volume& volume, const meta::ObjectMeta& pod, PodClass& self) {
+  if (const auto& claim = volume.persistentVolumeClaim) add_claim({.name = claim->claimName}, self);
+  if (volume.ephemeral)
+    add_claim({.name = pod.name + "-" + volume.name, .pod_name = pod.name, .pod_uid = pod.uid},
+              self);
+  if (volume.image) self.images.push_back(volume.image->reference);
+  if (const auto& disk = volume.gcePersistentDisk)
+    self.disks.push_back({"gce/" + disk->pdName, disk->readOnly});
+  if (const auto& disk = volume.awsElasticBlockStore)
+    self.disks.push_back({"ebs/" + disk->volumeID, false});
+  if (const auto& disk = volume.iscsi) self.disks.push_back({"iscsi/" + disk->iqn, disk->readOnly});
+  if (const auto& disk = volume.rbd)
+    for (const auto& monitor : disk->monitors)
+      self.disks.push_back(
+          {"rbd/" + monitor + "/" + disk->pool + "/" + disk->image, disk->readOnly});
+}
+
+void add_group(const meta::ObjectMeta& pod, PodClass& self) {
+  const auto* name = pod.annotations.get(group_annotation);
+  if (!name) return;
+  self.group = pod.namespace_ + "/" + *name;
+  const auto* text = pod.annotations.get(group_min_annotation);
+  if (!text) return;
+  size_t count = 0;
+  const char* end = text->data() + text->size();
+  if (std::from_chars(text->data(), end, count).ptr == end && count <= group_pods_max)
+    self.group_min = count;
+}
+
+// The parts of a class that class_key() needs.
+PodClass cheap_parts(const core::Pod& pod) {
   PodClass made;
   made.namespace_ = pod.metadata.namespace_;
   made.owner = controller_of(pod);
   made.labels = pod.metadata.labels;
   made.requests = requests_of(pod.spec);
   made.assumed = assumed_requests_of(pod.spec);
-  take_ports(pod.spec.containers, made.ports);
-  take_ports(pod.spec.initContainers, made.ports);
+  made.priority = pod.spec.priority.value_or(0);
+  made.scheduler = pod.spec.schedulerName;
+  made.claims_devices = !pod.spec.resourceClaims.empty();
+  for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers}) {
+    take_ports(*containers, made.ports);
+    for (const auto& container : *containers) made.images.push_back(container.image);
+  }
+  for (const auto& volume : pod.spec.volumes) add_volume(volume, pod.metadata, made);
+  add_group(pod.metadata, made);
+  return made;
+}
+
+void add_rules(const core::PodSpec& spec, PodClass& self) {
+  self.node_selector = spec.nodeSelector;
+  self.tolerations = spec.tolerations;
+  if (spec.affinity) add_affinity(*spec.affinity, self);
+  add_spread(spec, self);
+}
+
+}  // namespace
+
+bool PodClass::has_required_spread() const {
+  return std::any_of(spread.begin(), spread.end(), [](const auto& term) { return term.required; });
+}
+
+PodClass class_of(const core::Pod& pod) {
+  PodClass made = cheap_parts(pod);
+  add_rules(pod.spec, made);
+  return made;
+}
+
+ClassPtr ClassTable::of(const core::Pod& pod) {
+  PodClass made = cheap_parts(pod);
   auto key = class_key(pod, made);
   if (auto known = classes_.find(key); known != classes_.end()) return known->second;
   made.id = next_id_++;
-  made.node_selector = pod.spec.nodeSelector;
-  made.tolerations = pod.spec.tolerations;
-  if (pod.spec.affinity) add_affinity(*pod.spec.affinity, made);
-  add_spread(pod.spec, made);
+  add_rules(pod.spec, made);
   if (classes_.size() >= sweep_at_) drop_unused();
   auto shared = std::make_shared<const PodClass>(std::move(made));
   classes_.emplace(std::move(key), shared);

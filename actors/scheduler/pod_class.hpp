@@ -55,6 +55,28 @@ struct SpreadTerm {
   bool within_taints = false;   // counts only on nodes whose taints the pod tolerates
 };
 
+// A PersistentVolumeClaim that a pod mounts.
+struct ClaimUse {
+  std::string name;
+  std::string key;  // namespace/name
+  // For an ephemeral volume: the pod that must own the claim. Otherwise empty.
+  std::string pod_name;
+  Uid pod_uid;
+};
+
+// A network disk that a pod mounts without a claim.
+struct DiskUse {
+  std::string id;
+  bool shareable = false;  // with other pods of the node whose use is shareable, too
+  auto operator<=>(const DiskUse&) const = default;
+};
+
+// Annotations of pods that are bound together or not at all: the name of the group in its
+// namespace, and the number of pods that must have a node.
+inline constexpr std::string_view group_annotation = "shoal.dev/pod-group";
+inline constexpr std::string_view group_min_annotation = "shoal.dev/pod-group-min-count";
+inline constexpr size_t group_pods_max = 500;
+
 struct PodClass {
   uint64_t id = 0;  // assigned in the order in which classes were first seen
   std::string namespace_;
@@ -71,6 +93,14 @@ struct PodClass {
   std::vector<AffinityTerm> near;    // required
   std::vector<AffinityTerm> apart;   // required
   std::vector<AffinityTerm> prefer;  // weighted terms of affinity and anti-affinity
+  int32_t priority = 0;
+  std::string scheduler;            // spec.schedulerName
+  std::vector<std::string> images;  // of all containers and image volumes
+  std::vector<ClaimUse> claims;     // without duplicates
+  std::vector<DiskUse> disks;
+  bool claims_devices = false;  // spec.resourceClaims is not empty
+  std::string group;            // namespace/name; empty: none
+  size_t group_min = 0;         // 0: missing, or not a number from 1 to group_pods_max
 
   // Whether the placement of other pods can change which nodes this pod fits.
   bool depends_on_other_pods() const {
@@ -79,6 +109,9 @@ struct PodClass {
   bool has_required_spread() const;
 };
 using ClassPtr = std::shared_ptr<const PodClass>;
+
+// Returns a class that is in no table and has no id.
+PodClass class_of(const core::Pod& pod);
 
 // All classes in use, found by their content. Not thread safe.
 class ClassTable {

@@ -2,14 +2,31 @@
 
 #include <map>
 
+#include "actors/apiserver/registry/write_steps.hpp"
+#include "actors/objects/key.hpp"
+#include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 
 namespace shoal::scheduler {
 namespace {
 
-void merge(log::Transaction& into, log::Transaction more) {
+using objects::View;
+
+constexpr size_t group_bytes_max = 3u << 20;
+static_assert(group_bytes_max < log::transaction_bytes_max);
+
+size_t bytes_of(const log::Transaction& transaction) {
+  size_t bytes = 0;
+  for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
+  return bytes;
+}
+
+void merge(Proposal& proposal, log::Transaction more) {
+  proposal.bytes += bytes_of(more);
+  auto& into = proposal.transaction;
   for (auto& guard : more.guards) into.guards.push_back(std::move(guard));
   for (auto& write : more.writes) into.writes.push_back(std::move(write));
+  for (auto& record : more.records) into.records.push_back(std::move(record));
 }
 
 Proposal fenced(const api::WriteContext& context, const log::guard::AtShardEpoch& fence) {
@@ -19,25 +36,18 @@ Proposal fenced(const api::WriteContext& context, const log::guard::AtShardEpoch
   return proposal;
 }
 
-// Returns false if the condition is already as wanted.
-bool set_unschedulable(core::Pod& pod, const std::string& message, WallTime now) {
+void set_condition(core::Pod& pod, std::string_view type, std::string_view status,
+                   std::string_view reason, const std::string& message, WallTime now) {
   auto& conditions = pod.status.conditions;
-  core::PodCondition* found = nullptr;
-  for (auto& condition : conditions)
-    if (condition.type == "PodScheduled") found = &condition;
-  if (!found) {
-    found = &conditions.emplace_back();
-    found->type = "PodScheduled";
-  } else if (found->status == "False" && found->reason == "Unschedulable" &&
-             found->message == message) {
-    return false;
-  }
-  if (found->status != "False")
-    found->lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
-  found->status = "False";
-  found->reason = "Unschedulable";
-  found->message = message;
-  return true;
+  const auto found = std::ranges::find(conditions, type, &core::PodCondition::type);
+  auto& condition = found == conditions.end() ? conditions.emplace_back() : *found;
+  if (condition.status != status)
+    condition.lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
+  condition.type = type;
+  condition.status = status;
+  condition.reason = reason;
+  condition.message = message;
+  condition.observedGeneration = pod.metadata.generation;
 }
 
 class Planner {
@@ -50,9 +60,7 @@ class Planner {
     auto [found, added] = of_node_.try_emplace(node, out_.list.size());
     if (added) {
       auto& proposal = out_.list.emplace_back(fenced(context_, fence_));
-      proposal.node = node;
-      proposal.transaction.guards.push_back(
-          log::guard::PlacementSequence{node, view_.snapshot().placement_sequence(node)});
+      guard_node(proposal, node);
     }
     auto& proposal = out_.list[found->second];
     if (proposal.pods.size() >= node_pods_max) return;  // left for the next round
@@ -60,23 +68,35 @@ class Planner {
     if (!planned.ok()) return out_.impossible.emplace_back(at, planned.status()), void();
     const size_t bytes = planned->transaction.writes.at(0).body->size();
     if (!proposal.pods.empty() && proposal.bytes + bytes > proposal_bytes_max) return;
-    proposal.bytes += bytes;
-    merge(proposal.transaction, std::move(planned->transaction));
+    merge(proposal, std::move(planned->transaction));
     proposal.pods.push_back(at);
   }
 
-  void explain(size_t at, const PendingPod& pod, const std::string& message) {
-    auto stored = view_.get<core::Pod>(pod.namespace_, pod.name);
-    if (!stored) return;
-    core::Pod next = *stored;
-    if (!set_unschedulable(next, message, context_.now)) return;
-    auto planned =
-        api::plan_update(context_, view_, objects::View::kind_of<core::Pod>(), pod.namespace_,
-                         pod.name, schema::Box::of(std::move(next)), api::Part::status);
-    // The condition only informs users, so an error does not matter.
-    if (!planned.ok() || planned->unchanged) return;
+  void bind_group(const std::vector<PendingPod>& batch, const std::vector<Decision>& decisions) {
     auto proposal = fenced(context_, fence_);
-    merge(proposal.transaction, std::move(planned->transaction));
+    Status fault;
+    for (size_t at = 0; at < batch.size(); ++at) {
+      if (decisions[at].diagnosis) continue;
+      proposal.pods.push_back(at);
+      guard_node(proposal, decisions[at].node);
+      auto planned =
+          api::plan_bind(context_, view_, batch[at].namespace_, batch[at].name, decisions[at].node);
+      if (planned.ok())
+        merge(proposal, std::move(planned->transaction));
+      else
+        fault = planned.status();
+    }
+    if (proposal.bytes > group_bytes_max)
+      fault = {Code::too_large, "the pods of the group exceed 3 MiB in total; use smaller groups"};
+    if (fault.ok()) return out_.list.push_back(std::move(proposal));
+    for (const size_t at : proposal.pods) out_.impossible.emplace_back(at, fault);
+  }
+
+  void postpone(size_t at, const PendingPod& pod, const Decision& decision) {
+    auto proposal = fenced(context_, fence_);
+    if (auto status = add_writes(proposal, pod, decision); !status.ok())
+      return out_.impossible.emplace_back(at, std::move(status)), void();
+    if (proposal.transaction.writes.empty()) return;
     proposal.pods.push_back(at);
     out_.list.push_back(std::move(proposal));
   }
@@ -87,6 +107,93 @@ class Planner {
   }
 
  private:
+  void guard_node(Proposal& proposal, const NodeName& node) const {
+    proposal.binds = true;
+    proposal.transaction.guards.push_back(
+        log::guard::PlacementSequence{node, view_.snapshot().placement_sequence(node)});
+  }
+
+  template <class T>
+  Status update(Proposal& proposal, T next, api::Part part) const {
+    const auto namespace_ = next.metadata.namespace_, name = next.metadata.name;
+    SHOAL_ASSIGN(auto planned, api::plan_update(context_, view_, View::kind_of<T>(), namespace_,
+                                                name, schema::Box::of(std::move(next)), part));
+    if (!planned.unchanged) merge(proposal, std::move(planned.transaction));
+    return {};
+  }
+
+  Status add_writes(Proposal& proposal, const PendingPod& pod, const Decision& decision) const {
+    const auto stored = view_.get<core::Pod>(pod.namespace_, pod.name);
+    if (!stored) return {};
+    // Nothing is deleted or provisioned for a pod that has been deleted or bound meanwhile.
+    proposal.transaction.guards.push_back(log::guard::AtRevision{
+        objects::key_of(View::kind_of<core::Pod>(), pod.namespace_, pod.name), stored.revision});
+    const auto& [node, for_volumes] = decision.nomination;
+    core::Pod next = *stored;
+    next.status.nominatedNodeName = node;
+    set_condition(next, "PodScheduled", "False",
+                  for_volumes ? waiting_for_volumes_reason : "Unschedulable",
+                  decision.diagnosis->message, context_.now);
+    if (next.status != stored->status) {
+      // Without a nomination, the status only informs users, so an error does not matter.
+      const auto status = update(proposal, std::move(next), api::Part::status);
+      if (!status.ok() && !node.empty()) return status;
+    }
+    for (const auto& choice : decision.volumes)
+      SHOAL_TRY(request_volume(proposal, pod.namespace_, choice, node));
+    for (const auto& victim : decision.victims) {
+      if (proposal.bytes > proposal_bytes_max) break;  // the next attempt deletes the others
+      SHOAL_TRY(preempt(proposal, victim, stored->spec.schedulerName));
+    }
+    return {};
+  }
+
+  // The volume binder or a provisioner sees the request, and binds the claim.
+  Status request_volume(Proposal& proposal, const std::string& namespace_,
+                        const VolumeChoice& choice, const NodeName& node) const {
+    const auto claim = view_.get<core::PersistentVolumeClaim>(namespace_, choice.claim);
+    if (!claim) return {Code::not_found, "claim " + choice.claim + " cannot be read"};
+    if (choice.volume.empty()) {
+      auto next = *claim;
+      next.metadata.annotations[selected_node_annotation] = node;
+      return update(proposal, std::move(next), api::Part::main);
+    }
+    const auto volume = view_.get<core::PersistentVolume>("", choice.volume);
+    if (!volume) return {Code::not_found, "volume " + choice.volume + " cannot be read"};
+    proposal.transaction.guards.push_back(log::guard::AtRevision{
+        objects::key_of(View::kind_of<core::PersistentVolumeClaim>(), namespace_, choice.claim),
+        claim.revision});
+    auto next = *volume;
+    next.metadata.annotations["pv.kubernetes.io/bound-by-controller"] = "yes";
+    auto& reference = next.spec.claimRef.emplace();
+    reference.apiVersion = "v1";
+    reference.kind = "PersistentVolumeClaim";
+    reference.namespace_ = namespace_;
+    reference.name = choice.claim;
+    reference.uid = claim->metadata.uid;
+    reference.resourceVersion = claim->metadata.resourceVersion;
+    return update(proposal, std::move(next), api::Part::main);
+  }
+
+  Status preempt(Proposal& proposal, const std::string& key, const std::string& scheduler) const {
+    const auto& kind = View::kind_of<core::Pod>();
+    const auto slash = key.find('/');
+    SHOAL_ASSIGN(auto planned, api::plan_remove(context_, view_, kind, key.substr(0, slash),
+                                                key.substr(slash + 1), {}));
+    auto& victim = planned.object.as<core::Pod>();
+    if (!planned.removed) {
+      set_condition(victim, "DisruptionTarget", "True", "PreemptionByScheduler",
+                    scheduler + ": preempting to accommodate a higher priority pod", context_.now);
+      planned.transaction.writes.clear();
+      api::put_object(view_, kind, planned.object, api::FreeCapacity::unchanged,
+                      planned.transaction);
+    }
+    proposal.victims.push_back(
+        {victim.metadata.namespace_, victim.metadata.name, victim.metadata.uid});
+    merge(proposal, std::move(planned.transaction));
+    return {};
+  }
+
   const api::WriteContext& context_;
   const objects::View& view_;
   const log::guard::AtShardEpoch& fence_;
@@ -107,10 +214,12 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
                      const log::guard::AtShardEpoch& fence, const std::vector<PendingPod>& batch,
                      const std::vector<Decision>& decisions, size_t node_pods_max) {
   Planner planner(context, view, fence);
+  const bool is_group = !batch.empty() && !batch.front().cls->group.empty();
+  if (is_group) planner.bind_group(batch, decisions);
   for (size_t i = 0; i < batch.size(); ++i) {
     if (decisions[i].diagnosis)
-      planner.explain(i, batch[i], decisions[i].diagnosis->message);
-    else
+      planner.postpone(i, batch[i], decisions[i]);
+    else if (!is_group)
       planner.bind(i, batch[i], decisions[i].node, node_pods_max);
   }
   return planner.take();

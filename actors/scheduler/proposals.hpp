@@ -1,7 +1,8 @@
 #pragma once
 // Turns the decisions of a round into transactions. For each node, one transaction binds the chosen
-// pods; for each pod that fits no node, one transaction sets the condition PodScheduled. The
-// objects are written by the rules of the API server. Pure.
+// pods; the pods of a group are bound by one transaction for all nodes. For each pod that must
+// wait, one transaction sets its status, deletes its victims and requests its volumes. The objects
+// are written by the rules of the API server. Pure.
 
 #include <string>
 #include <utility>
@@ -16,16 +17,22 @@ namespace shoal::scheduler {
 // Total size of the objects in one transaction. Pods that do not fit are left for the next round.
 inline constexpr size_t proposal_bytes_max = log::transaction_bytes_max / 2;
 
+struct PreemptedPod {
+  std::string namespace_, name;
+  Uid uid;
+};
+
 struct Proposal {
   log::Transaction transaction;  // origin and sequence are set by the proposer
-  NodeName node;                 // empty if it binds no pods
-  std::vector<size_t> pods;      // positions in the batch
-  size_t bytes = 0;              // total size of the objects
+  bool binds = false;
+  std::vector<PreemptedPod> victims;
+  std::vector<size_t> pods;  // positions in the batch
+  size_t bytes = 0;          // total size of the objects
 };
 
 struct Proposals {
   std::vector<Proposal> list;
-  std::vector<std::pair<size_t, Status>> impossible;  // pods whose binding was refused by admission
+  std::vector<std::pair<size_t, Status>> impossible;  // pods whose writes were refused by admission
 };
 
 // The user that the scheduler writes as.

@@ -20,6 +20,8 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes)
       break;
     case Where::parked:
       parked_.erase(key);
+      parked_dependent_.erase(key);
+      parked_with_claims_.erase(key);
       [[fallthrough]];
     case Where::waiting:
       waiting_.erase({entry.wakes, key});
@@ -29,7 +31,11 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes)
   entry.wakes = wakes;
   if (to == Where::ready) ready_.emplace(entry.rank, key);
   if (to == Where::in_hand) in_hand_.insert(key);
-  if (to == Where::parked) parked_.insert(key);
+  if (to == Where::parked) {
+    parked_.insert(key);
+    if (entry.pod.cls->depends_on_other_pods()) parked_dependent_.insert(key);
+    if (!entry.pod.cls->claims.empty()) parked_with_claims_.insert(key);
+  }
   if (to == Where::waiting || to == Where::parked) waiting_.emplace(wakes, key);
 }
 
@@ -39,7 +45,10 @@ void Queue::put(PendingPod pod) {
   auto& entry = found->second;
   bool same = !added && entry.pod.uid == pod.uid && entry.pod.cls == pod.cls &&
               entry.pod.priority == pod.priority;
+  entry.pod.nomination = pod.nomination;
   if (same) return;
+  if (!added) members_.erase({entry.pod.cls->group, key});
+  if (!pod.cls->group.empty()) members_.emplace(pod.cls->group, key);
   bool another = added || entry.pod.uid != pod.uid;
   if (!added) move(key, entry, Where::in_hand);  // removes it from the sets that are sorted by rank
   uint64_t arrival = another ? next_arrival_++ : std::get<2>(entry.rank);
@@ -54,7 +63,32 @@ void Queue::drop(const std::string& key) {
   if (found == entries_.end()) return;
   move(key, found->second, Where::in_hand);
   in_hand_.erase(key);
+  members_.erase({found->second.pod.cls->group, key});
   entries_.erase(found);
+}
+
+void Queue::take_one(std::string key, std::vector<PendingPod>& out) {
+  auto& entry = entries_.at(key);
+  out.push_back(entry.pod);
+  move(key, entry, Where::in_hand);
+  tried_.push_back(std::move(key));
+}
+
+// Ready members come first, so that each pod of a very large group gets its turn.
+void Queue::take_group(const std::string& group, std::vector<PendingPod>& out) {
+  for (const auto where : {Where::ready, Where::waiting, Where::parked})
+    for (auto at = members_.lower_bound({group, ""});
+         at != members_.end() && at->first == group && out.size() < group_pods_max; ++at)
+      if (entries_.at(at->second).where == where) take_one(at->second, out);
+}
+
+std::vector<PendingPod> Queue::take_tried() {
+  std::vector<PendingPod> out;
+  for (const auto& key : tried_)
+    if (const auto found = entries_.find(key); found != entries_.end())
+      out.push_back(found->second.pod);
+  tried_.clear();
+  return out;
 }
 
 std::vector<PendingPod> Queue::take(MonoTime now, size_t max) {
@@ -64,10 +98,12 @@ std::vector<PendingPod> Queue::take(MonoTime now, size_t max) {
   }
   std::vector<PendingPod> out;
   while (!ready_.empty() && out.size() < max) {
-    std::string key = ready_.begin()->second;
-    auto& entry = entries_.at(key);
-    out.push_back(entry.pod);
-    move(key, entry, Where::in_hand);
+    const auto& key = ready_.begin()->second;
+    if (const auto& group = entries_.at(key).pod.cls->group; !group.empty()) {
+      if (out.empty()) take_group(group, out);
+      break;
+    }
+    take_one(key, out);
   }
   return out;
 }
@@ -87,16 +123,19 @@ void Queue::give_back() {
 }
 
 void Queue::wake(MonoTime now, PodSet pods) {
-  auto keys = parked_;
-  for (const auto& key : keys) {
-    auto& entry = entries_.at(key);
-    if (pods == PodSet::depending_on_other_pods && !entry.pod.cls->depends_on_other_pods())
-      continue;
-    if (entry.parked.due <= now)
-      move(key, entry, Where::ready);
-    else
-      move(key, entry, Where::waiting, entry.parked.due);
-  }
+  const auto keys = pods == PodSet::all           ? parked_
+                    : pods == PodSet::with_claims ? parked_with_claims_
+                                                  : parked_dependent_;
+  for (const auto& key : keys) wake(now, key);
+}
+
+void Queue::wake(MonoTime now, const std::string& key) {
+  if (!parked_.contains(key)) return;
+  auto& entry = entries_.at(key);
+  if (entry.parked.due <= now)
+    move(key, entry, Where::ready);
+  else
+    move(key, entry, Where::waiting, entry.parked.due);
 }
 
 std::optional<MonoTime> Queue::next_due() const {
@@ -107,6 +146,11 @@ std::optional<MonoTime> Queue::next_due() const {
 const Queue::Parked* Queue::find(const std::string& key) const {
   auto found = entries_.find(key);
   return found == entries_.end() ? nullptr : &found->second.parked;
+}
+
+const PendingPod* Queue::waiting_pod(const std::string& key) const {
+  auto found = entries_.find(key);
+  return found == entries_.end() ? nullptr : &found->second.pod;
 }
 
 }  // namespace shoal::scheduler

@@ -36,16 +36,21 @@ class Queue {
   void drop(const std::string& key);
 
   // Returns up to `max` pods to try now. They are in hand until they are parked, dropped or given
-  // back.
+  // back. Pods of a group are returned without other pods, but with the members that are not ready,
+  // up to group_pods_max.
   std::vector<PendingPod> take(MonoTime now, size_t max);
   // Call this if no node fits the pod.
   void park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now);
   // Makes all pods in hand ready again, because their bindings were refused.
   void give_back();
-  // Call this after a change that may help parked pods: all of them, or only those that depend on
-  // where other pods are placed.
-  enum class PodSet : uint8_t { all, depending_on_other_pods };
+  // Call this after a change that may help parked pods: all of them, those that depend on where
+  // other pods are placed, or those that have claims.
+  enum class PodSet : uint8_t { all, depending_on_other_pods, with_claims };
   void wake(MonoTime now, PodSet pods = PodSet::all);
+  // Wakes one pod, if it is parked.
+  void wake(MonoTime now, const std::string& key);
+  // Returns the pods that take() has returned since the last call, if they still wait.
+  std::vector<PendingPod> take_tried();
 
   bool has_ready() const { return !ready_.empty(); }
   std::optional<MonoTime> next_due() const;
@@ -58,7 +63,9 @@ class Queue {
     const size_t active = ready_.size() + in_hand_.size();
     return {active, entries_.size() - active - parked_.size(), parked_.size()};
   }
+  // These return null if the pod is not in the queue.
   const Parked* find(const std::string& key) const;
+  const PendingPod* waiting_pod(const std::string& key) const;
 
  private:
   using Rank = std::tuple<int64_t, int64_t, uint64_t>;  // -priority, created, arrival
@@ -71,12 +78,17 @@ class Queue {
     Parked parked;
   };
   void move(const std::string& key, Entry& entry, Where to, MonoTime wakes = {});
+  void take_group(const std::string& group, std::vector<PendingPod>& out);
+  void take_one(std::string key, std::vector<PendingPod>& out);
 
   std::map<std::string, Entry> entries_;
   std::map<Rank, std::string> ready_;
   // Also contains parked pods, with the time parked_max after they were parked.
   std::set<std::pair<MonoTime, std::string>> waiting_;
   std::set<std::string> parked_, in_hand_;
+  std::set<std::string> parked_dependent_, parked_with_claims_;  // subsets of parked_
+  std::set<std::pair<std::string, std::string>> members_;        // group, key
+  std::vector<std::string> tried_;
   uint64_t next_arrival_ = 1;
 };
 

@@ -5,6 +5,8 @@
 #include "actors/scheduler/affinity_term.hpp"
 #include "actors/scheduler/choice.hpp"
 #include "actors/scheduler/match.hpp"
+#include "actors/scheduler/plugins/plugins.hpp"
+#include "actors/scheduler/preemption.hpp"
 #include "schema/vocab/random.hpp"
 
 namespace shoal::scheduler {
@@ -17,112 +19,227 @@ constexpr size_t nodes_per_percent = 125;
 
 // Number of choices kept during a batch. If a batch contains more different classes, they are
 // computed again from the cluster.
-constexpr size_t choices_max = 64;
+constexpr size_t choices_max = 32;
+
+std::string key_of(const PendingPod& pod) {
+  return pod_key(pod.namespace_, pod.name);
+}
+
+Decision unschedulable(std::string message, std::vector<NodeReasons> nodes = {}) {
+  return {{}, std::make_shared<Diagnosis>(Diagnosis{std::move(message), std::move(nodes)})};
+}
+
+Decision wait_for_volumes(const NodeName& node, const std::string& claims) {
+  auto decision =
+      unschedulable("node " + node + " is chosen; waiting for " + claims + " to be bound");
+  decision.nomination = {node, true};
+  return decision;
+}
 
 class Round {
  public:
   Round(Cluster& cluster, const Inputs& inputs)
-      : cluster_(cluster), inputs_(inputs), random_(inputs.seed) {}
+      : cluster_(cluster), inputs_(inputs), random_(inputs.seed), preemption_(cluster) {}
+
+  // Gives up the room that is kept for the pod, so that it does not compete with itself.
+  void release(const PendingPod& pod) {
+    const auto key = key_of(pod);
+    if (cluster_.nominate(key, nullptr, {}) || cluster_.remove_pod(key)) kept_.clear();
+  }
 
   Decision decide(const PendingPod& pod) {
-    if (const auto node = fitting_named_node(*pod.cls)) return place(pod, *node);
+    const auto& nodes = cluster_.nodes();
+    if (nodes.empty()) return unschedulable("no nodes available to schedule pods");
+    if (const auto* node = fitting_named_node(*pod.cls)) return place(pod, *node);
     auto& kept = choice_for(pod);
     if (kept.diagnosis && kept.never_preempts == pod.never_preempts) return {{}, kept.diagnosis};
-    const size_t nodes = cluster_.nodes().size();
+    if (const auto* node = fitting_nominated_node(pod, *kept.choice)) return place(pod, *node);
+    const size_t enough = nodes_to_find(nodes.size(), profile_of(*pod.cls).nodes_to_score_percent);
     size_t looked_at = 0;
-    const auto& feasible =
-        kept.choice->feasible(cluster_.next_start, nodes_to_find(nodes), looked_at);
-    if (nodes) cluster_.next_start = (cluster_.next_start + looked_at) % nodes;
-    if (feasible.empty()) return refuse(pod, kept);
-    return place(pod, kept.choice->best(random_.next()));
+    const auto& feasible = kept.choice->feasible(cluster_.next_start, enough, looked_at);
+    cluster_.next_start = (cluster_.next_start + looked_at) % nodes.size();
+    if (!feasible.empty()) return place(pod, *nodes[kept.choice->best(random_.next())]);
+    auto decision = refuse(pod, *kept.choice);
+    kept.diagnosis = decision.nomination.node.empty() ? decision.diagnosis : nullptr;
+    kept.never_preempts = pod.never_preempts;
+    return decision;
   }
+
+  bool is_exhausted() const { return refusals_ >= inputs_.refusals_max; }
 
  private:
-  Decision place(const PendingPod& pod, size_t node) {
-    const auto& name = cluster_.nodes()[node]->name;
-    cluster_.assume(pod_key(pod.namespace_, pod.name), pod.cls, name);
-    for (auto& [id, other] : kept_) {
-      other.choice->placed(*pod.cls, node);
-      if (other.depends_on_other_pods) other.diagnosis.reset();
-    }
-    return {name, nullptr};
-  }
-
-  bool may_be_repelled(const PodClass& pod) const {
-    return std::ranges::any_of(cluster_.repelling(), [&](const auto& entry) {
-      return std::ranges::any_of(entry.second.cls->apart, [&](const AffinityTerm& term) {
-        return selects(term, pod, cluster_);
-      });
-    });
-  }
-
-  // Each pod of a DaemonSet names its own node, and so is a class of its own. Looking at all nodes
-  // for each of them would take a time that grows with the square of their number.
-  std::optional<size_t> fitting_named_node(const PodClass& pod) const {
-    const auto* name = pod.required_nodes ? named_node(*pod.required_nodes) : nullptr;
-    if (!name || pod.depends_on_other_pods() || may_be_repelled(pod)) return std::nullopt;
-    const auto& nodes = cluster_.nodes();
-    const auto at = std::ranges::lower_bound(nodes, *name, {}, &NodeState::name);
-    if (at == nodes.end() || (*at)->name != *name) return std::nullopt;
-    for (const auto& filter : local_filters())
-      if (filter.check(pod, **at)) return std::nullopt;
-    return size_t(at - nodes.begin());
-  }
-
   struct Kept {
     std::unique_ptr<Choice> choice;
-    bool depends_on_other_pods = false;
     // During a batch, resources only become scarcer. If no node fits a pod, no node will fit the
     // next one of its class.
     std::shared_ptr<const Diagnosis> diagnosis;
     bool never_preempts = false;
+    uint64_t last_use = 0;
   };
 
-  Kept& choice_for(const PendingPod& pod) {
-    if (kept_.size() >= choices_max && !kept_.contains(pod.cls->id)) kept_.clear();
-    auto& kept = kept_[pod.cls->id];
-    if (!kept.choice) {
-      kept.choice = std::make_unique<Choice>(cluster_, pod.cls);
-      kept.depends_on_other_pods = pod.cls->depends_on_other_pods();
+  const Profile& profile_of(const PodClass& pod) const {
+    const auto* profile = inputs_.profiles ? inputs_.profiles->find(pod.scheduler) : nullptr;
+    return profile ? *profile : default_profile();
+  }
+
+  Decision place(const PendingPod& pod, const NodeState& node) {
+    cluster_.assume(key_of(pod), pod.cls, node.name);
+    for (auto& [id, other] : kept_) {
+      other.choice->count(*pod.cls, node.position, one_pod);
+      if (other.choice->pod().depends_on_other_pods()) other.diagnosis.reset();
     }
+    auto volumes = plan_volumes(cluster_, *pod.cls, node);
+    if (volumes.unbound.empty()) return {node.name, nullptr};
+    for (const auto& choice : volumes.choices)
+      cluster_.storage.assume(pod.namespace_, choice, node.name);
+    std::erase_if(kept_,
+                  [](const auto& kept) { return !kept.second.choice->pod().claims.empty(); });
+    auto decision =
+        wait_for_volumes(node.name, "persistentvolumeclaim \"" + volumes.unbound.front() + "\"");
+    decision.volumes = std::move(volumes.choices);
+    return decision;
+  }
+
+  bool needs_only_local_filters(const PodClass& pod) const {
+    if (pod.depends_on_other_pods() || !pod.claims.empty() || !pod.disks.empty() ||
+        pod.claims_devices)
+      return false;
+    for (const auto* placed : cluster_.placed().selecting(pod.labels))
+      for (const auto& term : placed->cls->apart)
+        if (selects(term, pod, cluster_)) return false;
+    return true;
+  }
+
+  // Each pod of a DaemonSet names its own node, and so is a class of its own. Looking at all nodes
+  // for each of them would take a time that grows with the square of their number.
+  const NodeState* fitting_named_node(const PodClass& pod) const {
+    const auto* name = pod.required_nodes ? named_node(*pod.required_nodes) : nullptr;
+    const auto* node = name ? cluster_.find(*name) : nullptr;
+    if (!node || !node->nominees.empty() || !needs_only_local_filters(pod)) return nullptr;
+    for (const auto& filter : profile_of(pod).filters)
+      if (filter.check(pod, *node)) return nullptr;
+    return node;
+  }
+
+  const NodeState* fitting_nominated_node(const PendingPod& pod, Choice& choice) const {
+    const auto* node = cluster_.find(pod.nomination.node);
+    if (!node || choice.check(*node)) return nullptr;
+    // A provisioner that fails on a node removes it from the claim, and asks for a new choice.
+    const bool given_up =
+        pod.nomination.for_volumes && !plan_volumes(cluster_, *pod.cls, *node).choices.empty();
+    return given_up ? nullptr : node;
+  }
+
+  Kept& choice_for(const PendingPod& pod) {
+    if (kept_.size() >= choices_max && !kept_.contains(pod.cls->id))
+      kept_.erase(std::ranges::min_element(kept_, {},
+                                           [](const auto& kept) { return kept.second.last_use; }));
+    auto& kept = kept_[pod.cls->id];
+    if (!kept.choice)
+      kept.choice = std::make_unique<Choice>(cluster_, pod.cls, profile_of(*pod.cls));
+    kept.last_use = ++uses_;
     return kept;
   }
 
-  Decision refuse(const PendingPod& pod, Kept& kept) {
-    auto refused = kept.choice->refusals();
-    auto diagnosis = std::make_shared<Diagnosis>();
-    diagnosis->message = fit_error(refused, pod.never_preempts);
-    for (auto& node : refused) {
-      if (diagnosis->nodes.size() == inputs_.explained_nodes_max) break;
-      diagnosis->nodes.push_back(std::move(node.reasons));
+  Decision refuse(const PendingPod& pod, Choice& choice) {
+    auto refused = choice.refusals();
+    refusals_ += refused.size();
+    auto message =
+        choice.obstacle() ? obstacle_error(refused.size(), *choice.obstacle()) : fit_error(refused);
+    Preemption::Outcome preempted;
+    // Victims of a member of a group would die in vain if another member did not fit.
+    if (profile_of(*pod.cls).preempts && pod.cls->group.empty()) {
+      if (pod.never_preempts)
+        preempted.message = "not eligible due to preemptionPolicy=Never.";
+      else
+        preempted = preemption_.run(choice, refused, pod.nomination.node,
+                                    inputs_.seed + uses_ * preemption_candidates_max);
+      message += " preemption: " + preempted.message;
     }
-    kept.diagnosis = diagnosis;
-    kept.never_preempts = pod.never_preempts;
-    return {{}, std::move(diagnosis)};
+    std::vector<NodeReasons> explained;
+    refused.resize(std::min(refused.size(), inputs_.explained_nodes_max));
+    for (auto& node : refused) explained.push_back(std::move(node.reasons));
+    auto decision = unschedulable(std::move(message), std::move(explained));
+    cluster_.nominate(key_of(pod), pod.cls, preempted.node);
+    decision.nomination.node = std::move(preempted.node);
+    decision.victims = std::move(preempted.victims);
+    return decision;
   }
 
   Cluster& cluster_;
   const Inputs& inputs_;
   Random random_;
+  Preemption preemption_;
   std::map<uint64_t, Kept> kept_;  // by PodClass::id
+  uint64_t uses_ = 0;
+  size_t refusals_ = 0;
 };
+
+// Returns why no member of the group needs to be tried.
+std::optional<std::string> group_obstacle(const Cluster& cluster,
+                                          const std::vector<PendingPod>& members) {
+  const auto& first = *members.front().cls;
+  const auto differs = [&](const PendingPod& pod) { return pod.cls->group_min != first.group_min; };
+  if (first.group_min == 0 || std::ranges::any_of(members, differs))
+    return "all pods of pod group " + first.group + " need the annotation " +
+           std::string(group_min_annotation) + " with the same number from 1 to " +
+           std::to_string(group_pods_max);
+  // The message has no count of the pods that exist, or each new one would change all others.
+  if (members.size() + size_t(cluster.members_of(first.group)) < first.group_min)
+    return "waiting until pod group " + first.group + " has " + std::to_string(first.group_min) +
+           " pods";
+  return {};
+}
+
+std::vector<Decision> schedule_group(Round& round, Cluster& cluster,
+                                     const std::vector<PendingPod>& members) {
+  for (const auto& pod : members) round.release(pod);
+  if (auto obstacle = group_obstacle(cluster, members))
+    return std::vector(members.size(), unschedulable(std::move(*obstacle)));
+  std::vector<Decision> decisions;
+  std::shared_ptr<const Diagnosis> failure;
+  bool waits = false;
+  for (const auto& pod : members) {
+    const auto& decision = decisions.emplace_back(round.decide(pod));
+    waits |= decision.nomination.for_volumes;
+    if (!failure && !decision.nomination.for_volumes) failure = decision.diagnosis;
+  }
+  const auto& first = *members.front().cls;
+  if (const auto fit = size_t(cluster.members_of(first.group)); fit < first.group_min) {
+    cluster.forget_assumed();
+    auto message = "pod group " + first.group + " needs " + std::to_string(first.group_min) +
+                   " pods, but there is room for only " + std::to_string(fit) + ": " +
+                   failure->message;
+    return std::vector(members.size(), unschedulable(std::move(message), failure->nodes));
+  }
+  for (auto& decision : decisions)
+    if (waits && !decision.diagnosis)
+      decision = wait_for_volumes(decision.node, "the claims of pod group " + first.group);
+  return decisions;
+}
 
 }  // namespace
 
-size_t nodes_to_find(size_t nodes) {
+size_t nodes_to_find(size_t nodes, size_t percent) {
   if (nodes <= nodes_found_min) return nodes;
-  size_t less = nodes / nodes_per_percent;
-  size_t percent =
-      less >= share_max_percent - share_min_percent ? share_min_percent : share_max_percent - less;
+  if (percent == 0)
+    percent = share_max_percent -
+              std::min(nodes / nodes_per_percent, share_max_percent - share_min_percent);
   return std::max(nodes_found_min, nodes * percent / 100);
 }
 
 std::vector<Decision> schedule(Cluster& cluster, const std::vector<PendingPod>& batch,
                                const Inputs& inputs) {
   Round round(cluster, inputs);
+  if (!batch.empty() && !batch.front().cls->group.empty())
+    return schedule_group(round, cluster, batch);
   std::vector<Decision> decisions;
   decisions.reserve(batch.size());
-  for (const auto& pod : batch) decisions.push_back(round.decide(pod));
+  for (const auto& pod : batch) {
+    round.release(pod);
+    decisions.push_back(round.decide(pod));
+    if (round.is_exhausted()) break;
+  }
   return decisions;
 }
 

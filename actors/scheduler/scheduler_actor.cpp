@@ -19,6 +19,7 @@ constexpr Duration after_trouble = std::chrono::milliseconds(50);
 // The pods of one round, from taking them out of the queue to the last outcome.
 struct Round {
   std::vector<PendingPod> batch;
+  std::vector<Decision> decisions;
   std::vector<PodReport> reports;
   MonoTime began{};
   WallTime decided{};
@@ -44,7 +45,7 @@ struct SchedulerActor::State {
   bool hosts() const { return !setup->hosts || setup->hosts(setup->shard); }
 
   void redraw(const objects::View& view) {
-    scheduler_state = SchedulerState::of(view);
+    scheduler_state = SchedulerState::of(view, setup->profiles ? *setup->profiles : Profiles());
     seen = view.revision();
     drawn = true;
   }
@@ -79,13 +80,26 @@ struct SchedulerActor::State {
     }
   }
 
-  void record_event(const PendingPod& pod, bool warning, std::string reason, std::string message) {
+  template <class Pod>
+  void record_event(const Pod& pod, bool warning, std::string reason, std::string message) {
     if (!setup->report || round.reports.size() >= setup->bounds.reports_max) return;
     round.reports.push_back({pod.namespace_,
                              pod.name,
                              pod.uid,
                              {warning, std::move(reason), std::move(message)},
                              round.decided});
+  }
+
+  void record_committed(const Proposal& proposal) {
+    for (const size_t at : proposal.pods) {
+      const auto& pod = round.batch[at];
+      const auto& decision = round.decisions[at];
+      if (proposal.binds)
+        record_event(pod, false, "Scheduled", assigned_message(pod, decision.node));
+      for (const auto& victim : proposal.victims)
+        record_event(victim, false, "Preempted",
+                     "Preempted by pod " + pod.uid + " on node " + decision.nomination.node);
+    }
   }
 };
 
@@ -115,6 +129,7 @@ void SchedulerActor::look() {
   look_later(every - context().now().time_since_epoch() % every);
   if (!s.hosts()) {
     if (s.measures && s.drawn) s.measures->show({});
+    if (s.drawn) s.scheduler_state = {};
     s.epoch.reset();
     s.drawn = false;
     return;
@@ -127,7 +142,7 @@ void SchedulerActor::look() {
   run_round(view);
   if (s.measures) s.measures->show(s.scheduler_state.queue.sizes());
   if (s.round.in_flight) return;
-  if (s.scheduler_state.queue.has_ready()) return look_later({});
+  if (s.scheduler_state.queue.sizes().active > 0) return look_later({});
   if (auto due = s.scheduler_state.queue.next_due())
     look_later(std::clamp(*due - context().now(), Duration{}, s.setup->bounds.poll));
 }
@@ -172,8 +187,11 @@ void SchedulerActor::run_round(const objects::View& view) {
   round.batch = s.scheduler_state.queue.take(context().now(), s.setup->bounds.round_pods_max);
   if (round.batch.empty()) return;
   round.began = context().now();
-  auto decisions = schedule(s.scheduler_state.cluster, round.batch,
-                            {context().random().next(), s.setup->bounds.explained_nodes_max});
+  const auto& bounds = s.setup->bounds;
+  round.decisions = schedule(s.scheduler_state.cluster, round.batch,
+                             {context().random().next(), bounds.explained_nodes_max,
+                              &s.scheduler_state.profiles, bounds.round_refusals_max});
+  round.batch.resize(round.decisions.size());  // settle() makes the other pods ready again
   if (s.measures) {
     s.measures->algorithm.observe(context().now() - round.began);
     s.measures->round_pods.observe(static_cast<double>(round.batch.size()));
@@ -183,53 +201,54 @@ void SchedulerActor::run_round(const objects::View& view) {
   write.manager.name = api::manager_scheduler;
   write.now = round.decided = context().wall();
   write.seed = context().random().next();
-  auto planned = plan_round(write, view, {s.setup->shard, *s.epoch}, round.batch, decisions,
+  auto planned = plan_round(write, view, {s.setup->shard, *s.epoch}, round.batch, round.decisions,
                             s.setup->bounds.node_pods_max);
-  park_failed(decisions, planned.impossible);
+  park_failed(planned.impossible);
   round.in_flight = planned.list.size();
   for (auto& proposal : planned.list) propose(std::move(proposal));
   if (!round.in_flight) hand_over_reports();
 }
 
-void SchedulerActor::park_failed(const std::vector<Decision>& decisions,
-                                 const std::vector<std::pair<size_t, Status>>& impossible) {
+void SchedulerActor::park_failed(const std::vector<std::pair<size_t, Status>>& impossible) {
   auto& s = *state_;
-  auto park = [&](const PendingPod& pod, std::shared_ptr<const Diagnosis> why) {
+  auto& decisions = s.round.decisions;
+  for (const auto& [at, status] : impossible) {
+    const std::string step = decisions[at].victims.empty() ? "binding" : "preemption";
+    decisions[at] = {
+        {}, std::make_shared<Diagnosis>(Diagnosis{step + " rejected: " + status.message(), {}})};
+  }
+  for (size_t at = 0; at < decisions.size(); ++at) {
+    const auto& why = decisions[at].diagnosis;
+    if (!why) continue;
+    const auto& pod = s.round.batch[at];
+    s.scheduler_state.queue.park(pod_key(pod.namespace_, pod.name), why, context().now());
+    if (decisions[at].nomination.for_volumes) continue;
     s.record_event(pod, true, "FailedScheduling", why->message);
     if (s.measures) s.measures->unschedulable.add(context().now() - s.round.began);
-    s.scheduler_state.queue.park(pod_key(pod.namespace_, pod.name), std::move(why),
-                                 context().now());
-  };
-  for (size_t i = 0; i < decisions.size(); ++i)
-    if (decisions[i].diagnosis) park(s.round.batch[i], decisions[i].diagnosis);
-  for (const auto& [at, status] : impossible) {
-    auto why = std::make_shared<Diagnosis>();
-    why->message = "binding rejected: " + status.message();
-    park(s.round.batch[at], std::move(why));
   }
 }
 
 void SchedulerActor::propose(Proposal proposal) {
   auto& s = *state_;
-  auto then = [this, node = proposal.node, pods = proposal.pods](Result<store::Outcome> outcome) {
+  auto transaction = std::exchange(proposal.transaction, {});
+  auto then = [this, proposal = std::move(proposal)](Result<store::Outcome> outcome) {
     auto& s = *state_;
-    if (!node.empty()) measure(pods, outcome);
-    if (!outcome.ok()) {
-      s.round.trouble = true;
-    } else if (outcome->committed() && !node.empty()) {
-      for (size_t at : pods)
-        s.record_event(s.round.batch[at], false, "Scheduled",
-                       assigned_message(s.round.batch[at], node));
-    } else if (outcome->refusal == store::Refusal::shard_epoch) {
-      // Another node hosts the shard now; take over again only if the placement says so.
-      s.epoch.reset();
-      s.round.trouble = true;
+    if (proposal.binds) measure(proposal.pods, outcome);
+    if (outcome.ok() && outcome->committed()) {
+      s.record_committed(proposal);
+    } else if (!proposal.binds) {
+      // The pod is parked, and would wait for effects that this transaction does not have.
+      const auto& pod = s.round.batch[proposal.pods.front()];
+      s.scheduler_state.queue.wake(context().now(), pod_key(pod.namespace_, pod.name));
     }
+    // Another node hosts the shard now; take over again only if the placement says so.
+    if (outcome.ok() && outcome->refusal == store::Refusal::shard_epoch) s.epoch.reset();
+    if (!outcome.ok() || !s.epoch) s.round.trouble = true;
     if (--s.round.in_flight) return;
     hand_over_reports();
     s.round.trouble ? look_later(after_trouble) : look();
   };
-  s.setup->propose(std::move(proposal.transaction),
+  s.setup->propose(std::move(transaction),
                    reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)));
 }
 

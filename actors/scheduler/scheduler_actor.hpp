@@ -32,7 +32,7 @@ class Registry;
 
 namespace shoal::scheduler {
 
-struct Decision;
+struct Profiles;
 struct Proposal;
 
 // A message about a pod that becomes an Event. Writing it never delays a binding.
@@ -40,7 +40,7 @@ struct PodReport {
   std::string namespace_;
   std::string name;
   Uid uid;
-  objects::Report report;  // Scheduled, FailedScheduling
+  objects::Report report;  // Scheduled, FailedScheduling, Preempted
   // When it was decided. Reports are handed over later than that, and the node may have begun to
   // run the pod by then. Zero: now.
   WallTime at{};
@@ -51,9 +51,10 @@ struct SchedulerBounds {
   // Maximum number of pods in one transaction. A node has at most one transaction in flight. With
   // pods of 16 kB, this stays well below log::transaction_bytes_max.
   size_t node_pods_max = 200;
-  size_t changes_max = 4096;         // changes read in one step
-  size_t reports_max = 1024;         // reports of one round; further ones are dropped
-  size_t explained_nodes_max = 100;  // nodes whose reasons are kept for one pod
+  size_t changes_max = 4096;            // changes read in one step
+  size_t reports_max = 1024;            // reports of one round; further ones are dropped
+  size_t explained_nodes_max = 100;     // nodes whose reasons are kept for one pod
+  size_t round_refusals_max = 200'000;  // see Inputs::refusals_max
   // The scheduler checks for changes at least this often, so a lost notification costs no more than
   // this delay.
   Duration poll = std::chrono::milliseconds(500);
@@ -80,6 +81,7 @@ struct SchedulerSetup {
   // Receives the reports about a round's pods. It may drop them.
   std::function<void(std::vector<PodReport>)> report;
   std::string shard = "scheduler";
+  std::shared_ptr<const Profiles> profiles;  // null: only the default profile
   SchedulerBounds bounds;
   metrics::Registry* metrics = nullptr;  // may be null
 };
@@ -110,8 +112,7 @@ class SchedulerActor final : public Actor<SchedulerActor, Changed, Explain> {
   void look_later(Duration delay);
   void raise_epoch(const objects::View& view);
   void run_round(const objects::View& view);
-  void park_failed(const std::vector<Decision>& decisions,
-                   const std::vector<std::pair<size_t, Status>>& impossible);
+  void park_failed(const std::vector<std::pair<size_t, Status>>& impossible);
   void propose(Proposal proposal);
   void hand_over_reports();
   void measure(const std::vector<size_t>& pods, const Result<store::Outcome>& outcome);

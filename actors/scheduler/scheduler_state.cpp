@@ -1,9 +1,13 @@
 #include "actors/scheduler/scheduler_state.hpp"
 
+#include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/kinds/core.hpp"
+#include "schema/kinds/disruption.hpp"
 #include "schema/kinds/node.hpp"
+#include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/kinds/storage.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -13,10 +17,9 @@ bool has_ended(const core::Pod& pod) {
 }
 
 // Whether this scheduler should choose a node for the pod now.
-bool waits_for_us(const core::Pod& pod) {
-  const auto& name = pod.spec.schedulerName;
+bool waits_for_us(const core::Pod& pod, const Profiles& profiles) {
   return pod.metadata.deletionTimestamp.is_zero() && pod.spec.schedulingGates.empty() &&
-         (name.empty() || name == scheduler_name);
+         profiles.find(pod.spec.schedulerName);
 }
 
 PendingPod pending(const core::Pod& pod, ClassPtr cls) {
@@ -28,44 +31,85 @@ PendingPod pending(const core::Pod& pod, ClassPtr cls) {
   out.priority = pod.spec.priority.value_or(0);
   out.created_unix_s = pod.metadata.creationTimestamp.unix_s();
   out.never_preempts = pod.spec.preemptionPolicy.value_or("") == "Never";
+  out.nomination.node = pod.status.nominatedNodeName;
+  for (const auto& condition : pod.status.conditions)
+    if (condition.type == "PodScheduled" && condition.reason == waiting_for_volumes_reason)
+      out.nomination.for_volumes = !out.nomination.node.empty();
   return out;
+}
+
+const std::vector<const schema::Kind*>& watched_kinds() {
+  using objects::View;
+  static const std::vector<const schema::Kind*> kinds{
+      &View::kind_of<core::Node>(),
+      &View::kind_of<core::Pod>(),
+      &View::kind_of<core::Namespace>(),
+      &View::kind_of<policy::PodDisruptionBudget>(),
+      &View::kind_of<core::PersistentVolumeClaim>(),
+      &View::kind_of<core::PersistentVolume>(),
+      &View::kind_of<storage::StorageClass>(),
+      &View::kind_of<storage::CSIDriver>(),
+      &View::kind_of<storage::CSINode>(),
+      &View::kind_of<storage::CSIStorageCapacity>(),
+  };
+  return kinds;
+}
+
+Budget budget_of(const policy::PodDisruptionBudget& budget) {
+  Budget out{schema::LabelSelector::nothing(), budget.status.disruptionsAllowed};
+  if (budget.spec.selector)
+    if (auto pods = schema::label_selector_of(*budget.spec.selector); pods.ok())
+      out.pods = std::move(*pods);
+  return out;
+}
+
+template <class T>
+std::shared_ptr<const T> share(const objects::BoxPtr& box) {
+  return {box, box ? &box->as<T>() : nullptr};
+}
+
+void see_storage(Storage& model, const objects::KeyParts& parts, const objects::BoxPtr& box) {
+  const auto key =
+      parts.namespace_.empty() ? std::string(parts.name) : pod_key(parts.namespace_, parts.name);
+  const auto put = [&]<class T>(ObjectTable<T>& table) {
+    if (parts.plural == objects::View::kind_of<T>().plural) table.put(key, share<T>(box));
+  };
+  put(model.claims);
+  put(model.classes);
+  put(model.drivers);
+  put(model.nodes);
+  put(model.capacities);
+  if (parts.plural == "persistentvolumes")
+    model.put_volume(key, share<core::PersistentVolume>(box));
 }
 
 }  // namespace
 
 const schema::Kind* watched_kind(std::string_view key) {
-  auto parts = objects::split_key(key);
-  if (!parts.group.empty()) return nullptr;
-  if (parts.plural == "pods") return &objects::View::kind_of<core::Pod>();
-  if (parts.plural == "nodes") return &objects::View::kind_of<core::Node>();
-  if (parts.plural == "namespaces") return &objects::View::kind_of<core::Namespace>();
+  const auto parts = objects::split_key(key);
+  for (const auto* kind : watched_kinds())
+    if (kind->plural == parts.plural && kind->group == parts.group) return kind;
   return nullptr;
 }
 
 store::Resources watched_resources() {
   store::Resources watched;
-  for (const auto* plural : {"/pods/", "/nodes/", "/namespaces/"})
-    watched.add(store::Resources::of(plural));
+  for (const auto* kind : watched_kinds())
+    watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   return watched;
 }
 
-SchedulerState SchedulerState::of(const objects::View& view) {
-  SchedulerState scheduler_state;
-  for (const auto* kind :
-       {&objects::View::kind_of<core::Namespace>(), &objects::View::kind_of<core::Node>(),
-        &objects::View::kind_of<core::Pod>()}) {
+SchedulerState SchedulerState::of(const objects::View& view, Profiles profiles) {
+  SchedulerState state;
+  state.profiles = std::move(profiles);
+  for (const auto* kind : watched_kinds()) {
     view.each(*kind, "", [&](const objects::BoxPtr& box) {
-      if (box->is<core::Pod>())
-        scheduler_state.see_pod(box->as<core::Pod>(), {});
-      else if (box->is<core::Node>())
-        scheduler_state.cluster.put_node(box->as<core::Node>());
-      else
-        scheduler_state.cluster.put_namespace(box->as<core::Namespace>().metadata.name,
-                                              box->as<core::Namespace>().metadata.labels);
+      const auto& metadata = objects::metadata_of(*kind, *box);
+      state.see(objects::key_of(*kind, metadata.namespace_, metadata.name), box, {});
       return true;
     });
   }
-  return scheduler_state;
+  return state;
 }
 
 void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, MonoTime now) {
@@ -84,6 +128,13 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
       cluster.put_namespace(parts.name, now_is->as<core::Namespace>().metadata.labels);
     else
       cluster.remove_namespace(parts.name);
+  } else if (parts.plural == "poddisruptionbudgets") {
+    const auto name = pod_key(parts.namespace_, parts.name);
+    cluster.budgets.erase(name);
+    if (now_is) cluster.budgets[name] = budget_of(now_is->as<policy::PodDisruptionBudget>());
+  } else if (watched_kind(key)) {
+    see_storage(cluster.storage, parts, now_is);
+    queue.wake(now, Queue::PodSet::with_claims);
   }
 }
 
@@ -91,25 +142,54 @@ void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
   auto key = pod_key(pod.metadata.namespace_, pod.metadata.name);
   if (has_ended(pod)) return pod_gone(key, now);
   bool bound = !pod.spec.nodeName.empty();
-  if (!bound && !waits_for_us(pod)) return pod_gone(key, now);
+  if (!bound && !waits_for_us(pod, profiles)) return pod_gone(key, now);
   auto cls = cluster.classes().of(pod);
+  const auto* waited = queue.waiting_pod(key);
+  const NodeName nominated = waited ? waited->nomination.node : NodeName();
+  // The pod has given up room that was kept for it, or has replaced a bound pod with its name.
+  const bool frees_room =
+      waited ? !nominated.empty() &&
+                   nominated != (bound ? pod.spec.nodeName : pod.status.nominatedNodeName)
+             : !bound && cluster.knows(key);
+  if (frees_room) queue.wake(now);
   if (!bound) {
-    cluster.remove_pod(key);  // an earlier pod with the same name was deleted
-    return queue.put(pending(pod, std::move(cls)));
+    auto waiting = pending(pod, std::move(cls));
+    keep_room(waiting);
+    return queue.put(std::move(waiting));
   }
-  bool new_here = queue.find(key) || !cluster.knows(key);
-  cluster.place(key, std::move(cls), pod.spec.nodeName, !pod.metadata.deletionTimestamp.is_zero());
+  const bool new_here = waited || !cluster.knows(key);
+  const auto& started = pod.status.startTime;
+  cluster.nominate(key, nullptr, {});
+  cluster.place(key, std::move(cls), pod.spec.nodeName, !pod.metadata.deletionTimestamp.is_zero(),
+                started.is_zero() ? INT64_MAX : started.unix_s());
   queue.drop(key);
   if (new_here) queue.wake(now, Queue::PodSet::depending_on_other_pods);
 }
 
+// Makes the cluster agree with the nomination in the pod's status.
+void SchedulerState::keep_room(const PendingPod& pod) {
+  const auto key = pod_key(pod.namespace_, pod.name);
+  const auto& [node, for_volumes] = pod.nomination;
+  cluster.nominate(key, pod.cls, for_volumes ? NodeName() : node);
+  if (for_volumes)
+    cluster.place(key, pod.cls, node, false);
+  else
+    cluster.remove_pod(key);
+}
+
 void SchedulerState::pod_gone(const std::string& key, MonoTime now) {
+  const auto* waited = queue.waiting_pod(key);
+  // The other members of a group may have waited because of this pod.
+  const bool held_others =
+      waited && (!waited->nomination.node.empty() || !waited->cls->group.empty());
   queue.drop(key);
-  if (cluster.remove_pod(key)) queue.wake(now);
+  const bool was_nominated = cluster.nominate(key, nullptr, {});
+  if (cluster.remove_pod(key) || was_nominated || held_others) queue.wake(now);
 }
 
 void SchedulerState::settle() {
   cluster.forget_assumed();
+  for (const auto& pod : queue.take_tried()) keep_room(pod);
   queue.give_back();
 }
 

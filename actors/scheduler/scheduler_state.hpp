@@ -8,18 +8,17 @@
 
 #include "actors/objects/view.hpp"
 #include "actors/scheduler/cluster.hpp"
+#include "actors/scheduler/plugins/plugin.hpp"
 #include "actors/scheduler/queue.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::scheduler {
 
-inline constexpr std::string_view scheduler_name = "default-scheduler";
-
 class SchedulerState {
  public:
   // Builds the state from all objects of a view. There are no assumed pods, and every waiting pod
   // is ready to be tried.
-  static SchedulerState of(const objects::View& view);
+  static SchedulerState of(const objects::View& view, Profiles profiles = {});
 
   // Updates one object. `now_is` is its current state, or null if it was deleted. Objects of other
   // kinds are ignored. If an object cannot be decoded, do not call this: what was known about it
@@ -27,14 +26,17 @@ class SchedulerState {
   void see(std::string_view key, const objects::BoxPtr& now_is, MonoTime now);
 
   // Call this between two rounds, when all bindings of the last round have an outcome and the
-  // resulting changes have been passed to see(). Pods that were not bound become ready again.
+  // resulting changes have been passed to see(). Pods that were not bound become ready again, and
+  // nominations that were not written are forgotten.
   void settle();
 
+  Profiles profiles;
   Cluster cluster;
   Queue queue;
 
  private:
   void see_pod(const core::Pod& pod, MonoTime now);
+  void keep_room(const PendingPod& pod);
   void pod_gone(const std::string& key, MonoTime now);
 };
 

@@ -7,6 +7,7 @@
 #include "actors/scheduler/scheduler_actor.hpp"
 #include "actors/scheduler/testing/replica.hpp"
 #include "actors/supervision/system.hpp"
+#include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 
 namespace shoal::scheduler {
@@ -197,6 +198,102 @@ TEST_P(Scheduler, rebuilds_its_state_when_history_is_gone) {
   w.run_dry();
   EXPECT_EQ(w.replica.node_of("second"), "n1");
   EXPECT_EQ(w.replica.node_of("third"), "");
+}
+
+TEST_P(Scheduler, preempts_again_after_a_conflict_and_keeps_the_nomination_across_a_restart) {
+  World w(GetParam());
+  w.replica.node("n1 cpu=2");
+  w.replica.pod("low cpu=1 on=n1");
+  w.replica.pod("high cpu=2 priority=10");
+  w.start();
+  w.replica.pod("low cpu=1 on=n1 changed=yes");
+  EXPECT_FALSE(w.replica.let_in().committed());
+  run_for(*w.system, w.clock, 2s);
+  w.run_dry();
+  const auto pod = [&](const char* name) {
+    return w.replica.view().get<core::Pod>("default", name);
+  };
+  ASSERT_TRUE(pod("low"));
+  EXPECT_FALSE(pod("low")->metadata.deletionTimestamp.is_zero());
+  EXPECT_EQ(pod("low")->status.conditions.at(0).reason, "PreemptionByScheduler");
+  EXPECT_EQ(pod("high")->status.nominatedNodeName, "n1");
+  EXPECT_EQ(w.replica.reports.back().report.message, "Preempted by pod uid-of-high on node n1");
+
+  ASSERT_TRUE(w.system->kill("n1/scheduler").ok());
+  w.replica.pod("small cpu=1");
+  run_for(*w.system, w.clock, 2s);
+  w.run_dry();
+  w.replica.remove_pod("low");
+  run_for(*w.system, w.clock, 2s);
+  w.run_dry();
+  EXPECT_EQ(w.replica.node_of("small"), "");
+  EXPECT_EQ(w.replica.node_of("high"), "n1");
+  EXPECT_EQ(pod("high")->status.nominatedNodeName, "");
+}
+
+TEST_P(Scheduler, deletes_no_victim_for_a_pod_that_was_deleted_meanwhile) {
+  World w(GetParam());
+  w.replica.node("n1 cpu=2");
+  w.replica.pod("low cpu=1 on=n1");
+  w.replica.pod("high cpu=2 priority=10");
+  w.replica.pod("small cpu=1");
+  w.start();
+  w.replica.remove_pod("high");
+  w.run_dry();
+  run_for(*w.system, w.clock, 2s);
+  w.run_dry();
+  EXPECT_TRUE(
+      w.replica.view().get<core::Pod>("default", "low")->metadata.deletionTimestamp.is_zero());
+  EXPECT_EQ(w.replica.node_of("small"), "n1");
+}
+
+TEST_P(Scheduler, requests_volumes_and_binds_the_pod_when_its_claims_are_bound) {
+  World w(GetParam());
+  const std::string common = "storageClassName: late, accessModes: [ReadWriteOnce], ";
+  const std::string volume =
+      " {spec: {" + common +
+      "capacity: {storage: 1Gi}, hostPath: {path: /v}}, status: {phase: Available}}";
+  w.replica.node("n1 cpu=1");
+  w.replica.object("storageclasses late {provisioner: p, volumeBindingMode: WaitForFirstConsumer}");
+  w.replica.object("persistentvolumes a" + volume);
+  for (const std::string name : {"a", "b"})
+    w.replica.object("persistentvolumeclaims " + name + " {spec: {" + common +
+                     "resources: {requests: {storage: 1Gi}}}}");
+  w.replica.pod("db cpu=1 claim=a claim=b");
+  w.start();
+  w.run_dry();
+  const auto view = w.replica.view();
+  ASSERT_TRUE(view.get<core::PersistentVolume>("", "a")->spec.claimRef) << w.explain("db")->message;
+  EXPECT_EQ(view.get<core::PersistentVolume>("", "a")->spec.claimRef->uid, "uid-of-a");
+  auto annotations = view.get<core::PersistentVolumeClaim>("default", "b")->metadata.annotations;
+  EXPECT_EQ(annotations["volume.kubernetes.io/selected-node"], "n1");
+  w.replica.pod("other cpu=1");
+  run_for(*w.system, w.clock, 20s);
+  w.run_dry();
+  EXPECT_EQ(w.pods_on("n1"), 0u);
+
+  w.replica.object("persistentvolumes b" + volume);
+  for (const std::string name : {"a", "b"})
+    w.replica.object("persistentvolumeclaims " + name + " {spec: {volumeName: " + name +
+                     "}, metadata: {annotations: {pv.kubernetes.io/bind-completed: 'yes'}}}");
+  run_for(*w.system, w.clock, 5s);
+  w.run_dry();
+  EXPECT_EQ(w.replica.node_of("db"), "n1");
+}
+
+TEST_P(Scheduler, binds_no_pod_of_a_group_if_one_of_its_nodes_was_taken_meanwhile) {
+  World w(GetParam());
+  for (const char* node : {"n1 cpu=1", "n2 cpu=1"}) w.replica.node(node);
+  for (const char* pod : {"a cpu=1 group=g/2", "b cpu=1 group=g/2"}) w.replica.pod(pod);
+  w.start();
+  ASSERT_EQ(w.replica.waiting(), 1u);
+  w.replica.pod("theirs cpu=1 on=n2");
+  w.run_dry();
+  EXPECT_EQ(w.pods_on("n1"), 0u);
+  w.replica.remove_pod("theirs");
+  run_for(*w.system, w.clock, 2s);
+  w.run_dry();
+  EXPECT_EQ(w.pods_on("n1") + w.pods_on("n2"), 2u);
 }
 
 // Pods are created and deleted, other clients bind pods, proposals are lost, delayed and reordered,

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "actors/objects/key.hpp"
+#include "actors/scheduler/config/config.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
 
@@ -27,10 +28,28 @@ class Story {
     if (verb == "space") return namespace_(rest);
     if (verb == "pass") return now_ += std::chrono::milliseconds(std::stoll(rest)), "";
     if (verb == "schedule") return schedule_all(rest);
-    return "what is " + verb + "?\n";
+    if (verb == "config") return configure(rest);
+    if (verb == "reset") return scheduler_state_ = {}, "";
+    return put_any(line);
   }
 
  private:
+  std::string configure(const std::string& fields) {
+    auto profiles = read_profiles(
+        "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, " + fields +
+        "}");
+    if (!profiles.ok()) return profiles.status().message() + "\n";
+    scheduler_state_.profiles = **profiles;
+    return "";
+  }
+
+  std::string put_any(const std::string& line) {
+    auto object = testing::object_of(line);
+    if (!object.ok()) return object.status().message() + "\n";
+    scheduler_state_.see(object->key, std::make_shared<schema::Box>(std::move(object->box)), now_);
+    return "";
+  }
+
   template <class T>
   std::string put(Result<T> object) {
     if (!object.ok()) return object.status().message() + "\n";
@@ -57,11 +76,12 @@ class Story {
   // `schedule why` also prints the reasons for each node.
   std::string schedule_all(const std::string& options) {
     auto batch = scheduler_state_.queue.take(now_, 1000);
-    auto decisions = schedule(scheduler_state_.cluster, batch, {.seed = 1});
+    auto decisions = schedule(scheduler_state_.cluster, batch,
+                              {.seed = 1, .profiles = &scheduler_state_.profiles});
     std::ostringstream out;
     for (size_t i = 0; i < batch.size(); ++i) {
       auto key = pod_key(batch[i].namespace_, batch[i].name);
-      const auto& [node, diagnosis] = decisions[i];
+      const auto& [node, diagnosis, nomination, victims, volumes] = decisions[i];
       if (!diagnosis) {
         out << batch[i].name << " -> " << node << "\n";
         scheduler_state_.cluster.place(key, batch[i].cls, node, false);
@@ -71,7 +91,13 @@ class Story {
       out << batch[i].name << ": " << diagnosis->message << "\n";
       if (options == "why") explain(*diagnosis, out);
       scheduler_state_.queue.park(key, diagnosis, now_);
+      for (const auto& victim : victims) out << "  deletes " << victim << "\n";
+      for (const auto& [claim, volume] : volumes)
+        out << "  " << claim << " gets " << (volume.empty() ? "a new volume" : volume) << "\n";
+      batch[i].nomination = nomination;
+      scheduler_state_.queue.put(batch[i]);
     }
+    scheduler_state_.settle();
     if (batch.empty()) out << "nothing to do\n";
     return out.str();
   }

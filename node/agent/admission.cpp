@@ -85,30 +85,28 @@ bool is_over(const core::Pod& pod) {
 }  // namespace
 
 void Admission::see_node(const core::Node& node) {
-  node_ = node.metadata.name;
-  cluster_.put_node(node);
+  node_.describe(node);
 }
 
 std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
   const std::string id = scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name);
   auto taken = taken_.find(id);
-  if (is_over(pod) || (taken != taken_.end() && taken->second != pod.metadata.uid)) forget(id);
+  if (is_over(pod) || (taken != taken_.end() && taken->second.uid != pod.metadata.uid)) forget(id);
   if (is_over(pod) || taken_.contains(id)) return {};
-  auto cls = cluster_.classes().of(pod);
+  auto cls = scheduler::class_of(pod);
   if (!runs && pod.status.startTime.is_zero())
-    if (auto no = check(pod, *cls)) return no;
-  cluster_.place(id, std::move(cls), node_, false);
-  taken_[id] = pod.metadata.uid;
+    if (auto no = check(pod, cls)) return no;
+  taken_[id] = {pod.metadata.uid, std::move(cls.requests), std::move(cls.ports)};
+  count(taken_[id], 1);
   return {};
 }
 
 Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) const {
-  const auto* node = cluster_.find(node_);
-  if (!node) return {};
-  if (auto no = check_resources(cls.requests, *node)) return no;
-  if (auto no = refused_by("NodeAffinity", scheduler::node_affinity(cls, *node))) return no;
-  if (auto no = refused_by("NodePorts", scheduler::node_ports(cls, *node))) return no;
-  if (auto no = check_taints(cls, *node)) return no;
+  if (!node_.present) return {};
+  if (auto no = check_resources(cls.requests, node_)) return no;
+  if (auto no = refused_by("NodeAffinity", scheduler::node_affinity(cls, node_))) return no;
+  if (auto no = refused_by("NodePorts", scheduler::node_ports(cls, node_))) return no;
+  if (auto no = check_taints(cls, node_)) return no;
   if (auto no = check_sysctls(pod.spec)) return no;
   if (pod.spec.os && pod.spec.os->name != "linux")
     return Rejection{"PodOSNotSupported",
@@ -117,7 +115,11 @@ Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) 
 }
 
 void Admission::forget(const std::string& id) {
-  if (taken_.erase(id) > 0) cluster_.remove_pod(id);
+  if (const auto taken = taken_.extract(id)) count(taken.mapped(), -1);
+}
+
+void Admission::count(const Taken& taken, int32_t sign) {
+  node_.count({.requests = taken.requests, .ports = taken.ports}, sign);
 }
 
 }  // namespace shoal::agent

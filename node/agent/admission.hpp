@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/scheduler/cluster.hpp"
+#include "actors/scheduler/node_state.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -25,9 +25,16 @@ class Admission {
  private:
   std::optional<Rejection> check(const core::Pod& pod, const scheduler::PodClass& cls) const;
 
-  NodeName node_;
-  scheduler::Cluster cluster_;        // of one node
-  std::map<std::string, Uid> taken_;  // by id
+  // What an admitted pod occupies.
+  struct Taken {
+    Uid uid;
+    scheduler::Resources requests;
+    std::vector<scheduler::HostPort> ports;
+  };
+  void count(const Taken& taken, int32_t sign);
+
+  scheduler::NodeState node_;
+  std::map<std::string, Taken> taken_;  // by id
 };
 
 }  // namespace shoal::agent

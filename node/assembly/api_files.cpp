@@ -6,6 +6,7 @@
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/external_tokens/token_providers.hpp"
 #include "actors/apiserver/tls/pem_file.hpp"
+#include "actors/scheduler/config/config.hpp"
 #include "node/logging/logging.hpp"
 #include "storage/replica/thread_executor.hpp"
 
@@ -87,6 +88,15 @@ Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(const Options&
   if (issuers.empty() && !webhook) return std::shared_ptr<api::ExternalTokens>();
   return std::shared_ptr<api::ExternalTokens>(
       std::make_shared<api::TokenProviders>(std::move(issuers), std::move(webhook)));
+}
+
+Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& options) {
+  constexpr std::string_view flag = "scheduler-config";
+  if (options.scheduler_config.empty()) return std::shared_ptr<const scheduler::Profiles>();
+  SHOAL_ASSIGN(const std::string text, read_setting(flag, options.scheduler_config));
+  auto profiles = scheduler::read_profiles(text);
+  if (!profiles.ok()) return wrong_file(flag, options.scheduler_config, profiles.status());
+  return profiles;
 }
 
 Result<std::shared_ptr<api::AuditLog>> open_audit_log(const Options& options, const Clock& clock,

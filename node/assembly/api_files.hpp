@@ -1,6 +1,6 @@
 #pragma once
-// Creates the parts of the API server that the user describes in files: issuers of tokens, and the
-// audit log. The errors name the flag.
+// Creates the parts of a node that the user describes in files: issuers of tokens, the audit log
+// and the profiles of the scheduler. The errors name the flag.
 
 #include <memory>
 
@@ -12,6 +12,9 @@
 namespace shoal::api {
 class AuditLog;
 }
+namespace shoal::scheduler {
+struct Profiles;
+}
 namespace shoal::metrics {
 class Registry;
 }
@@ -22,6 +25,9 @@ namespace shoal::node {
 Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(const Options& options,
                                                                   const api::Tokens& own,
                                                                   const Clock& clock);
+
+// Returns null if the options name no configuration of the scheduler.
+Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& options);
 
 // Returns null if the options ask for no audit log.
 Result<std::shared_ptr<api::AuditLog>> open_audit_log(const Options& options, const Clock& clock,

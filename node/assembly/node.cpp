@@ -59,7 +59,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name))
       log_event(Severity::warning, "event=unknown_admission_plugin name=" + quoted_text(name));
-  node->make_control_plane();
+  SHOAL_TRY(node->make_control_plane());
   node->listen_to_state();
   node->make_system();
   measure_actors(node->metrics_, [system = node->system_.get()] { return system->tree(); });

@@ -48,7 +48,7 @@ class Node {
   // The steps of start(), in order.
   Status open_state();
   Result<raft::Membership> enter(MemberId member);
-  void make_control_plane();
+  Status make_control_plane();
   void listen_to_state();
   void make_system();
   Status join_links();

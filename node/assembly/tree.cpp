@@ -107,8 +107,9 @@ std::function<void(log::Transaction, Reply<store::Outcome>)> Node::propose() {
       };
 }
 
-void Node::make_control_plane() {
+Status Node::make_control_plane() {
   ControlPlaneSetup setup;
+  SHOAL_ASSIGN(setup.scheduler_profiles, open_profiles(options_));
   setup.api_only = options_.api_only;
   setup.node = options_.name;
   setup.self = state_->member();
@@ -132,6 +133,7 @@ void Node::make_control_plane() {
   setup.warn = [](const std::string& line) { log_event(Severity::warning, line); };
   setup.webhooks = webhooks_;
   control_plane_ = std::make_unique<ControlPlane>(std::move(setup));
+  return {};
 }
 
 Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {

@@ -37,7 +37,8 @@ struct ControlPlaneSetup {
   std::function<cluster::Members()> members;
   uint16_t api_port = 0;
   std::string root_certificate;
-  std::optional<Ipv4Range> service_range;  // for a new cluster
+  std::optional<Ipv4Range> service_range;                         // for a new cluster
+  std::shared_ptr<const scheduler::Profiles> scheduler_profiles;  // null: the default profile
   api::DisabledPlugins disabled_plugins;
   Duration not_ready_toleration = std::chrono::seconds(3);
   Duration unreachable_toleration = std::chrono::seconds(3);

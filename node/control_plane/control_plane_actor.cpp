@@ -103,6 +103,7 @@ std::shared_ptr<const scheduler::SchedulerSetup> ControlPlane::scheduler_setup()
   setup->metrics = setup_.metrics;
   setup->node = setup_.node;
   setup->shard = scheduler_shard;
+  setup->profiles = setup_.scheduler_profiles;
   setup->view = setup_.view;
   setup->cache = setup_.cache;
   setup->changes = changes_of(*setup_.store);

@@ -61,6 +61,12 @@ void add_token_flags(po::options_description& flags) {
       "TokenReviews of authentication.k8s.io/v1");
 }
 
+void add_scheduler_flags(po::options_description& flags) {
+  flags.add_options()("scheduler-config", po::value<std::string>(),
+                      "file with a KubeSchedulerConfiguration: profiles of the scheduler. Use the "
+                      "same on all nodes, because any of them can run the scheduler");
+}
+
 void add_audit_flags(po::options_description& flags) {
   auto text = [] { return po::value<std::string>(); };
   auto number = [] { return po::value<uint32_t>(); };
@@ -153,6 +159,7 @@ po::options_description described() {
                                                  "error, warn, info or debug (default: info)");
   add_token_flags(flags);
   add_audit_flags(flags);
+  add_scheduler_flags(flags);
   add_api_flags(flags);
   return flags;
 }
@@ -338,6 +345,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   set_text(given, "client-ca-file", o.client_ca_file);
   set_text(given, "authentication-config", o.authentication_config);
   set_text(given, "authentication-token-webhook-config-file", o.token_webhook_config_file);
+  set_text(given, "scheduler-config", o.scheduler_config);
   set_text(given, "audit-policy-file", o.audit_policy_file);
   set_text(given, "audit-log-path", o.audit_log_path);
   set_number(given, "audit-log-maxage", o.audit_log_max_age_days);

@@ -62,6 +62,7 @@ Result<PlannedWrite> plan_bind(const WriteContext& context, const objects::View&
   SHOAL_TRY(admit(request));
   auto& value = change.planned.object.as<core::Pod>();
   value.spec.nodeName = node;
+  value.status.nominatedNodeName.clear();
   for (const auto& [key, label] : binding.as<core::Binding>().metadata.labels)
     value.metadata.labels[key] = label;
   set_scheduled(value, context.now);

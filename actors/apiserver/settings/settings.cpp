@@ -69,6 +69,15 @@ std::optional<bool> Settings::boolean(std::string_view name) {
   return std::nullopt;
 }
 
+std::optional<int64_t> Settings::integer(std::string_view name, int64_t min, int64_t max) {
+  const json::Value* value = find(name);
+  if (!value) return std::nullopt;
+  if (value->is_integer() && value->integer() >= min && value->integer() <= max)
+    return value->integer();
+  refuse(name, "must be an integer from " + std::to_string(min) + " to " + std::to_string(max));
+  return std::nullopt;
+}
+
 void Settings::object(std::string_view name, const Read& read) {
   const json::Value* value = find(name);
   if (!value) return;

@@ -28,6 +28,9 @@ class Settings {
   std::optional<std::string> optional_text(std::string_view name);
   std::vector<std::string> texts(std::string_view name);
   std::optional<bool> boolean(std::string_view name);
+  // Refuses a number that is less than `min` or greater than `max`, and returns nothing for it.
+  std::optional<int64_t> integer(std::string_view name, int64_t min, int64_t max);
+  bool has(std::string_view name) { return find(name) != nullptr; }
   // Calls `read` for the object in the field, if there is one, or for each object of a list.
   void object(std::string_view name, const Read& read);
   void each(std::string_view name, const Read& read);

@@ -18,11 +18,20 @@ class InterPodAffinity final : public Relation {
     for (const auto& term : pod.near) near_.emplace_back(cluster.topology(term.topology_key));
     for (const auto& term : pod.apart) apart_.emplace_back(cluster.topology(term.topology_key));
     is_its_own_neighbour_ = wants_near(pod);
-    for (size_t node = 0; node < cluster.nodes().size(); ++node)
-      for (const auto& [id, same] : cluster.nodes()[node]->classes) add(*same.cls, node, same.pods);
+    for (const auto& [id, placed] : related_classes())
+      for (const auto& [name, on] : placed->nodes)
+        if (on.node->present) add(*placed->cls, on.node->position, on.pods.all);
   }
 
-  Verdict check(size_t node) const override {
+  bool fits(const NodeState& state) const override {
+    const size_t node = state.position;
+    return is_near(node) &&
+           std::ranges::none_of(apart_, [&](const auto& counts) { return counts.at(node) > 0; }) &&
+           std::ranges::none_of(refused_, [&](const auto& by) { return by.second.at(node) > 0; });
+  }
+
+  Verdict check(const NodeState& state) const override {
+    const size_t node = state.position;
     if (!is_near(node)) return Refusal{{"node(s) didn't match pod affinity rules"}, false, ""};
     for (const auto& counts : apart_)
       if (counts.at(node) > 0)
@@ -34,15 +43,27 @@ class InterPodAffinity final : public Relation {
     return {};
   }
 
-  int64_t score(size_t node) const override {
+  int64_t score(const NodeState& node) const override {
     int64_t sum = 0;
-    for (const auto& [key, counts] : wishes_) sum += counts.at(node);
+    for (const auto& [key, counts] : wishes_) sum += counts.at(node.position);
     return sum;
   }
 
-  void placed(const PodClass& pod, size_t node) override { add(pod, node, 1); }
+  void count(const PodClass& pod, size_t node, PodCount pods) override { add(pod, node, pods.all); }
 
  private:
+  // The classes that the pod may select, and those that may select it.
+  std::map<uint64_t, const PlacedClass*> related_classes() const {
+    std::map<uint64_t, const PlacedClass*> related;
+    const auto include = [&](const ClassIndex::Found& found) {
+      for (const auto* placed : found) related[placed->cls->id] = placed;
+    };
+    include(cluster_.placed().selecting(pod_.labels));
+    for (const auto* terms : {&pod_.near, &pod_.apart, &pod_.prefer})
+      for (const auto& term : *terms) include(cluster_.placed().selected_by(term.pods));
+    return related;
+  }
+
   // A pod counts as a neighbour only if all terms select it.
   bool wants_near(const PodClass& other) const {
     return std::all_of(pod_.near.begin(), pod_.near.end(),

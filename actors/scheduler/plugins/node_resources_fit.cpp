@@ -22,11 +22,6 @@ int64_t or_zero(const int64_t* amount) {
   return amount ? *amount : 0;
 }
 
-int64_t free_share(int64_t wanted, int64_t allocatable) {
-  if (allocatable <= 0 || wanted > allocatable) return 0;
-  return (allocatable - wanted) * score_max / allocatable;
-}
-
 }  // namespace
 
 Verdict node_resources_fit(const PodClass& pod, const NodeState& node) {
@@ -44,15 +39,24 @@ Verdict node_resources_fit(const PodClass& pod, const NodeState& node) {
   return std::move(fit.refusal);
 }
 
-// LeastAllocated: prefers nodes that would have the most free cpu and memory. Both have the same
-// weight.
-int64_t least_allocated_score(const PodClass& pod, const NodeState& node) {
-  int64_t cpu =
-      free_share(node.assumed.cpu_milli + pod.assumed.cpu_milli, node.allocatable.cpu_milli);
-  int64_t memory = free_share(node.assumed.memory_bytes + pod.assumed.memory_bytes,
-                              node.allocatable.memory_bytes);
-  int64_t known = (node.allocatable.cpu_milli > 0) + (node.allocatable.memory_bytes > 0);
-  return known ? (cpu + memory) / known : 0;
+int64_t AllocationScore::operator()(const PodClass& pod, const NodeState& node) const {
+  int64_t sum = 0, weights = 0;
+  const auto add = [&](int64_t weight, int64_t used, int64_t allocatable) {
+    if (weight == 0 || allocatable <= 0) return;
+    used = std::min(used, allocatable);
+    sum += weight * ((most_allocated ? used : allocatable - used) * score_max / allocatable);
+    weights += weight;
+  };
+  const auto& all = node.allocatable;
+  add(cpu_weight, node.assumed.cpu_milli + pod.assumed.cpu_milli, all.cpu_milli);
+  add(memory_weight, node.assumed.memory_bytes + pod.assumed.memory_bytes, all.memory_bytes);
+  add(ephemeral_weight, node.used.ephemeral_bytes + pod.requests.ephemeral_bytes,
+      all.ephemeral_bytes);
+  // An extended resource counts only for pods that request it.
+  for (const auto& [name, weight] : other_weights)
+    if (const auto* wanted = pod.requests.others.get(name))
+      add(weight, or_zero(node.used.others.get(name)) + *wanted, or_zero(all.others.get(name)));
+  return weights ? sum / weights : 0;
 }
 
 }  // namespace shoal::scheduler

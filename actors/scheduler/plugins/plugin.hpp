@@ -5,9 +5,9 @@
 // All are pure.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +24,12 @@ struct Refusal {
   std::string detail;                // for `shoal why`; not part of the message
 };
 using Verdict = std::optional<Refusal>;  // nothing: the node fits
+
+// A check that does not depend on the node. Returns why the pod cannot run anywhere, or nothing.
+struct Precondition {
+  std::string_view name;
+  std::optional<std::string> (*check)(const Cluster& cluster, const PodClass& pod);
+};
 
 struct LocalFilter {
   std::string_view name;
@@ -45,18 +51,21 @@ struct LocalScore {
   std::string_view name;
   int64_t weight;
   Scale scale;
-  int64_t (*score)(const PodClass& pod, const NodeState& node);
+  std::function<int64_t(const PodClass& pod, const NodeState& node)> score;
 };
 inline constexpr size_t local_scores_max = 4;
 
 class Relation {
  public:
   virtual ~Relation() = default;
-  // `node` is a position in Cluster::nodes().
-  virtual Verdict check(size_t node) const = 0;
-  virtual int64_t score(size_t node) const = 0;
-  // Records that another pod of class `pod` was placed on this node.
-  virtual void placed(const PodClass& pod, size_t node) = 0;
+  // `node` may be a copy of a node of the cluster with other pods; count() was called for those.
+  virtual Verdict check(const NodeState&) const { return {}; }
+  // Like check(), for relations that are faster if they need not give reasons.
+  virtual bool fits(const NodeState& node) const { return !check(node); }
+  // Only called for nodes that fit.
+  virtual int64_t score(const NodeState&) const { return 0; }
+  // Records that pods of a class were added to the node at this position, or removed from it.
+  virtual void count(const PodClass&, size_t /*node*/, PodCount) {}
 };
 
 struct RelationRow {
@@ -65,12 +74,30 @@ struct RelationRow {
   Scale scale;
   // Returns null if the relation never affects pods of this class, wherever other pods are placed.
   std::unique_ptr<Relation> (*prepare)(const Cluster& cluster, const PodClass& pod);
+  bool filters = true;  // false: only its score is used
 };
 
-// All filters, scores and relations, in the order in which filters run. Names and weights are those
-// of kube-scheduler.
-std::span<const LocalFilter> local_filters();
-std::span<const LocalScore> local_scores();  // at most local_scores_max
-std::span<const RelationRow> relations();
+inline constexpr std::string_view scheduler_name = "default-scheduler";
+
+// The plugins for the pods with one spec.schedulerName. Filters run in the order of the lists.
+// Scores with the weight 0 are not computed.
+struct Profile {
+  std::string name;
+  std::vector<Precondition> preconditions;
+  std::vector<LocalFilter> filters;
+  std::vector<LocalScore> scores;  // at most local_scores_max
+  std::vector<RelationRow> relations;
+  bool preempts = true;
+  size_t nodes_to_score_percent = 0;  // 0: depends on the size of the cluster
+};
+
+// All plugins, with the names and weights that they have in kube-scheduler.
+const Profile& default_profile();
+
+struct Profiles {
+  std::vector<Profile> all{default_profile()};
+  // Returns null if pods with this spec.schedulerName belong to another scheduler.
+  const Profile* find(std::string_view name) const;
+};
 
 }  // namespace shoal::scheduler

@@ -1,41 +1,54 @@
 #include "actors/scheduler/plugins/plugins.hpp"
 
-#include <array>
-
 namespace shoal::scheduler {
-namespace {
 
-constexpr std::array filters{
-    LocalFilter{"NodeUnschedulable", node_unschedulable},
-    LocalFilter{"TaintToleration", taint_toleration},
-    LocalFilter{"NodeAffinity", node_affinity},
-    LocalFilter{"NodePorts", node_ports},
-    LocalFilter{"NodeResourcesFit", node_resources_fit},
-};
-
-constexpr std::array scores{
-    LocalScore{"TaintToleration", 3, Scale::down_from_max, taint_toleration_score},
-    LocalScore{"NodeAffinity", 2, Scale::up_to_max, node_affinity_score},
-    LocalScore{"NodeResourcesFit", 1, Scale::none, least_allocated_score},
-    LocalScore{"NodeResourcesBalancedAllocation", 1, Scale::none, balanced_allocation_score},
-};
-static_assert(scores.size() <= local_scores_max);
-
-constexpr std::array related{
-    RelationRow{"PodTopologySpread", 2, Scale::spread, pod_topology_spread},
-    RelationRow{"InterPodAffinity", 2, Scale::between, inter_pod_affinity},
-};
-
-}  // namespace
-
-std::span<const LocalFilter> local_filters() {
-  return filters;
+const Profile& default_profile() {
+  static const Profile profile{
+      .name = std::string(scheduler_name),
+      .preconditions =
+          {
+              {"VolumeBinding", unusable_claim},
+              {"DynamicResources", dynamic_resources},
+          },
+      .filters =
+          {
+              {"NodeUnschedulable", node_unschedulable},
+              {"TaintToleration", taint_toleration},
+              {"NodeAffinity", node_affinity},
+              {"NodePorts", node_ports},
+              {"NodeResourcesFit", node_resources_fit},
+          },
+      .scores =
+          {
+              {"TaintToleration", 3, Scale::down_from_max, taint_toleration_score},
+              {"NodeAffinity", 2, Scale::up_to_max, node_affinity_score},
+              {"NodeResourcesFit", 1, Scale::none, AllocationScore{}},
+              {"NodeResourcesBalancedAllocation", 1, Scale::none, balanced_allocation_score},
+          },
+      .relations = {
+          {"VolumeRestrictions", 0, Scale::none, volume_restrictions},
+          {"NodeVolumeLimits", 0, Scale::none, node_volume_limits},
+          {"VolumeBinding", 1, Scale::none, volume_binding},
+          {"VolumeZone", 0, Scale::none, volume_zone},
+          {"PodTopologySpread", 2, Scale::spread, pod_topology_spread},
+          {"InterPodAffinity", 2, Scale::between, inter_pod_affinity},
+          {"ImageLocality", 1, Scale::none, image_locality, false},
+      }};
+  return profile;
 }
-std::span<const LocalScore> local_scores() {
-  return scores;
+
+const Profile* Profiles::find(std::string_view name) const {
+  if (name.empty()) name = scheduler_name;
+  for (const auto& profile : all)
+    if (profile.name == name) return &profile;
+  return nullptr;
 }
-std::span<const RelationRow> relations() {
-  return related;
+
+// Without this check, the pod would start without its devices.
+std::optional<std::string> dynamic_resources(const Cluster&, const PodClass& pod) {
+  if (!pod.claims_devices) return {};
+  return "pod has spec.resourceClaims, but this scheduler cannot allocate ResourceClaims; request "
+         "the devices as extended resources, or set spec.schedulerName to another scheduler";
 }
 
 }  // namespace shoal::scheduler

@@ -17,7 +17,8 @@ namespace {
 struct Spread {
   const SpreadTerm* term;
   PlaceCounts counts;
-  std::vector<char> node_counts;   // for each node: whether its pods count
+  // For each node: whether its pods count. Empty if those of all nodes do.
+  std::vector<char> node_counts;
   std::vector<char> place_counts;  // for each domain: whether it contains such a node
   int64_t places = 0;
   int64_t fewest = 0;
@@ -28,7 +29,16 @@ struct Spread {
   Spread(const SpreadTerm& t, const Topology& topology)
       : term(&t), counts(topology), place_counts(static_cast<size_t>(topology.domains)) {}
 
+  void add(size_t node, PodCount pods) {
+    if (node_counts.empty() || node_counts[node]) counts.add(node, pods.staying);
+  }
+
+  bool is_too_full(size_t node) const {
+    return counts.at(node) + counts_itself - fewest > term->max_skew;
+  }
+
   void find_fewest() {
+    if (!term->required) return;
     bool any = false;
     for (size_t place = 0; place < place_counts.size(); ++place) {
       if (!place_counts[place]) continue;
@@ -52,14 +62,22 @@ class PodTopologySpread final : public Relation {
       spread.counts_itself = is_counted(term, pod, pod);
       all_keys_ |= !term.by_owner;
     }
-    for (auto& spread : spreads_) choose_nodes(cluster, spread);
-    for (size_t node = 0; node < cluster.nodes().size(); ++node)
-      for (const auto& [id, same] : cluster.nodes()[node]->classes)
-        add(*same.cls, node, same.pods - same.leaving);
-    for (auto& spread : spreads_) spread.find_fewest();
+    for (auto& spread : spreads_) {
+      choose_nodes(cluster, spread);
+      spread.weight = std::log(static_cast<double>(spread.places + 2));
+      count_placed(cluster.placed(), spread);
+      spread.find_fewest();
+    }
   }
 
-  Verdict check(size_t node) const override {
+  bool fits(const NodeState& node) const override {
+    return std::ranges::all_of(spreads_, [at = node.position](const Spread& spread) {
+      return !spread.term->required || (spread.counts.has_place(at) && !spread.is_too_full(at));
+    });
+  }
+
+  Verdict check(const NodeState& state) const override {
+    const size_t node = state.position;
     for (const auto& spread : spreads_) {
       if (!spread.term->required) continue;
       if (!spread.counts.has_place(node))
@@ -67,8 +85,7 @@ class PodTopologySpread final : public Relation {
             {"node(s) didn't match pod topology spread constraints (missing required label)"},
             false,
             "label " + spread.term->topology_key};
-      int64_t after = spread.counts.at(node) + spread.counts_itself;
-      if (after - spread.fewest > spread.term->max_skew)
+      if (spread.is_too_full(node))
         return Refusal{{"node(s) didn't match pod topology spread constraints"},
                        true,
                        spread.term->topology_key + ": " + std::to_string(spread.counts.at(node)) +
@@ -77,7 +94,8 @@ class PodTopologySpread final : public Relation {
     return {};
   }
 
-  int64_t score(size_t node) const override {
+  int64_t score(const NodeState& state) const override {
+    const size_t node = state.position;
     double sum = 0;
     for (const auto& spread : spreads_) {
       if (spread.term->required) continue;
@@ -90,14 +108,26 @@ class PodTopologySpread final : public Relation {
     return std::llround(sum);
   }
 
-  void placed(const PodClass& pod, size_t node) override {
-    add(pod, node, 1);
-    for (auto& spread : spreads_)
-      if (spread.term->required) spread.find_fewest();
+  void count(const PodClass& other, size_t node, PodCount pods) override {
+    for (auto& spread : spreads_) {
+      if (!is_counted(*spread.term, pod_, other)) continue;
+      spread.add(node, pods);
+      spread.find_fewest();
+    }
   }
 
  private:
+  bool counts_all_nodes(const SpreadTerm& term) const {
+    if (term.within_affinity && (pod_.required_nodes || !pod_.node_selector.empty())) return false;
+    return !term.within_taints && (!term.required || spreads_.size() == 1);
+  }
+
   void choose_nodes(const Cluster& cluster, Spread& spread) {
+    if (counts_all_nodes(*spread.term)) {
+      spread.place_counts.assign(spread.place_counts.size(), true);
+      spread.places = std::ssize(spread.place_counts);
+      return;
+    }
     for (size_t at = 0; at < cluster.nodes().size(); ++at) {
       const auto& node = *cluster.nodes()[at];
       bool counts = spread.counts.has_place(at);
@@ -111,13 +141,16 @@ class PodTopologySpread final : public Relation {
       spread.places += !place;
       place = true;
     }
-    spread.weight = std::log(static_cast<double>(spread.places + 2));
   }
 
-  void add(const PodClass& other, size_t node, int64_t amount) {
-    for (auto& spread : spreads_)
-      if (spread.node_counts[node] && is_counted(*spread.term, pod_, other))
-        spread.counts.add(node, amount);
+  void count_placed(const ClassIndex& index, Spread& spread) const {
+    const auto& term = *spread.term;
+    for (const auto* placed :
+         term.by_owner ? index.owned_by(pod_.owner) : index.selected_by(term.pods)) {
+      if (!is_counted(term, pod_, *placed->cls)) continue;
+      for (const auto& [name, on] : placed->nodes)
+        if (on.node->present) spread.add(on.node->position, on.pods);
+    }
   }
 
   const PodClass& pod_;

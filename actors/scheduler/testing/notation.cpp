@@ -4,11 +4,18 @@
 #include <map>
 #include <sstream>
 
+#include "actors/objects/codec.hpp"
+#include "actors/objects/key.hpp"
+#include "actors/scheduler/pod_class.hpp"
+#include "schema/kinds/kinds.hpp"
+#include "schema/walk/defaults.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/yaml/yaml.hpp"
 
 namespace shoal::scheduler::testing {
 namespace {
+
+constexpr const char* image_name = "registry.example/main:1";
 
 using Meaning = std::function<void(const std::string&)>;
 
@@ -60,6 +67,11 @@ Result<core::Node> node_of(std::string_view line) {
   auto amount = [&](const char* name) {
     return [&amounts, name](const std::string& text) { amounts[name] = quantity(text); };
   };
+  auto image = [&](const std::string& size) {
+    auto& held = node.status.images.emplace_back();
+    held.names = {image_name};
+    held.sizeBytes = quantity(size).value();
+  };
   auto& labels = node.metadata.labels;
   node.metadata.name = read_words(
       words,
@@ -67,6 +79,7 @@ Result<core::Node> node_of(std::string_view line) {
        {"memory", amount("memory")},
        {"pods", amount("pods")},
        {"gpu", amount("example.com/gpu")},
+       {"image", image},
        {"zone", [&](const std::string& zone) { labels["topology.kubernetes.io/zone"] = zone; }}},
       labels);
   node.metadata.uid = "uid-of-" + node.metadata.name;
@@ -82,7 +95,7 @@ Result<core::Pod> pod_of(std::string_view line) {
   meta.namespace_ = "default";
   auto& container = pod.spec.containers.emplace_back();
   container.name = "main";
-  container.image = "registry.example/main:1";
+  container.image = image_name;
   auto amount = [&](const char* name) {
     return [&container, name](const std::string& text) {
       container.resources.requests[name] = quantity(text);
@@ -96,6 +109,14 @@ Result<core::Pod> pod_of(std::string_view line) {
   auto port = [&](const std::string& text) {
     container.ports.emplace_back().hostPort = std::stoi(text);
   };
+  auto claim = [&](const std::string& name) {
+    auto& volume = pod.spec.volumes.emplace_back();
+    volume.name = volume.persistentVolumeClaim.emplace().claimName = name;
+  };
+  auto group = [&](const std::string& text) {
+    meta.annotations[group_annotation] = text.substr(0, text.find('/'));
+    meta.annotations[group_min_annotation] = text.substr(text.find('/') + 1);
+  };
   meta.name = read_words(
       words,
       {{"cpu", amount("cpu")},
@@ -106,6 +127,12 @@ Result<core::Pod> pod_of(std::string_view line) {
        {"on", [&](const std::string& text) { pod.spec.nodeName = text; }},
        {"owner", own},
        {"port", port},
+       {"claim", claim},
+       {"group", group},
+       {"started",
+        [&](const std::string& text) {
+          pod.status.startTime = api::Time::from_unix_s(std::stoll(text));
+        }},
        {"priority", [&](const std::string& text) { pod.spec.priority = std::stoi(text); }},
        {"phase", [&](const std::string& text) { pod.status.phase = text; }},
        {"created",
@@ -120,6 +147,26 @@ Result<core::Pod> pod_of(std::string_view line) {
   SHOAL_TRY(read_spec(spec, more));
   pod.spec = std::move(more);
   return pod;
+}
+
+Result<AnyObject> object_of(std::string_view line) {
+  auto [words, fields] = split(line);
+  std::string plural, name;
+  std::istringstream{std::string(words)} >> plural >> name;
+  for (const schema::Kind& kind : kinds()) {
+    if (kind.plural != plural) continue;
+    schema::Box box(*kind.structure);
+    SHOAL_ASSIGN(auto tree, yaml::parse(fields));
+    SHOAL_TRY(schema::decode_json_tree(tree, *kind.structure, box.get(),
+                                       {schema::Strictness::strict, false}));
+    schema::apply_defaults(*kind.structure, box.get());
+    auto& meta = objects::metadata_of(kind, box);
+    meta.name = name;
+    meta.uid = "uid-of-" + name;
+    if (kind.namespaced) meta.namespace_ = "default";
+    return AnyObject{&kind, objects::key_of(kind, "default", name), std::move(box)};
+  }
+  return Status(Code::invalid, "unknown resource " + plural);
 }
 
 }  // namespace shoal::scheduler::testing

@@ -8,6 +8,7 @@
 
 #include <string_view>
 
+#include "schema/descriptor/box.hpp"
 #include "schema/kinds/node.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/vocab/result.hpp"
@@ -15,11 +16,19 @@
 namespace shoal::scheduler::testing {
 
 // Every node gets the label kubernetes.io/hostname; zone=a adds topology.kubernetes.io/zone. The
-// defaults are cpu=8 memory=32Gi pods=110.
+// defaults are cpu=8 memory=32Gi pods=110. image=BYTES gives it the image that all pods use.
 Result<core::Node> node_of(std::string_view words);
 // The namespace is `default` unless ns= is given. Other words: memory=, storage=, port= (a host
-// port), priority=, created= (in seconds), phase=, owner= (uid of the controller), leaving (being
-// deleted).
+// port), priority=, claim=, group=NAME/MIN_COUNT, started= and created= (in seconds),
+// phase=, owner= (uid of the controller), leaving (being deleted).
 Result<core::Pod> pod_of(std::string_view words);
+
+// Any other object, as its plural, its name and YAML: `storageclasses fast {provisioner: x}`.
+struct AnyObject {
+  const schema::Kind* kind;
+  std::string key;
+  schema::Box box;
+};
+Result<AnyObject> object_of(std::string_view words);
 
 }  // namespace shoal::scheduler::testing

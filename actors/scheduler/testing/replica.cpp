@@ -68,6 +68,11 @@ void Replica::pod(std::string_view words) {
   put(objects::View::kind_of<core::Pod>(), schema::Box::of(std::move(pod)), on);
 }
 
+void Replica::object(std::string_view words) {
+  const auto object = object_of(words);
+  put(*object->kind, object->box, {});
+}
+
 void Replica::remove_pod(const std::string& name) {
   log::Transaction transaction;
   auto& write = transaction.writes.emplace_back();

@@ -23,6 +23,7 @@ class Replica {
   // These write as another client, each in one transaction. `words` are lines as in notation.hpp.
   void node(std::string_view words);
   void pod(std::string_view words);
+  void object(std::string_view words);
   void remove_pod(const std::string& name);
   store::Outcome commit(log::Transaction transaction);
 

@@ -1,0 +1,44 @@
+#pragma once
+// ClassIndex finds the placed pods that may matter to a new pod, so that affinity and spreading
+// cost time for these pods only, and not for all pods of the cluster. A search may return more
+// classes than match, but never fewer. Not thread safe; pure.
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/scheduler/node_state.hpp"
+
+namespace shoal::scheduler {
+
+// The nodes that have pods of one class.
+struct PlacedClass {
+  struct OnNode {
+    const NodeState* node = nullptr;  // may not be present
+    PodCount pods;
+  };
+  ClassPtr cls;
+  std::map<NodeName, OnNode> nodes;
+};
+
+class ClassIndex {
+ public:
+  // `node` must stay at its address while it has pods.
+  void count(const ClassPtr& cls, const NodeState& node, PodCount pods);
+
+  // The results are valid until the next call of count(), and contain each class once.
+  using Found = std::vector<const PlacedClass*>;
+  Found selected_by(const schema::LabelSelector& selector) const;
+  Found owned_by(const Uid& owner) const;
+  // Classes with a term of affinity or anti-affinity that may select a pod with these labels.
+  Found selecting(const Labels& labels) const;
+
+ private:
+  Found find(const std::vector<std::string>& keys) const;
+
+  std::map<uint64_t, PlacedClass> classes_;  // by PodClass::id
+  std::map<std::string, std::map<uint64_t, const PlacedClass*>> by_key_;
+};
+
+}  // namespace shoal::scheduler

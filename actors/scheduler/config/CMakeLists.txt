@@ -1,0 +1,2 @@
+# Reads a KubeSchedulerConfiguration.
+shoal_module(scheduler_config PURE LINKS vocab scheduler settings)

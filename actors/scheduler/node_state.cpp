@@ -1,0 +1,35 @@
+#include "actors/scheduler/node_state.hpp"
+
+#include "schema/kinds/node.hpp"
+
+namespace shoal::scheduler {
+
+bool NodeState::describe(const core::Node& node) {
+  Resources offered = resources_of(node.status.allocatable);
+  const auto* limit = node.status.allocatable.get("pods");
+  const int64_t offered_pods = limit ? limit->value() : 0;
+  if (present && labels == node.metadata.labels && taints == node.spec.taints &&
+      unschedulable == node.spec.unschedulable && allocatable == offered &&
+      pods_max == offered_pods)
+    return false;
+  present = true;
+  name = node.metadata.name;
+  labels = node.metadata.labels;
+  taints = node.spec.taints;
+  unschedulable = node.spec.unschedulable;
+  allocatable = std::move(offered);
+  pods_max = offered_pods;
+  return true;
+}
+
+void NodeState::count(const PodClass& pod, int32_t sign) {
+  sign > 0 ? used += pod.requests : used -= pod.requests;
+  assumed.cpu_milli += sign * pod.assumed.cpu_milli;
+  assumed.memory_bytes += sign * pod.assumed.memory_bytes;
+  pods += sign;
+  for (const auto& port : pod.ports) add_to_counter(ports, port, sign);
+  for (const auto& disk : pod.disks) add_to_counter(disks, disk, sign);
+  for (const auto& claim : pod.claims) add_to_counter(claims, claim.key, sign);
+}
+
+}  // namespace shoal::scheduler

@@ -1,0 +1,140 @@
+#include "actors/scheduler/preemption.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace shoal::scheduler {
+
+struct Preemption::Victim {
+  std::string_view key;
+  const PlacedPod* pod;
+  bool leaving;
+  bool violates_budget = false;
+
+  // Pods are spared in this order.
+  auto rank() const {
+    return std::tuple(leaving, !violates_budget, -int64_t{pod->cls->priority}, pod->started_unix_s,
+                      key);
+  }
+};
+
+struct Preemption::Candidate {
+  const NodeState* node;
+  std::vector<Victim> victims;
+
+  auto violations() const { return std::ranges::count_if(victims, &Victim::violates_budget); }
+
+  // The best node has the fewest violations, then the least important victims, then the fewest
+  // victims, and then those that started last.
+  auto cost() const {
+    std::pair<int64_t, int64_t> highest{INT64_MIN, 0};  // priority, negated start time
+    int64_t priorities = 0;
+    for (const auto& victim : victims) {
+      const int64_t priority = victim.pod->cls->priority;
+      highest = std::max(highest, {priority, -victim.pod->started_unix_s});
+      priorities += priority - INT32_MIN;  // so that a negative priority does not lower the sum
+    }
+    return std::tuple(violations(), highest.first, priorities, victims.size(), highest.second);
+  }
+};
+
+// Adds the victims to `disruptions`, and marks those for which a budget does not suffice.
+void Preemption::mark_violations(std::vector<Victim>& victims, Disruptions& disruptions) const {
+  const auto& budgets = cluster_.budgets;
+  for (auto& victim : victims) {
+    victim.violates_budget = false;
+    if (victim.leaving) continue;
+    const std::string prefix = victim.pod->cls->namespace_ + "/";
+    for (auto at = budgets.lower_bound(prefix);
+         at != budgets.end() && at->first.starts_with(prefix); ++at) {
+      const auto& [key, budget] = *at;
+      if (budget.pods.matches(victim.pod->cls->labels))
+        victim.violates_budget |= ++disruptions[key] > budget.disruptions_allowed;
+    }
+  }
+}
+
+std::vector<Preemption::Victim> Preemption::possible_victims(const NodeState& node,
+                                                             int32_t priority) const {
+  std::vector<Victim> victims;
+  if (!cluster_.has_pods_below(priority)) return victims;
+  for (const auto& [key, pod] : cluster_.pods_on(node))
+    if (pod->cls->priority < priority && !pod->assumed)
+      victims.push_back({key, pod, pod->leaving || preempted_.contains(key)});
+  // The least important pods get the disruptions that a budget allows.
+  std::ranges::sort(victims, std::greater(), &Victim::rank);
+  auto disruptions = disruptions_;
+  mark_violations(victims, disruptions);
+  std::ranges::sort(victims, {}, &Victim::rank);
+  return victims;
+}
+
+// Removes all possible victims from a copy of the node, and puts back each one that can stay.
+std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const NodeState& node,
+                                                          Histogram& reasons) const {
+  const auto possible = possible_victims(node, choice.pod().priority);
+  if (possible.empty()) {
+    ++reasons["No preemption victims found for incoming pod"];
+    return {};
+  }
+  NodeState trial = node;
+  const auto count = [&](const Victim& victim, int32_t sign) {
+    const auto& pod = *victim.pod;
+    trial.count(*pod.cls, sign);
+    choice.count(*pod.cls, node.position, sign > 0 ? pod.count() : -pod.count());
+  };
+  for (const auto& victim : possible) count(victim, -1);
+  if (const auto verdict = choice.check(trial)) {
+    for (const auto& reason : verdict->reasons) ++reasons[reason];
+    for (const auto& victim : possible) count(victim, 1);
+    return {};
+  }
+  Candidate candidate{&node, {}};
+  for (const auto& victim : possible) {
+    count(victim, 1);
+    if (!choice.check(trial)) continue;
+    count(victim, -1);
+    candidate.victims.push_back(victim);
+  }
+  for (const auto& victim : candidate.victims) count(victim, 1);
+  std::erase_if(candidate.victims, [](const Victim& victim) { return victim.leaving; });
+  auto disruptions = disruptions_;
+  mark_violations(candidate.victims, disruptions);
+  return candidate;
+}
+
+Preemption::Outcome Preemption::accept(Candidate candidate) {
+  mark_violations(candidate.victims, disruptions_);
+  Outcome outcome;
+  outcome.node = candidate.node->name;
+  for (const auto& victim : candidate.victims)
+    preempted_.insert(outcome.victims.emplace_back(victim.key));
+  outcome.message = "found a potential placement for pod on node " + outcome.node +
+                    ", preempting " + std::to_string(outcome.victims.size()) + " victims";
+  return outcome;
+}
+
+Preemption::Outcome Preemption::run(Choice& choice, const std::vector<RefusedNode>& refused,
+                                    const NodeName& nominated, uint64_t seed) {
+  if (const auto* node = cluster_.find(nominated)) {
+    Histogram ignored;
+    if (const auto same = try_node(choice, *node, ignored); same && same->victims.empty())
+      return {"not eligible due to a terminating pod on the nominated node.", nominated, {}};
+  }
+  const auto& nodes = cluster_.nodes();
+  Histogram reasons;
+  std::optional<Candidate> best;
+  for (size_t i = 0, found = 0; i < nodes.size(); ++i) {
+    const size_t at = (seed % nodes.size() + i) % nodes.size();
+    if (!refused[at].resolvable) {
+      ++reasons[preemption_not_helpful];
+    } else if (auto candidate = try_node(choice, *nodes[at], reasons)) {
+      if (!best || candidate->cost() < best->cost()) best = std::move(candidate);
+      if (++found >= preemption_candidates_max && best->violations() == 0) break;
+    }
+  }
+  if (!best) return {fit_error(nodes.size(), reasons), {}, {}};
+  return accept(std::move(*best));
+}
+
+}  // namespace shoal::scheduler
