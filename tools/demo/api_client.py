@@ -59,6 +59,14 @@ class Api:
             raise OSError(f"GET {path}: {status} {found.get('message', '') if found else ''}")
         return found
 
+    def text(self, path):
+        """The body of an answer that is not JSON, such as that of /metrics."""
+        try:
+            return self._send("GET", path, None, "application/json").read().decode()
+        except (OSError, http.client.HTTPException):
+            self.close()
+            raise
+
     def watch(self, path):
         """Events of a watch, until the connection ends."""
         response = self._send("GET", path, None, "application/json")
