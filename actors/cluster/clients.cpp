@@ -60,6 +60,9 @@ void serve_client(const CorePtr& core, const NodeName& client, Frame frame) {
     case PeerFrame::actor_tree:
     case PeerFrame::actor_kill:
     case PeerFrame::state_hashes:
+    case PeerFrame::changes:
+    case PeerFrame::read_index:
+    case PeerFrame::relay:
       return core->respond(client, frame, Status(Code::forbidden, "only nodes say this"),
                            LinkClass::control);
   }

@@ -52,7 +52,7 @@ struct ShardHost {
 
 struct ClusterSetup {
   Identity identity;
-  Member self;  // as passed to enter_cluster()
+  Member self;  // as passed to enter_cluster(), with_known_role()
   std::string listen_host = "0.0.0.0";
   uint16_t listen_port = 0;  // 0: any, for tests; then self.port is set to it
   // Where some member may listen, besides the addresses in replicated state (--join); port 0: none.
@@ -78,6 +78,9 @@ struct ClusterSetup {
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
+  // Called when this node has got or lost its replica, after the members were saved with its new
+  // role. The process must restart. May be called repeatedly, from any thread.
+  std::function<void(bool edge)> change_role = [](bool) {};
   // Number of entries between two state hashes that are compared.
   uint64_t hash_every = state_hash_every;
   // Logs problems that require an action. `log` receives all other messages.
@@ -116,8 +119,10 @@ class Cluster {
 
   // Returns actors for the node's tree: "members" (manages members and voters), "watch" (declares
   // nodes dead), "placement" (starts controller shards) and "disk" (reports free space). A witness
-  // (self.witness) has only the first and the last.
+  // and an edge node have only the first and the last.
   virtual std::vector<ActorSpec> actors() = 0;
+  // Returns the actor that an edge node runs instead of RaftActor.
+  virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
 
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;

@@ -2,6 +2,7 @@
 
 #include "actors/cluster/clients.hpp"
 #include "actors/cluster/disk_actor.hpp"
+#include "actors/cluster/edge_service.hpp"
 #include "actors/cluster/held_actor.hpp"
 #include "actors/cluster/joins.hpp"
 #include "actors/cluster/members_actor.hpp"
@@ -11,6 +12,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
+#include "actors/cluster/upstream_actor.hpp"
 #include "actors/cluster/views.hpp"
 #include "actors/cluster/watch_actor.hpp"
 
@@ -26,6 +28,7 @@ class RealCluster final : public Cluster {
   explicit RealCluster(ClusterSetup setup)
       : core_(std::make_shared<Core>(std::move(setup))),
         transport_(std::make_shared<Transport>(core_)),
+        edges_(std::make_shared<EdgeService>(core_)),
         members_(make_ref<MembersActor>(notifications_waiting_max)),
         watch_(make_ref<WatchActor>(notifications_waiting_max)),
         placement_(make_ref<PlacementActor>(notifications_waiting_max)),
@@ -39,11 +42,12 @@ class RealCluster final : public Cluster {
       return transport && transport->submit(std::move(transactions));
     };
     core_->notify_actors = [members = members_, watch = watch_, placement = placement_,
-                            disk = disk_, retention = retention_, witness = core_->witness()] {
+                            disk = disk_, retention = retention_,
+                            has_replica = core_->setup.self.has_replica()] {
       // If a mailbox is full, it already contains the same message.
       (void)members.send(LookAtMembers{});
       (void)disk.send(LookAtDisks{});
-      if (witness) return;
+      if (!has_replica) return;
       (void)watch.send(LookAtDeaths{});
       (void)placement.send(LookAtPlacement{});
       (void)retention.send(LookAtRetention{});
@@ -62,14 +66,21 @@ class RealCluster final : public Cluster {
   bool submit(std::vector<Bytes> transactions) override {
     return transport_->submit(std::move(transactions));
   }
-  void leader_changed(const replica::LeaderChanged&) override { core_->notify_actors(); }
+  void leader_changed(const replica::LeaderChanged&) override {
+    edges_->wake();
+    core_->notify_actors();
+  }
   void applied(const store::Applied& applied) override;
-  void replaced() override { core_->refresh(); }
+  void replaced() override {
+    if (const auto meta = core_->setup.disk->log().snapshot())
+      edges_->advance({meta->index, meta->term});
+    core_->refresh();
+  }
 
   std::vector<ActorSpec> actors() override {
     std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, core_),
                                  worker<DiskActor>("disk", disk_, core_)};
-    if (core_->witness()) return specs;
+    if (!core_->setup.self.has_replica()) return specs;
     specs.push_back(worker<WatchActor>("watch", watch_, core_));
     specs.push_back(worker<PlacementActor>("placement", placement_, core_));
     specs.push_back(worker<RetentionActor>("retention", retention_, core_));
@@ -77,6 +88,9 @@ class RealCluster final : public Cluster {
     if (core_->setup.disk->held_at())
       specs.push_back(worker<HeldActor>("held", make_ref<HeldActor>(), core_));
     return specs;
+  }
+  ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
+    return worker<UpstreamActor>("upstream", std::move(mailbox), core_);
   }
 
   Members members() const override { return *core_->directory.members(); }
@@ -105,6 +119,7 @@ class RealCluster final : public Cluster {
   LinkCallbacks callbacks();
   CorePtr core_;
   std::shared_ptr<Transport> transport_;
+  std::shared_ptr<EdgeService> edges_;
   Ref<MembersActor::Mail> members_;
   Ref<WatchActor::Mail> watch_;
   Ref<PlacementActor::Mail> placement_;
@@ -118,6 +133,7 @@ class RealCluster final : public Cluster {
 struct Inbox {
   CorePtr core;
   std::shared_ptr<Transport> transport;
+  std::shared_ptr<EdgeService> edges;
 
   void take(const NodeName& from, const Frame& frame) const {
     auto type = peer_frame(frame.type);
@@ -157,6 +173,10 @@ struct Inbox {
         return;
       case PeerFrame::program:
         return note_program(core, from, frame.payload);
+      case PeerFrame::changes:
+      case PeerFrame::read_index:
+      case PeerFrame::relay:
+        return edges->take(from, frame);
       case PeerFrame::propose:
       case PeerFrame::snapshot_read:
       case PeerFrame::skip:
@@ -189,6 +209,7 @@ struct Inbox {
     core->send_disk_report(peer);
     // The peer may have missed hashes that this node sent earlier.
     if (member && !member->witness) core->hashes.send_own(*core, peer);
+    if (member && member->edge) return;
     for (const auto& [of, observers] : core->peer_observations.seen()) {
       auto mine = observers.find(core->name());
       if (mine != observers.end() && of != peer)
@@ -199,7 +220,7 @@ struct Inbox {
     if (member) core->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
   }
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
-    if (lane != LinkClass::control) return;
+    if (lane != LinkClass::control) return edges->forget(peer);
     if (why == LinkDown::forgotten) return;
     core->setup.log("cluster: link to " + peer + ": " + text);
     bool refused = why == LinkDown::peer_refused;
@@ -212,7 +233,7 @@ struct Inbox {
 };
 
 LinkCallbacks RealCluster::callbacks() {
-  auto inbox = std::make_shared<const Inbox>(Inbox{core_, transport_});
+  auto inbox = std::make_shared<const Inbox>(Inbox{core_, transport_, edges_});
   auto core = core_;
   LinkCallbacks callbacks;
   callbacks.on_frame = [inbox](const NodeName& from, const Frame& frame) {
@@ -236,6 +257,7 @@ LinkCallbacks RealCluster::callbacks() {
       return done(Status(Code::unavailable, "this is a witness; ask a node with a replica"));
     if (core->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
+    if (core->edge() && !core->snapshot().applied()) return done(no_replica_here());
     let_join(core, hello, std::move(done));
   };
   return callbacks;
@@ -267,6 +289,9 @@ Status RealCluster::open() {
 }
 
 void RealCluster::applied(const store::Applied& applied) {
+  // Several entries may become visible together. Edge nodes get them with the last one.
+  if (applied.index == core_->setup.disk->store().applied())
+    edges_->advance({applied.index, applied.term});
   core_->hashes.applied(*core_, {applied.index, applied.state_hash});
   if (core_->exports.open() > 0) core_->exports.written(core_->setup.clock->mono());
   for (const auto& change : applied.changes) {

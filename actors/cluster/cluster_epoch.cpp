@@ -53,13 +53,13 @@ ClusterEpoch cluster_epoch_of(const log::LogStore& log, const store::Store& stor
 Status check_cluster_epoch(const Identity& identity, const Member& self, ClusterEpoch epoch) {
   auto answers = std::make_shared<Answers>();
   for (const auto& [name, member] : identity.known)
-    if (name != self.name) ++answers->missing;
+    if (name != self.name && !member.edge) ++answers->missing;
   if (!epoch || answers->missing == 0) return {};
   SHOAL_ASSIGN(auto links, asking_links(self.name, identity.secrets.cluster, identity.key));
   JoinRequest question{{}, {}, self, epoch};
   question.member.pin = identity.key.pin;
   for (const auto& [name, member] : identity.known)
-    if (name != self.name)
+    if (name != self.name && !member.edge)
       links->join(member.address(), member.pin, encode(question), cluster_epoch_timeout,
                   [answers](const Result<Bytes>& answer) { answers->take(answer); });
   return answers->wait();

@@ -1,5 +1,8 @@
 #include "actors/cluster/core.hpp"
 
+#include "actors/cluster/rules/edge_messages.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
+
 namespace shoal::cluster {
 
 void Core::open(std::unique_ptr<Links> links) {
@@ -29,6 +32,7 @@ void Core::remember(const Member& member) {
   {
     std::shared_lock lock(links_mutex_);
     if (!links_) return;
+    if (!has_link_to(member)) return links_->forget(member.name);
     links_->remember(member.address());
   }
   if (!peer_observations.known(name(), member.name))
@@ -97,7 +101,7 @@ void Core::receive_addresses(const NodeName& from, const Bytes& payload) {
   bool news = false;
   for (const auto& [of, said] : *told) {
     const auto member = directory.find(of);
-    if (!member || of == name() || said.port == 0) continue;
+    if (!member || of == name() || said.port == 0 || !has_link_to(*member)) continue;
     const bool moved = said.address() != member->address();
     if (moved) suggest(said.address());
     if (of == from) news = note_moved(said.address(), moved);
@@ -131,6 +135,12 @@ void Core::receive_disk_report(const NodeName& from, const Bytes& payload) {
 }
 
 void Core::follow(Members now) {
+  // A replica that is catching up passes through roles that it had earlier.
+  if (auto own = now.find(name());
+      own != now.end() && own->second.role_changes < setup.self.role_changes) {
+    own->second.edge = edge();
+    own->second.role_changes = setup.self.role_changes;
+  }
   auto news = directory.set(std::move(now), name());
   for (const auto& gone : news.forget) {
     std::shared_lock lock(links_mutex_);
@@ -145,11 +155,11 @@ void Core::follow(Members now) {
 }
 
 void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
-  if (!peer_observations.note(name(), peer, health, since)) return;
+  if (edge() || !peer_observations.note(name(), peer, health, since)) return;
   const Bytes observation = encode(Observation{peer, health});
   const auto members = directory.members();
   for (const auto& [other, member] : *members)
-    if (other != name() && other != peer)
+    if (other != name() && other != peer && !member.edge)
       (void)send(other, PeerFrame::observation, observation, LinkClass::control);
   if (notify_actors) notify_actors();
 }
@@ -164,6 +174,14 @@ bool Core::is_up(const NodeName& node, LinkClass lane) const {
   return node == name() || (links_ && links_->is_up(node, lane));
 }
 
+std::set<NodeName> Core::linked_replicas() const {
+  std::set<NodeName> linked;
+  const auto members = directory.members();
+  for (const auto& [other, member] : *members)
+    if (member.has_replica() && is_up(other) && is_up(other, LinkClass::bulk)) linked.insert(other);
+  return linked;
+}
+
 Sent Core::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const {
   Frame frame;
   frame.type = static_cast<uint32_t>(type);
@@ -174,12 +192,19 @@ Sent Core::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lan
 
 void Core::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane,
                    Duration deadline, std::function<void(Result<Frame>)> done) const {
+  const auto members = directory.members();
+  NodeName next = to;
+  if (auto found = members->find(to); found != members->end() && !has_link_to(found->second)) {
+    next = choose_upstream(*members, setup.self, linked_replicas());
+    if (next.empty()) return done(Status(Code::unavailable, "this node reaches no replica"));
+    payload = encode(Relayed{to, std::exchange(type, PeerFrame::relay), lane, payload});
+  }
   Frame frame;
   frame.type = static_cast<uint32_t>(type);
   frame.payload = std::move(payload);
   {
     std::shared_lock lock(links_mutex_);
-    if (links_) return links_->request(to, std::move(frame), lane, deadline, std::move(done));
+    if (links_) return links_->request(next, std::move(frame), lane, deadline, std::move(done));
   }
   done(Status(Code::unavailable, "this node is stopping"));
 }

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <mutex>
+#include <set>
 #include <shared_mutex>
 
 #include "actors/cluster/cluster.hpp"
@@ -42,6 +43,7 @@ struct Core {
   store::Snapshot snapshot() const { return setup.disk->store().snapshot(); }
   bool leads() const { return setup.leadership->leader() == setup.self.id; }
   bool witness() const { return setup.self.witness; }
+  bool edge() const { return setup.self.edge; }
   bool founder() const { return !setup.identity.first_membership.voters.empty(); }
 
   // The links of this node. There are none before open() and after close(). The caller of close()
@@ -50,6 +52,9 @@ struct Core {
   void open(std::unique_ptr<Links> links);
   std::unique_ptr<Links> close();
   bool is_up(const NodeName& node, LinkClass lane = LinkClass::control) const;
+  // Edge nodes have no links to each other. request() reaches them through a replica.
+  bool has_link_to(const Member& member) const { return !edge() || !member.edge; }
+  std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                LinkClass lane) const;
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
@@ -97,6 +102,10 @@ using CorePtr = std::shared_ptr<Core>;
 inline constexpr Duration write_timeout = std::chrono::seconds(5);
 inline constexpr Duration status_deadline =
     std::chrono::seconds(1);  // for an answer of the local RaftActor
+
+inline Status no_replica_here() {
+  return {Code::unavailable, "this is an edge node; ask a node with a replica"};
+}
 
 // Adds a write of the member's record to the transaction, with a guard for the stored object
 // `before`, which is null for a new member.

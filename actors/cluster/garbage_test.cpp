@@ -75,7 +75,7 @@ TEST(Garbage, malformed_messages_of_a_member_do_no_harm) {
   Random random(11);
   for (int i = 0; i < frames_sent; ++i) {
     Frame frame;
-    frame.type = static_cast<uint32_t>(random.below(14));  // including types that do not exist
+    frame.type = static_cast<uint32_t>(random.below(26));  // including types that do not exist
     frame.kind = random.below(2) ? FrameKind::message : FrameKind::request;
     frame.correlation = random.next();
     const auto type = peer_frame(frame.type);

@@ -83,6 +83,15 @@ Result<Members> known_members(const Files& files) {
   return decode_members(Bytes::copy(text));
 }
 
+// Edge nodes do not count, because they can neither vote nor send a state.
+size_t others_in_group(const std::string& data_dir, const NodeName& self) {
+  const auto known = known_members(Files{data_dir + "/identity"});
+  if (!known.ok()) return 0;
+  size_t count = 0;
+  for (const auto& [name, member] : *known) count += name != self && !member.edge;
+  return count;
+}
+
 // VERSION is written last, so an interrupted start begins again.
 Status found(const EntryOptions& options, const Files& files, WallTime now) {
   SHOAL_ASSIGN(auto secrets, make_secrets(now));
@@ -152,7 +161,10 @@ Status check_role(const EntryOptions& options, const Members& known, bool& moved
   if (self == known.end()) return {};
   const bool was = self->second.witness;
   if (was != options.self.witness)
-    return {Code::conflict, options.self.name + (was ? " is a witness" : " has a replica") +
+    return {Code::conflict, options.self.name +
+                                (was                 ? " is a witness"
+                                 : self->second.edge ? " is an edge node"
+                                                     : " has a replica") +
                                 ": remove it from the cluster and start it with an empty data "
                                 "directory to change that"};
   moved = was && self->second.address() != options.self.address();
@@ -189,7 +201,7 @@ Status enter(const EntryOptions& options, const Files& files, const NodeKey& key
   bool moved = false;
   SHOAL_TRY(check_role(options, known, moved));
   if (cluster && registered(options, files, known) && !moved) return {};
-  const bool others = known.size() > known.count(options.self.name);
+  const bool others = others_in_group(options.data_dir, options.self.name) > 0;
   if (cluster && others) {
     auto back = rejoin(options, files, key, *cluster, known, clock);
     if (back.ok() || !token) return back;
@@ -233,13 +245,11 @@ Status keep_members(const std::string& identity, const Members& members) {
 }
 
 bool knows_others(const std::string& data_dir, const NodeName& self) {
-  const auto known = known_members(Files{data_dir + "/identity"});
-  return known.ok() && known->size() > known->count(self);
+  return others_in_group(data_dir, self) > 0;
 }
 
 bool others_are_a_group(const std::string& data_dir, const NodeName& self) {
-  const auto known = known_members(Files{data_dir + "/identity"});
-  return known.ok() && known->size() > known->count(self) + 1;
+  return others_in_group(data_dir, self) > 1;
 }
 
 Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock) {

@@ -1,6 +1,7 @@
 #include "actors/cluster/joins.hpp"
 
 #include "actors/apiserver/tls/token.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -118,9 +119,10 @@ void make_token(const CorePtr& core, Duration lifetime, Reply<std::string> reply
   token.secret = tls::random_token(token_secret_length);
   token.pins.push_back(core->setup.identity.key.pin);
   const auto members = core->directory.members();
-  for (const auto& [name, member] : *members)
-    if (name != core->name() && token.pins.size() < token_pins_max)
-      token.pins.push_back(member.pin);
+  for (const bool edge : {false, true})  // replicas first, because not all members may fit
+    for (const auto& [name, member] : *members)
+      if (member.edge == edge && name != core->name() && token.pins.size() < token_pins_max)
+        token.pins.push_back(member.pin);
   StoredToken stored{tls::sha256_hex(token.secret), core->setup.clock->wall() + lifetime};
   log::Transaction transaction;
   transaction.guards.push_back(log::guard::Absent{token_key(token.id)});
@@ -140,7 +142,7 @@ void make_token(const CorePtr& core, Duration lifetime, Reply<std::string> reply
 bool register_self(const CorePtr& core) {
   const auto snapshot = core->snapshot();
   const auto known = members_of(snapshot);
-  Member self = core->setup.self;
+  Member self = with_known_role(core->setup.self, known);
   self.pin = core->setup.identity.key.pin;
   auto mine = known.find(self.name);
   if (mine == known.end()) {

@@ -80,6 +80,7 @@ void LiveExports::expire(MonoTime now) {
 }
 
 void read_snapshot(const CorePtr& core, const NodeName& client, Frame frame) {
+  if (core->edge()) return core->respond(client, frame, no_replica_here(), LinkClass::control);
   auto ask = decode_snapshot_request(frame.payload);
   if (!ask.ok()) return core->respond(client, frame, ask.status(), LinkClass::control);
   frame.payload = {};

@@ -40,9 +40,10 @@ void MembersActor::look() {
     return;
   }
   keep_members_file();
+  follow_own_role();
   if (core_->witness()) return report_levels();  // never leads, and was registered when it joined
   if (!register_self(core_)) rounds_.soon();
-  if (!core_->leads()) return;
+  if (!core_->leads()) return void(role_change_ = {});
   write_token_file();
   drop_expired_tokens();
   asking_ = true;
@@ -81,7 +82,7 @@ void MembersActor::judge(const raft::RaftStatus& status) {
   }
   auto change = decide_membership(*members, status);
   if (!change) change = spread_.due(decide_spread(*members, status), context().now());
-  if (!change) return;
+  if (!change) return assign_roles(status);
   asking_ = true;
   core_->setup.raft.send_unbounded(replica::ChangeMembers{
       std::move(*change), reply_here<Done>(change_deadline, [this](Result<Done> done) {

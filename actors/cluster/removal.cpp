@@ -24,8 +24,8 @@ void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done
   if (removal == Removal::gone && !member->dead)
     return reply.answer(Status(
         Code::conflict, node + " is not dead: stop it first; a moment later that is declared"));
-  if (core.directory.members()->size() < 2)
-    return reply.answer(Status(Code::conflict, "the last member cannot leave"));
+  if (member->has_replica() && count_replicas(*core.directory.members()) < 2)
+    return reply.answer(Status(Code::conflict, "the last member with a replica cannot leave"));
   log::Transaction transaction;
   transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
   if (!member->pod_cidr.empty())

@@ -28,7 +28,7 @@ void ask_positions(const CorePtr& core, std::function<void(std::vector<ReplicaPo
         for (const auto& [name, answer] : answers) {
           const auto status = decode_node_status(answer);
           const auto member = core->directory.find(name);
-          if (status.ok() && member)
+          if (status.ok() && member && !member->edge)
             all.push_back(
                 {name, status->member, status->applied, status->held_at, member->witness});
         }
@@ -43,6 +43,7 @@ void serve_skip(const CorePtr& core, const NodeName& client, Frame frame) {
   const auto index = decode_skip(frame.payload);
   if (!index.ok()) return answer(index.status());
   if (core->witness()) return answer(Status(Code::unavailable, "this is a witness; ask a node"));
+  if (core->edge()) return answer(no_replica_here());
   if (core->snapshot().skipped(*index)) return answer(Bytes());
   ask_positions(core,
                 [core, answer, index = *index](const std::vector<ReplicaPosition>& reachable) {

@@ -51,7 +51,7 @@ void SnapshotFeeds::follow_here(const FeedRequest& ask, Callback callback) {
     return send_progress(*feed);
   }
   const auto to = core_->directory.find(ask.receiver);
-  if (!begins || !to || to->witness || core_->witness())
+  if (!begins || !to || to->witness || !core_->setup.self.has_replica())
     return callback(Status(Code::not_found, "no such state is on its way from here"));
   auto feed = std::make_shared<Feed>();
   feed->ask = ask;

@@ -115,10 +115,11 @@ Status Transport::stage(const NodeName& from, const Bytes& payload) {
 }
 
 // The leader may replace another sender, but not the other way round. Otherwise, a delegate that
-// the leader has given up could overwrite the snapshot of the leader.
+// the leader has given up could overwrite the snapshot of the leader. An edge node chooses its
+// sender itself.
 Status Transport::may_begin(MemberId source, MonoTime now) {
   const auto leader = core_->setup.leadership->leader();
-  if (leader && source != leader && core_->setup.disk->receiving_from() == leader)
+  if (!core_->edge() && leader && source != leader && core_->setup.disk->receiving_from() == leader)
     return {Code::conflict, "the leader sends its state itself"};
   return snapshot_backoff_.may_begin(now);
 }

@@ -13,6 +13,7 @@ namespace {
 std::string role_of(const Core& core) {
   if (core.leads()) return "Leader";
   if (core.witness()) return "Witness";
+  if (core.edge()) return "Edge";
   auto meta = core.setup.disk->log().snapshot();
   bool voter = meta && meta->membership.is_voter(core.setup.self.id);
   return voter ? "Voter" : "Learner";
@@ -98,7 +99,12 @@ void raft_status(const CorePtr& core, Reply<std::string> reply) {
     report.log_first = log.first_index();
     report.log_last = log.last_index();
     report.applied = core->setup.disk->store().applied();
-    report.offered = log.snapshot();
+    if (core->edge()) {
+      report.log_first = report.applied.next();
+      report.log_last = report.applied;
+    } else {
+      report.offered = log.snapshot();
+    }
     if (!core->witness())
       report.level = level_status(core->snapshot(), report.raft ? report.raft->membership.members()
                                                                 : std::vector<MemberId>());

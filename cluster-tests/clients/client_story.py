@@ -4,6 +4,7 @@
     client_story.py up | down             the cluster all stories share
     client_story.py run STORY             REWRITE=1 writes what was printed into the story instead
     client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed again and again
+    client_story.py edge STORY...         in a cluster of its own, through an edge node
 
 A story is text: blocks of "$ command" (continued by lines that begin with "> "), then "----", then what it
 prints on both streams, then an empty line. "$~ command" is asked again until it fits, for a while. A last
@@ -22,7 +23,7 @@ import tempfile
 import time
 from dataclasses import dataclass, field
 
-from story_cluster import ROOT, Cluster, LeaderKills
+from story_cluster import ROOT, Cluster, EdgeCluster, LeaderKills
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
@@ -202,6 +203,18 @@ def tell_while_leaders_die(stories):
     return 1 if failed or kills.count == 0 else 0
 
 
+def tell_through_edge(stories):
+    cluster = EdgeCluster(f"edge-{secrets.token_hex(3)}")
+    try:
+        if cluster.up():
+            return 1
+        failed = sum(tell(story, cluster) for story in stories)
+    finally:
+        cluster.down()
+    print(f"{len(stories)} stories through an edge node, {failed} failed")
+    return 1 if failed else 0
+
+
 def start_cluster():
     for tool in TOOLS:
         if subprocess.call([ROOT / "tools" / tool, "--help"], stdout=subprocess.DEVNULL) != 0:
@@ -232,6 +245,8 @@ def main(words):
         return tell(pathlib.Path(words[1]), shared_cluster())
     if words[:1] == ["kill-leaders"] and len(words) > 1:
         return tell_while_leaders_die([pathlib.Path(word) for word in words[1:]])
+    if words[:1] == ["edge"] and len(words) > 1:
+        return tell_through_edge([pathlib.Path(word) for word in words[1:]])
     print(__doc__)
     return 2
 

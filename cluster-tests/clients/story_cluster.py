@@ -58,6 +58,22 @@ class Cluster:
         raise SystemExit(f"{self.name} has had no leader, or no other node, for {ELECTION_TIMEOUT_S} s")
 
 
+class EdgeCluster(Cluster):
+    """Clients talk to n3, which is an edge node."""
+
+    def call(self, command, *words):
+        return super().call(command, *(["--edge-nodes", "1"] if command == "up" else []), *words)
+
+    def follower(self):
+        deadline = time.monotonic() + ELECTION_TIMEOUT_S
+        while time.monotonic() < deadline:
+            for node in self.status()["nodes"]:
+                if node["role"] == "Edge" and is_ready(node):
+                    return node
+            time.sleep(ELECTION_PAUSE_S)
+        raise SystemExit(f"{self.name} has had no edge node for {ELECTION_TIMEOUT_S} s")
+
+
 class LeaderKills(threading.Thread):
     """Kills the process of the leader again and again, but never the node that a client talks to."""
 

@@ -39,6 +39,7 @@ with fewer faults, and printed with the command that repeats it. Exit status: 0 
 RunOptions options_of(const po::variables_map& given) {
   RunOptions options;
   options.nodes = given["nodes"].as<size_t>();
+  options.edges = given["edges"].as<size_t>();
   options.faults = given["faults"].as<size_t>();
   if (!given.count("only")) return options;
   options.only.emplace();
@@ -154,6 +155,7 @@ po::options_description known_options() {
   add("seeds", po::value<uint64_t>(), "how many (10); with --plant, how many at most (200)");
   add("from", po::value<uint64_t>()->default_value(1), "the first seed");
   add("nodes", po::value<size_t>()->default_value(0), "3, 5 or 7; 0: by turns");
+  add("edges", po::value<size_t>()->default_value(0), "additional nodes without a replica");
   add("faults", po::value<size_t>()->default_value(20), "of each seed");
   add("only", po::value<std::string>(), "these faults of the plan, as 3,7 or none");
   add("plant", po::value<std::string>(), "NAME or all: switch on known bugs and find them");

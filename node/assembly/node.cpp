@@ -8,9 +8,11 @@
 #include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/cluster/cluster_epoch.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/objects/sealing/sealing.hpp"
 #include "node/assembly/certificate_signer.hpp"
 #include "node/assembly/damage.hpp"
+#include "node/assembly/edge.hpp"
 #include "node/assembly/hand_over.hpp"
 #include "node/assembly/health.hpp"
 #include "node/assembly/measures.hpp"
@@ -66,6 +68,8 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   SHOAL_TRY(node->join_links());
   SHOAL_TRY(node->make_agents());
   SHOAL_ASSIGN(node->api_, node->api_setup());
+  if (node->self_.edge)
+    SHOAL_TRY(fetch_first_state(options.name, *node->cluster_, node->state_->store()));
   node->system_->run({}, node->tree());
   SHOAL_TRY(node->serve_api());
   return node;
@@ -82,6 +86,7 @@ Status Node::open_state() {
   state_options.levels = options_.levels;
   state_options.log_kept = options_.log_kept;
   state_options.enter = [this](MemberId member) { return enter(member); };
+  state_options.is_edge = [this] { return self_.edge; };
   auto state = open_or_rejoin(std::move(state_options), options_.name);
   if (!state.ok()) return state.status();
   state_ = std::move(*state);
@@ -103,6 +108,11 @@ Result<raft::Membership> Node::enter(MemberId member) {
   self_.pod_cidr = options_.pod_cidr.starts_with("127.") ? "" : options_.pod_cidr;
   entry.self = self_;
   SHOAL_ASSIGN(identity_, cluster::enter_cluster(entry, clock_));
+  self_ = cluster::with_known_role(self_, identity_.known);
+  if (options_.edge && !self_.edge)
+    return Status(Code::conflict, options_.name +
+                                      " has a replica: start it without --edge, or remove it from "
+                                      "the cluster and join with an empty data directory");
   return identity_.first_membership;
 }
 
@@ -131,6 +141,7 @@ Status Node::join_links() {
   setup.rebuild = [data_dir = options_.data_dir](const std::string& why) {
     rebuild(data_dir, why);
   };
+  setup.change_role = restart_in_role;
   setup.alarm = [](const std::string& line) { log_event(Severity::error, line); };
   setup.log = log_line;
   setup.metrics = &metrics_;

@@ -55,6 +55,7 @@ cluster::EntryOptions entry_of(const Options& options, MemberId member) {
   entry.self.host = options.advertise;
   entry.self.port = options.listen_peer.port;
   entry.self.witness = options.witness;
+  entry.self.edge_only = options.edge;
   entry.self.zone = options.zone;
   entry.self.set_levels(options.levels);
   entry.init = options.init;

@@ -7,6 +7,7 @@
 #include "node/assembly/damage.hpp"
 #include "node/assembly/parts.hpp"
 #include "node/logging/logging.hpp"
+#include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -92,6 +93,41 @@ void stop_unknown_level(const Status& why) {
   std::_Exit(exit_unknown_level);
 }
 
+Status State::open_databases(const StateOptions& options, replica::DiskParts& parts) {
+  SHOAL_ASSIGN(auto log_engine,
+               engine::open_rocks(options.data_dir + "/log", engine::Durability::log));
+  if (options.disk_faults)
+    log_engine = engine::follow_fault_file(std::move(log_engine), options.data_dir + "/log-fault");
+  if (options.metrics) log_engine = measured_log(std::move(log_engine), options);
+  log_engine_ = log_engine.get();
+  SHOAL_ASSIGN(auto log, log::LogStore::open(std::move(log_engine), options.fresh_member));
+  member_ = log->state().member;
+  SHOAL_ASSIGN(parts.first_membership, options.enter(member_));
+  const bool founds = !parts.first_membership.voters.empty();
+  if (member_ == options.fresh_member || (is_empty(*log) && !founds))
+    SHOAL_TRY(drop_orphaned_state(options.data_dir, parts.first_membership));
+  if (options.is_edge()) return use_no_databases(parts);
+  SHOAL_ASSIGN(auto state_engine,
+               engine::open_rocks(options.data_dir + "/state", engine::Durability::state));
+  if (options.metrics) state_engine = measured_state(std::move(state_engine), options);
+  state_engine_ = state_engine.get();
+  parts.log = std::move(log);
+  parts.state = std::make_unique<store::StateStore>(std::move(state_engine));
+  return watch_apply(parts, options);
+}
+
+// There is no ApplyPage: after a crash, the next snapshot already contains the entry that caused
+// it.
+Status State::use_no_databases(replica::DiskParts& parts) {
+  auto log_engine = engine::make_discarding_engine();
+  auto state_engine = engine::make_discarding_engine();
+  log_engine_ = log_engine.get();
+  state_engine_ = state_engine.get();
+  SHOAL_ASSIGN(parts.log, log::LogStore::open(std::move(log_engine), member_));
+  parts.state = std::make_unique<store::StateStore>(std::move(state_engine));
+  return {};
+}
+
 Result<std::unique_ptr<State>> State::open(const StateOptions& options) {
   SHOAL_TRY(log::check_directory(options.data_dir, options.levels));
   std::unique_ptr<State> state(new State());
@@ -100,31 +136,13 @@ Result<std::unique_ptr<State>> State::open(const StateOptions& options) {
   state->apply_executor_ = replica::make_thread_executor("shoal-apply", meter);
   state->log_executor_ = replica::make_thread_executor("shoal-log", meter);
   state->scrub_executor_ = replica::make_thread_executor("shoal-scrub");
-  SHOAL_ASSIGN(auto log_engine,
-               engine::open_rocks(options.data_dir + "/log", engine::Durability::log));
-  if (options.disk_faults)
-    log_engine = engine::follow_fault_file(std::move(log_engine), options.data_dir + "/log-fault");
-  if (options.metrics) log_engine = measured_log(std::move(log_engine), options);
-  state->log_engine_ = log_engine.get();
-  SHOAL_ASSIGN(auto log, log::LogStore::open(std::move(log_engine), options.fresh_member));
-  state->member_ = log->state().member;
   replica::DiskParts parts;
-  SHOAL_ASSIGN(parts.first_membership, options.enter(state->member_));
-  const bool founds = !parts.first_membership.voters.empty();
-  if (state->member_ == options.fresh_member || (is_empty(*log) && !founds))
-    SHOAL_TRY(drop_orphaned_state(options.data_dir, parts.first_membership));
-  SHOAL_ASSIGN(auto state_engine,
-               engine::open_rocks(options.data_dir + "/state", engine::Durability::state));
-  if (options.metrics) state_engine = measured_state(std::move(state_engine), options);
-  state->state_engine_ = state_engine.get();
-  parts.log = std::move(log);
-  parts.state = std::make_unique<store::StateStore>(std::move(state_engine));
+  SHOAL_TRY(state->open_databases(options, parts));
   parts.witness = options.witness;
   parts.log_kept =
       parts.witness
           ? replica::witness_log_kept
           : replica::LogKept::of(options.log_kept.of(disk_space_of(options.data_dir).size));
-  SHOAL_TRY(watch_apply(parts, options));
   parts.levels = options.levels;
   parts.on_level = [data_dir = options.data_dir](uint32_t level) {
     return log::note_level(data_dir, level);

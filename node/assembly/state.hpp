@@ -34,6 +34,9 @@ struct StateOptions {
   // Enters the cluster and returns the first configuration for an empty log. `member` is the id in
   // the log.
   std::function<Result<raft::Membership>(MemberId member)> enter;
+  // Asked after `enter`. An edge node keeps its state only in memory. It reads its member id from
+  // the log database, and leaves both databases as they are.
+  std::function<bool()> is_edge = [] { return false; };
 };
 
 // Ends a program that does not support the cluster's feature level. The guard does not restart it.
@@ -72,6 +75,8 @@ class State {
 
  private:
   State() = default;
+  Status open_databases(const StateOptions& options, replica::DiskParts& parts);
+  Status use_no_databases(replica::DiskParts& parts);
   static uint64_t bytes_of(const engine::Engine& engine);
   void applied(const store::Applied& applied);
   void replaced();

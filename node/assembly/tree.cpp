@@ -36,7 +36,8 @@ api::DisabledPlugins disabled_plugins(const Options& options) {
 
 std::vector<ActorSpec> Node::tree() {
   std::vector<ActorSpec> children{
-      worker<replica::RaftActor>("raft", refs_.raft, raft_setup()),
+      self_.edge ? cluster_->upstream(refs_.raft)
+                 : worker<replica::RaftActor>("raft", refs_.raft, raft_setup()),
       worker<replica::ProposerActor>("proposer", refs_.proposer, proposer_setup()),
       supervisor("cluster", {}, cluster_->actors()),
       api::api_tree(refs_.api, api_),
@@ -180,7 +181,7 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
 std::string Node::shortage() const {
   const auto space = disk_space_of(options_.data_dir);
   const auto& limits = options_.disk_limits;
-  if (disk_pressure::state_of(space, limits) == disk_pressure::DiskState::ok)
+  if (self_.edge || disk_pressure::state_of(space, limits) == disk_pressure::DiskState::ok)
     return cluster_->full_disks();
   return "This node " + disk_pressure::shortage(space);
 }

@@ -120,6 +120,7 @@ po::options_description described() {
       "address:port for peers of any member; a node that is a member looks for others there too")(
       "token-file", text(), "file with the join token of that cluster")(
       "witness", po::bool_switch(), "only vote, beside two nodes: no state, no API, no pods")(
+      "edge", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
       "runtime", text(), "process (programs of this host) or simulated (default: process)")(
       "pod-cidr", text(), "range of this node's pods (default: chosen from 10.244.0.0/16)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
@@ -290,6 +291,8 @@ Status check(const Options& o) {
   if (o.init && o.join.port) return wrong("join", "cannot be given together with --init");
   if (o.witness && (o.init || o.simulated_nodes > 0))
     return wrong("witness", "joins two nodes that are there: no --init, --dev, --simulated-nodes");
+  if (o.edge && (o.init || o.witness))
+    return wrong("edge", "cannot be given together with --init, --dev or --witness");
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");
   if (auto limits = disk_pressure::check_limits(o.disk_limits); !limits.ok())
     return wrong("disk-critical", limits.message());
@@ -371,6 +374,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.init = given["init"].as<bool>();
   o.dev = given["dev"].as<bool>();
   o.witness = given["witness"].as<bool>();
+  o.edge = given["edge"].as<bool>();
   o.disk_faults = given["disk-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();
   o.api_only = given["api-only"].as<bool>();

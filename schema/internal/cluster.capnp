@@ -28,6 +28,12 @@ struct Member {
   lowestLevel @11 :UInt32;
   highestLevel @12 :UInt32;
   # The feature levels that its program knows. 0: the program is older than feature levels.
+  edge @13 :Bool;
+  # The node has no replica and is not part of the Raft group.
+  edgeOnly @14 :Bool;
+  # The node runs with --edge, so it never gets a replica.
+  roleChanges @15 :UInt64;
+  # How often the leader has changed `edge`.
 }
 
 struct Members {
@@ -94,6 +100,37 @@ struct FeedNews {
   done @1 :Bool;
   meta @2 :Data;
   # SnapshotMeta (raft.capnp) of the snapshot that is being sent.
+}
+
+struct ChangesRequest {
+  # An edge node tells a replica what it knows. The replica answers when it knows more.
+  applied @0 :UInt64;
+  # 0: the edge node has no state.
+  leader @1 :UInt64;
+  term @2 :UInt64;
+}
+
+struct ChangesAnswer {
+  leader @0 :UInt64;
+  # 0: the replica knows no leader.
+  term @1 :UInt64;
+  needsSnapshot @2 :Bool;
+  # The log of the replica does not continue the state of the edge node.
+  log @3 :Data;
+  # A Message (raft.capnp). `entries` are the next applied entries; `snapshot` has the membership.
+}
+
+struct ReadIndexAnswer {
+  index @0 :UInt64;
+}
+
+struct Relayed {
+  # A request that a replica passes from one edge node to another.
+  to @0 :Text;
+  type @1 :UInt32;
+  # A PeerFrame.
+  bulk @2 :Bool;
+  payload @3 :Data;
 }
 
 struct SnapshotAsk {

@@ -30,11 +30,14 @@ enum class PeerFrame : uint32_t {
   disk = 16,           // message, control: the room on the sender's disk
   remove_member = 17,  // request, from clients: the name of a member that is gone for good
   addresses = 18,      // message, control: where the sender and its neighbours say that they listen
+  changes = 19,        // request, bulk: an edge node asks a replica for the next applied entries
+  read_index = 20,     // request, control: an edge node asks the leader for a read index
+  relay = 21,          // request, either: an edge node asks another one through a replica
 };
 
 constexpr std::optional<PeerFrame> peer_frame(uint32_t type) {
   if (type < static_cast<uint32_t>(PeerFrame::raft) ||
-      type > static_cast<uint32_t>(PeerFrame::addresses))
+      type > static_cast<uint32_t>(PeerFrame::relay))
     return std::nullopt;
   return static_cast<PeerFrame>(type);
 }

@@ -15,35 +15,41 @@ std::string state_of(const local::NodeRecord& node) {
   return local::shoald_of(node) == 0 ? "restarting" : "running";
 }
 
-std::string node_json(const local::NodeRecord& node, const std::string& leader) {
+std::string role_of(const local::NodeRecord& node, const local::Roles& roles) {
+  const auto found = roles.find(node.plan.name);
+  return found == roles.end() ? "Unknown" : found->second;
+}
+
+std::string node_json(const local::NodeRecord& node, const local::Roles& roles) {
   using local::json_quoted;
   bool alive = local::is_alive(node.guard);
   return fmt::format(
       R"({{"name":{},"api":{},"pid":{},"guard_pid":{},"cgroup":{},"leader":{},"state":{},)"
-      R"("address":{}}})",
+      R"("address":{},"role":{}}})",
       json_quoted(node.plan.name), json_quoted(api_of(node.plan)), local::shoald_of(node),
-      alive ? node.guard.pid : 0, json_quoted(node.plan.cgroup), node.plan.name == leader,
-      json_quoted(state_of(node)), json_quoted(node.plan.address));
+      alive ? node.guard.pid : 0, json_quoted(node.plan.cgroup), role_of(node, roles) == "Leader",
+      json_quoted(state_of(node)), json_quoted(node.plan.address),
+      json_quoted(role_of(node, roles)));
 }
 
 }  // namespace
 
-std::string cluster_json(const local::ClusterRecord& record, const std::string& leader) {
+std::string cluster_json(const local::ClusterRecord& record, const local::Roles& roles) {
   std::string nodes;
   for (const auto& node : record.nodes) {
-    nodes += (nodes.empty() ? "" : ",") + node_json(node, leader);
+    nodes += (nodes.empty() ? "" : ",") + node_json(node, roles);
   }
   return fmt::format(R"({{"kubeconfig":{},"nodes":[{}]}})", local::json_quoted(record.kubeconfig()),
                      nodes);
 }
 
-std::string cluster_table(const local::ClusterRecord& record, const std::string& leader) {
-  std::string text = fmt::format("{:<6} {:<11} {:<7} {:>8} {:<14} {}\n", "NODE", "STATE", "LEADER",
+std::string cluster_table(const local::ClusterRecord& record, const local::Roles& roles) {
+  std::string text = fmt::format("{:<6} {:<11} {:<7} {:>8} {:<14} {}\n", "NODE", "STATE", "ROLE",
                                  "PID", "ADDRESS", "API");
   for (const auto& node : record.nodes) {
     text += fmt::format("{:<6} {:<11} {:<7} {:>8} {:<14} {}\n", node.plan.name, state_of(node),
-                        node.plan.name == leader ? "*" : "", local::shoald_of(node),
-                        node.plan.address, api_of(node.plan));
+                        role_of(node, roles), local::shoald_of(node), node.plan.address,
+                        api_of(node.plan));
   }
   return text;
 }

@@ -7,8 +7,8 @@
 
 namespace shoal::cli {
 
-// {"kubeconfig":..,"nodes":[{"name":..,"api":..,"pid":..,"guard_pid":..,"cgroup":..,"leader":..}]}
-std::string cluster_json(const local::ClusterRecord& record, const std::string& leader);
-std::string cluster_table(const local::ClusterRecord& record, const std::string& leader);
+// {"kubeconfig":..,"nodes":[{"name":..,"api":..,"pid":..,"guard_pid":..,"leader":..,"role":..}]}
+std::string cluster_json(const local::ClusterRecord& record, const local::Roles& roles);
+std::string cluster_table(const local::ClusterRecord& record, const local::Roles& roles);
 
 }  // namespace shoal::cli

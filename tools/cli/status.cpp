@@ -8,9 +8,10 @@ namespace {
 
 Status run_status(const Arguments& arguments) {
   SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
-  std::string leader = local::leader_of(record);
-  print(arguments.json() ? cluster_json(record, leader) + "\n" : cluster_table(record, leader));
-  if (!leader.empty()) return {};
+  const local::Roles roles = local::roles_of(record);
+  print(arguments.json() ? cluster_json(record, roles) + "\n" : cluster_table(record, roles));
+  for (const auto& [node, role] : roles)
+    if (role == "Leader") return {};
   return Status(Code::unavailable, "no node answers that it leads");
 }
 
@@ -19,7 +20,8 @@ Status run_status(const Arguments& arguments) {
 Command status_command() {
   return {"status",
           "[--name X] [-o json]",
-          "Shows the nodes of a local cluster and who leads",
+          "Shows the nodes of a local cluster and their roles",
+          "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           {cluster_name_option(), output_option()},
           run_status};

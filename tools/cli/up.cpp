@@ -14,6 +14,9 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   local::UpOptions options;
   options.name = arguments.get("name");
   SHOAL_ASSIGN(options.nodes, arguments.number("nodes"));
+  SHOAL_ASSIGN(options.edge_nodes, arguments.number("edge-nodes"));
+  if (options.edge_nodes < 0 || options.edge_nodes >= std::max(options.nodes, 1))
+    return Status(Code::bad_request, "--edge-nodes must be at least 0 and less than --nodes");
   SHOAL_ASSIGN(options.simulated_nodes, arguments.number("simulated-nodes"));
   SHOAL_ASSIGN(options.ready_timeout_s, arguments.number("timeout"));
   options.runtime = arguments.get("runtime");
@@ -39,7 +42,7 @@ Status run_up(const Arguments& arguments) {
   SHOAL_ASSIGN(local::UpOptions options, read_options(arguments));
   SHOAL_ASSIGN(local::ClusterRecord record, local::up(options, say));
   if (arguments.json()) {
-    print(cluster_json(record, local::leader_of(record)) + "\n");
+    print(cluster_json(record, local::roles_of(record)) + "\n");
     return {};
   }
   say(fmt::format("'{}' is up. Try:", record.plan.name));
@@ -89,6 +92,7 @@ Command up_command() {
            {"nodes", "N", "how many nodes", "3"},
            {"runtime", "R", "what runs pods: process or simulated", "process"},
            {"simulated-nodes", "M", "simulated nodes besides, in all", "0"},
+           {"edge-nodes", "K", "how many of the nodes never get a replica", "0"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
            {"programs", "FOLDER", "where shoald and shoal-guard are; beside shoal if left out"},
            {"json", "", "print the cluster as one JSON object at the end"}},

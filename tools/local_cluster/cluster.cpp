@@ -207,6 +207,7 @@ Result<ClusterRecord> new_record(const UpOptions& options) {
   record.runtime = options.runtime;
   record.simulated_nodes = options.simulated_nodes;
   record.flags = options.flags;
+  record.edge_nodes = options.edge_nodes;
   for (const auto& node : record.plan.nodes) {
     record.nodes.push_back({node, {}, false});
     std::error_code error;
@@ -277,6 +278,7 @@ Status start_killed(ClusterRecord& record, const std::string& node) {
   options.runtime = record.runtime;
   options.simulated_nodes = record.simulated_nodes;
   options.flags = record.flags;
+  options.edge_nodes = record.edge_nodes;
   SHOAL_TRY(check_programs(options));
   found->killed = false;
   return start_node(record, *found, node_options(options, record.plan));
@@ -299,18 +301,17 @@ pid_t shoald_of(const NodeRecord& node) {
   return 0;
 }
 
-std::string leader_of(const ClusterRecord& record) {
+Roles roles_of(const ClusterRecord& record) {
   auto kubeconfig = read_whole_file(record.kubeconfig());
-  if (!kubeconfig.ok()) return "";
+  if (!kubeconfig.ok()) return {};
   ApiCall call;
   call.kubeconfig = *kubeconfig;
   call.context = record.plan.name;
   auto peers = list_peers(call);
-  if (!peers.ok()) return "";
-  for (const auto& peer : *peers) {
-    if (peer.leader) return peer.name;
-  }
-  return "";
+  if (!peers.ok()) return {};
+  Roles roles;
+  for (const auto& peer : *peers) roles[peer.name] = peer.role;
+  return roles;
 }
 
 }  // namespace shoal::local

@@ -4,6 +4,7 @@
 // cluster hold a lock, so they run one at a time.
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct UpOptions {
   std::vector<std::string> flags;  // for each shoald
   std::string programs;            // the folder of shoald and shoal-guard
   int ready_timeout_s = 60;
+  int edge_nodes = 0;  // the last nodes, which never get a replica
 };
 
 // If a step fails, everything that was created is removed. The error names the step and contains
@@ -49,7 +51,8 @@ Status refresh_kubeconfig(const ClusterRecord& record);
 
 pid_t shoald_of(const NodeRecord& node);  // 0 if it is not running
 
-// Returns the name of the leader's node. Empty if there is no leader or if no node answers.
-std::string leader_of(const ClusterRecord& record);
+// Maps the names of nodes to their roles, as in Peer. Empty if no node answers.
+using Roles = std::map<std::string, std::string>;
+Roles roles_of(const ClusterRecord& record);
 
 }  // namespace shoal::local

@@ -35,10 +35,11 @@ std::string record_json(const ClusterRecord& record) {
   for (const auto& node : record.nodes) nodes += (nodes.empty() ? "" : ",\n  ") + node_json(node);
   return fmt::format(
       "{{\"name\":{},\"index\":{},\"as_root\":{},\"runtime\":{},\"simulated_nodes\":{},\n"
+      " \"edge_nodes\":{},"
       " \"flags\":[{}],\n \"forwarder\":{},\n \"nodes\":[\n  {}]}}\n",
       json_quoted(record.plan.name), record.plan.index, record.plan.as_root,
-      json_quoted(record.runtime), record.simulated_nodes, flags, process_json(record.forwarder),
-      nodes);
+      json_quoted(record.runtime), record.simulated_nodes, record.edge_nodes, flags,
+      process_json(record.forwarder), nodes);
 }
 
 ProcessId read_process(simdjson::dom::element json) {
@@ -71,6 +72,8 @@ Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string
   SHOAL_ASSIGN(record.plan, plan_cluster(options));
   record.runtime = std::string(std::string_view(json["runtime"]));
   record.simulated_nodes = static_cast<int>(int64_t(json["simulated_nodes"]));
+  if (json["edge_nodes"].is_int64())
+    record.edge_nodes = static_cast<int>(int64_t(json["edge_nodes"]));
   for (auto flag : simdjson::dom::array(json["flags"])) {
     record.flags.emplace_back(std::string_view(flag));
   }

@@ -92,6 +92,7 @@ log::Transaction end_membership(const store::Snapshot& state, const KeyPin& own,
       member.id = new_id;
       ++member.generation;
       member.dead = false;
+      member.edge = false;
       write.body = encode(member);
     } else if (!member.pod_cidr.empty()) {
       transaction.records.push_back(

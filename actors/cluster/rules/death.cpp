@@ -40,7 +40,7 @@ Verdict decide_deaths(const Members& members, const Observations& seen, const No
     bool anybody = false, agreed = false;
     MonoTime due = ripe(*mine, rules);
     for (const auto& [observer, record] : members) {
-      if (observer == self || observer == name || record.dead) continue;
+      if (observer == self || observer == name || record.dead || record.edge) continue;
       const ObservedHealth* link = sighted(seen, observer, self);
       if (!link || link->health != PeerHealth::alive) continue;
       anybody = true;

@@ -2,7 +2,7 @@
 // Decides when a node is declared dead. The evidence comes from the state of control links. It must
 // be confirmed by the leader and at least one other node, or by the leader alone if no other node
 // is left to observe it. A restart of shoald takes less time than grace_refused and does not count.
-// Pure; the time is an argument.
+// Edge nodes are observed, but do not observe. Pure; the time is an argument.
 
 #include <map>
 #include <vector>

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/member_io.hpp"
 #include "actors/cluster/rules/message_io.hpp"
 #include "storage/store/held_body.hpp"
@@ -142,7 +143,7 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
   const Members known = members_of(snapshot);
   SHOAL_TRY(may_ask(snapshot, known, request, pin, secret_hash, now));
   SHOAL_TRY(log::check_level(snapshot.feature_level(), request.member.levels()));
-  Member member = request.member;
+  Member member = with_joining_role(request.member, known);
   member.dead = false;
   member.generation = 0;
   if (auto* same = find_pin(known, pin); same && same->name != member.name)

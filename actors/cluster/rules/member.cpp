@@ -20,6 +20,9 @@ void put(wire::Member::Builder out, const Member& in) {
   out.setWitness(in.witness);
   out.setLowestLevel(in.lowest_level);
   out.setHighestLevel(in.highest_level);
+  out.setEdge(in.edge);
+  out.setEdgeOnly(in.edge_only);
+  out.setRoleChanges(in.role_changes);
 }
 
 Result<Member> get(wire::Member::Reader in) {
@@ -37,6 +40,9 @@ Result<Member> get(wire::Member::Reader in) {
   out.witness = in.getWitness();
   out.lowest_level = in.getLowestLevel();
   out.highest_level = in.getHighestLevel();
+  out.edge = in.getEdge();
+  out.edge_only = in.getEdgeOnly();
+  out.role_changes = in.getRoleChanges();
   if (out.name.empty() || out.name.size() > 253 || !out.id || out.pin.size() != pin_bytes)
     return Status(Code::bad_request, "no member: a name, an id or a key is missing");
   return out;
@@ -99,6 +105,12 @@ Members members_of(const store::Snapshot& snapshot) {
     return true;
   });
   return out;
+}
+
+size_t count_replicas(const Members& members) {
+  size_t count = 0;
+  for (const auto& [name, member] : members) count += member.has_replica();
+  return count;
 }
 
 const Member* find_member(const Members& members, MemberId id) {

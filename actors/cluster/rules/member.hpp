@@ -35,6 +35,10 @@ struct Member {
   bool witness = false;       // votes, but has no state and never leads
   uint32_t lowest_level = 0;  // feature levels supported by the program at its last start
   uint32_t highest_level = 0;
+  bool edge = false;          // has no replica and is not in the Raft group (edge_roles.hpp)
+  bool edge_only = false;     // never gets a replica
+  uint64_t role_changes = 0;  // how often the leader has changed `edge`
+  bool has_replica() const { return !witness && !edge; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.
   log::Levels levels() const {
@@ -66,6 +70,8 @@ Bytes encode(const MemberList& told);
 
 // Returns the members in the replicated state. Records that cannot be decoded are ignored.
 Members members_of(const store::Snapshot& snapshot);
+
+size_t count_replicas(const Members& members);
 
 // Return null if there is no such member.
 const Member* find_member(const Members& members, MemberId id);

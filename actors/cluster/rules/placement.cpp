@@ -39,7 +39,7 @@ Assignment hosts(const std::vector<std::string>& shards, const std::vector<NodeN
 std::vector<NodeName> live_members(const Members& members) {
   std::vector<NodeName> live;
   for (const auto& [name, member] : members)
-    if (!member.dead && !member.witness) live.push_back(name);
+    if (!member.dead && member.has_replica()) live.push_back(name);
   return live;
 }
 

@@ -129,7 +129,11 @@ std::string raft_item(const RaftReport& report, const Members& members) {
   begin_item(out, "RaftStatus", report.node);
   member(out, "memberId", hexadecimal(report.id.value));
   member(out, "answered", report.raft.has_value());
-  member(out, "role", report.raft ? role_name(*report.raft) : "Unknown");
+  const Member* self = find_member(members, report.id);
+  member(out, "role",
+         self && self->edge ? "Edge"
+         : report.raft      ? role_name(*report.raft)
+                            : "Unknown");
   if (const auto& raft = report.raft) {
     member(out, "term", raft->term.value);
     member(out, "vote", name_of(members, raft->vote));

@@ -14,10 +14,12 @@ struct Scene {
   const Members& members;
   const raft::RaftStatus& status;
 
-  bool dead(MemberId id) const {
+  // Whether this id does not belong in the Raft group.
+  bool stranger(MemberId id) const {
     auto* member = find_member(members, id);
-    return !member || member->dead;
+    return !member || member->edge;
   }
+  bool dead(MemberId id) const { return stranger(id) || find_member(members, id)->dead; }
   // Alive and close to the end of the log.
   bool hot(MemberId id) const {
     if (id == status.id) return true;
@@ -57,10 +59,7 @@ struct Scene {
       if (hot(id)) out.push_back(id);
     return out;
   }
-  size_t replicas() const {
-    return static_cast<size_t>(std::count_if(members.begin(), members.end(),
-                                             [](const auto& m) { return !m.second.witness; }));
-  }
+  size_t replicas() const { return count_replicas(members); }
   // Returns the witness in the Raft group, or else the first one that is alive, if any.
   MemberId witness() const {
     for (MemberId id : status.membership.witnesses)
@@ -79,12 +78,10 @@ Change one(ChangeKind kind, MemberId id) {
   return raft::ConfChange{raft::Transition::automatic, {{kind, id}}, {}};
 }
 
-// First removes nodes from the Raft group that are not members, because they have left or lost
-// their log.
+// First removes nodes from the Raft group that have left, lost their log or become edge nodes.
 Change drop_strangers(const Scene& scene) {
   for (MemberId id : scene.status.membership.members())
-    if (!find_member(scene.members, id) && id != scene.status.id)
-      return one(ChangeKind::remove, id);
+    if (scene.stranger(id) && id != scene.status.id) return one(ChangeKind::remove, id);
   return {};
 }
 
@@ -92,7 +89,7 @@ Change add_learner(const Scene& scene) {
   if (scene.status.membership.members().size() >= replicas_max) return {};
   std::vector<MemberId> others;
   for (const auto& [name, member] : scene.members)
-    if (!member.dead && !member.witness && !scene.status.membership.contains(member.id))
+    if (!member.dead && member.has_replica() && !scene.status.membership.contains(member.id))
       others.push_back(member.id);
   if (others.empty()) return {};
   return one(ChangeKind::add_learner, scene.emptiest(others, scene.status.membership.members()));

@@ -19,16 +19,16 @@ def free_port():
         return probe.getsockname()[1]
 
 
-def start_node(programs, folder):
+def start_node(programs, folder, role=("--name", "n1", "--init"), peer=None):
     """Starts a node with the settings of the recorded server. Returns its process and a client."""
     tokens, log, key = folder / "tokens", folder / "log", folder / "service-account.key"
     tokens.touch(mode=0o600)
     tokens.write_text(TOKEN_FILE)
     subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True, capture_output=True)
     api = f"127.0.0.1:{free_port()}"
-    command = [f"{programs}/shoald", "--name", "n1", "--data-dir", folder / "data", "--init",
+    command = [f"{programs}/shoald", "--data-dir", folder / "data", *role,
                "--no-guard", "--api-only", "--runtime", "simulated", "--listen-api", api,
-               "--listen-peer", f"127.0.0.1:{free_port()}", "--token-auth-file", tokens,
+               "--listen-peer", peer or f"127.0.0.1:{free_port()}", "--token-auth-file", tokens,
                "--service-account-issuer", "https://kubernetes.default.svc",
                "--service-account-signing-key-file", key,
                "--default-not-ready-toleration-seconds", "300",
@@ -48,3 +48,18 @@ def start_node(programs, folder):
     node.wait()
     sys.exit(f"the node did not become ready within {START_TIMEOUT_S} s. End of its log:\n"
              + log.read_text()[-LOG_LENGTH_MAX:])
+
+
+def start_edge_node(programs, folder, cleanup):
+    """Like start_node, for an edge node. The ExitStack `cleanup` ends the node with the replica."""
+    peer, own = f"127.0.0.1:{free_port()}", folder / "replica"
+    own.mkdir()
+    replica, client = start_node(programs, own, peer=peer)
+    client.close()
+    cleanup.callback(replica.wait)
+    cleanup.callback(replica.terminate)
+    token = own / "data/join-token"
+    deadline = time.monotonic() + START_TIMEOUT_S
+    while not token.exists() and time.monotonic() < deadline:
+        time.sleep(0.1)
+    return start_node(programs, folder, ("--name", "n2", "--edge", "--join", peer, "--token-file", token))

@@ -89,7 +89,8 @@ size_t FaultInjector::leader_or(size_t other) {
 void FaultInjector::of_actors(const Fault& fault) {
   auto& node = chosen(fault);
   if (!node.up()) return;
-  if (fault.kind == FaultKind::kill_raft) return (void)node.system().kill(node.name() + "/raft");
+  if (fault.kind == FaultKind::kill_raft)
+    return (void)node.system().kill(node.name() + (node.edge() ? "/upstream" : "/raft"));
   if (fault.kind == FaultKind::kill_proposer)
     return (void)node.system().kill(node.name() + "/proposer");
   const auto tree = node.system().tree();

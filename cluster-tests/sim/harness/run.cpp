@@ -18,7 +18,8 @@ constexpr Duration last_words = 5s;   // of controllers: statuses follow what th
 constexpr Duration still_for = 10s;
 
 struct Scene {
-  explicit Scene(const RunOptions& options) : cluster(options.seed, nodes_of(options), 1) {}
+  explicit Scene(const RunOptions& options)
+      : cluster(options.seed, nodes_of(options), 1, options.edges) {}
   SimCluster cluster;
   Administrator administrator{cluster};
   Workload workload{cluster, {}};  // the first to go: it ends the nodes

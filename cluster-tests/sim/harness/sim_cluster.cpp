@@ -17,17 +17,18 @@ constexpr size_t scan_bytes_max = 4 << 20;
 
 }  // namespace
 
-SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares)
+SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t edges)
     : random_(seed), founders_(nodes) {
   std::vector<cluster::Member> members;
   std::vector<NodeName> names;
   cluster::Members first;
   raft::Membership voters;
-  for (size_t i = 0; i < nodes + spares; ++i) {
+  for (size_t i = 0; i < nodes + spares + edges; ++i) {
     cluster::Member member;
     member.name = names.emplace_back("n" + std::to_string(i + 1));
     member.id = {random_.next() | 1};
-    member.pin = std::string(cluster::pin_bytes, member.name.back());
+    member.pin = std::string(cluster::pin_bytes, static_cast<char>('1' + i));
+    member.edge = member.edge_only = i >= nodes + spares;
     member.host = "10.0.0." + std::to_string(i + 1);
     member.port = 7443;
     member.zone = std::string(1, static_cast<char>('a' + std::min(i / 2, size_t{2})));
@@ -46,6 +47,7 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares)
   for (auto& member : members)
     nodes_.push_back(std::make_unique<SimNode>(
         NodeParts{member, first, random_.next(), &loop_, network_.get(), events()}));
+  for (size_t i = nodes + spares; i < nodes_.size(); ++i) nodes_[i]->want(true);
 }
 
 NodeEvents SimCluster::events() {
@@ -57,6 +59,9 @@ NodeEvents SimCluster::events() {
     if (applied.index <= committed_) return;
     committed_ = applied.index;
     for (const auto& listener : on_committed_) listener(entry, applied);
+  };
+  events.followed = [this](const std::string& node, const store::Applied& applied) {
+    replicas_.installed(node, applied.index, applied.state_hash);
   };
   events.installed = [this](const std::string& node, const store::Store& store) {
     ++snapshots_;
@@ -167,7 +172,7 @@ bool SimCluster::membership_settled() {
   const auto membership = leads->status().membership;
   size_t members = 0;
   for (const auto& node : nodes_) {
-    if (!node->wanted()) continue;
+    if (!node->wanted() || node->edge()) continue;
     if (!membership.contains(node->id())) return false;
     ++members;
   }
@@ -216,7 +221,8 @@ bool SimCluster::can_lose_a_disk() {
   if (status.membership.voters.size() < 3 || status.committed < status.membership_index)
     return false;
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
-    return !node->wanted() || node->status().membership_index == status.membership_index;
+    return !node->wanted() || node->edge() ||
+           node->status().membership_index == status.membership_index;
   });
 }
 

@@ -17,8 +17,9 @@ namespace shoal::sim {
 
 class SimCluster {
  public:
-  // The first `nodes` machines found the cluster; spare ones may join it.
-  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0);
+  // The first `nodes` machines found the cluster; spare ones may join it. `edges` further machines
+  // join at once and never get a replica.
+  SimCluster(uint64_t seed, size_t nodes, size_t spares = 0, size_t edges = 0);
   ~SimCluster();
 
   EventLoop& loop() { return loop_; }

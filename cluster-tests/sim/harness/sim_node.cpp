@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "schema/vocab/check.hpp"
+#include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::sim {
@@ -125,6 +127,7 @@ void Process::open_cluster() {
   setup.shards = services->shard_host();
   setup.hash_every = hash_every;
   setup.rebuild = [this](const std::string& why) { node.rebuild(why); };
+  setup.change_role = [this](bool) { node.change_role(); };
   setup.make_links = [this](LinkCallbacks callbacks) -> Result<std::unique_ptr<Links>> {
     return std::unique_ptr<Links>(node.parts_.network->open(node.name(), std::move(callbacks)));
   };
@@ -137,10 +140,13 @@ void Process::open_cluster() {
 }
 
 Status Process::open_disk() {
-  SHOAL_ASSIGN(auto log, log::LogStore::open(node.log_disk_->open(), node.id()));
+  const auto engine_of = [this](engine::MemoryDisk& device) -> std::unique_ptr<engine::Engine> {
+    return node.edge() ? engine::make_discarding_engine() : device.open();
+  };
+  SHOAL_ASSIGN(auto log, log::LogStore::open(engine_of(*node.log_disk_), node.id()));
   replica::DiskParts parts;
   parts.log = std::move(log);
-  parts.state = std::make_unique<store::StateStore>(node.state_disk_->open());
+  parts.state = std::make_unique<store::StateStore>(engine_of(*node.state_disk_));
   parts.log_executor = &log_executor;
   parts.apply_executor = &apply_executor;
   auto& voters = parts.first_membership.voters;
@@ -172,7 +178,8 @@ void Process::run() {
   };
   system = System::create(std::move(options));
   std::vector<ActorSpec> children{
-      worker<replica::RaftActor>("raft", raft, raft_setup()),
+      node.edge() ? cluster->upstream(raft)
+                  : worker<replica::RaftActor>("raft", raft, raft_setup()),
       worker<replica::ProposerActor>("proposer", proposer, proposer_setup()),
       supervisor("cluster", {}, cluster->actors())};
   for (auto& service : services->tree()) children.push_back(std::move(service));
@@ -249,6 +256,7 @@ void SimNode::start() {
   // It comes back as the program that an upgrade has put there meanwhile.
   if (life_ > 0) parts_.self.set_levels({});
   if (!joined_) return join();
+  parts_.self = cluster::with_known_role(parts_.self, known_);
   ++life_;
   log_of_the_dead_ = nullptr;
   process_ = std::make_unique<Process>(*this);
@@ -335,6 +343,15 @@ void SimNode::rebuild(const std::string& why) {
   });
 }
 
+// As node/assembly/edge.hpp: the next process starts with the members that this one has saved.
+void SimNode::change_role() {
+  parts_.loop->after(0us, [this, life = life_] {
+    if (life != life_ || !process_) return;
+    known_ = cluster().members();
+    restart(guard_restart, false);
+  });
+}
+
 System& SimNode::system() {
   return *process_->system;
 }
@@ -376,7 +393,10 @@ void SimNode::applied(const store::Applied& applied) {
   if (!entries.empty()) entry = entries.front();
   // The store may be further: several entries are applied before the first of them is told.
   parts_.loop->trace(applied.state_hash);
-  parts_.events.applied(name(), entry, applied, applied.state_hash);
+  if (edge())
+    parts_.events.followed(name(), applied);
+  else
+    parts_.events.applied(name(), entry, applied, applied.state_hash);
   process_->cluster->applied(applied);
   if (!applied.outcomes.empty())
     proposer().send_unbounded(replica::Outcomes{

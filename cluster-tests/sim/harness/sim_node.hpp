@@ -30,6 +30,8 @@ struct NodeEvents {
   std::function<void(const std::string& node, const raft::Entry&, const store::Applied&,
                      uint64_t state_hash)>
       applied;
+  // An edge node has applied an entry.
+  std::function<void(const std::string& node, const store::Applied&)> followed;
   // A snapshot has replaced the state.
   std::function<void(const std::string& node, const store::Store&)> installed;
   std::function<void(const std::string& node, const CrashReport&)> crashed;
@@ -63,6 +65,7 @@ class SimNode {
   const NodeName& name() const { return parts_.self.name; }
   MemberId id() const { return parts_.self.id; }
   const cluster::Member& self() const { return parts_.self; }
+  bool edge() const { return parts_.self.edge; }
   bool up() const { return process_ != nullptr; }
   // Is to be a member of the cluster; one that is not stays down.
   bool wanted() const { return wanted_; }
@@ -117,6 +120,7 @@ class SimNode {
   void replaced();
   void fault(const Status& status);
   void rebuild(const std::string& why);
+  void change_role();
 
   NodeParts parts_;
   Random random_;

@@ -1,0 +1,105 @@
+#include <gtest/gtest.h>
+
+#include "actors/cluster/rules/death.hpp"
+#include "actors/cluster/rules/edge_messages.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
+#include "schema/vocab/random.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+// One letter for each of the nodes a, b, c, ...: V voter, L learner, R replica outside the Raft
+// group, E edge node, O edge node with --edge. Nodes with a small letter are dead.
+struct Lineup {
+  explicit Lineup(std::string_view letters) {
+    for (const char letter : letters) {
+      const int role = std::toupper(letter);
+      Member member;
+      member.name = std::string(1, static_cast<char>('a' + members.size()));
+      member.id = {members.size() + 1};
+      member.dead = role != letter;
+      member.edge_only = role == 'O';
+      member.edge = role == 'E' || role == 'O';
+      if (role == 'V') group.voters.push_back(member.id);
+      if (role == 'L') group.learners.push_back(member.id);
+      members[member.name] = member;
+    }
+  }
+  std::string change() const {
+    const auto [to_replica, to_edge] = decide_edge_roles(members, group);
+    return (to_replica.empty() ? "" : "+" + to_replica) + (to_edge.empty() ? "" : "-" + to_edge);
+  }
+  Members members;
+  raft::Membership group;
+};
+
+TEST(EdgeRoles, the_leader_keeps_nine_replicas) {
+  EXPECT_EQ(Lineup("VVVVVVVLLEE").change(), "");
+  EXPECT_EQ(Lineup("VVVVVVVLLRE").change(), "-j");
+  EXPECT_EQ(Lineup("VVVVVVVLOeE").change(), "+k");
+  EXPECT_EQ(Lineup("VOO").change(), "");
+}
+
+TEST(EdgeRoles, a_dead_replica_is_replaced_only_if_voters_are_missing) {
+  EXPECT_EQ(Lineup("VVVVVVVllE").change(), "");
+  EXPECT_EQ(Lineup("vVVVVVVllE").change(), "+j-h");
+  EXPECT_EQ(Lineup("vvvVVVVLLE").change(), "") << "voters become learners first";
+  EXPECT_EQ(Lineup("VVVVVVlllO").change(), "");
+}
+
+TEST(EdgeRoles, a_new_replica_comes_from_the_zone_with_the_fewest) {
+  Lineup lineup("VVVEE");
+  lineup.members["e"].zone = "west";
+  EXPECT_EQ(lineup.change(), "+e");
+}
+
+TEST(EdgeRoles, the_tenth_node_joins_as_an_edge_node) {
+  Member joining;
+  joining.name = "new";
+  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVLLLOO").members).edge);
+  EXPECT_TRUE(with_joining_role(joining, Lineup("VVVVVVVLl").members).edge);
+  joining.name = "a";
+  EXPECT_FALSE(with_joining_role(joining, Lineup("VVVVVVVLL").members).edge) << "it returns";
+}
+
+TEST(EdgeRoles, the_upstream_is_a_live_replica_of_the_same_zone_if_possible) {
+  auto members = Lineup("VVvEE").members;
+  for (const char* name : {"b", "c", "d", "e"}) members[name].zone = "west";
+  EXPECT_EQ(choose_upstream(members, members["e"], {"a", "b", "c", "d"}), "b");
+  EXPECT_EQ(choose_upstream(members, members["e"], {"a", "c", "d"}), "a");
+  EXPECT_EQ(choose_upstream(members, members["e"], {"c", "d"}), "c");
+  EXPECT_EQ(choose_upstream(members, members["e"], {"d"}), "");
+}
+
+TEST(EdgeRoles, a_death_needs_no_confirmation_by_edge_nodes) {
+  Observations seen;
+  seen["b"]["a"] = {PeerHealth::alive, {}};
+  seen["c"]["a"] = {PeerHealth::refused, {}};
+  EXPECT_EQ(decide_deaths(Lineup("VOO").members, seen, "a", MonoTime(10s)).dead,
+            std::vector<NodeName>{"c"});
+}
+
+TEST(EdgeMessages, entries_must_continue_the_state_however_the_message_is_damaged) {
+  ChangesAnswer answer;
+  for (uint64_t index : {8, 9}) answer.entries.push_back({{1}, {index}, {}, Bytes::copy("entry")});
+  const Bytes whole = encode(answer);
+  EXPECT_EQ(decode_changes_answer(whole, {7})->entries, answer.entries);
+  EXPECT_FALSE(decode_changes_answer(whole, {6}).ok());
+  Random random(1);
+  for (int round = 0; round < 3000; ++round) {
+    std::string text(whole.view());
+    text[random.below(text.size())] = static_cast<char>(random.next());
+    const auto decoded = decode_changes_answer(Bytes::copy(text), {7});
+    for (size_t i = 0; decoded.ok() && i < decoded->entries.size(); ++i)
+      ASSERT_EQ(decoded->entries[i].index.value, 8 + i);
+  }
+}
+
+TEST(EdgeMessages, only_live_views_are_relayed) {
+  EXPECT_TRUE(decode_relayed(encode(Relayed{"a", PeerFrame::status, {}, {}})).ok());
+  for (auto type : {PeerFrame::raft, PeerFrame::relay})
+    EXPECT_EQ(decode_relayed(encode(Relayed{"a", type, {}, {}})).status().code(), Code::forbidden);
+}
+
+}  // namespace
+}  // namespace shoal::cluster

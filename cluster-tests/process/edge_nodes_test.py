@@ -1,0 +1,116 @@
+"""A cluster of twelve shoald processes, three of which are edge nodes.
+
+    edge_nodes_test.py SHOAL-BINARY
+"""
+import http.client
+import json
+import os
+import re
+import signal
+
+import api
+import group
+import local_nodes
+from local_nodes import PODS
+from shoald_node import MAPS, PATIENCE_S, PEERS
+
+ROLES = ["Edge"] * 3 + ["Leader"] + ["Learner"] * 2 + ["Voter"] * 6
+
+
+class EdgeNodes(local_nodes.LocalNodes):
+    def with_role(self, *roles):
+        return [name for name, node in self.nodes().items() if node["role"] in roles]
+
+    def upstream_of(self, edge):
+        return re.findall(r"event=upstream node=(\w+)", self.log(edge))[-1]
+
+    def test_twelve_nodes(self):
+        self.up("--nodes", 12)
+        self.until("the roles are assigned", lambda: sorted(node["role"] for node in self.nodes().values()) == ROLES)
+        edge, other, _ = edges = self.with_role("Edge")
+        for name in edges:
+            self.until(f"{name} is ready", lambda: self.is_ready(name, at=name))
+        self.until("an edge node reaches the others", lambda: all(
+            peer["status"]["connected"] for peer in self.links[edge].get(PEERS)["items"]))
+        self.check_reads_see_earlier_writes(edge, other)
+        self.check_pod_survives_restart(edge, other)
+        self.check_death_and_return(edge, other)
+        dead = self.check_loss_of_upstream(edge)
+        self.check_promotion(dead, edges)
+
+    def check_reads_see_earlier_writes(self, edge, other):
+        for number, (writer, reader) in enumerate([(edge, other), (edge, "n1"), ("n1", edge)] * 10):
+            body = {"metadata": {"name": f"map-{number}"}}
+            made = self.links[writer].call("POST", MAPS, body)
+            self.assertEqual(self.links[reader].get(f"{MAPS}/map-{number}"), made)
+        for name, expected in (("n1", True), (edge, False)):
+            files = [*(self.folder / name).glob("data/log/*"), *(self.folder / name).glob("data/state/*")]
+            self.assertEqual(any(b"default/map-0" in file.read_bytes() for file in files if file.is_file()), expected)
+        refused = self.shoal("snapshot", "save", self.folder / "backup", "--node", edge)
+        self.assertIn("this is an edge node", refused.stderr)
+
+    def check_pod_survives_restart(self, edge, other):
+        script = f"echo $WORD; sleep 1000; : {self.name}"
+        link = self.links[other]
+        link.call("POST", "/api/v1/namespaces/default/secrets",
+                  {"metadata": {"name": "word"}, "stringData": {"WORD": "hello"}})
+        self.until("the pod is accepted", lambda: link.call("POST", PODS, {"metadata": {"name": "app"}, "spec": {
+            "nodeName": edge, "tolerations": [{"operator": "Exists"}],
+            "containers": [{"name": "app", "image": "host", "command": ["sh", "-c", script],
+                            "envFrom": [{"secretRef": {"name": "word"}}]}]}}))
+        self.until("the pod writes its log", lambda: link.get(f"{PODS}/app/log") == "hello\n")
+        pids = api.pids_of(script)
+        self.must("kill", "--process", edge)
+        first = self.until("it answers again", lambda: self.links[edge].get(f"{PODS}?resourceVersion=0"))
+        self.assertEqual(len(first["items"]), 1, "it must not answer before it has the state")
+        self.until("it has adopted the pod", lambda: link.get(f"{PODS}/app/log") == "hello\n")
+        self.assertTrue(pids & api.pids_of(script))
+
+    def check_death_and_return(self, edge, other):
+        self.must("kill", "--node", edge)
+        self.until("it is declared dead", lambda: edge in self.with_role("Dead"))
+        self.assertFalse(self.is_ready(edge, at=other))
+        self.must("start", "--node", edge)
+        self.until("it is back", lambda: self.is_ready(edge, at=edge))
+
+    def check_loss_of_upstream(self, edge):
+        """No write fails, and one watch sees each write once, in order. Returns the killed node."""
+        link = self.links[edge]
+        watch = http.client.HTTPSConnection(link.host, context=link.tls, timeout=PATIENCE_S)
+        self.addCleanup(watch.close)
+        watch.request("GET", f"{MAPS}?watch=1&resourceVersion={link.get(MAPS)['metadata']['resourceVersion']}")
+        events = watch.getresponse()
+        writer = group.Writer(link, "written")
+
+        def writes_continue():
+            goal = writer.acknowledged + 10
+            self.until("writes continue", lambda: writer.acknowledged >= goal or not writer.is_alive())
+            self.assertTrue(writer.is_alive(), "a write has failed")
+
+        pid = self.nodes()[self.upstream_of(edge)]["pid"]
+        os.kill(pid, signal.SIGSTOP)
+        writes_continue()
+        if api.process_runs(pid):  # its guard may have replaced it
+            os.kill(pid, signal.SIGCONT)
+        self.must("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
+        writes_continue()
+        self.must("kill", f"{edge}/upstream")
+        writes_continue()
+        dead = self.upstream_of(edge)
+        self.must("kill", "--node", dead)
+        writes_continue()
+        for number in range(writer.end()):
+            self.assertEqual(json.loads(events.readline())["object"]["metadata"]["name"], f"written-{number}")
+        return dead
+
+    def check_promotion(self, dead, edges):
+        self.until("the dead replica is removed",
+                   lambda: self.shoal("raft", "remove", dead, "--node", edges[-1]).returncode == 0)
+        promoted, = self.until("an edge node gets a replica",
+                               lambda: set(edges) & set(self.with_role("Learner", "Voter")))
+        self.until("it has the state", lambda: self.links[promoted].get(f"{MAPS}/written-0"))
+        self.must("snapshot", "save", self.folder / "backup", "--node", promoted)
+
+
+if __name__ == "__main__":
+    local_nodes.main()

@@ -1,0 +1,2 @@
+# An engine that stores nothing, for edge nodes.
+shoal_module(engine_discarding PURE LINKS engine)
