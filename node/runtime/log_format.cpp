@@ -29,6 +29,23 @@ bool digits(std::string_view text, size_t at, size_t count, int64_t& value) {
   return true;
 }
 
+// Parses what follows the seconds of a time: an optional fraction, and the zone. Returns the
+// nanoseconds to add. containerd drops trailing zeros and uses the local zone.
+std::optional<int64_t> fraction_and_zone(std::string_view text) {
+  int64_t ns = 0, hours = 0, minutes = 0;
+  if (text.starts_with('.')) {
+    size_t count = text.find_first_of("Z+-") - 1;
+    if (count == 0 || count > 9 || !digits(text, 1, count, ns)) return std::nullopt;
+    text.remove_prefix(count + 1);
+    for (; count < 9; ++count) ns *= 10;
+  }
+  if (text == "Z") return ns;
+  if (text.size() != 6 || (text[0] != '+' && text[0] != '-') || text[3] != ':' ||
+      !digits(text, 1, 2, hours) || !digits(text, 4, 2, minutes))
+    return std::nullopt;
+  return ns + (text[0] == '+' ? -1 : 1) * (hours * 60 + minutes) * 60'000'000'000;
+}
+
 }  // namespace
 
 std::string rfc3339_nano(WallTime time) {
@@ -46,13 +63,12 @@ std::string rfc3339_nano(WallTime time) {
 }
 
 std::optional<WallTime> parse_rfc3339_nano(std::string_view t) {
-  int64_t year, month, day, hour, minute, second, ns;
-  if (t.size() != 30 || t[4] != '-' || t[7] != '-' || t[10] != 'T' || t[13] != ':' ||
-      t[16] != ':' || t[19] != '.' || t[29] != 'Z')
+  int64_t year, month, day, hour, minute, second;
+  if (t.size() < 20 || t[4] != '-' || t[7] != '-' || t[10] != 'T' || t[13] != ':' || t[16] != ':')
     return std::nullopt;
+  const auto ns = fraction_and_zone(t.substr(19));
   if (!digits(t, 0, 4, year) || !digits(t, 5, 2, month) || !digits(t, 8, 2, day) ||
-      !digits(t, 11, 2, hour) || !digits(t, 14, 2, minute) || !digits(t, 17, 2, second) ||
-      !digits(t, 20, 9, ns))
+      !digits(t, 11, 2, hour) || !digits(t, 14, 2, minute) || !digits(t, 17, 2, second) || !ns)
     return std::nullopt;
   std::chrono::year_month_day date{std::chrono::year(int(year)),
                                    std::chrono::month(unsigned(month)),
@@ -61,7 +77,7 @@ std::optional<WallTime> parse_rfc3339_nano(std::string_view t) {
     return std::nullopt;
   int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
   return wall_from_unix_ns((days * 86400 + hour * 3600 + minute * 60 + second) * 1'000'000'000 +
-                           ns);
+                           *ns);
 }
 
 void append_log_entry(std::string& out, const LogEntry& entry) {
@@ -73,18 +89,19 @@ void append_log_entry(std::string& out, const LogEntry& entry) {
 }
 
 std::optional<LogEntry> parse_log_entry(std::string_view line) {
-  constexpr size_t head = 30 + 8 + 2;  // time, " stdout ", "F "
-  if (line.size() < head) return std::nullopt;
-  auto time = parse_rfc3339_nano(line.substr(0, 30));
-  if (!time) return std::nullopt;
+  constexpr size_t head = 8 + 2;  // " stdout ", "F "
+  const std::string_view stamp = line.substr(0, line.find(' '));
+  line.remove_prefix(stamp.size());
+  auto time = parse_rfc3339_nano(stamp);
+  if (!time || line.size() < head) return std::nullopt;
   LogEntry entry{*time};
-  std::string_view stream = line.substr(30, 8);
+  std::string_view stream = line.substr(0, 8);
   if (stream == " stderr ")
     entry.stream = LogStream::err;
   else if (stream != " stdout ")
     return std::nullopt;
-  if ((line[38] != 'F' && line[38] != 'P') || line[39] != ' ') return std::nullopt;
-  entry.partial = line[38] == 'P';
+  if ((line[8] != 'F' && line[8] != 'P') || line[9] != ' ') return std::nullopt;
+  entry.partial = line[8] == 'P';
   entry.content = line.substr(head);
   return entry;
 }
