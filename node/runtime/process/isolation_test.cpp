@@ -108,6 +108,8 @@ TEST_F(Isolated, a_pod_has_its_own_names_and_settings) {
   SandboxSpec odd = sandbox("u2");
   odd.sysctls = {{"net.ipv4.no_such_setting", "1"}};
   EXPECT_NE(run(odd).status().message().find("sysctls: No such file"), std::string::npos);
+  EXPECT_TRUE(std::filesystem::exists(dir_ + "/pods/u1/shim"));
+  EXPECT_FALSE(std::filesystem::exists(dir_ + "/pods/u2/shim")) << "its shim must be removed";
 }
 
 TEST_F(Isolated, namespaces_of_the_host_are_shared_on_request) {

@@ -169,8 +169,10 @@ void ProcessDriver::shim_started(const Uid& uid, Pod& pod) {
 void ProcessDriver::run_sandbox(const SandboxSpec& spec, Reply reply) {
   Pod& pod = pods_[spec.uid];
   auto answered = [this, uid = spec.uid, reply](Result<std::string> result) {
-    if (!is_outdated(result)) return reply(result);
-    // The shim has no sandbox yet, so it can be removed. The next attempt starts a new one.
+    const Code code = result.status().code();
+    if (result.ok() || code == Code::timeout || code == Code::unavailable) return reply(result);
+    // The shim has refused, so it has no sandbox, and list() would not show it. The next attempt
+    // starts a new one.
     remove_sandbox(uid, [reply, result](const Status&) { reply(result); });
   };
   auto send = [this, spec, reply, answered] {
