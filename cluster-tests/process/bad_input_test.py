@@ -50,7 +50,7 @@ class BadInput(unittest.TestCase):
         token.write_text("nonsense")
         token.chmod(0o600)
         cases = [(["--no-such-flag"], "no-such-flag"),
-                 (["--runtime", "cri"], "--runtime", "'cri'"),
+                 (["--runtime", "docker"], "--runtime", "'docker'"),
                  (["--name", "Not_A_Name"], "--name", "DNS label"),
                  (["--listen-api", "nowhere"], "--listen-api", "address:port"),
                  (["--init", "--join", "127.0.0.1:1"], "--join"),

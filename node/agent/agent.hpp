@@ -132,6 +132,8 @@ struct AgentSetup {
   std::string pod_cidr;
   bool publish_pod_cidr = true;  // false for loopback ranges
   std::string cluster_domain = "cluster.local";
+  std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
+  runtime::Resolver node_resolver;
   uint64_t seed = 1;  // for uids of the Node and Lease objects
 };
 

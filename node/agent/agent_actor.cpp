@@ -171,7 +171,10 @@ void AgentActor::relist() {
     for (const auto& [id, entry] : parts_->table->all()) {
       auto at = shown.find(entry.uid);
       (void)entry.ref.send(PodShown{at == shown.end() ? nullptr : at->second, asked});
+      shown.erase(entry.uid);
     }
+    // A sandbox without an actor was still being created when its actor died.
+    if (!shown.empty()) adopted_ = false;
     look_soon();
   });
   setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });

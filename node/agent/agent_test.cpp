@@ -99,6 +99,17 @@ TEST_P(Shuffled, a_node_registers_itself_and_renews_its_lease) {
   EXPECT_EQ(w.replica.writes(), writes + 2) << "an idle node writes its lease and nothing else";
 }
 
+TEST_P(Shuffled, failed_pulls_are_repeated_with_backoff) {
+  World w(GetParam());
+  w.create("web", "", "shoal.dev/simulated-pull-error: no such tag");
+  w.pass(60s);
+  const char* failed =
+      "! web Failed spec.containers{app} Failed to pull image \"any\": no such tag";
+  EXPECT_EQ(std::count(w.told.begin(), w.told.end(), failed), 3) << "after 0, 10 and 30 seconds";
+  const auto pod = w.replica.view().get<core::Pod>("default", "web");
+  EXPECT_EQ(pod->status.containerStatuses.at(0).state.waiting->reason, "ImagePullBackOff");
+}
+
 TEST_P(Shuffled, a_pod_runs_with_one_write_of_its_status) {
   World w(GetParam());
   w.pass(1s);

@@ -23,6 +23,7 @@ std::function<void(MonoTime)> agent_wake(AgentRef agent) {
 std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, AgentRef agent) {
   auto parts = std::make_shared<NodeParts>();
   parts->runtime_name = setup->runtime->capabilities().name;
+  parts->runs_images = setup->runtime->capabilities().images;
   parts->table = std::make_shared<PodTable>(setup->pod_cidr);
   parts->setup = std::move(setup);
   parts->agent = agent;

@@ -42,6 +42,8 @@ bool has_container(const core::Pod& pod, std::string_view name) {
   for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers})
     for (const auto& each : *list)
       if (each.name == name) return true;
+  for (const auto& each : pod.spec.ephemeralContainers)
+    if (each.name == name) return true;
   return false;
 }
 

@@ -14,7 +14,8 @@ namespace {
 constexpr Duration read_timeout = 10s;
 
 const core::ContainerStatus* find_status(const core::Pod& pod, const std::string& name) {
-  for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses})
+  for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses,
+                           &pod.status.ephemeralContainerStatuses})
     for (const auto& each : *list)
       if (each.name == name) return &each;
   return nullptr;

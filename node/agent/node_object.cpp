@@ -93,9 +93,10 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
                 "kubelet has no disk pressure", now);
   set_condition(status, "PIDPressure", false, "KubeletHasSufficientPID",
                 "kubelet has sufficient PID available", now);
+  const auto problem =
+      runtime.problem.empty() ? "the node's runtime is being adopted" : runtime.problem;
   set_condition(status, "Ready", ready, ready ? "KubeletReady" : "KubeletNotReady",
-                ready ? "kubelet is posting ready status" : "the node's runtime is being adopted",
-                now);
+                ready ? "kubelet is posting ready status" : problem, now);
   status.addresses = {{"InternalIP", facts.internal_ip},
                       {"Hostname", facts.hostname.empty() ? setup.node : facts.hostname}};
   auto& info = status.nodeInfo;

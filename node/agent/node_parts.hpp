@@ -126,6 +126,7 @@ struct NodeParts {
   std::shared_ptr<PodTable> table;
   std::shared_ptr<HostPorts> host_ports = std::make_shared<HostPorts>();
   std::string runtime_name;
+  bool runs_images = false;  // runtime::Capabilities::images
 };
 
 }  // namespace shoal::agent

@@ -5,6 +5,7 @@
 #include "actors/apiserver/auth/tokens.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 
 namespace shoal::agent {
@@ -110,7 +111,9 @@ Places PodActor::places() const {
           .node_ip = setup().facts.internal_ip,
           .pod_ip = shown_ ? shown_->ip : std::string(),
           .cluster_domain = setup().cluster_domain,
-          .node_user = setup().facts.user};
+          .node_user = setup().facts.user,
+          .cluster_dns = setup().cluster_dns,
+          .node_resolver = setup().node_resolver};
 }
 
 Sources PodActor::sources(const objects::View& view) const {
@@ -160,6 +163,7 @@ void PodActor::look() {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
   }
+  if (pod) note_ephemeral(memory_, *pod);
   refresh(memory_, shown(), context().wall(), context().now());
   config_errors_.clear();
   volumes_error_.clear();
@@ -209,13 +213,15 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
         if (status.ok()) return look();
         volumes_error_ = status.message();
+        record_problem("FailedMount", volumes_error_);
         look_in(1s);
       },
       "volumes");
-  setup().files->post(
-      [plans = std::move(*plans), done, folder = pod_folder(setup().pods_dir, name_->uid)] {
-        done(agent::write_volumes(plans, folder));
-      });
+  setup().files->post([plans = std::move(*plans), done, tmpfs = parts_->runs_images,
+                       folder = pod_folder(setup().pods_dir, name_->uid)] {
+    const Status mounted = tmpfs ? mount_memory_volumes(plans, folder) : Status();
+    done(mounted.ok() ? agent::write_volumes(plans, folder) : mounted);
+  });
 }
 
 Result<std::string> PodActor::token(const core::Pod& pod, const objects::View& view,

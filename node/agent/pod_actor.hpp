@@ -64,18 +64,28 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void remove_sandbox();
   void start_container(const StartContainer& start, const core::Pod& pod,
                        const objects::View& view);
-  void started(const core::Container& container, uint32_t attempt, const Status& status,
+  void send_start(runtime::ContainerSpec spec, const core::Container& container,
+                  const std::string& field);
+  void started(const core::Container& container, uint32_t attempt, const std::string& id,
                const std::string& field);
+  void start_failed(const std::string& container, const Status& why, const char* reason,
+                    const std::string& field);
+  void sandbox_failed(const Status& why);
+  const core::Container* find_container(const core::Pod& pod, const std::string& name) const;
   void stop_container(const StopContainer& stop, const core::Pod& pod);
   void send_stop(const runtime::ContainerKey& key, Duration grace);
   void remove_container(const StartContainer& remove);
+  // pod_images_actor.cpp
+  void request_image(const core::Pod& pod, const core::Container& container,
+                     const objects::View& view);
+  void report_image(const ImageMemory& image, Duration took, const std::string& field);
   // pod_events_actor.cpp: Events about the pod, with the messages of the kubelet
   static std::string field_of(const core::Pod& pod, const std::string& container);
   void record_event(bool warning, const char* reason, std::string message, std::string field = {});
   // Reports a problem that may still exist at the next check. The Event is repeated only if its
   // message changes or after event_repeat_gap.
-  void record_problem(const char* reason, const std::string& message,
-                      const std::string& field = {});
+  void record_problem(const char* reason, const std::string& message, const std::string& field = {},
+                      bool warning = true);
   void report_problems(const core::Pod& pod, const core::PodStatus& status);
 
   // pod_probes_actor.cpp: probes and hooks
@@ -85,6 +95,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void pre_stop(const core::Container& container, const StopContainer& stop,
                 const std::string& field);
   void run_probe(const RunProbe& run, const core::Pod& pod);
+  void probe_errored(const RunProbe& run, uint32_t attempt, const Status& why,
+                     const std::string& field);
   void probe_ended(const RunProbe& run, const core::Probe& probe, uint32_t attempt, bool success);
   bool has_attempt(const std::string& container, uint32_t attempt);
 
@@ -127,7 +139,6 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::optional<TimerId> timer_;
 };
 
-const core::Container* find_container(const core::Pod& pod, const std::string& name);
 // Finds named ports in the container's ports. Returns 0 if there is no such port.
 uint16_t port_number(const core::Container& container, const api::IntOrString& port);
 NetworkProbe network_probe(const core::Container& container, const core::Probe& probe,

@@ -9,6 +9,8 @@
 namespace shoal::agent {
 
 std::string PodActor::field_of(const core::Pod& pod, const std::string& container) {
+  for (const auto& each : pod.spec.ephemeralContainers)
+    if (each.name == container) return "spec.ephemeralContainers{" + container + "}";
   const auto& inits = pod.spec.initContainers;
   bool init = std::any_of(inits.begin(), inits.end(),
                           [&](const auto& each) { return each.name == container; });
@@ -23,12 +25,12 @@ void PodActor::record_event(bool warning, const char* reason, std::string messag
 }
 
 void PodActor::record_problem(const char* reason, const std::string& message,
-                              const std::string& field) {
+                              const std::string& field, bool warning) {
   auto& [words, at] = recorded_[reason + field];
   if (words == message && context().now() - at < event_repeat_gap) return;
   words = message;
   at = context().now();
-  record_event(true, reason, message, field);
+  record_event(warning, reason, message, field);
 }
 
 void PodActor::report_problems(const core::Pod& pod, const core::PodStatus& status) {
@@ -36,12 +38,20 @@ void PodActor::report_problems(const core::Pod& pod, const core::PodStatus& stat
   for (const auto& [container, why] : config_errors_)
     if (!why.empty()) record_problem("Failed", "Error: " + why, field_of(pod, container));
   for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses})
-    for (const auto& each : *list)
-      if (each.state.waiting && each.state.waiting->reason == "CrashLoopBackOff")
+    for (const auto& each : *list) {
+      if (!each.state.waiting) continue;
+      if (each.state.waiting->reason == "ImagePullBackOff") {
+        const std::string field = field_of(pod, each.name);
+        const std::string& image = find_container(pod, each.name)->image;
+        record_problem("BackOff", "Back-off pulling image \"" + image + "\"", field, false);
+        record_problem("Failed", "Error: ImagePullBackOff", field);
+      }
+      if (each.state.waiting->reason == "CrashLoopBackOff")
         record_problem("BackOff",
                        fmt::format("Back-off restarting failed container {} in pod {}_{}({})",
                                    each.name, name_->name, name_->namespace_, name_->uid),
                        field_of(pod, each.name));
+    }
 }
 
 }  // namespace shoal::agent

@@ -152,10 +152,14 @@ void PodActor::run_probe(const RunProbe& run, const core::Pod& pod) {
       "probed");
   if (probe->exec) {
     auto timeout = std::chrono::seconds(std::max(probe->timeoutSeconds, 1));
-    runtime().exec_sync(
-        key(run.container, attempt), probe->exec->command, timeout,
-        [ended](const Result<runtime::ExecResult>& result) { ended(verdict_of(result)); });
-    return;
+    auto errored = here<Status>([this, run, attempt, field = field_of(pod, run.container)](
+                                    const Status& why) { probe_errored(run, attempt, why, field); },
+                                "probed");
+    auto answer = [ended, errored](const Result<runtime::ExecResult>& result) {
+      const Code code = result.status().code();
+      (code == Code::unavailable || code == Code::timeout ? errored : ended)(verdict_of(result));
+    };
+    return runtime().exec_sync(key(run.container, attempt), probe->exec->command, timeout, answer);
   }
   setup().prober(network_probe(*container, *probe, shown_ ? shown_->ip : ""), ended);
 }
@@ -170,6 +174,18 @@ void PodActor::probe_ended(const RunProbe& run, const core::Probe& probe, uint32
   if (!has_attempt(run.container, attempt)) return;
   auto* memory = find_memory(memory_, run.container);
   note_probe(memory->probes[static_cast<size_t>(run.kind)], probe, success);
+  look();
+}
+
+// The runtime did not answer. That says nothing about the container, so the probe does not count.
+void PodActor::probe_errored(const RunProbe& run, uint32_t attempt, const Status& why,
+                             const std::string& field) {
+  if (!has_attempt(run.container, attempt)) return;
+  record_problem("Unhealthy",
+                 fmt::format("{} probe errored and resulted in unknown state: {}",
+                             word_of(run.kind), why.message()),
+                 field);
+  find_memory(memory_, run.container)->probes[static_cast<size_t>(run.kind)].underway = false;
   look();
 }
 

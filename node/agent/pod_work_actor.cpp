@@ -6,17 +6,20 @@
 #include "node/agent/lifecycle/containers.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "schema/kinds/runtime_class.hpp"
 
 namespace shoal::agent {
 namespace {
 
-constexpr Duration remove_retry = 1s;
+constexpr Duration runtime_retry = 1s;
 
 }  // namespace
 
-const core::Container* find_container(const core::Pod& pod, const std::string& name) {
-  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers})
+const core::Container* PodActor::find_container(const core::Pod& pod,
+                                                const std::string& name) const {
+  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers, &memory_.ephemeral})
     for (const auto& each : *list)
       if (each.name == name) return &each;
   return nullptr;
@@ -43,30 +46,46 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
 void PodActor::run_sandbox(const core::Pod& pod) {
   memory_.sandbox_starting = true;
   Places where = places();
-  where.pod_ip = parts_->table->claim_address(name_->uid);
+  if (!parts_->runs_images) where.pod_ip = parts_->table->claim_address(name_->uid);
   auto answer = here<Result<std::string>>(
       [this](const Result<std::string>& address) {
+        if (!address.ok()) return sandbox_failed(address.status());
+        runtime::SandboxStatus made;
+        made.uid = name_->uid, made.pod_namespace = name_->namespace_, made.name = name_->name;
+        made.ip = *address, made.ready = true, made.created = context().wall();
+        shown_ = std::move(made);
+        if (setup().measures) setup().measures->sandboxes.add();
         memory_.sandbox_starting = false;
-        if (address.ok()) {
-          runtime::SandboxStatus made;
-          made.uid = name_->uid, made.pod_namespace = name_->namespace_, made.name = name_->name;
-          made.ip = *address, made.ready = true, made.created = context().wall();
-          shown_ = std::move(made);
-          if (setup().measures) setup().measures->sandboxes.add();
-          memory_.sandbox_failures = 0;
-          memory_.sandbox_failed.reset();
-          memory_.sandbox_error.clear();
-        } else {
-          ++memory_.sandbox_failures;
-          memory_.sandbox_failed = context().now();
-          memory_.sandbox_error = "Failed to create pod sandbox: " + address.status().message();
-          record_event(true, "FailedCreatePodSandBox", memory_.sandbox_error);
-          if (setup().measures) setup().measures->sandbox_errors.add();
-        }
+        memory_.sandbox_failures = 0;
+        memory_.sandbox_failed.reset();
+        memory_.sandbox_error.clear();
         happened();
       },
       "sandbox");
-  runtime().run_sandbox(sandbox_spec(pod, where), answer);
+  runtime::SandboxSpec spec = sandbox_spec(pod, where);
+  if (const auto name = pod.spec.runtimeClassName.value_or(""); parts_->runs_images && name != "") {
+    const auto found = setup().view().get<runtime_class::RuntimeClass>("", name);
+    if (!found)
+      return answer({Code::invalid, "runtimeclass.node.k8s.io \"" + name + "\" not found"});
+    spec.handler = found->handler;
+  }
+  runtime().run_sandbox(std::move(spec), answer);
+}
+
+void PodActor::sandbox_failed(const Status& why) {
+  memory_.sandbox_error = "Failed to create pod sandbox: " + why.message();
+  record_problem("FailedCreatePodSandBox", memory_.sandbox_error);
+  if (setup().measures) setup().measures->sandbox_errors.add();
+  if (why.code() == Code::unavailable) {
+    // The pod is not at fault, so there is no backoff.
+    auto retry = [this] { memory_.sandbox_starting = false, look(); };
+    (void)context().later(runtime_retry, retry, "retry");
+  } else {
+    memory_.sandbox_starting = false;
+    ++memory_.sandbox_failures;
+    memory_.sandbox_failed = context().now();
+  }
+  happened();
 }
 
 void PodActor::remove_sandbox() {
@@ -75,7 +94,7 @@ void PodActor::remove_sandbox() {
                                            [this](Status status) {
                                              memory_.sandbox_removing = false;
                                              if (!status.ok() && status.code() != Code::not_found)
-                                               return look_in(remove_retry);
+                                               return look_in(runtime_retry);
                                              shown_.reset();
                                              happened();
                                            },
@@ -93,60 +112,82 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
     if (volumes_ != Volumes::writing) config_errors_.emplace_back(start.name, volumes_error_);
     return;
   }
-  auto spec =
-      container_spec(pod, *container, start.attempt, places(), sources(view), volume_plans_);
+  const ImageMemory& image = memory->image;
+  if (image.name != container->image || !image.found) return request_image(pod, *container, view);
+  auto spec = container_spec(pod, *container, start.attempt, places(), sources(view), volume_plans_,
+                             *image.found);
   if (!spec.ok()) {
     config_errors_.emplace_back(start.name, spec.status().message());
     return;
   }
   memory->starting = true;
-  const auto field = field_of(pod, start.name);
-  // The process runtime does not pull images. This is the message of Kubernetes for an image that
-  // already exists.
-  record_event(
-      false, "Pulled",
-      fmt::format(
-          "Container image \"{}\" already present on machine and can be accessed by the pod",
-          container->image),
-      field);
-  auto done = here<Status>(
-      [this, start, container = *container, field](const Status& status) {
-        if (setup().measures)
-          setup().measures->container(field.starts_with("spec.init"), status.ok());
-        if (!status.ok()) record_event(true, "Failed", "Error: " + status.message(), field);
-        if (status.ok()) record_event(false, "Created", "Container created", field);
-        if (status.ok()) record_event(false, "Started", "Container started", field);
-        started(container, start.attempt, status, field);
+  send_start(std::move(*spec), *container, field_of(pod, start.name));
+}
+
+void PodActor::send_start(runtime::ContainerSpec spec, const core::Container& container,
+                          const std::string& field) {
+  auto answer = here<Result<std::string>>(
+      [this, attempt = spec.attempt, container, field](const Result<std::string>& id) {
+        if (setup().measures) setup().measures->container(field.starts_with("spec.init"), id.ok());
+        if (id.ok()) return started(container, attempt, *id, field);
+        const bool created = id.status().code() != Code::bad_request;
+        start_failed(container.name, id.status(),
+                     created ? "RunContainerError" : "CreateContainerError", field);
       },
       "started");
-  auto mounts = spec->mounts;
-  auto run = [runtime = setup().runtime, uid = name_->uid, spec = std::move(*spec), done] {
-    runtime->start_container(uid, spec, done);
-  };
-  if (!setup().files || mounts.empty()) return run();
-  // A subPath in an empty volume is created when it is mounted for the first time.
-  setup().files->post([run, mounts, folder = pod_folder(setup().pods_dir, name_->uid)] {
-    make_mount_sources(mounts, folder);
-    run();
+  if (!setup().files || spec.mounts.empty())
+    return runtime().start_container(name_->uid, std::move(spec), answer);
+  auto refused = here<Status>(
+      [this, name = container.name, field](const Status& why) {
+        start_failed(name, why, "CreateContainerConfigError", field);
+      },
+      "started");
+  setup().files->post([runtime = setup().runtime, uid = name_->uid, pin = parts_->runs_images,
+                       folder = pod_folder(setup().pods_dir, name_->uid), spec = std::move(spec),
+                       answer, refused]() mutable {
+    if (Status status = prepare_sub_paths(spec, folder, pin); !status.ok()) return refused(status);
+    runtime->start_container(uid, std::move(spec), answer);
   });
 }
 
-void PodActor::started(const core::Container& container, uint32_t attempt, const Status& status,
+void PodActor::started(const core::Container& container, uint32_t attempt, const std::string& id,
                        const std::string& field) {
+  record_event(false, "Created", "Container created", field);
+  record_event(false, "Started", "Container started", field);
   auto* memory = find_memory(memory_, container.name);
+  const auto image = std::exchange(memory->image, {}).found;
   memory->starting = false;
-  if (!status.ok()) {
-    ++memory->start_failures;
-    memory->start_failed = context().now();
-    memory->start_error = status.message();
-    return happened();
-  }
   memory->start_failures = 0;
   memory->start_failed.reset();
   memory->start_error.clear();
-  if (shown_) note_started(*shown_, container.name, attempt, container.image, context().wall());
+  if (shown_) {
+    auto& run = note_started(*shown_, container.name, attempt, container.image, context().wall());
+    run.id = id;
+    if (image) run.image_digest = image->digest;
+  }
   refresh(memory_, shown(), context().wall(), context().now());
   if (container.lifecycle && container.lifecycle->postStart) post_start(container, attempt, field);
+  happened();
+}
+
+void PodActor::start_failed(const std::string& container, const Status& why, const char* reason,
+                            const std::string& field) {
+  record_problem("Failed", "Error: " + why.message(), field);
+  if (why.code() == Code::unavailable || why.code() == Code::not_found) {
+    // The runtime or the sandbox is gone. The container is not at fault, so there is no backoff.
+    auto retry = [this, container] {
+      find_memory(memory_, container)->starting = false;
+      if (std::exchange(known_, false)) ask_runtime();
+    };
+    return (void)context().later(runtime_retry, retry, "retry");
+  }
+  auto* memory = find_memory(memory_, container);
+  memory->image = {};
+  memory->starting = false;
+  ++memory->start_failures;
+  memory->start_failed = context().now();
+  memory->start_error = why.message();
+  memory->start_reason = reason;
   happened();
 }
 
@@ -169,8 +210,15 @@ void PodActor::stop_container(const StopContainer& stop, const core::Pod& pod) {
 }
 
 void PodActor::send_stop(const runtime::ContainerKey& key, Duration grace) {
-  auto stopped = [this](const Status& status) {
-    if (!status.ok()) ask_runtime();  // it is not as we think: ask how it is
+  auto stopped = [this, key, grace, began = context().now()](const Status& status) {
+    if (status.ok() || !shown_) return;
+    if (std::exchange(known_, false)) ask_runtime();  // the known state may be wrong
+    if (status.code() == Code::not_found) return;
+    // The container may not have received SIGTERM yet, so it keeps a short grace period.
+    const Duration left = std::max(grace - (context().now() - began) - runtime_retry,
+                                   std::min(grace, 2 * runtime_retry));
+    (void)context().later(
+        runtime_retry, [this, key, left] { send_stop(key, left); }, "retry");
   };
   runtime().stop_container(key, grace, here<Status>(stopped, "stopped"));
 }

@@ -80,9 +80,9 @@ void RegistrarActor::look() {
     return write(operation(Verb::update, "", std::move(next)), view, after);
   // Reports Ready only under the epoch that the agent has taken over. After a restart, this has not
   // happened yet, and the stored condition is kept. It is not Ready if the node was declared dead.
-  bool ready = ready_ ? ready_ == epoch : is_ready(*stored);
-  next.status = node_status(setup(), setup().runtime->capabilities(), stored->status, ready,
-                            context().wall());
+  const auto runtime = setup().runtime->capabilities();
+  bool ready = runtime.problem.empty() && (ready_ ? ready_ == epoch : is_ready(*stored));
+  next.status = node_status(setup(), runtime, stored->status, ready, context().wall());
   const bool turns_ready = ready && !is_ready(*stored);
   auto told = [this, after, turns_ready, uid = stored->metadata.uid](bool written) {
     if (written && turns_ready && setup().record_event)

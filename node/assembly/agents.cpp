@@ -5,8 +5,11 @@
 #include <cstdio>
 
 #include "actors/supervision/supervisor.hpp"
+#include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "node/shim/host/files.hpp"
 #include "schema/vocab/random.hpp"
 #include "storage/replica/thread_executor.hpp"
 
@@ -39,8 +42,32 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->pods_dir = options.data_dir + "/pods";
   setup->pod_cidr = common.pod_cidr;
   setup->publish_pod_cidr = !common.pod_cidr.starts_with("127.");
+  setup->cluster_dns = options.cluster_dns;
+  setup->node_resolver = agent::parse_resolv_conf(shim::read_file(options.resolv_conf));
   setup->seed = entropy();
   return setup;
+}
+
+Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
+                                                       const agent::AgentSetup& setup,
+                                                       runtime::EventSink events) {
+  if (options.runtime == RuntimeChoice::process)
+    return runtime::open_process_runtime(
+        {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir}}, std::move(events));
+  if (geteuid() != 0)
+    return Status(Code::invalid, "--runtime cri needs root; --runtime process works without it");
+  const ContainerOptions& containers = options.containers;
+  return runtime::open_cri_runtime(
+      {.socket = containers.socket,
+       .node = setup.node,
+       .pods_dir = setup.pods_dir,
+       .seccomp_dir = options.data_dir + "/seccomp",
+       .cni_config_dir = containers.cni_config_dir,
+       .addresses_dir = options.data_dir + "/pod-addresses",
+       .pod_cidr = setup.pod_cidr,
+       .pull_timeout = containers.pull_timeout,
+       .images = {containers.image_gc_threshold_percent, containers.image_gc_age}},
+      std::move(events));
 }
 
 }  // namespace
@@ -57,16 +84,14 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     agents->own_ = {own.setup, own.agent};
   } else {
     auto agent = agent::make_agent();
-    runtime::ProcessOptions process;
-    process.pods_dir = setup->pods_dir;
-    process.hidden_paths = {options.data_dir};
-    SHOAL_ASSIGN(setup->runtime,
-                 runtime::open_process_runtime(process, agent::agent_events(agent)));
+    SHOAL_ASSIGN(setup->runtime, open_runtime(options, *setup, agent::agent_events(agent)));
     setup->prober = agent::make_prober();
     setup->hook_prober = agent::make_prober();
     // Without networks of their own, the nodes of a local cluster share the machine's ports.
     bool own_network = setup->runtime->capabilities().pod_network;
-    setup->open_port = agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
+    if (!setup->runtime->capabilities().images)
+      setup->open_port =
+          agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
     setup->files = replica::make_thread_executor("shoal-files");
     // Relative to the root of each cgroup hierarchy. Without root, cgroups cannot be created, so
     // pods have no limits.

@@ -34,6 +34,21 @@ The first node writes DATA/admin.kubeconfig and DATA/join-token, readable by the
 constexpr int64_t retention_seconds_min = 10;
 constexpr uint64_t log_kept_min = 8u << 20;
 
+void add_container_flags(po::options_description& flags) {
+  auto text = [] { return po::value<std::string>(); };
+  auto number = [] { return po::value<int32_t>(); };
+  flags.add_options()("cri-socket", text(),
+                      "socket of containerd (default: /run/containerd/containerd.sock)")(
+      "cni-config-dir", text(),
+      "folder in which containerd looks for the pod network; shoald writes 90-shoal.conflist there "
+      "(default: /etc/cni/net.d)")("image-pull-seconds", number(),
+                                   "how long one pull of an image may take (default: 600)")(
+      "image-gc-threshold", number(),
+      "disk usage in percent above which unused images are removed; 100: never (default: 85)")(
+      "image-gc-seconds", number(),
+      "how long an image must be unused before it may be removed (default: 120)");
+}
+
 void add_token_flags(po::options_description& flags) {
   auto text = [] { return po::value<std::string>(); };
   auto texts = [] { return po::value<std::vector<std::string>>()->composing(); };
@@ -121,7 +136,7 @@ po::options_description described() {
       "token-file", text(), "file with the join token of that cluster")(
       "witness", po::bool_switch(), "only vote, beside two nodes: no state, no API, no pods")(
       "edge", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
-      "runtime", text(), "process (programs of this host) or simulated (default: process)")(
+      "runtime", text(), "cri (containerd), process (programs of this host; default) or simulated")(
       "pod-cidr", text(), "range of this node's pods (default: chosen from 10.244.0.0/16)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
       "simulated-nodes", po::value<uint32_t>(), "pretend to be this many further nodes")(
@@ -158,6 +173,7 @@ po::options_description described() {
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),
                                                  "error, warn, info or debug (default: info)");
+  add_container_flags(flags);
   add_token_flags(flags);
   add_audit_flags(flags);
   add_scheduler_flags(flags);
@@ -251,8 +267,32 @@ Status set_runtime(const po::variables_map& given, RuntimeChoice& runtime) {
     runtime = RuntimeChoice::process;
   else if (name == "simulated")
     runtime = RuntimeChoice::simulated;
+  else if (name == "cri")
+    runtime = RuntimeChoice::cri;
   else
-    return wrong("runtime", "'" + name + "' is not one of process, simulated");
+    return wrong("runtime", "'" + name + "' is not one of cri, process, simulated");
+  return {};
+}
+
+Status set_containers(const po::variables_map& given, RuntimeChoice runtime, ContainerOptions& o) {
+  po::options_description flags;
+  add_container_flags(flags);
+  for (const auto& flag : flags.options())
+    if (given.count(flag->long_name()) && runtime != RuntimeChoice::cri)
+      return wrong(flag->long_name(), "needs --runtime cri");
+  for (auto [flag, path] :
+       {std::pair("cri-socket", &o.socket), {"cni-config-dir", &o.cni_config_dir}}) {
+    if (given.count(flag)) *path = given[flag].as<std::string>();
+    if (!path->starts_with('/')) return wrong(flag, "must be an absolute path");
+  }
+  for (auto [flag, time] :
+       {std::pair("image-pull-seconds", &o.pull_timeout), {"image-gc-seconds", &o.image_gc_age}}) {
+    if (given.count(flag)) *time = std::chrono::seconds(given[flag].as<int32_t>());
+    if (*time <= Duration::zero()) return wrong(flag, "must be at least 1");
+  }
+  if (given.count("image-gc-threshold"))
+    o.image_gc_threshold_percent = uint32_t(given["image-gc-threshold"].as<int32_t>());
+  if (o.image_gc_threshold_percent > 100) return wrong("image-gc-threshold", "must be 0 to 100");
   return {};
 }
 
@@ -360,6 +400,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_endpoint(given, "listen-peer", o.listen_peer));
   SHOAL_TRY(set_endpoint(given, "join", o.join));
   SHOAL_TRY(set_runtime(given, o.runtime));
+  SHOAL_TRY(set_containers(given, o.runtime, o.containers));
   SHOAL_TRY(set_service_range(given, o.service_range));
   SHOAL_TRY(set_levels(given, o.levels));
   SHOAL_TRY(set_limit(given, "disk-soft", o.disk_limits.soft));

@@ -23,7 +23,16 @@ struct Endpoint {
   bool operator==(const Endpoint&) const = default;
 };
 
-enum class RuntimeChoice : uint8_t { process, simulated };
+enum class RuntimeChoice : uint8_t { process, simulated, cri };
+
+// Options of RuntimeChoice::cri.
+struct ContainerOptions {
+  std::string socket = "/run/containerd/containerd.sock";
+  std::string cni_config_dir = "/etc/cni/net.d";
+  Duration pull_timeout = std::chrono::minutes(10);
+  uint32_t image_gc_threshold_percent = 85;
+  Duration image_gc_age = std::chrono::minutes(2);
+};
 
 struct Options {
   std::string name;      // of this node; defaults to the host name
@@ -38,6 +47,7 @@ struct Options {
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;
   RuntimeChoice runtime = RuntimeChoice::process;
+  ContainerOptions containers;
   std::string pod_cidr;                    // this node's range of pod addresses
   std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
   std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy
@@ -72,6 +82,16 @@ struct Options {
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::Encodings
+  // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
+  bool manage_network = false;
+  // The name server of pods. With manage_network, this node serves DNS at this address. Empty: the
+  // cluster has no DNS, and pods use the name servers of resolv_conf.
+  std::string cluster_dns;
+  std::string resolv_conf = "/etc/resolv.conf";  // name servers for names outside the cluster
+  std::string volumes_dir;                       // of local-path volumes; empty: DATA/volumes
+  std::string volumes_path() const {
+    return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
+  }
   // Tokens of other issuers, as for kube-apiserver; empty: none.
   std::string authentication_config;
   std::string token_webhook_config_file;

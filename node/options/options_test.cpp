@@ -36,8 +36,8 @@ TEST(Options, errors_say_what_to_do) {
   EXPECT_EQ(refused({"--name", "a", "--listen-api", "1.2.3.4:70000"}),
             "--listen-api: '1.2.3.4:70000' does not end with a port between 0 and 65535; see "
             "shoald --help");
-  EXPECT_EQ(refused({"--name", "a", "--runtime", "cri"}),
-            "--runtime: 'cri' is not one of process, simulated; see shoald --help");
+  EXPECT_EQ(refused({"--name", "a", "--runtime", "docker"}),
+            "--runtime: 'docker' is not one of cri, process, simulated; see shoald --help");
   EXPECT_EQ(refused({"--name", "a", "--zone", "rack 1"}),
             "--zone: 'rack 1' is not a label's value (letters, digits, -, _ and .); see shoald "
             "--help");

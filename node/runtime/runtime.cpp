@@ -32,6 +32,21 @@ Status invalid(std::string message) {
 
 }  // namespace
 
+void Runtime::ensure_image(ImageRequest, std::function<void()>, Answer<Image> answer) {
+  answer(Image{});
+}
+
+void Runtime::resize_container(const ContainerKey&, Resources, Done done) {
+  done({Code::method_not_allowed,
+        "the " + capabilities().name + " runtime cannot resize containers"});
+}
+
+void Runtime::stream_url(StreamRequest, Answer<std::string> answer) {
+  answer({Code::method_not_allowed,
+          "the " + capabilities().name +
+              " runtime does not support exec, attach and port-forward; use --runtime cri"});
+}
+
 Status check_sandbox(const SandboxSpec& spec) {
   if (!is_file_name(spec.uid)) return invalid("metadata.uid: must be a file name");
   if (!is_plain(spec.hostname) || spec.hostname.size() > 64)
@@ -43,8 +58,6 @@ Status check_sandbox(const SandboxSpec& spec) {
 
 Status check_container(const ContainerSpec& spec) {
   if (!is_file_name(spec.name)) return invalid("containers.name: must be a file name");
-  if (spec.command.empty() && spec.args.empty())
-    return invalid("containers.command: Required value: this runtime runs programs of the node");
   if (!is_absolute(spec.log_path)) return invalid("log path: must be absolute");
   if (!spec.working_dir.empty() && !is_absolute(spec.working_dir))
     return invalid("containers.workingDir: must be an absolute path");

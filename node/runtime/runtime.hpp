@@ -1,8 +1,7 @@
 #pragma once
 // Runtime is the only interface between a node's agent and the software that runs containers.
-// Implementations (drivers) are in process/ (programs of the host, with one shim per pod) and
-// simulated/ (no processes). The functions follow CRI, so a driver for containerd or CRI-O can
-// implement them as well.
+// Implementations (drivers) are in cri/ (containerd), process/ (programs of the host, with one shim
+// per pod) and simulated/ (no processes). The functions follow CRI.
 //
 // All functions are asynchronous, never block, and can be repeated: if run_sandbox,
 // start_container, stop_container or remove_* has already taken effect for the same pod uid (and
@@ -43,13 +42,17 @@ struct ContainerStats {
   uint64_t pids = 0;
 };
 
-// The features that this runtime supports on this machine, determined when it is opened.
+// The features that this runtime supports on this machine.
 struct Capabilities {
   std::string name;  // "process", "simulated", "containerd"
   std::string version;
   bool pod_network = false;      // pods have their own network namespaces and addresses
   bool mounts = false;           // containers have their own view of the file system
   bool resource_limits = false;  // cgroups can be created
+  // Containers run from images. Such a runtime also assigns pod addresses, forwards host ports,
+  // and supports stream_url and resize_container.
+  bool images = false;
+  std::string problem = {};  // why the runtime cannot run pods at present; empty if it can
 };
 
 using Done = std::function<void(Status)>;
@@ -67,14 +70,23 @@ class Runtime {
   // Kills every container of the pod at once, then removes its namespaces, cgroups and records.
   virtual void remove_sandbox(const Uid& uid, Done done) = 0;
 
-  virtual void start_container(const Uid& uid, ContainerSpec spec, Done done) = 0;
+  // Makes an image available for a pod that has a sandbox. Calls `pulling` before it contacts a
+  // registry. Removing the sandbox cancels the pull. Without images, the answer is immediate.
+  // Errors: not_found (the image is missing and the policy forbids a pull), bad_request (its name
+  // is malformed), invalid (the pull failed).
+  virtual void ensure_image(ImageRequest request, std::function<void()> pulling,
+                            Answer<Image> answer);
+
+  // Returns ContainerStatus::id. Code::bad_request means that the container could not be created.
+  virtual void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) = 0;
+  // Changes the CPU and memory of a running container. Without images: method_not_allowed.
+  virtual void resize_container(const ContainerKey& key, Resources resources, Done done);
   // Sends SIGTERM, and SIGKILL to all processes of the container when `grace` has passed (0: at
-  // once). The call is answered when stopping has begun; the ContainerExited event follows later.
+  // once). The call is answered at the latest when the container has ended.
   // Another call can only shorten the remaining time.
   virtual void stop_container(const ContainerKey& key, Duration grace, Done done) = 0;
-  virtual void signal_container(const ContainerKey& key, int signal, Done done) = 0;
-  // Forgets a container and its exit record, but keeps its log. A running container is killed
-  // first.
+  // Forgets a container and its exit record, and may delete its log. A running container is
+  // killed first.
   virtual void remove_container(const ContainerKey& key, Done done) = 0;
 
   // Returns all pods of this runtime, including those started by earlier processes of this node.
@@ -83,6 +95,10 @@ class Runtime {
   // Runs a command in a running container. It is killed after `timeout`.
   virtual void exec_sync(const ContainerKey& key, std::vector<std::string> command,
                          Duration timeout, Answer<ExecResult> answer) = 0;
+  // Prepares a session on the runtime's streaming server and returns its URL, such as
+  // "http://127.0.0.1:34567/exec/TOKEN". The URL is secret, can be reached only from this node, and
+  // is valid for one SPDY or WebSocket upgrade within a minute. Without images: method_not_allowed.
+  virtual void stream_url(StreamRequest request, Answer<std::string> answer);
   // Reads complete lines from a byte offset, at most log_chunk_bytes_max. To follow a log, call
   // this repeatedly with next_offset.
   virtual void read_log(const ContainerKey& key, const std::string& log_path, uint64_t offset,

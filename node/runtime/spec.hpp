@@ -23,6 +23,26 @@ inline constexpr size_t spec_bytes_max = 1 << 20;  // encoded size of a Containe
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 
+// The content of a pod's /etc/resolv.conf.
+struct Resolver {
+  std::vector<std::string> servers, searches, options;
+  bool operator==(const Resolver&) const = default;
+};
+
+// Forwards a port of the node to the pod.
+struct PortMapping {
+  std::string protocol;  // TCP, UDP or SCTP
+  std::string host_ip;   // empty: all addresses of the node
+  uint16_t host_port = 0;
+  uint16_t container_port = 0;
+};
+
+// A seccomp or AppArmor profile.
+struct SecurityProfile {
+  enum class Type : uint8_t { runtime_default, unconfined, localhost } type = Type::unconfined;
+  std::string name;  // of a localhost profile
+};
+
 struct SandboxSpec {
   Uid uid;
   std::string pod_namespace;
@@ -42,6 +62,14 @@ struct SandboxSpec {
   Pairs sysctls;        // of the pod's own namespaces: "net.ipv4.ip_forward", "1"
   Pairs labels;
   Pairs annotations;  // the simulated runtime reads its instructions from these
+
+  // Only runtimes with Capabilities::images use the following fields.
+  Resolver resolver;
+  std::vector<PortMapping> ports;
+  bool share_processes = false;  // the containers have one PID namespace
+  bool privileged = false;       // at least one container is privileged
+  std::string handler;           // of the pod's RuntimeClass; empty: the default handler
+  int64_t cpu_shares = 0;        // weight of the pod among the pods of the node; see Resources
 };
 
 // Makes a folder or file of the host available in the container at container_path, an absolute
@@ -50,6 +78,9 @@ struct Mount {
   std::string host_path;
   std::string container_path;
   bool read_only = false;
+  enum class Propagation : uint8_t { none, to_container, both } propagation = Propagation::none;
+  // The end of host_path that lies inside a volume, such as "/logs/a"; empty: the whole volume.
+  std::string sub_path = {};
 };
 
 // For all fields, 0 means no limit.
@@ -67,7 +98,7 @@ struct ContainerSpec {
   std::string name;
   // The container's restartCount; (uid, name, attempt) identifies a container.
   uint32_t attempt = 0;
-  // The command, followed by args; the first word is searched in PATH.
+  // The command, followed by args; the first word is searched in PATH. Empty: that of the image.
   std::vector<std::string> command;
   std::vector<std::string> args;
   Pairs env;  // the complete environment; only PATH is added if it is missing
@@ -81,13 +112,26 @@ struct ContainerSpec {
   std::optional<uint32_t> run_as_user;
   std::optional<uint32_t> run_as_group;
   bool read_only_root = false;
-  std::string image;               // shown in the status; this runtime fetches none
+  std::string image;               // the name in the pod's spec
   std::vector<uint32_t> groups;    // supplementary ones, besides the user's own
   uint64_t capabilities = ~0ull;   // a bit for each that programs may have or gain
   bool no_new_privileges = false;  // set-uid programs and file capabilities give nothing
   int32_t stop_signal = 15;        // asks the program to end
   // After a failure without a termination message the end of the log is that message.
   bool message_from_log = false;
+
+  // Only runtimes with Capabilities::images use the following fields.
+  std::string image_id;    // Image::id
+  std::string image_user;  // Image::user
+  // Changes to the runtime's default capabilities, without the prefix CAP_.
+  std::vector<std::string> capabilities_added, capabilities_dropped;
+  bool privileged = false;
+  SecurityProfile seccomp;
+  std::optional<SecurityProfile> apparmor;  // not set: the runtime's default, if the node has one
+  bool open_stdin = false;
+  bool stdin_once = false;  // close standard input when the first client detaches
+  bool tty = false;
+  std::string target;  // join the PID namespace of this running container of the pod
 };
 
 inline constexpr size_t termination_message_bytes_max = 4096;
@@ -97,6 +141,32 @@ struct ContainerKey {
   std::string name;
   uint32_t attempt = 0;
   auto operator<=>(const ContainerKey&) const = default;
+};
+
+// Secret; never log it.
+struct RegistryLogin {
+  std::string username, password;
+  bool operator==(const RegistryLogin&) const = default;
+};
+
+enum class PullPolicy : uint8_t { if_not_present, always, never };
+
+struct ImageRequest {
+  Uid pod_uid;
+  std::string container;
+  std::string image;
+  PullPolicy policy = PullPolicy::if_not_present;
+  std::vector<RegistryLogin> logins;  // tried in order; empty: pull anonymously
+};
+
+// An interactive session with a container or a pod.
+struct StreamRequest {
+  enum class Verb : uint8_t { exec, attach, port_forward } verb = Verb::exec;
+  ContainerKey container;            // port_forward uses only pod_uid
+  std::vector<std::string> command;  // for exec
+  // For exec and attach: the standard streams to connect. With a terminal, `err` is ignored.
+  bool in = false, out = false, err = false, tty = false;
+  std::vector<uint16_t> ports;  // for port_forward; may be empty if the client speaks SPDY
 };
 
 }  // namespace shoal::runtime

@@ -20,7 +20,8 @@ struct Exit {
   bool lost = false;
   WallTime started;
   WallTime finished;
-  std::string message;  // the termination message, or why the container could not start
+  std::string message;        // the termination message, or why the container could not start
+  bool start_failed = false;  // the container was created, but its program could not be executed
 };
 
 enum class ContainerState : uint8_t { created, running, exited };
@@ -34,6 +35,10 @@ struct ContainerStatus {
   std::string log_path;
   std::string image;  // what this run was started with
   Exit exit;          // meaningful when exited
+  // The following fields are empty if the runtime does not report them.
+  std::string id;                      // "containerd://4f1c..."
+  std::string image_digest;            // Image::digest
+  std::optional<Resources> resources;  // those in effect, if the runtime can resize the container
 };
 
 struct SandboxStatus {
@@ -49,6 +54,16 @@ struct SandboxStatus {
 struct ContainerExited {
   ContainerKey key;
   Exit exit;
+  std::string id = {};  // ContainerStatus::id
+};
+
+// An image on this node. The fields are empty if the runtime has no images.
+struct Image {
+  std::string id;      // identifies the content, whereas a tag can move
+  std::string digest;  // "example.test/app@sha256:..."; the id if it came from no registry
+  std::string user;    // that its programs run as: a number or a name
+  uint64_t bytes = 0;
+  bool pulled = false;  // by the call that returned this value
 };
 
 struct ExecResult {

@@ -1,4 +1,5 @@
 #include "node/shim/shim.hpp"
+#include "node/runtime/hosts_file.hpp"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -182,21 +183,7 @@ void Shim::on_sandbox(const Asker& from, const std::string& payload) {
 // address waits for a DNS server.
 void Shim::write_hosts() const {
   const runtime::SandboxSpec& pod = pod_.sandbox;
-  std::string text = "# Kubernetes-managed hosts file.\n";
-  if (pod.host_network) {
-    text = read_file("/etc/hosts");
-  } else {
-    const std::string& name = pod.hostname.empty() ? pod.name : pod.hostname;
-    text +=
-        "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n"
-        "fe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\nfe00::1\tip6-allnodes\n"
-        "fe00::2\tip6-allrouters\n";
-    text += (pod.ip.empty() ? "127.0.0.1" : pod.ip) + "\t";
-    if (!pod.domain.empty()) text += name + "." + pod.domain + "\t";
-    text += name + "\n";
-  }
-  if (!pod.host_aliases.empty()) text += "\n# Entries added by HostAliases.\n";
-  for (const auto& [address, names] : pod.host_aliases) text += address + "\t" + names + "\n";
+  const auto text = runtime::hosts_file(pod, pod.host_network ? read_file("/etc/hosts") : "");
   write_record(pod_.folder, "hosts", text, false);
   chmod((pod_.folder + "/hosts").c_str(), 0644);
 }

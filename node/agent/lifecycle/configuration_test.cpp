@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "node/agent/lifecycle/environment.hpp"
+#include "node/agent/lifecycle/images.hpp"
+#include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/security.hpp"
 #include "schema/walk/json_decode.hpp"
@@ -257,6 +259,57 @@ TEST(Specs, a_sandbox_as_the_runtime_is_asked_for_it) {
   EXPECT_EQ(spec.sysctls, (runtime::Pairs{{"net.ipv4.tcp_syncookies", "0"}}));
   pod.spec.hostnameOverride = "front.example.org";
   EXPECT_EQ(sandbox_spec(pod, {}).hostname, "front.example.org");
+}
+
+bool login_applies(const std::string& key, const std::string& image) {
+  auto secret = std::make_shared<core::Secret>();
+  secret->type = "kubernetes.io/dockercfg";
+  secret->data = {{".dockercfg", "{\"" + key + R"(": {"auth": "YTpiOmM="}})"}};
+  auto pod =
+      pod_of("spec: {imagePullSecrets: [{name: s}], containers: [{image: '" + image + "'}]}");
+  std::vector<std::string> unusable;
+  const Sources given{.secret = [&](const std::string&) { return secret; }};
+  return image_request(pod, pod.spec.containers[0], given, unusable).logins ==
+         std::vector<runtime::RegistryLogin>{{"a", "b:c"}};
+}
+
+TEST(Logins, are_sent_only_to_their_registry) {
+  EXPECT_TRUE(login_applies("https://r.test/v1/", "r.test/app:1"));
+  EXPECT_TRUE(login_applies("*.test:5000/team", "r.test:5000/team/app@sha256:00"));
+  for (const char* image : {"r.test.evil.test/team/a", "r.test:1/team/a", "r.test/teams/a",
+                            "evil.test/r.test/team/a", "team/a", "r.test", "", "/", ":@"})
+    EXPECT_FALSE(login_applies("r.test/team", image)) << image;
+  EXPECT_FALSE(login_applies("*.test", "a.b.test/app"));
+  EXPECT_FALSE(login_applies("", "app"));
+  EXPECT_FALSE(login_applies("\"", "app"));
+}
+
+TEST(Resolver, follows_the_policy_and_adds_the_config) {
+  Places places;
+  places.cluster_dns = "169.254.20.10";
+  places.node_resolver =
+      parse_resolv_conf("search old\nsearch lan . # x\nnameserver 192.0.2.53\n?");
+  const runtime::Resolver node{{"192.0.2.53"}, {"lan"}, {}};
+  runtime::Resolver cluster{
+      {"169.254.20.10"},
+      {"default.svc.cluster.local", "svc.cluster.local", "cluster.local", "lan"},
+      {"ndots:5"}};
+  auto of = [&](const std::string& spec) { return resolver_of(pod_of("spec: " + spec), places); };
+  EXPECT_EQ(of("{dnsPolicy: ClusterFirst}"), cluster);
+  EXPECT_EQ(of("{dnsPolicy: ClusterFirstWithHostNet, hostNetwork: true}"), cluster);
+  EXPECT_EQ(of("{dnsPolicy: ClusterFirst, hostNetwork: true}"), node);
+  EXPECT_EQ(of("{dnsPolicy: Default}"), node);
+  cluster.servers = {"169.254.20.10", "a", "b"}, cluster.options = {"ndots:1"};
+  EXPECT_EQ(of("{dnsConfig: {nameservers: [a, a, b, c], options: [{name: ndots, value: '1'}]}}"),
+            cluster);
+}
+
+TEST(Security, the_user_of_the_image_must_be_a_number_other_than_zero) {
+  auto pod = pod_of("spec: {securityContext: {runAsNonRoot: true}, containers: [{name: app}]}");
+  for (std::string user : {"1000", "0", "00", "-1", "www", "4294967296"}) {
+    runtime::ContainerSpec spec{.image_user = user};
+    EXPECT_EQ(set_security(pod, pod.spec.containers[0], 0, spec).ok(), user == "1000") << user;
+  }
 }
 
 runtime::ContainerSpec secured(const std::string& pod_context, const std::string& own_context,

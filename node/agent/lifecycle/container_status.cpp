@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 
@@ -12,20 +13,26 @@ api::Time time_of(WallTime t) {
   return api::Time::from_unix_ns(to_unix_ns(t));
 }
 
+std::string id_of(const PodInput& input, const runtime::ContainerStatus& run) {
+  if (!run.id.empty()) return run.id;
+  return container_id(input.runtime_name, input.pod->metadata.uid, run.name, run.attempt);
+}
+
 core::ContainerStateTerminated terminated(const PodInput& input,
                                           const runtime::ContainerStatus& run) {
   const runtime::Exit& exit = run.exit;
   core::ContainerStateTerminated t;
   t.exitCode = exit.code;
   t.signal = exit.signal;
-  t.reason = exit.oom_killed  ? "OOMKilled"
-             : exit.lost      ? "ContainerStatusUnknown"
-             : exit.code == 0 ? "Completed"
-                              : "Error";
+  t.reason = exit.oom_killed     ? "OOMKilled"
+             : exit.start_failed ? "StartError"
+             : exit.lost         ? "ContainerStatusUnknown"
+             : exit.code == 0    ? "Completed"
+                                 : "Error";
   t.message = exit.message;
   t.startedAt = time_of(exit.started);
   t.finishedAt = time_of(exit.finished);
-  t.containerID = container_id(input.runtime_name, input.pod->metadata.uid, run.name, run.attempt);
+  t.containerID = id_of(input, run);
   return t;
 }
 
@@ -52,10 +59,11 @@ core::ContainerStateWaiting back_off_text(const PodInput& input, const Container
 
 core::ContainerStateWaiting waiting(const PodInput& input, const ContainerFacts& c,
                                     bool pod_initialized) {
+  if (c.image_failed()) return image_problem(c.memory->image, input.mono);
   for (const auto& [name, why] : input.config_errors)
     if (name == c.spec->name) return {"CreateContainerConfigError", why};
   if (c.memory->start_failed && !c.memory->starting)
-    return {"RunContainerError", c.memory->start_error};
+    return {c.memory->start_reason, c.memory->start_error};
   if (!input.shown && !input.memory->sandbox_error.empty())
     return {"ContainerCreating", input.memory->sandbox_error};
   bool before_init = !pod_initialized && !input.pod->spec.initContainers.empty();
@@ -66,7 +74,7 @@ core::ContainerStateWaiting waiting(const PodInput& input, const ContainerFacts&
 // the container is not shown as running.
 void set_from_stored(const PodInput& input, const ContainerFacts& c, const std::string& phase,
                      bool pod_initialized, core::ContainerStatus& status) {
-  bool over = is_terminal(phase) || !input.pod->metadata.deletionTimestamp.is_zero();
+  bool over = c.ephemeral || is_terminal(phase) || !input.pod->metadata.deletionTimestamp.is_zero();
   const auto* stored = c.stored;
   bool ran = stored && (!stored->containerID.empty() || stored->restartCount > 0);
   if (over && ran) {
@@ -78,6 +86,7 @@ void set_from_stored(const PodInput& input, const ContainerFacts& c, const std::
   }
   if (ran) {
     status.restartCount = stored->restartCount;
+    status.containerID = stored->containerID;  // shows that the next start is a restart
     status.lastState = stored->state.running ? core::ContainerState{.terminated = lost(*stored)}
                        : stored->state.terminated ? stored->state
                                                   : stored->lastState;
@@ -89,10 +98,9 @@ void set_from_run(const PodInput& input, const ContainerFacts& c, bool pod_initi
                   core::ContainerStatus& status) {
   const auto& run = *c.current;
   status.restartCount = static_cast<int32_t>(run.attempt);
-  status.containerID =
-      container_id(input.runtime_name, input.pod->metadata.uid, run.name, run.attempt);
+  status.containerID = id_of(input, run);
   if (!run.image.empty()) status.image = run.image;
-  status.imageID = status.image;
+  status.imageID = run.image_digest.empty() ? status.image : run.image_digest;
   if (c.previous)
     status.lastState.terminated = terminated(input, *c.previous);
   else if (c.stored && c.stored->restartCount == status.restartCount)
@@ -114,8 +122,9 @@ void set_from_run(const PodInput& input, const ContainerFacts& c, bool pod_initi
     status.state.terminated = std::move(end);
     return;
   }
-  bool config = std::any_of(input.config_errors.begin(), input.config_errors.end(),
-                            [&](const auto& each) { return each.first == c.spec->name; });
+  bool config =
+      c.image_failed() || std::any_of(input.config_errors.begin(), input.config_errors.end(),
+                                      [&](const auto& each) { return each.first == c.spec->name; });
   if (o.phase == ContainerPhase::due && !c.memory->post_start_error.empty()) {
     status.lastState.terminated = std::move(end);
     status.state.waiting =

@@ -7,11 +7,11 @@ namespace {
 
 using runtime::ContainerState;
 
-const core::ContainerStatus* stored_status(const core::Pod& pod, bool init,
-                                           const std::string& name) {
-  const auto& all = init ? pod.status.initContainerStatuses : pod.status.containerStatuses;
-  for (const auto& each : all)
-    if (each.name == name) return &each;
+const core::ContainerStatus* stored_status(const core::PodStatus& pod, const std::string& name) {
+  for (const auto* list :
+       {&pod.containerStatuses, &pod.initContainerStatuses, &pod.ephemeralContainerStatuses})
+    for (const auto& each : *list)
+      if (each.name == name) return &each;
   return nullptr;
 }
 
@@ -94,6 +94,7 @@ bool ContainerFacts::started() const {
 }
 
 bool ContainerFacts::ready() const {
+  if (ephemeral) return false;
   if (init && !sidecar)
     return current ? !runs() && current->exit.code == 0 : stored && stored->ready;
   return started() && (!spec->readinessProbe || probe(ProbeKind::readiness).passed);
@@ -111,12 +112,16 @@ std::vector<ContainerFacts> facts_of(const PodInput& input) {
     facts.sidecar = init && container.restartPolicy == "Always";
     facts.memory = find_memory(*input.memory, container.name);
     if (!facts.memory) facts.memory = &nothing;
-    facts.stored = stored_status(*input.pod, init, container.name);
+    facts.stored = stored_status(input.pod->status, container.name);
     if (input.shown) show_attempts(facts, *input.shown);
     all.push_back(facts);
   };
   for (const auto& container : spec.initContainers) add(container, true);
   for (const auto& container : spec.containers) add(container, false);
+  for (const auto& container : input.memory->ephemeral) {
+    add(container, false);
+    all.back().ephemeral = true;
+  }
   return all;
 }
 
@@ -153,7 +158,7 @@ RestartPlan restart_plan(const PodInput& input, const ContainerFacts& c) {
 bool initialized(const PodInput& input, const std::vector<ContainerFacts>& all) {
   bool done = true;
   for (const auto& c : all) {
-    if (!c.init && c.current) return true;
+    if (!c.init && !c.ephemeral && c.current) return true;
     if (!c.init) continue;
     done = done &&
            (c.sidecar ? c.started() : restart_plan(input, c).phase == ContainerPhase::succeeded);

@@ -38,12 +38,16 @@ struct ContainerFacts {
   const runtime::ContainerStatus* previous = nullptr;  // the attempt before, if it is still known
   const core::ContainerStatus* stored = nullptr;
   bool init = false;
-  bool sidecar = false;  // an init container that keeps running
+  bool sidecar = false;    // an init container that keeps running
+  bool ephemeral = false;  // counts neither for the phase nor for the readiness of the pod
 
   bool runs() const { return current && current->state != runtime::ContainerState::exited; }
   // Whether the current or last run used another image than the specification names now.
   bool changed() const {
     return current && !current->image.empty() && current->image != spec->image;
+  }
+  bool image_failed() const {
+    return memory->image.name == spec->image && !memory->image.error.ok();
   }
   // Its postStart hook is done, and it has passed its startup probe, if it has them.
   bool started() const;
@@ -60,7 +64,7 @@ struct RestartPlan {
   uint32_t next_attempt = 0;
 };
 
-// Returns init containers first, in the order of the spec.
+// Returns init containers first and ephemeral containers last, in the order of the spec.
 std::vector<ContainerFacts> facts_of(const PodInput& input);
 RestartPlan restart_plan(const PodInput& input, const ContainerFacts& container);
 const core::Probe* probe_of(const core::Container& container, ProbeKind kind);

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 
 namespace shoal::agent {
@@ -83,9 +84,9 @@ class Decision {
       out_.remove_sandbox = true;
       return;
     }
-    if (!run_init()) return watch_running();
+    const bool initialized = run_init();
     for (const auto& c : all_)
-      if (!c.init) bring_up(c);
+      if (c.ephemeral || (initialized && !c.init)) bring_up(c);
     watch_running();
   }
 
@@ -121,6 +122,10 @@ class Decision {
     if (o.phase != ContainerPhase::fresh && o.phase != ContainerPhase::due) return;
     for (const auto& [name, why] : in_.config_errors)
       if (name == c.spec->name) return look_in(retry_after);
+    if (const auto& image = c.memory->image; image.name == c.spec->image) {
+      if (image.requested) return;
+      if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return look_in(left);
+    }
     out_.start.push_back({c.spec->name, o.next_attempt});
     if (c.previous) out_.remove.push_back({c.spec->name, c.previous->attempt});
   }

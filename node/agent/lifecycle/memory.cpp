@@ -90,6 +90,23 @@ void refresh(PodMemory& memory, const runtime::SandboxStatus* shown, WallTime no
   }
 }
 
+void note_ephemeral(PodMemory& memory, const core::Pod& pod) {
+  for (const auto& from : pod.spec.ephemeralContainers) {
+    if (find_memory(memory, from.name)) continue;
+    memory.containers.emplace_back().name = from.name;
+    // Validation forbids all other fields.
+    core::Container& to = memory.ephemeral.emplace_back();
+    to.name = from.name, to.image = from.image, to.imagePullPolicy = from.imagePullPolicy;
+    to.command = from.command, to.args = from.args, to.workingDir = from.workingDir;
+    to.env = from.env, to.envFrom = from.envFrom, to.volumeMounts = from.volumeMounts;
+    to.terminationMessagePath = from.terminationMessagePath;
+    to.terminationMessagePolicy = from.terminationMessagePolicy;
+    to.securityContext = from.securityContext;
+    to.stdin_ = from.stdin_, to.stdinOnce = from.stdinOnce, to.tty = from.tty;
+    to.restartPolicy = "Never";
+  }
+}
+
 PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* shown, WallTime now,
                    MonoTime mono) {
   PodMemory memory;
@@ -125,28 +142,26 @@ void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success) {
   }
 }
 
-void note_started(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt,
-                  const std::string& image, WallTime at) {
-  for (const auto& each : shown.containers)
-    if (each.name == container && each.attempt == attempt) return;
+runtime::ContainerStatus& note_started(runtime::SandboxStatus& shown, const std::string& container,
+                                       uint32_t attempt, const std::string& image, WallTime at) {
+  for (auto& each : shown.containers)
+    if (each.name == container && each.attempt == attempt) return each;
   runtime::ContainerStatus status;
   status.name = container;
   status.attempt = attempt;
   status.state = ContainerState::running;
   status.image = image;
   status.started = at;
-  shown.containers.push_back(std::move(status));
+  return shown.containers.emplace_back(std::move(status));
 }
 
 void note_exit(runtime::SandboxStatus& shown, const runtime::ContainerExited& exited) {
   const auto& key = exited.key;
-  note_started(shown, key.name, key.attempt, "", exited.exit.started);
-  for (auto& each : shown.containers) {
-    if (each.name != key.name || each.attempt != key.attempt) continue;
-    each.state = ContainerState::exited;
-    each.exit = exited.exit;
-    each.started = exited.exit.started;
-  }
+  auto& run = note_started(shown, key.name, key.attempt, "", exited.exit.started);
+  run.state = ContainerState::exited;
+  run.exit = exited.exit;
+  run.started = exited.exit.started;
+  run.id = exited.id;
 }
 
 void note_removed(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt) {

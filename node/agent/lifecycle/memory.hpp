@@ -10,6 +10,7 @@
 
 #include "node/runtime/state.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/vocab/status.hpp"
 #include "schema/vocab/time.hpp"
 
 namespace shoal::agent {
@@ -35,10 +36,21 @@ struct ProbeMemory {
   std::optional<MonoTime> tried;  // start of the last attempt
 };
 
+// The image for the next attempt of a container.
+struct ImageMemory {
+  std::string name;
+  bool requested = false;  // the runtime has not answered yet
+  std::optional<runtime::Image> found;
+  Status error;  // of the last request
+  MonoTime answered{};
+  uint32_t failures = 0;  // in a row
+};
+
 struct ContainerMemory {
   std::string name;
   uint32_t attempt = 0;  // the attempt that the following fields describe
   bool starting = false;
+  ImageMemory image;
   std::optional<MonoTime> running_since;
   std::optional<MonoTime> ended;  // the backoff starts here
   std::array<ProbeMemory, probe_kinds> probes;
@@ -50,6 +62,7 @@ struct ContainerMemory {
   uint32_t start_failures = 0;
   std::optional<MonoTime> start_failed;
   std::string start_error;
+  const char* start_reason = "RunContainerError";
   // The backoff counts only the attempts after this one. It is the last attempt that ran long
   // enough. After a restart of the actor, it is the attempt that was running then, because a
   // restart of the node is not a crash of the container.
@@ -65,6 +78,8 @@ struct PodMemory {
   std::optional<MonoTime> sandbox_failed;
   std::string sandbox_error;
   std::vector<ContainerMemory> containers;  // init containers first, in the order of the spec
+  // The pod's ephemeral containers, converted to ordinary ones. They never change.
+  std::vector<core::Container> ephemeral;
 };
 
 // Creates the memory for a pod whose containers may already be running. Results of probes are taken
@@ -74,6 +89,9 @@ PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* shown, Wa
 // Updates the memory with the state of the runtime. Results of probes are reset for new attempts.
 void refresh(PodMemory& memory, const runtime::SandboxStatus* shown, WallTime now, MonoTime mono);
 
+// Adds the ephemeral containers that are new in the pod.
+void note_ephemeral(PodMemory& memory, const core::Pod& pod);
+
 ContainerMemory* find_memory(PodMemory& memory, const std::string& container);
 const ContainerMemory* find_memory(const PodMemory& memory, const std::string& container);
 
@@ -81,8 +99,8 @@ const ContainerMemory* find_memory(const PodMemory& memory, const std::string& c
 void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success);
 
 // Update the runtime's list with events that happened after it was created.
-void note_started(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt,
-                  const std::string& image, WallTime at);
+runtime::ContainerStatus& note_started(runtime::SandboxStatus& shown, const std::string& container,
+                                       uint32_t attempt, const std::string& image, WallTime at);
 void note_exit(runtime::SandboxStatus& shown, const runtime::ContainerExited& exited);
 void note_removed(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt);
 

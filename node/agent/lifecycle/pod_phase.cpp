@@ -10,7 +10,7 @@ struct Tally {
 Tally tally(const PodInput& input, const std::vector<ContainerFacts>& all, bool init) {
   Tally t;
   for (const auto& c : all) {
-    if (c.init != init || c.sidecar) continue;
+    if (c.init != init || c.sidecar || c.ephemeral) continue;
     auto o = restart_plan(input, c);
     switch (o.phase) {
       case ContainerPhase::fresh:

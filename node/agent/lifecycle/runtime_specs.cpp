@@ -6,10 +6,13 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/environment.hpp"
+#include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/security.hpp"
 
 namespace shoal::agent {
 namespace {
+
+constexpr int64_t cpu_shares_max = 262'144;
 
 // Converts cpu to the units of cgroups: 1024 shares and one period of quota for each core.
 runtime::Resources resources_of(const core::Pod& pod, const core::Container& container) {
@@ -20,7 +23,7 @@ runtime::Resources resources_of(const core::Pod& pod, const core::Container& con
   const auto* cpu_request = requests.get("cpu");
   if (!cpu_request) cpu_request = cpu_limit;
   int64_t milli = cpu_request ? cpu_request->milli_value() : 0;
-  out.cpu_shares = std::clamp<int64_t>(milli * 1024 / 1000, 2, 262'144);
+  out.cpu_shares = std::clamp<int64_t>(milli * 1024 / 1000, 2, cpu_shares_max);
   if (cpu_limit && cpu_limit->sign() > 0)
     out.cpu_quota_us = std::max<int64_t>(cpu_limit->milli_value() * out.cpu_period_us / 1000, 1000);
   if (const auto* memory = limits.get("memory")) out.memory_limit_bytes = memory->value();
@@ -42,6 +45,22 @@ std::vector<std::string> expand_all(const std::vector<std::string>& words,
   out.reserve(words.size());
   for (const auto& word : words) out.push_back(expand(word, environment));
   return out;
+}
+
+// Adds what the sandbox must know about the pod's containers.
+void add_containers(const core::Pod& pod, runtime::SandboxSpec& spec) {
+  for (const auto* list : {&pod.spec.initContainers, &pod.spec.containers})
+    for (const auto& container : *list) {
+      const auto& security = container.securityContext;
+      spec.privileged = spec.privileged || (security && security->privileged == true);
+      if (list == &pod.spec.initContainers && container.restartPolicy != "Always") continue;
+      spec.cpu_shares += resources_of(pod, container).cpu_shares;
+      for (const auto& port : container.ports)
+        if (port.hostPort != 0 && !pod.spec.hostNetwork)
+          spec.ports.push_back(
+              {port.protocol, port.hostIP, uint16_t(port.hostPort), uint16_t(port.containerPort)});
+    }
+  spec.cpu_shares = std::min(spec.cpu_shares, cpu_shares_max);
 }
 
 }  // namespace
@@ -70,6 +89,11 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
   spec.ip = pod.spec.hostNetwork || places.pod_ip.empty() ? places.node_ip : places.pod_ip;
   spec.node_ip = places.node_ip;
   spec.domain = domain_of(pod, places);
+  if (pod.spec.setHostnameAsFQDN == true && !spec.domain.empty())
+    spec.hostname += "." + spec.domain;
+  spec.resolver = resolver_of(pod, places);
+  spec.share_processes = pod.spec.shareProcessNamespace == true;
+  add_containers(pod, spec);
   for (const auto& alias : pod.spec.hostAliases)
     spec.host_aliases.emplace_back(alias.ip, fmt::format("{}", fmt::join(alias.hostnames, "\t")));
   if (const auto& context = pod.spec.securityContext)
@@ -84,7 +108,8 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
 Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
                                               const core::Container& container, uint32_t attempt,
                                               const Places& places, const Sources& sources,
-                                              const std::vector<VolumePlan>& volumes) {
+                                              const std::vector<VolumePlan>& volumes,
+                                              const runtime::Image& image) {
   runtime::ContainerSpec spec;
   spec.name = container.name;
   spec.attempt = attempt;
@@ -99,6 +124,12 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   if (!container.terminationMessagePath.empty())
     spec.termination_message_path = container.terminationMessagePath;
   spec.image = container.image;
+  spec.image_id = image.id;
+  spec.image_user = image.user;
+  spec.open_stdin = container.stdin_, spec.stdin_once = container.stdinOnce;
+  spec.tty = container.tty;
+  for (const auto& ephemeral : pod.spec.ephemeralContainers)
+    if (ephemeral.name == container.name) spec.target = ephemeral.targetContainerName;
   spec.message_from_log = container.terminationMessagePolicy == "FallbackToLogsOnError";
   if (container.lifecycle && container.lifecycle->stopSignal)
     spec.stop_signal = signal_number(*container.lifecycle->stopSignal);

@@ -11,7 +11,9 @@ struct Places {
   std::string node_ip;
   std::string pod_ip;  // the address chosen for the pod; empty: it uses the node's address
   std::string cluster_domain = "cluster.local";
-  uint32_t node_user = 0;  // whom the node's programs run as
+  uint32_t node_user = 0;        // whom the node's programs run as
+  std::string cluster_dns = {};  // empty: pods use node_resolver
+  runtime::Resolver node_resolver = {};
 };
 
 std::string pod_folder(const std::string& pods_dir, const Uid& uid);
@@ -24,6 +26,7 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places);
 Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
                                               const core::Container& container, uint32_t attempt,
                                               const Places& places, const Sources& sources,
-                                              const std::vector<VolumePlan>& volumes);
+                                              const std::vector<VolumePlan>& volumes,
+                                              const runtime::Image& image = {});
 
 }  // namespace shoal::agent

@@ -65,7 +65,6 @@ constexpr int last_realtime_signal = 64;
 Result<uint64_t> mask_of(const std::vector<std::string>& names) {
   uint64_t mask = 0;
   for (std::string_view name : names) {
-    if (name.starts_with("CAP_")) name.remove_prefix(4);
     const auto* found = std::find(std::begin(capability_names), std::end(capability_names), name);
     if (name == "ALL")
       mask = ~0ull;
@@ -78,20 +77,49 @@ Result<uint64_t> mask_of(const std::vector<std::string>& names) {
 }
 
 // What is dropped is gone, but for what is added by its own name.
-Result<uint64_t> capabilities_of(const core::Capabilities& wanted) {
-  SHOAL_ASSIGN(uint64_t dropped, mask_of(wanted.drop));
-  SHOAL_ASSIGN(uint64_t added, mask_of(wanted.add));
+Result<uint64_t> capabilities_of(const runtime::ContainerSpec& spec) {
+  SHOAL_ASSIGN(uint64_t dropped, mask_of(spec.capabilities_dropped));
+  SHOAL_ASSIGN(uint64_t added, mask_of(spec.capabilities_added));
   return dropped == ~0ull ? added : ~dropped;
 }
 
 Status check_not_root(const core::Pod& pod, const core::Container& container,
-                      const std::optional<uint32_t>& user, uint32_t node_user) {
+                      const runtime::ContainerSpec& spec, uint32_t node_user) {
+  const auto& user = spec.run_as_user;
   std::string who = fmt::format("(pod: \"{}_{}({})\", container: {})", pod.metadata.name,
                                 pod.metadata.namespace_, pod.metadata.uid, container.name);
   if (user == 0u) return {Code::invalid, "container's runAsUser breaks non-root policy " + who};
-  if (!user && node_user == 0)
+  if (user) return {};
+  const auto image_user = spec.image_user.empty() ? std::to_string(node_user) : spec.image_user;
+  int32_t id = 0;  // a larger number could wrap around to 0 in the runtime
+  std::from_chars(image_user.data(), image_user.data() + image_user.size(), id);
+  if (std::to_string(id) != image_user)
+    return {Code::invalid, "container has runAsNonRoot and image has non-numeric user (" +
+                               image_user + "), cannot verify user is non-root " + who};
+  if (id <= 0)
     return {Code::invalid, "container has runAsNonRoot and image will run as root " + who};
   return {};
+}
+
+std::vector<std::string> without_prefix(std::vector<std::string> capabilities) {
+  for (std::string& name : capabilities) {
+    for (char& c : name) c = c >= 'a' && c <= 'z' ? char(c - 'a' + 'A') : c;
+    if (name.starts_with("CAP_")) name.erase(0, 4);
+  }
+  return capabilities;
+}
+
+// `context` is that of a pod or of a container.
+template <class SecurityContext>
+void set_profiles(const SecurityContext& context, runtime::ContainerSpec& spec) {
+  auto convert = [](const auto& profile) -> runtime::SecurityProfile {
+    using Type = runtime::SecurityProfile::Type;
+    if (profile.type == "Localhost")
+      return {Type::localhost, profile.localhostProfile.value_or("")};
+    return {profile.type == "Unconfined" ? Type::unconfined : Type::runtime_default};
+  };
+  if (context.seccompProfile) spec.seccomp = convert(*context.seccompProfile);
+  if (context.appArmorProfile) spec.apparmor = convert(*context.appArmorProfile);
 }
 
 }  // namespace
@@ -118,6 +146,7 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
   if (const auto& all = pod.spec.securityContext) {
     id(all->runAsUser, spec.run_as_user);
     id(all->runAsGroup, spec.run_as_group);
+    set_profiles(*all, spec);
     not_root = all->runAsNonRoot.value_or(false);
     for (int64_t group : all->supplementalGroups)
       spec.groups.push_back(static_cast<uint32_t>(group));
@@ -129,8 +158,12 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
     not_root = own->runAsNonRoot.value_or(not_root);
     spec.read_only_root = own->readOnlyRootFilesystem.value_or(false);
     spec.no_new_privileges = !own->allowPrivilegeEscalation.value_or(true);
+    spec.privileged = own->privileged == true;
+    set_profiles(*own, spec);
     if (own->capabilities) {
-      SHOAL_ASSIGN(spec.capabilities, capabilities_of(*own->capabilities));
+      spec.capabilities_added = without_prefix(own->capabilities->add);
+      spec.capabilities_dropped = without_prefix(own->capabilities->drop);
+      SHOAL_ASSIGN(spec.capabilities, capabilities_of(spec));
     }
   }
   if (node_user != 0) {
@@ -138,7 +171,7 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
     spec.groups.clear();
     if (spec.run_as_user == node_user) spec.run_as_user.reset();
   }
-  return not_root ? check_not_root(pod, container, spec.run_as_user, node_user) : Status();
+  return not_root ? check_not_root(pod, container, spec, node_user) : Status();
 }
 
 }  // namespace shoal::agent

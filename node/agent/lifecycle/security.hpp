@@ -8,8 +8,8 @@
 
 namespace shoal::agent {
 
-// `node_user` is whom programs run as when nobody is named. An error is why the container must not
-// start (Kubernetes' CreateContainerConfigError).
+// Programs run as spec.image_user by default, or as `node_user` without an image. An error says why
+// the container must not start (Kubernetes' CreateContainerConfigError).
 Status set_security(const core::Pod& pod, const core::Container& container, uint32_t node_user,
                     runtime::ContainerSpec& spec);
 

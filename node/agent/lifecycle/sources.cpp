@@ -12,7 +12,8 @@ void tidy(std::vector<std::string>& names) {
   names.erase(std::unique(names.begin(), names.end()), names.end());
 }
 
-void add_container(const core::Container& container, References& refs) {
+template <class AnyContainer>
+void add_container(const AnyContainer& container, References& refs) {
   for (const auto& from : container.envFrom) {
     if (from.configMapRef) refs.config_maps.push_back(from.configMapRef->name);
     if (from.secretRef) refs.secrets.push_back(from.secretRef->name);
@@ -97,6 +98,9 @@ References references_of(const core::PodSpec& spec) {
   References refs;
   for (const auto* list : {&spec.initContainers, &spec.containers})
     for (const auto& container : *list) add_container(container, refs);
+  for (const auto& container : spec.ephemeralContainers) add_container(container, refs);
+  for (const auto& secret : spec.imagePullSecrets)
+    if (!secret.name.empty()) refs.secrets.push_back(secret.name);
   for (const auto& volume : spec.volumes) add_volume(volume, refs);
   tidy(refs.config_maps);
   tidy(refs.secrets);

@@ -68,7 +68,7 @@ Verdict judge_containers(const std::vector<ContainerFacts>& all, const std::stri
   if (phase == "Failed") return {false, "PodFailed", ""};
   std::vector<std::string> names;
   for (const auto& c : all)
-    if ((!c.init || c.sidecar) && !c.ready()) names.push_back(c.spec->name);
+    if ((!c.init || c.sidecar) && !c.ephemeral && !c.ready()) names.push_back(c.spec->name);
   if (names.empty()) return {};
   return {false, "ContainersNotReady", "containers with unready status: " + join(names)};
 }
@@ -123,9 +123,12 @@ core::PodStatus status_of(const PodInput& input) {
   set_addresses(input, status);
   status.initContainerStatuses.clear();
   status.containerStatuses.clear();
+  status.ephemeralContainerStatuses.clear();
   bool ready_to_start = initialized(input, all);
   for (const auto& c : all)
-    (c.init ? status.initContainerStatuses : status.containerStatuses)
+    (c.ephemeral ? status.ephemeralContainerStatuses
+     : c.init    ? status.initContainerStatuses
+                 : status.containerStatuses)
         .push_back(container_status(input, c, phase.phase, ready_to_start));
   set_conditions(input, all, status);
   return status;

@@ -25,6 +25,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/yaml/yaml.hpp"
@@ -95,6 +96,8 @@ class Story {
       std::getline(words >> std::ws, text);
       find_memory(memory_, name)->post_start_running = text.empty();
       find_memory(memory_, name)->post_start_error = text;
+    } else if (verb == "pull") {
+      pull(words);
     } else if (verb == "exit") {
       end_run(words);
     } else if (verb == "probe") {
@@ -147,6 +150,15 @@ class Story {
         if (each.name == name) return each;
     ADD_FAILURE() << "no container " << name;
     return pod_.spec.containers.at(0);
+  }
+
+  // "pull CONTAINER" begins a pull, and "pull CONTAINER ERROR" fails it.
+  void pull(std::istringstream& words) {
+    std::string name, error;
+    std::getline(words >> name >> std::ws, error);
+    ImageMemory& image = find_memory(memory_, name)->image;
+    image.name = spec_of(name).image, image.requested = true;
+    if (!error.empty()) note_image(image, Status(Code::invalid, error), mono());
   }
 
   void end_run(std::istringstream& words) {

@@ -142,7 +142,12 @@ Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sourc
     plan.kind = VolumePlan::Kind::files;
     return FilesOf(pod, sources, plan, static_cast<uint32_t>(mode.value_or(0644)));
   };
-  if (volume.emptyDir) return {};
+  if (const auto& v = volume.emptyDir) {
+    if (v->medium.starts_with("HugePages")) return {Code::invalid, "huge pages are not supported"};
+    plan.in_memory = v->medium == "Memory";
+    if (v->sizeLimit) plan.size_limit_bytes = v->sizeLimit->value();
+    return {};
+  }
   if (volume.hostPath) {
     plan.kind = VolumePlan::Kind::host_path;
     plan.host_path = volume.hostPath->path;
@@ -226,6 +231,10 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
     bool read_only = mount.readOnly || plan->kind == VolumePlan::Kind::files;
     std::string at = mount.mountPath.starts_with('/') ? mount.mountPath : "/" + mount.mountPath;
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
+    mounts.back().sub_path = sub;
+    using enum runtime::Mount::Propagation;
+    if (mount.mountPropagation == "HostToContainer") mounts.back().propagation = to_container;
+    if (mount.mountPropagation == "Bidirectional") mounts.back().propagation = both;
   }
   return mounts;
 }

@@ -29,6 +29,8 @@ struct VolumePlan {
   std::vector<VolumeFile> files;  // sorted by path
   bool secret = false;            // private to root
   std::optional<uint32_t> group;  // that owns it (fsGroup); host paths stay as they are
+  bool in_memory = false;         // an emptyDir with the medium Memory
+  int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume

@@ -11,6 +11,8 @@
 #include <fstream>
 #include <set>
 
+#include "node/agent/volumes/mounts.hpp"
+
 namespace shoal::agent {
 namespace {
 
@@ -191,13 +193,6 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
   return {};
 }
 
-void make_mount_sources(const std::vector<runtime::Mount>& mounts, const std::string& pod_dir) {
-  std::error_code error;
-  for (const auto& mount : mounts)
-    if (mount.host_path.starts_with(pod_dir + "/volumes/") && !fs::exists(mount.host_path, error))
-      (void)make_folder(mount.host_path, 0777);
-}
-
 uint64_t bytes_below(const std::string& folder) {
   constexpr uint64_t block_bytes = 512;
   uint64_t bytes = 0;
@@ -213,7 +208,7 @@ uint64_t bytes_below(const std::string& folder) {
 
 void remove_pod_folder(const std::string& pod_dir) {
   std::error_code error;
-  fs::remove_all(pod_dir, error);
+  if (unmount_below(pod_dir)) fs::remove_all(pod_dir, error);
 }
 
 }  // namespace shoal::agent

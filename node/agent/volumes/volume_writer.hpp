@@ -16,13 +16,11 @@ namespace shoal::agent {
 // failed (try again), and invalid if a host path has the wrong type.
 Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
 
-// Creates missing folders for mounts if they are inside the pod's own volumes.
-void make_mount_sources(const std::vector<runtime::Mount>& mounts, const std::string& pod_dir);
-
 // Returns the disk space that the files in a folder use. Symbolic links are not followed.
 uint64_t bytes_below(const std::string& folder);
 
-// Deletes the pod's folder with its volumes and logs. Symbolic links are not followed.
+// Deletes the pod's folder with its volumes and logs. Symbolic links are not followed. The folder
+// stays if something below it cannot be unmounted.
 void remove_pod_folder(const std::string& pod_dir);
 
 }  // namespace shoal::agent

@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "node/agent/volumes/mounts.hpp"
+
 namespace shoal::agent {
 namespace {
 
@@ -47,7 +49,9 @@ TEST_F(Volumes, any_user_can_pass_through_folders_whatever_the_umask) {
   VolumePlan scratch;
   scratch.name = "scratch";
   ASSERT_TRUE(write_volumes({scratch}, dir_).ok());
-  make_mount_sources({{dir_ + "/volumes/scratch/sub/path", "/x"}}, dir_);
+  runtime::ContainerSpec spec;
+  spec.mounts = {{.host_path = dir_ + "/volumes/scratch/sub/path", .sub_path = "/sub/path"}};
+  EXPECT_EQ(prepare_sub_paths(spec, dir_, false), Status());
   umask(before);
   ASSERT_TRUE(written.ok());
   auto mode = [&](const std::string& path) {

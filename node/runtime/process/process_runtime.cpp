@@ -9,15 +9,13 @@
 #include <filesystem>
 #include <set>
 
+#include "node/runtime/logs/read_log.hpp"
 #include "node/runtime/process/process_driver.hpp"
 #include "node/runtime/process/records.hpp"
 #include "node/shim/host/cgroup.hpp"
-#include "node/shim/host/log_files.hpp"
 
 namespace shoal::runtime {
 namespace {
-
-constexpr int rotations_met_max = 8;  // number of log rotations to tolerate while reading one chunk
 
 Status busy() {
   return Status(Code::unavailable, "the runtime has too much to do, or is closing");
@@ -48,18 +46,19 @@ class ProcessRuntime final : public Runtime {
     post([=, this] { driver_.remove_sandbox(uid, done); }, done);
   }
 
-  void start_container(const Uid& uid, ContainerSpec spec, Done done) override {
-    if (Status checked = check_container(spec); !checked.ok()) return done(checked);
-    auto reply = [done](Result<std::string> result) { done(result.status()); };
-    post([=, this] { driver_.start_container(uid, spec, reply); }, done);
+  void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
+    if (Status checked = check_container(spec); !checked.ok()) return answer(checked);
+    if (spec.command.empty() && spec.args.empty())
+      return answer({Code::invalid,
+                     "containers.command: Required value: this runtime runs programs of the node"});
+    auto reply = [answer](const Result<std::string>& result) {
+      answer(result.ok() ? std::string() : result);
+    };
+    post([=, this] { driver_.start_container(uid, spec, reply); }, answer);
   }
 
   void stop_container(const ContainerKey& key, Duration grace, Done done) override {
     send(key.pod_uid, shim::Verb::stop, shim::encode(ref(key, grace.count())), done);
-  }
-
-  void signal_container(const ContainerKey& key, int signal, Done done) override {
-    send(key.pod_uid, shim::Verb::signal, shim::encode(ref(key, signal)), done);
   }
 
   void remove_container(const ContainerKey& key, Done done) override {
@@ -87,7 +86,7 @@ class ProcessRuntime final : public Runtime {
 
   void read_log(const ContainerKey&, const std::string& log_path, uint64_t offset,
                 Answer<LogChunk> answer) override {
-    post([=] { answer(read_chunk(log_path, offset)); }, answer);
+    post([=] { answer(read_log_chunk(log_path, offset)); }, answer);
   }
 
   void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override {
@@ -107,50 +106,6 @@ class ProcessRuntime final : public Runtime {
   void send(const Uid& uid, shim::Verb verb, std::string payload, Done done) {
     auto reply = [done](Result<std::string> result) { done(result.status()); };
     post([=, this] { driver_.ask(uid, verb, payload, driver_.request_timeout(), reply); }, done);
-  }
-
-  // The offset counts through all files of a log. Deleted files are skipped.
-  static Result<LogChunk> read_chunk(const std::string& path, uint64_t offset) {
-    for (int i = 0; i < rotations_met_max; ++i) {
-      // The current file is opened before the others are listed. It begins where the last of them
-      // ends, unless the log was rotated in between.
-      shim::Fd growing(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-      auto full = full_log_files(path);
-      if (!full.empty()) offset = std::max(offset, full.front().begin);
-      for (const auto& file : full)
-        if (offset >= file.begin && offset < file.end) return read_full(file, offset);
-      uint64_t begin = full.empty() ? 0 : full.back().end;
-      if (growing && is_at(growing.get(), path)) return read_from(growing.get(), begin, offset);
-    }
-    if (full_log_files(path).empty()) return Status(Code::not_found, "there is no log at " + path);
-    return LogChunk{{}, offset, true};  // the log is being rotated
-  }
-
-  static bool is_at(int fd, const std::string& path) {
-    struct stat held, named;
-    return fstat(fd, &held) == 0 && stat(path.c_str(), &named) == 0 && held.st_ino == named.st_ino;
-  }
-
-  static Result<LogChunk> read_full(const LogFile& file, uint64_t offset) {
-    shim::Fd fd(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!fd) return Status(Code::unavailable, "the log was rotated; try again");
-    auto chunk = read_from(fd.get(), file.begin, offset);
-    if (chunk.ok()) chunk->at_end = false;
-    return chunk;
-  }
-
-  // Reads from a file that contains the log from the offset `begin`.
-  static Result<LogChunk> read_from(int fd, uint64_t begin, uint64_t offset) {
-    LogChunk chunk;
-    chunk.bytes.resize(log_chunk_bytes_max);
-    ssize_t n = pread(fd, chunk.bytes.data(), chunk.bytes.size(), off_t(offset - begin));
-    if (n < 0) return Status(Code::internal, shim::with_errno("cannot read a log"));
-    chunk.at_end = size_t(n) < chunk.bytes.size();
-    chunk.bytes.resize(size_t(n));
-    // Returns only complete lines. An incomplete line is returned by a later read.
-    chunk.bytes.resize(chunk.bytes.rfind('\n') + 1);
-    chunk.next_offset = offset + chunk.bytes.size();
-    return chunk;
   }
 
   Result<std::vector<ContainerStats>> read_stats(const Uid& uid) const {

@@ -74,7 +74,9 @@ class RealShims : public testing::Test {
     return wait<Result<std::string>>([&](auto answer) { runtime_->run_sandbox(spec, answer); });
   }
   Status start(const Uid& uid, const ContainerSpec& spec) {
-    return wait<Status>([&](auto done) { runtime_->start_container(uid, spec, done); });
+    return wait<Result<std::string>>(
+               [&](auto answer) { runtime_->start_container(uid, spec, answer); })
+        .status();
   }
   Status stop(const ContainerKey& key, Duration grace) {
     return wait<Status>([&](auto done) { runtime_->stop_container(key, grace, done); });

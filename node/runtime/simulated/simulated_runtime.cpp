@@ -129,7 +129,23 @@ void SimulatedRuntime::remove_sandbox(const Uid& uid, Done done) {
   });
 }
 
-void SimulatedRuntime::start_container(const Uid& uid, ContainerSpec spec, Done done) {
+void SimulatedRuntime::ensure_image(ImageRequest request, std::function<void()> pulling,
+                                    Answer<Image> answer) {
+  now([this, request = std::move(request), pulling, answer]() -> Callback {
+    auto pod = pods_.find(request.pod_uid);
+    const std::string* error = pod == pods_.end()
+                                   ? nullptr
+                                   : scripted(pod->second.script, "pull-error", request.container);
+    if (!error) return [answer] { answer(Image{}); };
+    return [pulling, answer, why = *error, never = request.policy == PullPolicy::never] {
+      if (!never) pulling();
+      answer({never ? Code::not_found : Code::invalid, why});
+    };
+  });
+}
+
+void SimulatedRuntime::start_container(const Uid& uid, ContainerSpec spec,
+                                       Answer<std::string> done) {
   ContainerKey key{uid, spec.name, spec.attempt};
   Duration latency = options_.start_latency;
   Status refused;
@@ -159,7 +175,7 @@ void SimulatedRuntime::start_container(const Uid& uid, ContainerSpec spec, Done 
          if (pod->second.of_job) place->second.end = end;
          begin(key, pod->second, place->second);
        }
-       return [done] { done({}); };
+       return [done] { done(std::string()); };
      });
 }
 
@@ -214,17 +230,6 @@ void SimulatedRuntime::stop_container(const ContainerKey& key, Duration grace, D
       plan_exit(key, *container, std::min(takes, grace), killed_by(forced ? 9 : 15));
     }
     return [done] { done({}); };
-  });
-}
-
-void SimulatedRuntime::signal_container(const ContainerKey& key, int signal, Done done) {
-  now([this, key, signal, done]() -> Callback {
-    if (find(key) == nullptr) return [done, key] { done(no_container(key)); };
-    Callback ended = signal == 9 || signal == 15 ? end(key, killed_by(signal)) : Callback();
-    return [done, ended] {
-      done({});
-      if (ended) ended();
-    };
   });
 }
 

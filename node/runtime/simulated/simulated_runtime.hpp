@@ -7,6 +7,7 @@
 // Annotations of a pod define how its containers behave. Times are in milliseconds. Without
 // annotations, containers start and run forever. Those of Jobs end at once; only the commands
 // "sleep SECONDS" and "sh -c 'exit CODE'" do what they say.
+//   shoal.dev/simulated-pull-error      the image is missing, and pulls fail with this message
 //   shoal.dev/simulated-start-ms        how long a start takes
 //   shoal.dev/simulated-start-error     every start fails with this message
 //   shoal.dev/simulated-exit-after-ms   containers end this long after their start,
@@ -46,9 +47,10 @@ class SimulatedRuntime final : public Runtime {
   Capabilities capabilities() const override;
   void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override;
   void remove_sandbox(const Uid& uid, Done done) override;
-  void start_container(const Uid& uid, ContainerSpec spec, Done done) override;
+  void ensure_image(ImageRequest request, std::function<void()> pulling,
+                    Answer<Image> answer) override;
+  void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override;
   void stop_container(const ContainerKey& key, Duration grace, Done done) override;
-  void signal_container(const ContainerKey& key, int signal, Done done) override;
   void remove_container(const ContainerKey& key, Done done) override;
   void list(Answer<std::vector<SandboxStatus>> answer) override;
   void exec_sync(const ContainerKey& key, std::vector<std::string> command, Duration timeout,

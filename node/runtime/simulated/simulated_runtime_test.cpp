@@ -34,7 +34,8 @@ class Simulated : public testing::Test {
   void start(uint32_t attempt = 0) {
     ContainerSpec spec;
     spec.name = "app", spec.attempt = attempt, spec.command = {"serve"}, spec.log_path = "/l";
-    runtime.start_container("u1", spec, [this](Status s) { said.push_back(s.to_string()); });
+    runtime.start_container("u1", spec,
+                            [this](auto id) { said.push_back(id.status().to_string()); });
     turn(20ms);
   }
   std::vector<SandboxStatus> listed() {
@@ -97,7 +98,7 @@ TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
     ContainerSpec spec;
     spec.name = "app", spec.attempt = attempt, spec.command = commands[attempt];
     spec.log_path = "/l";
-    runtime.start_container("u1", spec, [](Status) {});
+    runtime.start_container("u1", spec, [](auto) {});
   }
   turn(1s);
   ASSERT_EQ(exits.size(), 2u);

@@ -1,0 +1,135 @@
+#include "node/agent/lifecycle/images.hpp"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <map>
+
+#include "node/agent/lifecycle/containers.hpp"
+#include "schema/json/parse.hpp"
+#include "schema/walk/json_decode.hpp"
+
+namespace shoal::agent {
+namespace {
+
+struct Repository {
+  std::string host, port;
+  std::string path;  // begins and ends with a slash
+};
+
+Repository split_repository(std::string text) {
+  if (!text.ends_with('/')) text += '/';
+  const size_t slash = text.find('/'), colon = std::min(text.find(':'), slash);
+  return {text.substr(0, colon), text.substr(colon, slash - colon), text.substr(slash)};
+}
+
+// The result is empty if the name does not say which registry the runtime will contact.
+Repository repository_of_image(std::string image) {
+  image = image.substr(0, image.find('@'));
+  image = image.substr(0, image.find(':', image.rfind('/') + 1));
+  const std::string first = image.substr(0, image.find('/'));
+  const bool has_host = first == "localhost" || first.find_first_of(".:") != first.npos;
+  return has_host && first != image ? split_repository(image) : Repository();
+}
+
+// The key of a login may be a URL that includes the version of the registry's API.
+Repository repository_of_login(std::string key) {
+  if (const size_t scheme = key.find("://"); scheme != key.npos) key.erase(0, scheme + 3);
+  Repository parts = split_repository(key);
+  if (parts.path.starts_with("/v1/") || parts.path.starts_with("/v2/")) parts.path.erase(0, 3);
+  return parts;
+}
+
+bool covers(Repository login, Repository image) {
+  // With slashes for dots, an asterisk matches only within one label.
+  std::replace(login.host.begin(), login.host.end(), '.', '/');
+  std::replace(image.host.begin(), image.host.end(), '.', '/');
+  constexpr size_t host_bytes_max = 253;
+  return login.port == image.port && image.path.starts_with(login.path) &&
+         std::max(login.host.size(), image.host.size()) <= host_bytes_max &&
+         fnmatch(login.host.c_str(), image.host.c_str(), FNM_PATHNAME) == 0;
+}
+
+runtime::RegistryLogin login_of(const json::Value& entry) {
+  auto text = [&](const char* key) {
+    const json::Value* value = entry.find(key);
+    return std::string(value ? value->text_or_empty() : "");
+  };
+  const auto joined = schema::decode_base64(text("auth"));
+  const size_t colon = joined.ok() ? joined->find(':') : std::string::npos;
+  if (colon == std::string::npos) return {text("username"), text("password")};
+  return {joined->substr(0, colon), joined->substr(colon + 1)};
+}
+
+// Returns the object that maps registries to logins, or null.
+json::Value logins_in(const core::Secret& secret) {
+  const bool legacy = secret.type == "kubernetes.io/dockercfg";
+  if (!legacy && secret.type != "kubernetes.io/dockerconfigjson") return {};
+  const auto* text = secret.data.get(legacy ? ".dockercfg" : ".dockerconfigjson");
+  if (!text) return {};
+  const auto parsed = json::parse(*text);
+  const json::Value* logins = !parsed.ok() ? nullptr : legacy ? &*parsed : parsed->find("auths");
+  return logins ? *logins : json::Value();
+}
+
+}  // namespace
+
+runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
+                                    const Sources& sources, std::vector<std::string>& unusable) {
+  runtime::ImageRequest request{pod.metadata.uid, container.name, container.image};
+  if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
+  if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
+  std::multimap<size_t, runtime::RegistryLogin, std::greater<>> by_path_size;
+  for (const auto& reference : pod.spec.imagePullSecrets) {
+    if (reference.name.empty()) continue;
+    const auto secret = sources.secret(reference.name);
+    const json::Value logins = secret ? logins_in(*secret) : json::Value();
+    if (!logins.is_object()) {
+      unusable.push_back(reference.name);
+      continue;
+    }
+    const Repository image = repository_of_image(container.image);
+    for (const auto& [key, entry] : logins.members())
+      if (const Repository scope = repository_of_login(key); covers(scope, image))
+        by_path_size.emplace(scope.path.size(), login_of(entry));
+  }
+  for (auto& [size, login] : by_path_size)
+    if (request.logins.size() < registry_logins_max) request.logins.push_back(std::move(login));
+  return request;
+}
+
+void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now) {
+  memory.requested = false;
+  memory.error = answer.status();
+  memory.answered = now;
+  if (answer.ok()) memory.found = *answer;
+  // Only failed pulls make the backoff grow; other errors put no load on a registry.
+  memory.failures = memory.error.code() == Code::invalid ? memory.failures + 1 : 1;
+}
+
+Duration image_wait(const ImageMemory& memory, MonoTime now) {
+  if (memory.error.ok()) return Duration::zero();
+  const Duration passed = now - memory.answered;
+  const bool brief = passed < pull_error_shown || memory.error.code() == Code::unavailable;
+  return std::max((brief ? pull_error_shown : back_off(memory.failures)) - passed,
+                  Duration::zero());
+}
+
+core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime now) {
+  const std::string &name = memory.name, &why = memory.error.message();
+  const Code code = memory.error.code();
+  if (code == Code::not_found)
+    return {"ErrImageNeverPull",
+            fmt::format("Container image \"{}\" is not present with pull policy of Never", name)};
+  if (code == Code::bad_request)
+    return {"InvalidImageName",
+            fmt::format("Failed to apply default image tag \"{}\": {}", name, why)};
+  if (code != Code::invalid)
+    return {"ImageInspectError", fmt::format("Failed to inspect image \"{}\": {}", name, why)};
+  if (now - memory.answered < pull_error_shown) return {"ErrImagePull", why};
+  return {"ImagePullBackOff",
+          fmt::format("Back-off pulling image \"{}\": ErrImagePull: {}", name, why)};
+}
+
+}  // namespace shoal::agent

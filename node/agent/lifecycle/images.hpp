@@ -1,0 +1,25 @@
+#pragma once
+// Decides how the image of a container is requested, and what a failed pull means. Pure.
+
+#include "node/agent/lifecycle/memory.hpp"
+#include "node/agent/lifecycle/sources.hpp"
+
+namespace shoal::agent {
+
+// A failed pull is shown as ErrImagePull for this long, and as ImagePullBackOff afterwards.
+inline constexpr Duration pull_error_shown = 2s;
+inline constexpr size_t registry_logins_max = 16;
+
+// The request contains the logins from the pod's imagePullSecrets that match the image, the most
+// specific one first. Secrets that do not exist or cannot be parsed are named in `unusable`.
+runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
+                                    const Sources& sources, std::vector<std::string>& unusable);
+
+// Records the answer of Runtime::ensure_image.
+void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now);
+// Returns the time until the status changes or the image may be requested again; zero if it may.
+Duration image_wait(const ImageMemory& memory, MonoTime now);
+// Returns the state of a container whose last request for its image has failed.
+core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime now);
+
+}  // namespace shoal::agent

@@ -1,0 +1,20 @@
+#pragma once
+// Creates and removes the mounts below the folder of a pod. Needs root, and the container runtime
+// must share this process's mount namespace. Blocks on the disk. Thread safe for different pods.
+
+#include "node/agent/lifecycle/volume_files.hpp"
+
+namespace shoal::agent {
+
+// Mounts a tmpfs for each volume that belongs in memory and has none yet.
+Status mount_memory_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
+
+// Creates the missing subPaths of a container. Returns `invalid` if a symbolic link leads one out
+// of its volume. With `pin`, each is also mounted below <pod_dir>/subpaths/, and the spec then
+// names that path, because other containers can replace a subPath with a link at any time.
+Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_dir, bool pin);
+
+// Returns true if nothing is mounted below the folder any more.
+bool unmount_below(const std::string& folder);
+
+}  // namespace shoal::agent

@@ -1,0 +1,32 @@
+#pragma once
+// The CRI runtime runs containers from images, through containerd. The driver finds sandboxes and
+// containers by their labels, so either program can restart at any time. Its files are in
+// <pods_dir>/<uid>/cri/. This process must share the mount, network and PID namespaces of
+// containerd. See docs/containers.md.
+
+#include <memory>
+#include <string>
+
+#include "node/runtime/cri/messages/unused_images.hpp"
+#include "node/runtime/runtime.hpp"
+
+namespace shoal::runtime {
+
+// All paths are absolute.
+struct CriOptions {
+  std::string socket;
+  std::string node;
+  std::string pods_dir;
+  std::string seccomp_dir;     // contains the localhost profiles
+  std::string cni_config_dir;  // receives the configuration of the pod network
+  std::string addresses_dir;   // CNI records the addresses in use here
+  std::string pod_cidr;
+  Duration pull_timeout = 600s;
+  cri::ImagePolicy images;
+};
+
+// Succeeds even if containerd is not running; calls then fail with Code::unavailable. Destroying
+// the runtime cancels the calls in progress. All pods keep running.
+Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink events);
+
+}  // namespace shoal::runtime

@@ -1,0 +1,63 @@
+// Cases that containerd does not produce on demand. cluster-tests/containers checks the others.
+
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "node/runtime/cri/messages/unused_images.hpp"
+
+namespace shoal::runtime::cri {
+namespace {
+
+std::string response(State state, const char* reason, const std::string& message = "") {
+  Message status;
+  status.number(3, int(state)).number(7, 128).text(10, reason).text(11, message);
+  return Message().message(1, status).map(2, {{"info", R"({"pid": 42})"}}).bytes();
+}
+
+TEST(CriResponses, an_interrupted_start_is_not_an_exit) {
+  auto state = [](const char* message) {
+    return read_container(response(State::exited, "StartError", message)).status.state;
+  };
+  EXPECT_EQ(state("failed to create containerd task: context canceled"), ContainerState::created);
+  EXPECT_EQ(state("exec: \"context canceled\": not found"), ContainerState::exited);
+}
+
+TEST(CriResponses, reasons_of_exits) {
+  EXPECT_TRUE(read_container(response(State::unknown, "")).status.exit.lost);
+  EXPECT_TRUE(read_container(response(State(9), "")).status.exit.lost);
+  EXPECT_TRUE(read_container(response(State::exited, "OOMKilled")).status.exit.oom_killed);
+}
+
+TEST(CriResponses, damaged_bytes_give_bounded_values) {
+  std::mt19937 random(1);
+  const std::string good = response(State::exited, "Error", std::string(5000, 'x'));
+  for (int round = 0; round < 5000; ++round) {
+    std::string bytes = round % 8 ? good : good.substr(0, 40 + random() % 5000);
+    bytes[random() % 24] = char(random());
+    bytes[bytes.size() - 1 - random() % 24] = char(random());
+    EXPECT_LE(read_container(bytes).status.exit.message.size(), termination_message_bytes_max);
+    for (const auto& each : read_containers(bytes)) EXPECT_LE(each.state, State::unknown);
+    read_sandboxes(bytes), read_images(bytes), read_stats(bytes), read_problem(bytes);
+  }
+}
+
+TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {
+  using Ids = std::vector<std::string>;
+  ImageDisk disk{.in_use = {"used", "digest of named"}, .capacity_bytes = 100, .used_bytes = 85};
+  std::map<std::string, MonoTime> last_used = {{"gone", MonoTime()}};
+  for (std::string id : {"used", "named", "pinned", "c", "b", "a", "new"}) {
+    disk.images.push_back({{.id = id, .bytes = 4}, {"digest of " + id}, id == "pinned"});
+    if (id != "new") last_used[id] = MonoTime(1s * disk.images.size());
+  }
+  auto removed = [&] { return images_to_remove(disk, {}, MonoTime(1000s), last_used); };
+  EXPECT_EQ(removed(), Ids());
+  disk.used_bytes = 86;
+  EXPECT_EQ(removed(), (Ids{"c", "b"}));
+  disk.used_bytes = 100;
+  EXPECT_EQ(removed(), (Ids{"c", "b", "a"}));
+  EXPECT_FALSE(last_used.contains("gone"));
+}
+
+}  // namespace
+}  // namespace shoal::runtime::cri

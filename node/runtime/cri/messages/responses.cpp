@@ -1,0 +1,177 @@
+#include "node/runtime/cri/messages/responses.hpp"
+
+#include <algorithm>
+
+#include "node/runtime/cri/messages/requests.hpp"
+#include "schema/json/parse.hpp"
+
+namespace shoal::runtime::cri {
+namespace {
+
+WallTime time_at(int64_t unix_ns) {
+  return WallTime(Duration(unix_ns));
+}
+
+State state_of(int64_t number) {
+  return State(std::min<uint64_t>(uint64_t(number), uint64_t(State::unknown)));
+}
+
+// Verbose responses contain JSON documents whose format depends on the runtime.
+json::Value verbose_value(std::string_view response, const char* document, const char* key) {
+  const std::string text = Fields(response).entry(2, document);
+  if (text.empty()) return {};
+  const auto parsed = json::parse(text);
+  const json::Value* value = parsed.ok() ? parsed->find(key) : nullptr;
+  return value ? *value : json::Value();
+}
+
+Exit exit_of(Fields status) {
+  const std::string reason = status.text(10);
+  Exit exit;
+  exit.lost = state_of(status.number(3)) == State::unknown || reason == "Unknown";
+  exit.code = exit.lost ? 137 : int32_t(status.number(7));
+  exit.oom_killed = reason == "OOMKilled";
+  exit.start_failed = reason == "StartError";
+  const WallTime created = time_at(status.number(4));
+  exit.started = std::max(created, time_at(status.number(5)));
+  exit.finished = std::max(exit.started, time_at(status.number(6)));
+  exit.message = status.text(11).substr(0, termination_message_bytes_max);
+  return exit;
+}
+
+StoredImage stored_image(Fields fields) {
+  StoredImage stored{.pinned = fields.number(8) != 0};
+  for (const Fields& digest : fields.repeated(3)) stored.digests.emplace_back(digest.bytes());
+  Image& image = stored.image;
+  image.id = fields.text(1);
+  image.digest = stored.digests.empty() ? image.id : stored.digests.front();
+  image.bytes = uint64_t(fields.number(4));
+  image.user = fields.text(6);
+  if (image.user.empty()) image.user = std::to_string(fields.message(5).number(1));
+  return stored;
+}
+
+}  // namespace
+
+std::string read_id(std::string_view response) {
+  return Fields(response).text(1);
+}
+
+std::vector<Sandbox> read_sandboxes(std::string_view list) {
+  std::vector<Sandbox> all;
+  for (const Fields& each : Fields(list).repeated(1)) {
+    const Fields metadata = each.message(2);
+    all.push_back({each.text(1),
+                   {.uid = metadata.text(2),
+                    .pod_namespace = metadata.text(3),
+                    .name = metadata.text(1),
+                    .ready = each.number(3) == 0,
+                    .created = time_at(each.number(4))}});
+  }
+  std::sort(all.begin(), all.end(),
+            [](const auto& a, const auto& b) { return a.status.created < b.status.created; });
+  return all;
+}
+
+std::string read_address(std::string_view sandbox_status) {
+  const Fields network = Fields(sandbox_status).message(1).message(5);
+  return network.text(1);
+}
+
+std::vector<ListedContainer> read_containers(std::string_view list) {
+  std::vector<ListedContainer> all;
+  for (const Fields& each : Fields(list).repeated(1)) {
+    const Fields metadata = each.message(3);
+    all.push_back(
+        {.id = each.text(1),
+         .sandbox_id = each.text(2),
+         .image = each.text(5),
+         .key = {each.entry(8, uid_label), metadata.text(1), uint32_t(metadata.number(2))},
+         .state = state_of(each.number(6))});
+  }
+  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.key < b.key; });
+  return all;
+}
+
+Container read_container(std::string_view container_status) {
+  const Fields fields = Fields(container_status).message(1);
+  ContainerStatus status;
+  status.name = fields.message(2).text(1);
+  status.attempt = uint32_t(fields.message(2).number(2));
+  status.started = time_at(fields.number(5));
+  status.image_digest = fields.text(9);
+  status.image = fields.entry(13, image_annotation);
+  status.log_path = fields.text(15);
+  if (const Fields resources = fields.message(16).message(1); !resources.bytes().empty())
+    status.resources = Resources{.cpu_shares = resources.number(3),
+                                 .cpu_quota_us = resources.number(2),
+                                 .memory_limit_bytes = resources.number(4)};
+  if (const auto pid = verbose_value(container_status, "info", "pid"); pid.is_integer())
+    status.pid = pid.integer();
+  const State state = state_of(fields.number(3));
+  if (state == State::running) status.state = ContainerState::running;
+  if (state == State::exited || state == State::unknown) {
+    const Exit& exit = status.exit = exit_of(fields);
+    const bool interrupted =
+        exit.start_failed && (exit.message.ends_with("context canceled") ||
+                              exit.message.ends_with("context canceled: unknown"));
+    if (!interrupted) status.state = ContainerState::exited;
+  }
+  return {std::move(status), fields.entry(13, message_from_log_annotation) == "true"};
+}
+
+ExecResult read_exec(std::string_view exec_sync) {
+  const Fields fields(exec_sync);
+  return {.exit_code = int32_t(fields.number(3)),
+          .output = (fields.text(1) + fields.text(2)).substr(0, exec_output_bytes_max)};
+}
+
+std::vector<ContainerStats> read_stats(std::string_view list) {
+  std::vector<ContainerStats> all;
+  for (const Fields& each : Fields(list).repeated(1)) {
+    const Fields attributes = each.message(1), cpu = each.message(2), memory = each.message(3);
+    if (cpu.bytes().empty()) continue;
+    all.push_back({.name = attributes.message(2).text(1),
+                   .cpu_usage_ns = uint64_t(cpu.message(2).number(1)),
+                   .memory_working_set_bytes = uint64_t(memory.message(2).number(1))});
+  }
+  return all;
+}
+
+std::optional<Image> read_image(std::string_view image_status) {
+  Image image = stored_image(Fields(image_status).message(1)).image;
+  return image.id.empty() ? std::nullopt : std::optional(std::move(image));
+}
+
+std::vector<StoredImage> read_images(std::string_view list) {
+  std::vector<StoredImage> all;
+  for (const Fields& each : Fields(list).repeated(1)) all.push_back(stored_image(each));
+  return all;
+}
+
+std::string read_image_folder(std::string_view image_fs_info) {
+  const Fields file_system = Fields(image_fs_info).message(1).message(2);
+  return file_system.text(1);
+}
+
+std::string read_sandbox_image(std::string_view verbose_status) {
+  return std::string(verbose_value(verbose_status, "config", "sandboxImage").text_or_empty());
+}
+
+std::pair<std::string, std::string> read_version(std::string_view version) {
+  return {Fields(version).text(2), Fields(version).text(3)};
+}
+
+std::string read_problem(std::string_view status) {
+  for (const Fields& condition : Fields(status).message(1).repeated(1)) {
+    const std::string type = condition.text(1);
+    const bool holds = condition.number(2) != 0;
+    if (holds || (type != "RuntimeReady" && type != "NetworkReady")) continue;
+    return std::string("container runtime ") + (type == "NetworkReady" ? "network " : "") +
+           "not ready: " + type + "=false reason:" + condition.text(3) +
+           " message:" + condition.text(4);
+  }
+  return {};
+}
+
+}  // namespace shoal::runtime::cri

@@ -1,0 +1,55 @@
+#pragma once
+// Decodes responses of CRI; see requests.hpp. All functions accept any bytes. Pure.
+
+#include "node/runtime/cri/messages/message.hpp"
+#include "node/runtime/runtime.hpp"
+
+namespace shoal::runtime::cri {
+
+// For all responses whose first field is an id or a URL.
+std::string read_id(std::string_view response);
+
+struct Sandbox {
+  std::string id;
+  SandboxStatus status;  // without address and containers
+};
+std::vector<Sandbox> read_sandboxes(std::string_view list);  // oldest first
+std::string read_address(std::string_view sandbox_status);
+
+enum class State : uint8_t { created, running, exited, unknown };
+
+struct ListedContainer {
+  std::string id, sandbox_id;
+  std::string image;  // an id or a digest
+  ContainerKey key;
+  State state = State::unknown;
+};
+std::vector<ListedContainer> read_containers(std::string_view list);  // sorted by key
+
+struct Container {
+  // Without id and termination message. Only a verbose response has the pid. If the start was
+  // interrupted because its caller died, the state is `created`.
+  ContainerStatus status;
+  bool message_from_log = false;
+};
+Container read_container(std::string_view container_status);
+
+ExecResult read_exec(std::string_view exec_sync);
+std::vector<ContainerStats> read_stats(std::string_view list);  // of running containers
+
+struct StoredImage {
+  Image image;
+  std::vector<std::string> digests;
+  bool pinned = false;
+};
+std::optional<Image> read_image(std::string_view image_status);
+std::vector<StoredImage> read_images(std::string_view list);
+std::string read_image_folder(std::string_view image_fs_info);
+std::string read_sandbox_image(std::string_view verbose_status);  // empty if it is not reported
+
+// Returns the name and the version of the runtime.
+std::pair<std::string, std::string> read_version(std::string_view version);
+// Returns why the runtime or its network is not ready; empty if they are.
+std::string read_problem(std::string_view status);
+
+}  // namespace shoal::runtime::cri

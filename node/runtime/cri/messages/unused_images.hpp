@@ -1,0 +1,28 @@
+#pragma once
+// Decides which images garbage collection removes. Pure.
+
+#include <map>
+#include <set>
+
+#include "node/runtime/cri/messages/responses.hpp"
+
+namespace shoal::runtime::cri {
+
+struct ImagePolicy {
+  uint32_t threshold_percent = 85;  // of the file system; images are removed above this usage
+  Duration age_min = 120s;          // an image stays at least this long after its last use
+};
+inline constexpr uint32_t image_margin_percent = 5;  // the goal is this far below the threshold
+
+struct ImageDisk {
+  std::vector<StoredImage> images;
+  std::set<std::string> in_use;  // ids or digests
+  uint64_t capacity_bytes = 0, used_bytes = 0;
+};
+
+// Returns ids, least recently used first. Updates `last_used`, which has an entry for each id. An
+// image that is seen for the first time counts as used.
+std::vector<std::string> images_to_remove(const ImageDisk& disk, const ImagePolicy& policy,
+                                          MonoTime now, std::map<std::string, MonoTime>& last_used);
+
+}  // namespace shoal::runtime::cri
