@@ -156,10 +156,10 @@ class LocalCluster(unittest.TestCase):
         self.shoal("down")
         self.assertEqual([], traces(self.name))
 
-    def test_a_runtime_that_is_not_there_yet_is_refused_at_once(self):
-        result = shoal("up", "--name", self.name + "c", "--runtime", "cri", state=self.folder, check=False)
+    def test_an_unknown_runtime_is_refused_at_once(self):
+        result = shoal("up", "--name", self.name + "c", "--runtime", "docker", state=self.folder, check=False)
         self.assertEqual(2, result.returncode)
-        self.assertIn("not supported yet", result.stderr)
+        self.assertIn("cri, process or simulated", result.stderr)
 
     def test_what_is_not_there_is_said(self):
         for words in (["kill", "--node", "n9"], ["kill", "--process", "n9"]):

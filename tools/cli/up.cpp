@@ -22,15 +22,10 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   options.runtime = arguments.get("runtime");
   options.programs = arguments.get("programs");
   options.flags = arguments.rest();
-  if (options.runtime == "cri") {
-    return Status(Code::bad_request,
-                  "--runtime cri: containerd and CRI-O are not supported yet; process runs "
-                  "programs of this machine, simulated runs none");
-  }
-  const std::vector<std::string> runtimes = {"process", "simulated"};
+  const std::vector<std::string> runtimes = {"cri", "process", "simulated"};
   if (std::find(runtimes.begin(), runtimes.end(), options.runtime) == runtimes.end()) {
     return Status(Code::bad_request,
-                  fmt::format("--runtime is process or simulated, not '{}'", options.runtime));
+                  fmt::format("--runtime is cri, process or simulated, not '{}'", options.runtime));
   }
   if (!arguments.words().empty()) {
     return Status(Code::bad_request, fmt::format("'{}' is not understood", arguments.words()[0]));
@@ -87,10 +82,11 @@ Command up_command() {
           "different names run side by side. The kubeconfig's context NAME leads to a live node,\n"
           "NAME-n1, NAME-n2, ... to one node.\n\n"
           "  shoal up --nodes 3\n"
+          "  shoal up --runtime cri     # containers; `tools/images --help` explains the images\n"
           "  shoal up --name big --nodes 1 --runtime simulated --simulated-nodes 100\n",
           {cluster_name_option(),
            {"nodes", "N", "how many nodes", "3"},
-           {"runtime", "R", "what runs pods: process or simulated", "process"},
+           {"runtime", "R", "what runs pods: cri (containerd), process or simulated", "process"},
            {"simulated-nodes", "M", "simulated nodes besides, in all", "0"},
            {"edge-nodes", "K", "how many of the nodes never get a replica", "0"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},

@@ -26,8 +26,8 @@ struct Hierarchy {
 };
 
 // Parses /proc/self/mountinfo: "... MOUNTPOINT opts - TYPE source superopts". Named hierarchies,
-// such as the one of systemd, have no controllers and are ignored.
-std::vector<Hierarchy> hierarchies() {
+// such as the one of systemd, have no controllers and are left out unless `with_named` is set.
+std::vector<Hierarchy> hierarchies(bool with_named = false) {
   std::vector<Hierarchy> found;
   std::ifstream in("/proc/self/mountinfo");
   for (std::string line; std::getline(in, line);) {
@@ -38,7 +38,7 @@ std::vector<Hierarchy> hierarchies() {
     left >> skip >> skip >> skip >> skip >> mount;
     right >> type >> source >> options;
     if (type == "cgroup2") found.push_back({mount, true});
-    if (type == "cgroup" && options.find("name=") == std::string::npos) {
+    if (type == "cgroup" && (with_named || options.find("name=") == std::string::npos)) {
       found.push_back({mount, false});
     }
   }
@@ -183,7 +183,8 @@ Status kill_cgroup(const std::string& path) {
 
 Status remove_cgroup(const std::string& path) {
   Status first;
-  for (const auto& hierarchy : hierarchies()) {
+  // runc also creates groups in named hierarchies.
+  for (const auto& hierarchy : hierarchies(true)) {
     auto groups = groups_below(hierarchy, path);
     std::reverse(groups.begin(), groups.end());
     for (const auto& group : groups) {

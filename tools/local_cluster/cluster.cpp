@@ -10,6 +10,7 @@
 
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cgroups.hpp"
+#include "tools/local_cluster/containerd.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 #include "tools/local_cluster/launch.hpp"
 #include "tools/local_cluster/network.hpp"
@@ -118,6 +119,7 @@ Status wait_ready(const ClusterRecord& record, const NodeRecord& node, const UpO
 Status start_all(ClusterRecord& record, const UpOptions& options, const Progress& progress) {
   SHOAL_TRY(prepare_machine(record, progress));
   SHOAL_TRY(start_forwarder(record));
+  if (options.runtime == "cri") SHOAL_TRY(start_registry(record.plan));
   SHOAL_TRY(start_first(record, options, progress));
   SHOAL_TRY(wait_ready(record, record.nodes.front(), options));
   for (size_t i = 1; i < record.nodes.size(); ++i) {
@@ -149,6 +151,7 @@ Status remove_everything(const ClusterRecord& record) {
   for (pid_t pid : marked_processes(forwarder_marker(record.plan))) kill(pid, SIGKILL);
   for (const auto& node : record.nodes) note(kill_everything_in(node));
   if (record.plan.as_root) {
+    note(kill_marked(registry_marker(record.plan)));
     note(remove_networks(record.plan));
     for (const auto& node : record.nodes) note(remove_cgroup(node.plan.cgroup));
   }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "tools/local_cluster/cgroups.hpp"
+#include "tools/local_cluster/containerd.hpp"
 #include "tools/local_cluster/network.hpp"
 
 namespace shoal::local {
@@ -37,7 +38,7 @@ Status check_programs(const UpOptions& options) {
       return Status(Code::not_found, fmt::format("{} is missing; tools/build makes it", path));
     }
   }
-  return {};
+  return options.runtime == "cri" ? check_container_programs() : Status();
 }
 
 std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& node,
@@ -54,6 +55,7 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
   if (int share = simulated_share(plan, node, options.simulated_nodes); share > 0) {
     flags.insert(flags.end(), {"--simulated-nodes", std::to_string(share)});
   }
+  if (options.runtime == "cri") flags.push_back("--cni-config-dir=" + cni_config_folder(node));
   const NodePlan& first = plan.nodes.front();
   if (node.number == first.number) {
     flags.push_back("--init");
@@ -76,10 +78,11 @@ Result<ProcessId> launch_node(const ClusterPlan& plan, const NodePlan& node,
   start.environment = {node_marker(node)};
   start.log_file = node_log(node);
   if (plan.as_root) {
-    start.prepare = [&node] {
+    start.prepare = [&] {
       SHOAL_TRY(enter_cgroup(node.cgroup));
       SHOAL_TRY(enter_network(node.network_namespace));
-      return prepare_node_view();
+      SHOAL_TRY(prepare_node_view());
+      return options.runtime == "cri" ? start_containerd(plan, node) : Status();
     };
   }
   return launch(start);

@@ -1,0 +1,120 @@
+"""Containers survive the death of shoald, of containerd and of the agent's actors."""
+import contextlib
+import os
+import signal
+
+from suite import ContainerTest, main
+from api import pids_of, process_runs
+from containers import PODS, pod, until
+
+# The counter writes only while the file "go" exists, and records how far it is.
+COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"
+
+
+class Kills(ContainerTest):
+    def setUp(self):
+        self.shared = self.cluster.folder / self.id()
+        self.shared.mkdir()
+        self.addCleanup(self.cluster.delete_pods)
+
+    def start(self, name, script, app=(), **spec):
+        self.cluster.create(pod(name, "trap exit TERM; " + script,
+                                {"volumeMounts": [{"name": "v", "mountPath": "/v"}], **dict(app)},
+                                volumes=[{"name": "v", "hostPath": {"path": str(self.shared)}}], **spec))
+
+    @contextlib.contextmanager
+    def killed(self, pid, parent):
+        """Kills a process, and keeps its parent from restarting it until the block ends."""
+        os.kill(parent, signal.SIGSTOP)
+        try:
+            os.kill(pid, signal.SIGKILL)
+            until("the death", lambda: not process_runs(pid))
+            yield
+        finally:
+            os.kill(parent, signal.SIGCONT)
+
+    def program(self, name, argument):
+        """Returns the PID of a program of this cluster and that of its parent."""
+        for pid in pids_of(str(argument)):
+            with open(f"/proc/{pid}/stat") as file:
+                fields = file.read().split()
+            if fields[1] == f"({name})":
+                return pid, int(fields[3])
+        self.fail(f"{name} is not running")
+
+    def containerd(self):
+        return self.program("containerd", self.cluster.folder / "nodes/n1/containerd.toml")
+
+    @contextlib.contextmanager
+    def undisturbed(self):
+        """The block must call meanwhile(). Checks the containers, their logs and their exits."""
+        probe = {"exec": {"command": ["true"]}, "periodSeconds": 1, "timeoutSeconds": 60, "failureThreshold": 1}
+        self.start("counter", COUNTER, {"livenessProbe": probe})
+        for name in ("go", "later"):
+            self.start(name, f"until test -e /v/{name}; do sleep 0.1; done; exit 7", restartPolicy="Never")
+        before, *_ = [self.cluster.wait_ready(name)["status"] for name in ("counter", "go", "later")]
+        yield
+        self.assertEqual(7, self.terminated("go")["exitCode"])
+        (self.shared / "later").touch()
+        self.assertEqual(7, self.terminated("later")["exitCode"])
+        written = len(list(self.shared.iterdir()))
+        lines = until("new lines", lambda: self.cluster.logs("counter").split(), lambda seen: len(seen) > written)
+        self.assertEqual([str(i + 1) for i in range(len(lines))], lines)
+        after = self.cluster.wait_ready("counter")["status"]
+        self.assertEqual(before["podIP"], after["podIP"])
+        self.assertEqual(before["containerStatuses"][0]["containerID"], after["containerStatuses"][0]["containerID"])
+
+    def meanwhile(self):
+        """One container exits and another one writes to its log."""
+        (self.shared / "go").touch()
+        until("ten lines", (self.shared / "10").exists)
+
+    def test_shoald(self):
+        with self.undisturbed(), self.killed(*self.program("shoald", self.data())):
+            self.meanwhile()
+
+    def test_containerd(self):
+        self.start("deleted", "sleep 999 & wait")
+        self.cluster.wait_ready("deleted")
+        with self.undisturbed(), self.killed(*self.containerd()):
+            self.meanwhile()
+            self.cluster.api.call("DELETE", PODS + "/deleted")
+            self.cluster.create(pod("new"))
+            self.cluster.wait_event("new", "FailedCreatePodSandBox", "cannot connect to the container runtime")
+            self.cluster.wait_event("counter", "Unhealthy", "Liveness probe errored")
+        self.cluster.wait_ready("new")
+
+    def test_actors(self):
+        with self.undisturbed():
+            for path in ("pods/default/counter", "pods/default/go", "agent"):
+                self.cluster.shoal("kill", f"n1/{path}")
+            self.meanwhile()
+
+    def test_the_whole_node(self):
+        self.cluster.create(pod("reboots"))
+        self.cluster.wait_ready("reboots")
+        self.cluster.shoal("kill", "--node", "n1")
+        self.cluster.start_node("n1")
+        self.cluster.wait_container("reboots", lambda c: c["restartCount"] == 1 and c["ready"])
+
+    def test_all_processes_of_a_pod(self):
+        self.cluster.create(pod("wiped"))
+        self.cluster.wait_ready("wiped")
+        for line in self.cluster.on_node("ctr -n k8s.io tasks ls").splitlines()[1:]:
+            pid = int(line.split()[1])
+            self.assertGreater(pid, 1)
+            os.kill(pid, signal.SIGKILL)
+        self.cluster.wait_container("wiped", lambda c: c["restartCount"] > 0 and c["ready"])
+
+    def test_a_full_disk_delays_a_pod(self):
+        pods = self.data() / "pods"
+        until("the folders of earlier pods removed", lambda: not list(pods.iterdir()))
+        self.cluster.on_node(f"mount -t tmpfs -o nr_inodes=1 full {pods}")
+        self.cluster.create(pod("cramped"))
+        self.cluster.wait_event("cramped", "FailedMount", "No space left on device")
+        self.cluster.on_node(f"umount -l {pods}")
+        self.cluster.wait_ready("cramped")
+
+
+if __name__ == "__main__":
+    main("kills")

@@ -1,0 +1,61 @@
+"""Runs the tests of one file on one node, and then checks that their pods have left nothing behind.
+
+    python3 fields_test.py PATH_OF_SHOAL [arguments of unittest]
+"""
+import glob
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "process"))
+from containers import ContainerCluster, until
+
+# Each command prints one line for each thing that belongs to a pod.
+REMAINS = """
+ctr -n k8s.io containers ls -q
+ls /run/netns {data}/pods | grep -v ':$'
+grep -E '{data}/|/run/containerd/|/run/netns/cni' /proc/mounts
+find /sys/fs/cgroup -path '*/{cgroup}/pods/*' -type d -prune
+ls {data}/pod-addresses/shoal | grep '^[0-9]'
+ip -o link | grep ': veth'
+iptables -t nat -S | grep CNI-DN-
+pgrep -a --ns $$ --nslist net containerd-shim
+true
+"""
+
+
+class ContainerTest(unittest.TestCase):
+    cluster = None
+    maxDiff = None
+
+    @classmethod
+    def data(cls):
+        return cls.cluster.folder / "nodes/n1/data"
+
+    @classmethod
+    def remains(cls):
+        return cls.cluster.on_node(REMAINS.format(data=cls.data(), cgroup=cls.cluster.nodes["n1"]["cgroup"])).strip()
+
+    @classmethod
+    def tearDownClass(cls):
+        cls.cluster.delete_pods()
+        until("nothing left of the pods", cls.remains, lambda text: not text)
+
+    def waiting(self, name, reason):
+        """Waits until the first container is waiting for this reason, and returns the message."""
+        status = self.cluster.wait_container(name, lambda c: c["state"]["waiting"]["reason"] == reason)
+        return status["state"]["waiting"].get("message")
+
+    def terminated(self, name):
+        return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"]["terminated"]
+
+
+def main(prefix, flags=()):
+    with ContainerCluster(sys.argv.pop(1), prefix, flags=flags) as cluster:
+        ContainerTest.cluster = cluster
+        passed = unittest.main(exit=False).result.wasSuccessful()
+        for log in () if passed else ("shoald.log", "containerd.log"):
+            print(f"The end of {log}:\n" + (cluster.folder / "nodes/n1" / log).read_text()[-2000:])
+    cgroups = glob.glob(f"/sys/fs/cgroup/*/shoal/{cluster.name}") + glob.glob(f"/sys/fs/cgroup/shoal/{cluster.name}")
+    assert not cgroups, f"shoal down has left {cgroups}"
+    sys.exit(not passed)
