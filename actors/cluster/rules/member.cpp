@@ -1,7 +1,10 @@
 #include "actors/cluster/rules/member.hpp"
 
+#include <algorithm>
+
 #include "actors/cluster/rules/member_io.hpp"
 #include "actors/cluster/rules/message_io.hpp"
+#include "schema/vocab/ipv4.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -127,9 +130,17 @@ const Member* find_pin(const Members& members, const KeyPin& pin) {
 
 std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const NodeName& node,
                                            const std::string& preferred) {
-  auto free = [&](const std::string& range) {
-    auto holder = snapshot.claim_holder(pod_cidr_pool, range);
-    return holder.empty() || holder == node;
+  std::vector<Ipv4Range> taken;
+  snapshot.claims(pod_cidr_pool, [&](std::string_view text, std::string_view holder) {
+    if (const auto range = parse_ipv4_range(text); range && holder != node) taken.push_back(*range);
+    return true;
+  });
+  auto free = [&](const std::string& text) {
+    const auto range = parse_ipv4_range(text);
+    return range && std::ranges::none_of(taken, [&](const Ipv4Range& other) {
+             return range->base - other.base < other.size() ||
+                    other.base - range->base < range->size();
+           });
   };
   if (!preferred.empty()) return free(preferred) ? std::optional(preferred) : std::nullopt;
   for (int block = 0; block < 256; ++block) {
