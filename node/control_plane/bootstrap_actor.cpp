@@ -1,6 +1,7 @@
 #include "node/control_plane/bootstrap_actor.hpp"
 
 #include "actors/controllers/admit.hpp"
+#include "actors/controllers/persistent_volume/local_path.hpp"
 
 namespace shoal::node {
 namespace {
@@ -63,6 +64,9 @@ void BootstrapActor::add_defaults(const objects::View& view, objects::Plan& plan
   const auto range = api::cluster_service_range(view, wanted);
   if (!defaults_) defaults_ = std::make_unique<controllers::DefaultObjects>(range);
   auto missing = defaults_->plan(view, context().wall());
+  if (setup_->storage_class)
+    for (auto& unit : controllers::plan_local_path_class(view).units)
+      missing.units.push_back(std::move(unit));
   has_defaults_ = missing.units.empty();
   if (has_defaults_) defaults_.reset();
   if (has_defaults_ && range != wanted)

@@ -25,6 +25,7 @@ struct BootstrapSetup {
   std::shared_ptr<std::atomic<bool>> done;
   const replica::Leadership* leadership = nullptr;
   MemberId self;
+  bool storage_class = false;  // whether to create the default StorageClass
 };
 
 struct Look {};

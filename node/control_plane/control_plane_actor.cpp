@@ -30,6 +30,7 @@ ActorSpec ControlPlane::bootstrap() const {
   setup->done = bootstrapped_;
   setup->leadership = setup_.leadership;
   setup->self = setup_.self;
+  setup->storage_class = !setup_.api_only;
   setup->servers = [this] { return api_servers(); };
   setup->warn = setup_.warn;
   return worker<BootstrapActor>("bootstrap", make_ref<BootstrapActor>(),

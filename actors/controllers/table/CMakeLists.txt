@@ -12,6 +12,7 @@ shoal_module(controller_table PURE
                    job_controller
                    namespace_controller
                    node_lifecycle
+                   persistent_volume
                    pod_garbage
                    replicaset_controller
                    resource_quota_controller

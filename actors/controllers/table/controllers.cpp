@@ -15,6 +15,9 @@
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 #include "actors/controllers/namespace/namespace_controller.hpp"
 #include "actors/controllers/node_lifecycle/node_lifecycle.hpp"
+#include "actors/controllers/persistent_volume/binder.hpp"
+#include "actors/controllers/persistent_volume/ephemeral_volume.hpp"
+#include "actors/controllers/persistent_volume/local_path.hpp"
 #include "actors/controllers/pod_garbage/pod_garbage.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/replicaset/replication.hpp"
@@ -41,8 +44,10 @@ std::span<const ControllerRow> all_controllers() {
       row<EndpointsController>(),
       row<EndpointSliceController>(),
       row<EndpointSliceMirror>(),
+      row<EphemeralVolumeController>(),
       row<GarbageCollector>(),
       row<JobController>(),
+      row<LocalPathProvisioner>(),
       row<NamespaceController>(),
       row<NodeLifecycleController>(),
       row<OrphanPodController>(),
@@ -55,6 +60,7 @@ std::span<const ControllerRow> all_controllers() {
       row<ServiceAccountController>(),
       row<StatefulSetController>(),
       row<TokenSecretController>(),
+      row<VolumeBinder>(),
       row<VolumeProtectionController>(),
       // clang-format on
   };

@@ -3,17 +3,12 @@
 #include <algorithm>
 
 #include "actors/controllers/ownership.hpp"
+#include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/pod.hpp"
 
 namespace shoal::controllers {
 namespace {
-
-// The name of the claim behind a volume of a pod; empty if there is none.
-std::string claim_of(const core::Pod& pod, const core::Volume& volume) {
-  if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim->claimName;
-  return volume.ephemeral ? pod.metadata.name + "-" + volume.name : "";
-}
 
 // The node has stopped the pod, or somebody has deleted it by force.
 bool is_shut_down(const core::Pod& pod) {
