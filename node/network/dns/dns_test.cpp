@@ -1,0 +1,80 @@
+// The encoding is also tested with dig, in cluster-tests/process/network_test.py.
+
+#include <sstream>
+
+#include "node/network/dns/zone.hpp"
+#include "node/network/testing/check_story.hpp"
+#include "schema/walk/fuzz.hpp"
+
+namespace shoal::dns {
+namespace {
+
+std::string text_of(const Record& record) {
+  const auto byte = [&](size_t at) -> uint32_t { return uint8_t(record.value[at]); };
+  if (record.type == Type::a)
+    return print_ipv4(byte(0) << 24 | byte(1) << 16 | byte(2) << 8 | byte(3));
+  std::string name = record.value.substr(record.type == Type::srv ? 7 : 1);
+  std::ranges::replace_if(
+      name, [](char c) { return c < ' '; }, '.');
+  return record.type == Type::srv ? name + " port " + std::to_string(byte(4) << 8 | byte(5)) : name;
+}
+
+std::string text_of(const std::optional<Resolution>& resolution) {
+  if (!resolution) return "forward\n";
+  const auto& answer = resolution->answer;
+  if (answer.code != Rcode::ok)
+    return answer.code == Rcode::no_such_name ? "NXDOMAIN\n" : "SERVFAIL\n";
+  std::string text;
+  for (const auto& record : answer.records) text += text_of(record) + "\n";
+  for (const auto& record : answer.additional) text += "additional: " + text_of(record) + "\n";
+  if (!resolution->external_name.empty()) text += "forward " + resolution->external_name + "\n";
+  return text.empty() ? "no records of this type\n" : text;
+}
+
+TEST(Zone, has_the_names_of_services_and_pods) {
+  const std::map<std::string, Type> types{
+      {"A", Type::a}, {"AAAA", Type::aaaa}, {"SRV", Type::srv}, {"PTR", Type::ptr}};
+  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  network::ServiceIndex index;
+  Zone zone(1);
+  network::check_story("testdata/names.txt", [&](const std::string& command) {
+    std::string verb, type, name;
+    std::istringstream(command) >> verb >> type >> name;
+    if (verb != "ask") return stage.run(command);
+    auto& model = stage.world().model();
+    for (const auto& id : index.update(model.view(), model.store().window()))
+      zone.put(id, index.find(id));
+    const auto query = parse_query(print_query(name, types.at(type))).value();
+    return text_of(zone.resolve(query.name, query.type));
+  });
+}
+
+TEST(Messages, of_any_content_get_a_bounded_response_or_none) {
+  const Zone zone(1);
+  const auto valid = print_query("ns.dns.cluster.local", Type::a);
+  auto with_edns = *parse_query(valid);
+  with_edns.edns = true;
+  auto records = print_response(with_edns, zone.resolve(with_edns.name, Type::a)->answer, 512);
+  records[2] = 0;  // turns it into a query
+  schema::Fuzz fuzz(1, {valid, records, print_query("1-2-3-4.a.pod.cluster.local", Type::any)},
+                    {"\xc0\x0c", "\x3f", "\001."});
+  fuzz.run(50'000, [&](const std::string& message) {
+    for (const auto& address : addresses_in(message, Type::a)) ASSERT_EQ(address.size(), 4u);
+    const auto query = parse_query(message);
+    if (!query) return;
+    const auto found = zone.resolve(query->name, query->type).value_or(Resolution());
+    const auto response = print_response(*query, found.answer, query->udp_bytes_max);
+    ASSERT_LE(response.size(), query->udp_bytes_max);
+    ASSERT_FALSE(parse_query(response)) << "two servers would answer each other forever";
+    ASSERT_EQ(responds_to(response, message), !query->question.empty());
+  });
+}
+
+TEST(ResolvConf, names_at_most_three_servers) {
+  EXPECT_EQ(name_servers_in("#nameserver 9\nnameserver\nnameserver 1;x\nsearch a\nnameserver\t::2\n"
+                            "nameserver 3\nnameserver 4"),
+            (std::vector<std::string>{"1", "::2", "3"}));
+}
+
+}  // namespace
+}  // namespace shoal::dns

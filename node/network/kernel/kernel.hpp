@@ -1,0 +1,36 @@
+#pragma once
+// Changes the network namespace of this process. All functions block and need CAP_NET_ADMIN.
+
+#include <functional>
+#include <span>
+
+#include "node/network/rules/addresses.hpp"
+#include "node/network/rules/table.hpp"
+#include "schema/vocab/result.hpp"
+
+namespace shoal::network {
+
+inline constexpr const char* nft_path = "/usr/sbin/nft";
+
+// Applies the changes of the table in one transaction. With `verify`, restores a table that another
+// program has flushed or deleted. After an error, the next call replaces the whole table.
+Status apply_table(Table& table, bool verify);
+// Whether this chain exists and is not empty.
+bool has_rules(const std::string& table, const std::string& chain);
+
+struct Route {
+  Ipv4Range destination;
+  uint32_t gateway = 0;  // 0: directly through the interface that has the node's address
+  bool operator==(const Route&) const = default;
+};
+
+// Adds the routes that are missing and deletes others that shoal has added. Never changes routes of
+// other programs. Tries all routes, and returns the first error.
+Status set_routes(std::span<const Route> wanted, uint32_t node_ip);
+Status add_loopback_address(uint32_t ip);
+Status enable_forwarding();
+
+// Deletes tracked UDP flows. `is_stale` gets their destination before and after translation.
+Status delete_udp_flows(const std::function<bool(Address original, Address translated)>& is_stale);
+
+}  // namespace shoal::network

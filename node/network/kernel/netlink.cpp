@@ -1,0 +1,212 @@
+// Routes, addresses and connection tracking.
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <libmnl/libmnl.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+
+#include <algorithm>
+#include <cstring>
+#include <fstream>
+
+#include "node/network/kernel/kernel.hpp"
+
+namespace shoal::network {
+namespace {
+
+// Marks the routes of shoal: `ip route show proto 115`. Routing daemons use other numbers.
+constexpr uint8_t route_protocol = 115;
+// A route that an administrator has added for the same range takes precedence.
+constexpr uint32_t route_metric = 1150;
+
+// Sends one request at a time.
+class Netlink {
+ public:
+  explicit Netlink(int bus) : socket_(mnl_socket_open2(bus, SOCK_CLOEXEC), mnl_socket_close) {}
+
+  template <class Header>
+  nlmsghdr* begin(uint16_t type, uint16_t flags, const Header& header) {
+    request_ = mnl_nlmsg_put_header(buffer_);
+    request_->nlmsg_type = type;
+    request_->nlmsg_flags = NLM_F_REQUEST | flags;
+    std::memcpy(mnl_nlmsg_put_extra_header(request_, sizeof header), &header, sizeof header);
+    return request_;
+  }
+
+  // Returns 0 or an errno. The request must have NLM_F_ACK or NLM_F_DUMP.
+  using Visit = std::function<void(const nlmsghdr*)>;
+  int send(Visit visit = [](const nlmsghdr*) {}) {
+    if (!socket_) return EBADF;
+    if (mnl_socket_sendto(socket_.get(), request_, request_->nlmsg_len) < 0) return errno;
+    const mnl_cb_t callback = [](const nlmsghdr* message, void* function) {
+      (*static_cast<Visit*>(function))(message);
+      return MNL_CB_OK;
+    };
+    for (;;) {
+      const ssize_t size = mnl_socket_recvfrom(socket_.get(), buffer_, sizeof buffer_);
+      const int result =
+          size < 0 ? MNL_CB_ERROR : mnl_cb_run(buffer_, size, 0, 0, callback, &visit);
+      if (result != MNL_CB_OK) return result == MNL_CB_STOP ? 0 : errno;
+    }
+  }
+
+ private:
+  std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
+  alignas(nlmsghdr) char buffer_[32768] = {};
+  nlmsghdr* request_ = nullptr;
+};
+
+// The payload of a netlink attribute; empty if the attribute is missing.
+struct Payload {
+  std::string_view bytes;
+
+  static Payload of(const nlmsghdr* message, size_t header_size) {
+    return {{static_cast<const char*>(mnl_nlmsg_get_payload_offset(message, header_size)),
+             static_cast<const char*>(mnl_nlmsg_get_payload_tail(message))}};
+  }
+  Payload operator[](uint16_t type) const {
+    for (auto* at = reinterpret_cast<const nlattr*>(bytes.data());
+         mnl_attr_ok(at, int(bytes.data() + bytes.size() - reinterpret_cast<const char*>(at)));
+         at = mnl_attr_next(at))
+      if (mnl_attr_get_type(at) == type)
+        return {{static_cast<const char*>(mnl_attr_get_payload(at)), mnl_attr_get_payload_len(at)}};
+    return {};
+  }
+  uint32_t big_endian() const {
+    uint32_t value = 0;
+    for (const uint8_t byte : bytes) value = value << 8 | byte;
+    return value;
+  }
+};
+
+Status outcome(int error, const std::string& action) {
+  if (error == 0) return {};
+  return {Code::unavailable, "cannot " + action + ": " + std::strerror(error)};
+}
+
+// Returns 0 if no interface has the address.
+uint32_t interface_with(uint32_t ip) {
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return 0;
+  uint32_t index = 0;
+  for (const auto* at = all; at; at = at->ifa_next)
+    if (at->ifa_addr && at->ifa_addr->sa_family == AF_INET &&
+        reinterpret_cast<const sockaddr_in*>(at->ifa_addr)->sin_addr.s_addr == htonl(ip))
+      index = if_nametoindex(at->ifa_name);
+  freeifaddrs(all);
+  return index;
+}
+
+Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t node_ip) {
+  const rtmsg header{.rtm_family = AF_INET,
+                     .rtm_dst_len = route.destination.bits,
+                     .rtm_table = RT_TABLE_MAIN,
+                     .rtm_protocol = route_protocol,
+                     .rtm_scope = route.gateway ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
+                     .rtm_type = RTN_UNICAST};
+  auto* request = add ? netlink.begin(RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE, header)
+                      : netlink.begin(RTM_DELROUTE, NLM_F_ACK, header);
+  mnl_attr_put_u32(request, RTA_DST, htonl(route.destination.base));
+  mnl_attr_put_u32(request, RTA_PRIORITY, route_metric);
+  if (route.gateway) mnl_attr_put_u32(request, RTA_GATEWAY, htonl(route.gateway));
+  if (add && !route.gateway) mnl_attr_put_u32(request, RTA_OIF, interface_with(node_ip));
+  const int error = netlink.send();
+  if (error == ENETUNREACH)
+    return {Code::unavailable, "the node at " + print_ipv4(route.gateway) +
+                                   " is not on a network of this node. Its pods can only be "
+                                   "reached if your routers forward " +
+                                   route.destination.to_string() + " to it"};
+  return outcome(error == EEXIST ? 0 : error, std::string(add ? "add" : "delete") +
+                                                  " the route to " + route.destination.to_string());
+}
+
+Address address_in(Payload tuple, uint16_t ip, uint16_t port) {
+  return {tuple[CTA_TUPLE_IP][ip].big_endian(),
+          static_cast<uint16_t>(tuple[CTA_TUPLE_PROTO][port].big_endian())};
+}
+
+}  // namespace
+
+Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
+  Netlink netlink(NETLINK_ROUTE);
+  std::vector<Route> present;
+  netlink.begin(RTM_GETROUTE, NLM_F_DUMP, rtmsg{.rtm_family = AF_INET});
+  const int error = netlink.send([&](const nlmsghdr* message) {
+    const auto* header = static_cast<const rtmsg*>(mnl_nlmsg_get_payload(message));
+    if (header->rtm_protocol != route_protocol || header->rtm_table != RT_TABLE_MAIN) return;
+    const auto route = Payload::of(message, sizeof(rtmsg));
+    present.push_back(
+        {{route[RTA_DST].big_endian(), header->rtm_dst_len}, route[RTA_GATEWAY].big_endian()});
+  });
+  SHOAL_TRY(outcome(error, "list routes"));
+  Status first;
+  auto change = [&](bool add, const Route& route) {
+    if (Status status = change_route(netlink, add, route, node_ip); first.ok()) first = status;
+  };
+  for (const auto& route : present)
+    if (std::ranges::find(wanted, route) == wanted.end()) change(false, route);
+  for (const auto& route : wanted)
+    if (std::ranges::find(present, route) == present.end()) change(true, route);
+  return first;
+}
+
+Status add_loopback_address(uint32_t ip) {
+  Netlink netlink(NETLINK_ROUTE);
+  // With this scope, the kernel never chooses it as the source of connections to other machines.
+  const ifaddrmsg header{.ifa_family = AF_INET,
+                         .ifa_prefixlen = 32,
+                         .ifa_scope = RT_SCOPE_HOST,
+                         .ifa_index = if_nametoindex("lo")};
+  mnl_attr_put_u32(netlink.begin(RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, header),
+                   IFA_LOCAL, htonl(ip));
+  const int error = netlink.send();
+  return outcome(error == EEXIST ? 0 : error, "add the address " + print_ipv4(ip));
+}
+
+Status enable_forwarding() {
+  constexpr const char* path = "/proc/sys/net/ipv4/ip_forward";
+  if (std::ifstream(path).get() == '1') return {};
+  const bool written = std::ofstream(path).put('1').flush().good();
+  return outcome(written ? 0 : errno, "set net.ipv4.ip_forward");
+}
+
+bool has_rules(const std::string& table, const std::string& chain) {
+  Netlink netlink(NETLINK_NETFILTER);
+  auto* request =
+      netlink.begin(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETRULE, NLM_F_DUMP, nfgenmsg{AF_INET});
+  mnl_attr_put_strz(request, NFTA_RULE_TABLE, table.c_str());
+  mnl_attr_put_strz(request, NFTA_RULE_CHAIN, chain.c_str());
+  bool found = false;
+  // EINTR: a concurrent transaction has interrupted the listing.
+  return netlink.send([&](const nlmsghdr*) { found = true; }) == EINTR || found;
+}
+
+Status delete_udp_flows(const std::function<bool(Address, Address)>& is_stale) {
+  constexpr uint16_t conntrack = NFNL_SUBSYS_CTNETLINK << 8;
+  const nfgenmsg header{.nfgen_family = AF_INET, .version = NFNETLINK_V0};
+  Netlink netlink(NETLINK_NETFILTER);
+  std::vector<std::string> stale;
+  netlink.begin(conntrack | IPCTNL_MSG_CT_GET, NLM_F_DUMP, header);
+  const int listed = netlink.send([&](const nlmsghdr* message) {
+    const auto flow = Payload::of(message, sizeof header);
+    const auto original = flow[CTA_TUPLE_ORIG];
+    if (original[CTA_TUPLE_PROTO][CTA_PROTO_NUM].big_endian() == IPPROTO_UDP &&
+        is_stale(address_in(original, CTA_IP_V4_DST, CTA_PROTO_DST_PORT),
+                 address_in(flow[CTA_TUPLE_REPLY], CTA_IP_V4_SRC, CTA_PROTO_SRC_PORT)))
+      stale.emplace_back(original.bytes);
+  });
+  SHOAL_TRY(outcome(listed, "list tracked connections"));
+  for (const auto& tuple : stale) {
+    mnl_attr_put(netlink.begin(conntrack | IPCTNL_MSG_CT_DELETE, NLM_F_ACK, header),
+                 CTA_TUPLE_ORIG | NLA_F_NESTED, tuple.size(), tuple.data());
+    const int error = netlink.send();
+    SHOAL_TRY(outcome(error == ENOENT ? 0 : error, "delete a tracked connection"));
+  }
+  return {};
+}
+
+}  // namespace shoal::network

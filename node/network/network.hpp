@@ -1,0 +1,20 @@
+#pragma once
+// The parts of a node that manage its network; see docs/networking.md. Routes and nftables stay in
+// place when they stop, so that pods keep their network while shoald restarts.
+
+#include "node/network/rules/addresses.hpp"
+#include "node/sync/sync.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::network {
+
+struct NetworkSetup {
+  LocalNode node;
+  const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
+  std::string resolv_conf;                     // a path
+};
+
+// Returns the Syncs `routes`, `services`, `policies` and `dns`.
+std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup);
+
+}  // namespace shoal::network

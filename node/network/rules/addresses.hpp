@@ -1,0 +1,37 @@
+#pragma once
+// Addresses as the node's network uses them. All numbers are in host byte order. Pure.
+
+#include <compare>
+#include <string>
+#include <vector>
+
+#include "schema/vocab/ipv4.hpp"
+
+namespace shoal::network {
+
+struct Address {
+  uint32_t ip = 0;
+  uint16_t port = 0;
+  auto operator<=>(const Address&) const = default;
+};
+
+// The facts about this node that rules depend on.
+struct LocalNode {
+  std::string name;
+  std::string zone;  // empty: not known
+  uint32_t ip = 0;
+  Ipv4Range pod_range;
+  uint32_t dns_ip = 0;
+  std::vector<uint16_t> own_ports;  // of the API and for peers; no Service can take them over
+};
+
+inline bool contains(const Ipv4Range& range, uint32_t ip) {
+  return ip - range.base < range.size();
+}
+
+// Returns the name that nftables and DNS use for a protocol of the API. The default is TCP.
+inline std::string_view protocol_name(std::string_view protocol) {
+  return protocol == "UDP" ? "udp" : protocol == "SCTP" ? "sctp" : "tcp";
+}
+
+}  // namespace shoal::network

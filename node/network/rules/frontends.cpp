@@ -1,0 +1,115 @@
+#include "node/network/rules/frontends.hpp"
+
+#include <algorithm>
+
+namespace shoal::network {
+namespace {
+
+constexpr int32_t default_affinity_s = 3 * 60 * 60;
+
+// The endpoints of one port of a Service.
+class Candidates {
+ public:
+  Candidates(const IndexedService& entry, const core::ServicePort& port, const LocalNode& node)
+      : node_(node) {
+    for (const auto& [key, slice] : entry.slices)
+      for (const auto& offered : slice.ports) {
+        if (offered.name != port.name || offered.protocol != protocol_name(port.protocol)) continue;
+        for (const auto& endpoint : slice.endpoints) all_.emplace_back(&endpoint, offered.number);
+      }
+  }
+
+  std::vector<Address> serving() const {
+    return first_of({[](auto& e) { return e.ready || e.draining; }});
+  }
+  std::vector<Address> on_this_node() const {
+    return first_of({[&](auto& e) { return e.ready && e.node == node_.name; },
+                     [&](auto& e) { return e.draining && e.node == node_.name; }});
+  }
+  std::vector<Address> in_cluster(const std::string& distribution) const {
+    const bool by_node = distribution == "PreferSameNode";
+    const bool by_zone = !node_.zone.empty() && (by_node || distribution == "PreferSameZone" ||
+                                                 distribution == "PreferClose");
+    return first_of({[&](auto& e) { return by_node && e.ready && e.node == node_.name; },
+                     [&](auto& e) { return by_zone && e.ready && e.zone == node_.zone; },
+                     [](auto& e) { return e.ready; }, [](auto& e) { return e.draining; }});
+  }
+
+ private:
+  // Uses the first filter that accepts any endpoint. Several slices may list the same endpoint.
+  std::vector<Address> first_of(
+      std::initializer_list<std::function<bool(const Endpoint&)>> filters) const {
+    std::set<Address> found;
+    for (const auto& accepts : filters) {
+      for (const auto& [endpoint, port] : all_)
+        if (accepts(*endpoint)) found.insert({endpoint->ip, port});
+      if (!found.empty()) break;
+    }
+    return {found.begin(), found.end()};
+  }
+
+  const LocalNode& node_;
+  std::vector<std::pair<const Endpoint*, uint16_t>> all_;
+};
+
+int32_t affinity_of(const core::ServiceSpec& spec) {
+  if (spec.sessionAffinity != "ClientIP") return 0;
+  const auto& config = spec.sessionAffinityConfig;
+  if (!config || !config->clientIP) return default_affinity_s;
+  return config->clientIP->timeoutSeconds.value_or(default_affinity_s);
+}
+
+std::optional<std::vector<Ipv4Range>> allowed_sources_of(const core::ServiceSpec& spec) {
+  if (spec.loadBalancerSourceRanges.empty()) return std::nullopt;
+  std::vector<Ipv4Range> ranges;
+  for (std::string text : spec.loadBalancerSourceRanges) {
+    std::erase(text, ' ');  // the API allows padding in this field
+    if (const auto range = parse_ipv4_range(text)) ranges.push_back(*range);
+  }
+  return ranges;
+}
+
+void add_external(const core::Service& service, Frontend frontend, std::vector<Frontend>& out) {
+  frontend.external = true;
+  auto add = [&](const std::string& text) {
+    const auto ip = parse_ipv4(text);
+    // Loopback and link-local addresses belong to the node.
+    if (!ip || text.starts_with("127.") || text.starts_with("169.254.")) return;
+    frontend.address = {*ip, frontend.cluster_address.port};
+    out.push_back(frontend);
+  };
+  for (const auto& ip : service.spec.externalIPs) add(ip);
+  frontend.allowed_sources = allowed_sources_of(service.spec);
+  for (const auto& ingress : service.status.loadBalancer.ingress)
+    if (ingress.ipMode != "Proxy") add(ingress.ip);
+}
+
+}  // namespace
+
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
+  const auto& spec = entry.service->spec;
+  const auto cluster_ip = parse_ipv4(spec.clusterIP);
+  if (!cluster_ip ||
+      entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name"))
+    return {};
+  std::vector<Frontend> out;
+  for (const auto& port : spec.ports) {
+    const Candidates candidates(entry, port, node);
+    Frontend frontend;
+    frontend.address = frontend.cluster_address = {*cluster_ip, static_cast<uint16_t>(port.port)};
+    frontend.protocol = protocol_name(port.protocol);
+    frontend.backends = candidates.in_cluster(spec.trafficDistribution.value_or(""));
+    frontend.serving = candidates.serving();
+    frontend.affinity_s = affinity_of(spec);
+    out.push_back(frontend);
+    if (spec.internalTrafficPolicy == "Local") out.back().backends = candidates.on_this_node();
+
+    if (spec.externalTrafficPolicy == "Local") frontend.local_backends = candidates.on_this_node();
+    frontend.address = {node.ip, static_cast<uint16_t>(port.nodePort)};
+    if (port.nodePort != 0) out.push_back(frontend);
+    add_external(*entry.service, std::move(frontend), out);
+  }
+  return out;
+}
+
+}  // namespace shoal::network

@@ -1,0 +1,28 @@
+#pragma once
+// Decides at which addresses a node accepts connections for a Service, and which endpoints get
+// them. Pure.
+
+#include "node/network/rules/service_index.hpp"
+
+namespace shoal::network {
+
+// One address of one port of a Service.
+struct Frontend {
+  Address address;
+  std::string_view protocol;
+  Address cluster_address;  // the same for all frontends of the port
+  // An external or load balancer IP. The API does not make sure that these are unique.
+  bool external = false;
+  std::vector<Address> backends;  // sorted
+  // With externalTrafficPolicy Local: the backends for clients that are not on this node.
+  std::optional<std::vector<Address>> local_backends;
+  // Sorted. All endpoints that can still answer, even those that get no new connections.
+  std::vector<Address> serving;
+  std::optional<std::vector<Ipv4Range>> allowed_sources;  // not set: all
+  int32_t affinity_s = 0;                                 // 0: no session affinity
+};
+
+// Empty for headless Services, for ExternalName, and for Services of another proxy.
+std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
+
+}  // namespace shoal::network

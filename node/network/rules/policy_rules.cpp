@@ -1,0 +1,244 @@
+#include "node/network/rules/policy_rules.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "schema/kinds/core.hpp"
+#include "schema/kinds/networking.hpp"
+#include "schema/kinds/pod.hpp"
+#include "schema/walk/select.hpp"
+
+namespace shoal::network {
+namespace {
+
+using Peers = std::vector<networking::NetworkPolicyPeer>;
+using Ports = std::vector<networking::NetworkPolicyPort>;
+using PodsByIp = std::map<uint32_t, std::shared_ptr<const core::Pod>>;
+
+struct Direction {
+  std::string type;  // as in policyTypes
+  std::string name;
+  std::string own, peer;  // the fields of a packet with the addresses of the pod and its peer
+};
+const Direction ingress{"Ingress", "ingress", "ip daddr", "ip saddr"};
+const Direction egress{"Egress", "egress", "ip saddr", "ip daddr"};
+
+schema::LabelSelector parsed(const meta::LabelSelector& selector) {
+  auto result = schema::label_selector_of(selector);
+  return result.ok() ? std::move(*result) : schema::LabelSelector::nothing();
+}
+
+// The status of a pod keeps its address after another pod has got it.
+PodsByIp by_ip(const std::vector<objects::Typed<core::Pod>>& pods) {
+  PodsByIp out;
+  for (const auto& pod : pods) {
+    const auto ip = parse_ipv4(pod->status.podIP);
+    const auto& phase = pod->status.phase;
+    if (!ip || pod->spec.hostNetwork || phase == "Succeeded" || phase == "Failed") continue;
+    auto& holder = out[*ip];
+    if (!holder || holder->metadata.creationTimestamp < pod->metadata.creationTimestamp)
+      holder = pod.value;
+  }
+  return out;
+}
+
+// Policies that were written for Kubernetes allow DNS by selecting the pods of CoreDNS. The node's
+// name server counts as such a pod.
+std::shared_ptr<const core::Pod> name_server_pod() {
+  auto pod = std::make_shared<core::Pod>();
+  pod->metadata.labels["k8s-app"] = "kube-dns";
+  auto& ports = pod->spec.containers.emplace_back().ports;
+  for (const auto& [name, protocol] : {std::pair("dns", "UDP"), std::pair("dns-tcp", "TCP")}) {
+    auto& port = ports.emplace_back();
+    port.name = name;
+    port.protocol = protocol;
+    port.containerPort = 53;
+  }
+  return pod;
+}
+
+void append(std::string& list, const std::string& element) {
+  list += (list.empty() ? "" : ", ") + element;
+}
+
+// The functions named match_… return the start of a rule, or nothing if no packet can match.
+std::optional<std::string> match_block(const networking::IPBlock& block, const std::string& field) {
+  const auto range = parse_ipv4_range(block.cidr);
+  if (!range) return std::nullopt;
+  std::string excepted;
+  for (const auto& text : block.except) {
+    const auto except = parse_ipv4_range(text);
+    if (!except) return std::nullopt;
+    append(excepted, except->to_string());
+  }
+  return field + " " + range->to_string() + " " +
+         (excepted.empty() ? "" : field + " != { " + excepted + " } ");
+}
+
+// The name of a port can stand for a different number in each of the `servers`.
+std::optional<std::string> match_port(const networking::NetworkPolicyPort& port,
+                                      const std::function<PodsByIp()>& servers) {
+  const std::string protocol(protocol_name(port.protocol.value_or("")));
+  if (!port.port) return "meta l4proto " + protocol + " ";
+  if (const int32_t first = port.port->number(); !port.port->is_text())
+    return protocol + " dport " + std::to_string(first) +
+           (port.endPort > first ? "-" + std::to_string(*port.endPort) : "") + " ";
+  std::string list;
+  for (const auto& [ip, pod] : servers()) {
+    std::set<int32_t> numbers;
+    for (const auto* containers : {&pod->spec.containers, &pod->spec.initContainers})
+      for (const auto& container : *containers)
+        for (const auto& offered : container.ports)
+          if (offered.name == port.port->text() && protocol_name(offered.protocol) == protocol)
+            numbers.insert(offered.containerPort);
+    for (const auto number : numbers) append(list, print_ipv4(ip) + " . " + std::to_string(number));
+  }
+  if (list.empty()) return std::nullopt;
+  return "ip daddr . " + protocol + " dport { " + list + " } ";
+}
+
+class PolicyItems {
+ public:
+  PolicyItems(const objects::View& view, const LocalNode& node)
+      : view_(view), node_(node), local_(by_ip(view.by_index<core::Pod>("node", node.name))) {}
+
+  Items take() {
+    const auto policies = view_.list<networking::NetworkPolicy>("");
+    for (const auto* direction : {&egress, &ingress}) {
+      std::vector<const networking::NetworkPolicy*> relevant;
+      for (const auto& policy : policies)
+        if (std::ranges::count(policy->spec.policyTypes, direction->type))
+          relevant.push_back(&*policy);
+      if (!relevant.empty()) add_direction(*direction, relevant);
+    }
+    // Policies identify pods by their addresses, so a pod must not send with a forged address.
+    items_.hook("spoofing", "type filter hook prerouting priority -300",
+                {R"(iifname "vh*" fib saddr . iif oif missing drop)",
+                 R"(iifname "veth*" fib saddr . iif oif missing drop)"});
+    return std::move(items_);
+  }
+
+ private:
+  void add_direction(const Direction& direction,
+                     const std::vector<const networking::NetworkPolicy*>& policies) {
+    const std::string map = direction.name + "-pods";
+    items_.map(map, "type ipv4_addr : verdict");
+    // A pod whose address is not in its status yet may be isolated, so its packets are dropped.
+    const std::vector<std::string> rules{
+        "ct state established,related accept", "iif lo accept", direction.own + " vmap @" + map,
+        direction.own + " " + node_.pod_range.to_string() + " drop"};
+    // A packet must pass the hooks of both directions. They see it after Services were translated.
+    items_.hook("forward-" + direction.name, "type filter hook forward priority 0", rules);
+    if (&direction == &egress)
+      items_.hook("input-egress", "type filter hook input priority 0", rules);
+
+    std::map<uint32_t, std::vector<std::string>> isolated;
+    for (const auto* policy : policies) {
+      const auto selector = parsed(policy->spec.podSelector);
+      PodsByIp selected;
+      for (const auto& [ip, pod] : local_)
+        if (pod->metadata.namespace_ == policy->metadata.namespace_ &&
+            selector.matches(pod->metadata.labels))
+          selected[ip] = pod;
+      if (selected.empty()) continue;
+      const auto chain = add_policy(direction, *policy, selected);
+      for (const auto& [ip, pod] : selected) isolated[ip].push_back("jump " + chain);
+    }
+    for (const auto& [ip, pod] : local_) add_pod(direction, print_ipv4(ip), isolated[ip]);
+  }
+
+  void add_pod(const Direction& direction, const std::string& ip, std::vector<std::string> rules) {
+    const std::string chain = direction.name + "-pod-" + ip;
+    items_.element(direction.name + "-pods", ip, rules.empty() ? "accept" : "goto " + chain);
+    if (rules.empty()) return;
+    rules.push_back(direction.peer + " " + ip + " accept");  // to itself, through a Service
+    rules.push_back("drop");
+    items_.chain(chain, std::move(rules));
+  }
+
+  // Returns the name of its chain.
+  std::string add_policy(const Direction& direction, const networking::NetworkPolicy& policy,
+                         const PodsByIp& selected) {
+    std::string chain = direction.name + "-policy-";
+    for (const unsigned char c : policy.metadata.uid) chain += std::isalnum(c) ? char(c) : '-';
+    std::vector<std::string> rules;
+    size_t number = 0;
+    auto add = [&](const Peers& peers, const Ports& ports) {
+      const auto pods = peer_pods(policy.metadata.namespace_, peers);
+      const bool any =
+          peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
+      const auto verdict = add_ports(chain + "-ports-" + std::to_string(number++), ports, [&] {
+        return &direction == &ingress ? selected : any ? pods_in("") : pods;
+      });
+      if (peers.empty()) rules.push_back(verdict);
+      std::string list;
+      for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
+      if (!list.empty()) rules.push_back(direction.peer + " { " + list + " } " + verdict);
+      for (const auto& peer : peers)
+        if (auto match = peer.ipBlock ? match_block(*peer.ipBlock, direction.peer) : std::nullopt)
+          rules.push_back(*match + verdict);
+    };
+    if (&direction == &ingress)
+      for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
+    else
+      for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
+    items_.chain(chain, std::move(rules));
+    return chain;
+  }
+
+  // Returns a verdict that accepts packets to these ports.
+  std::string add_ports(const std::string& chain, const Ports& ports,
+                        const std::function<PodsByIp()>& servers) {
+    if (ports.empty()) return "accept";
+    std::vector<std::string> rules;
+    for (const auto& port : ports)
+      if (const auto match = match_port(port, servers)) rules.push_back(*match + "accept");
+    items_.chain(chain, std::move(rules));
+    return "jump " + chain;
+  }
+
+  PodsByIp peer_pods(const std::string& own_namespace, const Peers& peers) {
+    PodsByIp out;
+    for (const auto& peer : peers) {
+      if (!peer.podSelector && !peer.namespaceSelector) continue;
+      const auto selector = peer.podSelector ? parsed(*peer.podSelector) : schema::LabelSelector();
+      auto add = [&](const std::string& namespace_) {
+        for (const auto& [ip, pod] : pods_in(namespace_))
+          if (selector.matches(pod->metadata.labels)) out[ip] = pod;
+      };
+      if (!peer.namespaceSelector) {
+        add(own_namespace);
+        continue;
+      }
+      const auto namespaces = parsed(*peer.namespaceSelector);
+      for (const auto& each : view_.list<core::Namespace>(""))
+        if (namespaces.matches(each->metadata.labels)) add(each->metadata.name);
+    }
+    return out;
+  }
+
+  // An empty name stands for all namespaces.
+  const PodsByIp& pods_in(const std::string& namespace_) {
+    const auto [entry, added] = by_namespace_.try_emplace(namespace_);
+    if (!added) return entry->second;
+    entry->second = by_ip(view_.list<core::Pod>(namespace_));
+    if (namespace_.empty() || namespace_ == "kube-system")
+      entry->second[node_.dns_ip] = name_server_pod();
+    return entry->second;
+  }
+
+  const objects::View& view_;
+  const LocalNode& node_;
+  const PodsByIp local_;
+  std::map<std::string, PodsByIp> by_namespace_;
+  Items items_;
+};
+
+}  // namespace
+
+Items policy_items(const objects::View& view, const LocalNode& node) {
+  if (view.snapshot().count(policies_prefix) == 0) return {};
+  return PolicyItems(view, node).take();
+}
+
+}  // namespace shoal::network

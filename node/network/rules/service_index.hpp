@@ -1,0 +1,60 @@
+#pragma once
+// ServiceIndex holds all Services together with their IPv4 endpoints. An update reads only the
+// objects that have changed. Pure; not thread safe.
+
+#include <map>
+#include <set>
+
+#include "actors/objects/view.hpp"
+#include "node/network/rules/addresses.hpp"
+#include "schema/kinds/service.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::network {
+
+inline constexpr std::string_view services_prefix = "/services/";
+inline constexpr std::string_view slices_prefix = "discovery.k8s.io/endpointslices/";
+
+struct Endpoint {
+  uint32_t ip = 0;
+  bool ready = false;
+  bool draining = false;  // terminating, but still serving
+  std::string node, zone, hostname;
+};
+
+struct Slice {
+  struct Port {
+    std::string name;
+    std::string_view protocol;  // see protocol_name()
+    uint16_t number = 0;
+  };
+  std::vector<Port> ports;
+  std::vector<Endpoint> endpoints;
+};
+
+struct IndexedService {
+  std::shared_ptr<const core::Service> service;  // null if only its slices exist
+  std::map<std::string, Slice> slices;           // by their keys in the store
+};
+
+class ServiceIndex {
+ public:
+  // Returns the Services that may have changed, as "namespace/name". `window` must belong to the
+  // store that `view` is from.
+  std::set<std::string> update(const objects::View& view, const store::WatchWindow& window);
+
+  // Returns null if the Service does not exist. The result is valid until the next update.
+  const IndexedService* find(const std::string& id) const;
+
+ private:
+  std::set<std::string> changed_keys(const objects::View& view, const store::WatchWindow& window);
+  std::set<std::string> all_keys(const objects::View& view);
+  void read_slice(const objects::View& view, const std::string& key,
+                  std::set<std::string>& changed);
+
+  std::optional<Revision> read_through_;
+  std::map<std::string, IndexedService> services_;
+  std::map<std::string, std::string> service_of_slice_;
+};
+
+}  // namespace shoal::network

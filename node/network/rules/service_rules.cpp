@@ -1,0 +1,185 @@
+#include "node/network/rules/service_rules.hpp"
+
+#include <fmt/format.h>
+
+namespace shoal::network {
+namespace {
+
+constexpr std::string_view destination = "ip daddr . meta l4proto . th dport";
+// The bit that kube-proxy uses, and that other programs therefore leave alone.
+constexpr std::string_view masquerade_bit = "0x4000";
+
+// Connections are looked up in one of two maps. `local` is for clients that are not on this node
+// and Services with externalTrafficPolicy Local; it keeps the address of the client.
+constexpr std::string_view cluster_scope = "cluster", local_scope = "local";
+
+Items fixed_items(const LocalNode& node) {
+  const std::string pods = node.pod_range.to_string();
+  const std::string remote = "ip saddr != " + pods + " fib saddr type != local";
+  Items items;
+  for (const char* map : {"cluster-services", "local-services", "firewalls"})
+    items.map(map, "type ipv4_addr . inet_proto . inet_service : verdict");
+  items.set("hairpins", "type ipv4_addr . ipv4_addr");
+  items.set("nodes", "type ipv4_addr");
+  items.chain("refuse", {"meta l4proto tcp reject with tcp reset", "reject"});
+  // Replies must return through this node. Those to its own pods do so anyway.
+  items.chain("mark-remote",
+              {fmt::format("ip saddr != {} meta mark set meta mark | {}", pods, masquerade_bit)});
+  std::vector<std::string> rules;
+  for (const auto port : node.own_ports)
+    rules.push_back(fmt::format("ip daddr @nodes tcp dport {} return", port));
+  rules.insert(rules.end(),
+               {fmt::format("ip daddr {} {} drop", print_ipv4(node.dns_ip), remote),
+                fmt::format("{} vmap @firewalls", destination),
+                fmt::format("{} {} vmap @local-services", remote, destination),
+                fmt::format("{} vmap @cluster-services", destination), "goto unassigned"});
+  items.chain("services", std::move(rules));
+  items.hook("prerouting", "type nat hook prerouting priority -100", {"jump services"});
+  items.hook("output", "type nat hook output priority -100", {"jump services"});
+  items.hook(
+      "postrouting", "type nat hook postrouting priority 100",
+      {fmt::format("meta mark & {0} != 0 meta mark set meta mark ^ {0} masquerade fully-random",
+                   masquerade_bit),
+       "ct status dnat ip saddr . ip daddr @hairpins masquerade fully-random",
+       "ip saddr " + pods + " ip daddr != @nodes goto leave-cluster"});
+  return items;
+}
+
+class FrontendItems {
+ public:
+  FrontendItems(const Frontend& frontend, Items& items)
+      : frontend_(frontend),
+        items_(items),
+        key_(fmt::format("{} . {} . {}", print_ipv4(frontend.address.ip), frontend.protocol,
+                         frontend.address.port)) {}
+
+  void add(const LocalNode& node) {
+    route(cluster_scope, frontend_.backends);
+    if (frontend_.local_backends) route(local_scope, *frontend_.local_backends);
+    if (frontend_.allowed_sources) add_firewall();
+    for (const auto& backend : frontend_.serving)
+      if (contains(node.pod_range, backend.ip))
+        items_.element("hairpins", fmt::format("{0} . {0}", print_ipv4(backend.ip)));
+  }
+
+ private:
+  std::string name_of(const Address& address) const {
+    return fmt::format("{}-{}-{}", print_ipv4(address.ip), frontend_.protocol, address.port);
+  }
+  static std::vector<std::string> first_rules(std::string_view scope) {
+    if (scope == local_scope) return {};
+    return {"jump mark-remote"};
+  }
+
+  void route(std::string_view scope, const std::vector<Address>& backends) {
+    // If only other nodes have endpoints, a retransmission may reach one of them.
+    std::string verdict = frontend_.serving.empty() ? "goto refuse" : "drop";
+    if (!backends.empty()) verdict = pick_at_random(scope, backends);
+    if (!backends.empty() && frontend_.affinity_s > 0) verdict = stick(scope, backends, verdict);
+    items_.element(fmt::format("{}-services", scope), key_, verdict);
+  }
+
+  // All frontends with the same number of backends share one chain and one map. A single map for
+  // all would do, but nft 1.0.6 cannot add a rule for a map of this type that already exists.
+  std::string pick_at_random(std::string_view scope, const std::vector<Address>& backends) {
+    const auto chain = fmt::format("{}-pick-{}", scope, backends.size());
+    const auto map = fmt::format("{}-endpoints-{}", scope, backends.size());
+    const auto lookup = fmt::format("{} . numgen random mod {}", destination, backends.size());
+    items_.map(map, "typeof " + lookup + " : ip daddr . th dport");
+    auto rules = first_rules(scope);
+    rules.push_back("dnat ip to " + lookup + " map @" + map);
+    rules.push_back("drop");
+    items_.chain(chain, std::move(rules));
+    for (size_t i = 0; i < backends.size(); ++i)
+      items_.element(map, fmt::format("{} . {}", key_, i),
+                     fmt::format("{} . {}", print_ipv4(backends[i].ip), backends[i].port));
+    return "goto " + chain;
+  }
+
+  // The kernel records the clients of each backend in a set. `when_full` serves clients that do
+  // not fit into it.
+  std::string stick(std::string_view scope, const std::vector<Address>& backends,
+                    const std::string& when_full) {
+    auto rules = first_rules(scope);
+    std::vector<std::string> for_new_clients;
+    size_t left = backends.size();
+    for (const auto& backend : backends) {
+      const auto set = "clients-" + name_of(frontend_.cluster_address) + "-" + name_of(backend);
+      items_.set(set, "type ipv4_addr; flags dynamic,timeout");
+      const auto send = fmt::format(
+          "update @{} {{ ip saddr timeout {}s }} meta l4proto {} dnat to {}:{}", set,
+          frontend_.affinity_s, frontend_.protocol, print_ipv4(backend.ip), backend.port);
+      rules.push_back("ip saddr @" + set + " " + send);
+      for_new_clients.push_back(fmt::format("numgen random mod {} 0 {}", left--, send));
+    }
+    rules.insert(rules.end(), for_new_clients.begin(), for_new_clients.end());
+    rules.push_back(when_full);
+    const auto chain = fmt::format("{}-affinity-{}", scope, name_of(frontend_.address));
+    items_.chain(chain, std::move(rules));
+    return "goto " + chain;
+  }
+
+  void add_firewall() {
+    std::vector<std::string> rules;
+    for (const auto& range : *frontend_.allowed_sources)
+      rules.push_back("ip saddr " + range.to_string() + " return");
+    rules.push_back("drop");
+    const auto chain = "firewall-" + name_of(frontend_.address);
+    items_.chain(chain, std::move(rules));
+    items_.element("firewalls", key_, "jump " + chain);
+  }
+
+  const Frontend& frontend_;
+  Items& items_;
+  const std::string key_;
+};
+
+}  // namespace
+
+ServiceRules::ServiceRules(LocalNode node) : node_(std::move(node)) {
+  table_.put("fixed", fixed_items(node_));
+  set_ranges({});
+}
+
+void ServiceRules::set_ranges(const ClusterRanges& ranges) {
+  Items items;
+  std::string pods = node_.pod_range.to_string();
+  for (const auto& node : ranges.nodes) {
+    items.element("nodes", print_ipv4(node.ip));
+    if (node.pods && node.pods != node_.pod_range) pods += ", " + node.pods->to_string();
+  }
+  items.chain("leave-cluster", {"ip daddr != { " + pods + " } masquerade fully-random"});
+  std::vector<std::string> unassigned;
+  for (const auto& range : ranges.services)
+    unassigned.push_back("ip daddr " + range.to_string() + " goto refuse");
+  items.chain("unassigned", std::move(unassigned));
+  table_.put("ranges", std::move(items));
+}
+
+void ServiceRules::update(const objects::View& view, const store::WatchWindow& window) {
+  for (const auto& id : index_.update(view, window)) {
+    const auto* entry = index_.find(id);
+    const auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
+    Items allocated, external;
+    for (const auto& frontend : frontends)
+      FrontendItems(frontend, frontend.external ? external : allocated).add(node_);
+    // The order of these names keeps an external IP from replacing a cluster IP or a node port.
+    table_.put("allocated " + id, std::move(allocated));
+    table_.put("external " + id, std::move(external));
+    note_udp(id, frontends);
+  }
+}
+
+void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& frontends) {
+  UdpTargets now;
+  for (const auto& frontend : frontends)
+    if (frontend.protocol == "udp") now[frontend.address] = frontend.serving;
+  if (auto& before = udp_[id]; before != now) {
+    for (const auto& [address, serving] : before) changed_udp_[address].clear();
+    for (const auto& [address, serving] : now) changed_udp_[address] = serving;
+    before = now;
+  }
+  if (now.empty()) udp_.erase(id);
+}
+
+}  // namespace shoal::network

@@ -1,0 +1,45 @@
+#pragma once
+// ServiceRules computes the nftables table `shoal` of a node, which translates the addresses of
+// Services and masquerades traffic that leaves the cluster. docs/networking.md explains its layout.
+// Pure; not thread safe.
+
+#include "node/network/rules/frontends.hpp"
+#include "node/network/rules/table.hpp"
+
+namespace shoal::network {
+
+struct ClusterRanges {
+  struct Node {
+    uint32_t ip = 0;
+    std::optional<Ipv4Range> pods;  // a witness has none
+  };
+  std::vector<Node> nodes;
+  std::vector<Ipv4Range> services;
+};
+
+// UDP has no end of a connection, so the kernel keeps sending a client's datagrams to an endpoint
+// that is gone. For each frontend, this lists the endpoints (sorted) whose flows may stay.
+using UdpTargets = std::map<Address, std::vector<Address>>;
+
+class ServiceRules {
+ public:
+  explicit ServiceRules(LocalNode node);
+
+  void set_ranges(const ClusterRanges& ranges);
+  void update(const objects::View& view, const store::WatchWindow& window);
+
+  Table& table() { return table_; }
+  // The frontends that have changed. The caller clears it after it has deleted their other flows.
+  UdpTargets& changed_udp() { return changed_udp_; }
+
+ private:
+  void note_udp(const std::string& id, const std::vector<Frontend>& frontends);
+
+  LocalNode node_;
+  ServiceIndex index_;
+  Table table_{"shoal"};
+  std::map<std::string, UdpTargets> udp_;  // by Service
+  UdpTargets changed_udp_;
+};
+
+}  // namespace shoal::network

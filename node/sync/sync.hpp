@@ -1,0 +1,64 @@
+#pragma once
+// A Sync keeps a part of this machine in line with the replicated state: its routes, its packet
+// filter, the folders of its volumes. That work blocks, so each Sync has its own thread. A
+// supervised actor decides when it runs: after a change, after a failure, and every few seconds, so
+// that it can repair what other programs have changed.
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+#include "schema/actor/actor_spec.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::metrics {
+class Registry;
+}
+
+namespace shoal::node {
+
+// Only one thread uses a Sync. It is replaced by a new one when its actor restarts.
+class Sync {
+ public:
+  virtual ~Sync() = default;
+  // With `verify`, it also checks that earlier results are still in place. An error is logged, and
+  // the run is repeated with backoff.
+  virtual Status run(const objects::View& view, bool verify) = 0;
+};
+
+struct SyncSpec {
+  std::string name;                       // of the actor, and the label of its metrics
+  std::vector<std::string_view> sources;  // key prefixes of the resources that it reads
+  std::function<std::unique_ptr<Sync>()> make;
+  // A replica that has just started may be far behind. By default, the results of the previous
+  // process stay in place until it has caught up with the leader.
+  bool wait_for_leader = true;
+};
+
+struct SyncSetup {
+  std::function<objects::View()> view;
+  std::function<void(Reply<Done>)> catch_up;
+  metrics::Registry* metrics = nullptr;  // must outlive the Syncs
+};
+
+struct SyncWorker;
+
+// Owns the threads of all Syncs of a node.
+class Syncs {
+ public:
+  Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs);
+  ~Syncs();
+
+  std::vector<ActorSpec> actors() const;
+  // Call this when the local replica has applied changes of these resources. Thread safe.
+  void changed(const store::Resources& resources) const;
+  // Waits for the threads. Call this after the actors have stopped.
+  void stop();
+
+ private:
+  std::vector<std::unique_ptr<SyncWorker>> workers_;
+};
+
+}  // namespace shoal::node

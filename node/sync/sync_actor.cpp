@@ -1,0 +1,151 @@
+#include <algorithm>
+#include <atomic>
+
+#include "node/logging/logging.hpp"
+#include "node/sync/sync.hpp"
+#include "schema/metrics/metrics.hpp"
+#include "storage/replica/thread_executor.hpp"
+
+namespace shoal::node {
+
+struct SourcesChanged {};
+
+class SyncActor final : public Actor<SyncActor, SourcesChanged> {
+ public:
+  SyncActor(Context& context, SyncWorker* worker) : Actor(context), worker_(*worker) {}
+  Status start() override;
+  void on(const SourcesChanged&) { run_if_due(); }
+
+ private:
+  void wait_for_leader();
+  void verify_regularly();
+  void run_if_due();
+  void finish(const Status& status, Duration took);
+
+  SyncWorker& worker_;
+  bool busy_ = true;  // waiting for the leader, for the end of a run, or for a retry
+  bool verify_ = false;
+  Duration backoff_{};
+  std::string last_error_;
+};
+
+// The part that survives a restart of the actor.
+struct SyncWorker {
+  SyncSetup setup;
+  SyncSpec spec;
+  store::Resources sources;
+  Ref<SyncActor::Mail> ref = make_ref<SyncActor>();
+  std::atomic<bool> changed{false};
+  metrics::Histogram* durations = nullptr;
+  metrics::Counter* failures = nullptr;
+  std::unique_ptr<Sync> sync;  // used only by `thread`
+  std::unique_ptr<Executor> thread;
+};
+
+namespace {
+
+constexpr Duration verify_every = std::chrono::seconds(5);
+constexpr Duration backoff_min = std::chrono::milliseconds(50);
+constexpr Duration pause_max = std::chrono::seconds(1);
+
+}  // namespace
+
+Status SyncActor::start() {
+  worker_.thread->post([&worker = worker_] {
+    worker.sync.reset();
+    worker.sync = worker.spec.make();
+  });
+  busy_ = worker_.spec.wait_for_leader;
+  if (busy_) wait_for_leader();
+  verify_regularly();
+  return {};
+}
+
+void SyncActor::wait_for_leader() {
+  worker_.setup.catch_up(reply_here<Done>(verify_every, [this](const Result<Done>& result) {
+    busy_ = !result.ok();
+    if (busy_) context().later(4 * backoff_min, [this] { wait_for_leader(); });
+    run_if_due();
+  }));
+}
+
+void SyncActor::verify_regularly() {
+  verify_ = true;
+  run_if_due();
+  context().later(verify_every, [this] { verify_regularly(); });
+}
+
+void SyncActor::run_if_due() {
+  if (busy_ || !(worker_.changed.exchange(false) || verify_)) return;
+  busy_ = true;
+  worker_.thread->post([this, &worker = worker_, verify = std::exchange(verify_, false),
+                        back = context().reentry(), began = context().now()] {
+    try {
+      Status status = worker.sync->run(worker.setup.view(), verify);
+      back.post([this, status, began] { finish(status, context().now() - began); }, "finished");
+    } catch (const std::exception& error) {
+      back.post([this, why = std::string(error.what())] { context().die(why); }, "crashed");
+    }
+  });
+}
+
+void SyncActor::finish(const Status& status, Duration took) {
+  worker_.durations->observe(took);
+  if (std::exchange(last_error_, status.message()) != status.message()) {
+    const std::string part = " part=" + worker_.spec.name;
+    if (status.ok())
+      log_event(Severity::info, "event=sync_recovered" + part);
+    else
+      log_event(Severity::error, "event=sync_failed" + part + " error=" + quoted_text(last_error_));
+  }
+  backoff_ = status.ok() ? Duration() : std::clamp(2 * backoff_, backoff_min, verify_every);
+  if (!status.ok()) {
+    worker_.failures->add();
+    verify_ = true;
+  }
+  // The pause limits a slow Sync to about half of a core while its sources change all the time.
+  context().later(std::max(backoff_, std::min(took - backoff_min, pause_max)), [this] {
+    busy_ = false;
+    run_if_due();
+  });
+}
+
+Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
+  auto& durations = setup.metrics->histograms(
+      "shoal_node_sync_duration_seconds",
+      "Time of one update of this node's routes, Services, policies, DNS or volumes", {"part"},
+      metrics::disk_seconds);
+  auto& failures = setup.metrics->counters(
+      "shoal_node_sync_failures_total",
+      "Failed updates of this node's routes, Services, policies, DNS or volumes", {"part"});
+  for (auto& spec : specs) {
+    auto& worker = *workers_.emplace_back(std::make_unique<SyncWorker>());
+    for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));
+    worker.durations = &durations.with({spec.name});
+    worker.failures = &failures.with({spec.name});
+    worker.thread = replica::make_thread_executor("shoal-" + spec.name);
+    worker.setup = setup;
+    worker.spec = std::move(spec);
+  }
+}
+
+Syncs::~Syncs() = default;
+
+void Syncs::stop() {
+  for (const auto& worker : workers_) worker->thread.reset();
+}
+
+std::vector<ActorSpec> Syncs::actors() const {
+  std::vector<ActorSpec> specs;
+  for (const auto& each : workers_)
+    specs.push_back(worker<SyncActor>(each->spec.name, each->ref, each.get()));
+  return specs;
+}
+
+void Syncs::changed(const store::Resources& resources) const {
+  for (const auto& worker : workers_)
+    if (worker->sources.meet(resources) && !worker->changed.exchange(true))
+      (void)worker->ref.send(SourcesChanged{});
+}
+
+}  // namespace shoal::node
