@@ -12,6 +12,11 @@ foreach(story edge_nodes)
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)
 endforeach()
+foreach(topic network volumes)
+  add_test(NAME ${topic} COMMAND ${Python3_EXECUTABLE} -B ${topic}_test.py $<TARGET_FILE:shoal>
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(${topic} PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
+endforeach()
 add_test(NAME bad_input
          COMMAND ${Python3_EXECUTABLE} -B bad_input_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

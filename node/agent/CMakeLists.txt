@@ -2,7 +2,7 @@
 # them. The tests start real shims, as root where they are root.
 shoal_module(agent LINKS vocab runtime simulated_runtime agent_lifecycle agent_volumes auth objects cluster_rules scheduler request rest http_client metrics
              EXTERNAL fmt
-             ACTOR_LINKS actor supervision registry
+             ACTOR_LINKS actor supervision registry node_volumes
              TEST_LINKS supervision_actor process_runtime replica shim_host yaml walk)
 add_dependencies(agent_test shoal-shim)
 target_compile_definitions(agent_test PRIVATE SHOAL_SHIM="$<TARGET_FILE:shoal-shim>")

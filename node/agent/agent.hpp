@@ -131,6 +131,7 @@ struct AgentSetup {
   // node's address.
   std::string pod_cidr;
   bool publish_pod_cidr = true;  // false for loopback ranges
+  std::string volumes_dir;       // contains the folders of local-path volumes
   std::string cluster_domain = "cluster.local";
   std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
   runtime::Resolver node_resolver;

@@ -6,6 +6,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/node_object.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "node/volumes/claimed_volume.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::agent {
@@ -21,7 +22,7 @@ const schema::Kind& pods() {
 }  // namespace
 
 store::Resources watched_resources() {
-  store::Resources watched;
+  auto watched = store::Resources::of("/persistentvolumeclaims/");
   for (const auto* kind :
        {&pods(), &objects::View::kind_of<core::Node>(), &objects::View::kind_of<core::ConfigMap>(),
         &objects::View::kind_of<core::Secret>()})
@@ -242,7 +243,7 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   auto entry = parts_->table->find(id);
   if (!entry || (entry->uid == name.uid && first))
     start_pod(id, name, shown == found_.end() ? nullptr : shown->second, std::move(rejection));
-  seen.references.clear();
+  seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.
   const References refs = is_terminal(pod.status.phase) ? References() : references_of(pod.spec);
   for (const auto& each : refs.config_maps)

@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "node/volumes/claimed_volume.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -118,6 +119,9 @@ Places PodActor::places() const {
 
 Sources PodActor::sources(const objects::View& view) const {
   Sources s;
+  s.plan_claim = [&view, this](const core::Pod& pod, const core::Volume& volume, VolumePlan& plan) {
+    return plan_claimed_volume(view, pod, volume, setup().volumes_dir, plan);
+  };
   s.config_map = [&view, this](const std::string& name) {
     return view.get<core::ConfigMap>(name_->namespace_, name).value;
   };

@@ -40,6 +40,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
     setup->facts.labels.emplace_back("topology.kubernetes.io/zone", options.zone);
   setup->facts.internal_ip = options.advertise;
   setup->pods_dir = options.data_dir + "/pods";
+  setup->volumes_dir = options.volumes_path();
   setup->pod_cidr = common.pod_cidr;
   setup->publish_pod_cidr = !common.pod_cidr.starts_with("127.");
   setup->cluster_dns = options.cluster_dns;
@@ -53,7 +54,8 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
                                                        runtime::EventSink events) {
   if (options.runtime == RuntimeChoice::process)
     return runtime::open_process_runtime(
-        {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir}}, std::move(events));
+        {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir, options.volumes_path()}},
+        std::move(events));
   if (geteuid() != 0)
     return Status(Code::invalid, "--runtime cri needs root; --runtime process works without it");
   const ContainerOptions& containers = options.containers;

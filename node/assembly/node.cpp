@@ -67,6 +67,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   measure_actors(node->metrics_, [system = node->system_.get()] { return system->tree(); });
   SHOAL_TRY(node->join_links());
   SHOAL_TRY(node->make_agents());
+  SHOAL_TRY(node->make_syncs());
   SHOAL_ASSIGN(node->api_, node->api_setup());
   if (node->self_.edge)
     SHOAL_TRY(fetch_first_state(options.name, *node->cluster_, node->state_->store()));
@@ -275,6 +276,7 @@ Node::~Node() {
   if (api_ && api_->external_tokens) api_->external_tokens->close();
   if (cluster_) cluster_->close();
   system_.reset();
+  if (syncs_) syncs_->stop();
   agents_.reset();
   if (state_) state_->close();
   cluster_.reset();

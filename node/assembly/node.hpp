@@ -20,6 +20,7 @@
 #include "node/assembly/state.hpp"
 #include "node/control_plane/control_plane.hpp"
 #include "node/options/options.hpp"
+#include "node/sync/sync.hpp"
 #include "schema/metrics/metrics.hpp"
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/proposer_actor.hpp"
@@ -53,6 +54,7 @@ class Node {
   void make_system();
   Status join_links();
   Status make_agents();
+  Status make_syncs();
   Status serve_api();
   Renewed api_certificate(std::shared_ptr<const tls::Authority> authority);
   Status install_certificate(const tls::KeyPair& certificate);
@@ -97,6 +99,7 @@ class Node {
   std::unique_ptr<ControlPlane> control_plane_;
   std::unique_ptr<Agents> agents_;
   std::shared_ptr<http::Proxy> proxy_ = std::make_shared<http::Proxy>();
+  std::unique_ptr<Syncs> syncs_;
   std::shared_ptr<const api::ApiSetup> api_;
   std::unique_ptr<RunningPage> running_page_;
   std::unique_ptr<System> system_;

@@ -50,6 +50,7 @@ std::vector<ActorSpec> Node::tree() {
   };
   for (auto& acting : control_plane_->tree()) children.push_back(std::move(acting));
   if (options_.api_only) return children;
+  children.push_back(supervisor("machine", {}, syncs_->actors()));
   for (auto& agent : agents_->tree()) children.push_back(std::move(agent));
   return children;
 }
@@ -227,6 +228,7 @@ void Node::listen_to_state() {
     if (api_->watches->load() > 0) (void)refs_.api.watches.send(api::Changed{revision});
     control_plane_->changed(of);
     agents_->changed(of, revision);
+    syncs_->changed(of);
   };
   state_->on_applied([notify_all](const store::Applied& applied) {
     if (applied.changes.empty()) return;

@@ -93,6 +93,22 @@ void add_audit_flags(po::options_description& flags) {
       "audit-log-maxsize", number(), "megabytes after which a new audit log begins (default: 100)");
 }
 
+void add_network_and_volume_flags(po::options_description& flags) {
+  auto text = [] { return po::value<std::string>(); };
+  flags.add_options()(
+      "manage-network", po::bool_switch(),
+      "provide Services, NetworkPolicies, DNS and routes to the pods of other nodes. Needs root, "
+      "and changes the routes and nftables of this machine; see docs/networking.md")(
+      "cluster-dns", text(),
+      "address of the name server of pods. With --manage-network, this node serves DNS there, and "
+      "it must be in 169.254.0.0/16 (default: 169.254.20.10 with --manage-network, otherwise "
+      "none)")(
+      "resolv-conf", text(),
+      "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
+      "/dev/null: none)")("volumes-dir", text(),
+                          "folder for the data of local-path volumes (default: DATA/volumes)");
+}
+
 // Flags of the API server, for users of kube-apiserver and for test environments.
 void add_api_flags(po::options_description& flags) {
   auto text = [] { return po::value<std::string>(); };
@@ -177,6 +193,7 @@ po::options_description described() {
   add_token_flags(flags);
   add_audit_flags(flags);
   add_scheduler_flags(flags);
+  add_network_and_volume_flags(flags);
   add_api_flags(flags);
   return flags;
 }
@@ -367,6 +384,27 @@ void fill_defaults(Options& o) {
     o.advertise = o.listen_peer.host == "0.0.0.0" ? "127.0.0.1" : o.listen_peer.host;
 }
 
+Status set_network_and_volumes(const po::variables_map& given, Options& o) {
+  o.manage_network = given["manage-network"].as<bool>();
+  if (o.manage_network) o.cluster_dns = "169.254.20.10";
+  set_text(given, "cluster-dns", o.cluster_dns);
+  set_text(given, "resolv-conf", o.resolv_conf);
+  set_text(given, "volumes-dir", o.volumes_dir);
+  if (!o.volumes_dir.empty() && !o.volumes_dir.starts_with('/'))
+    return wrong("volumes-dir", "must be an absolute path");
+  if (!o.pod_cidr.empty() && !parse_ipv4_range(o.pod_cidr))
+    return wrong("pod-cidr", "'" + o.pod_cidr + "' is not a range such as 10.244.1.0/24");
+  if (given.count("resolv-conf") && !std::ifstream(o.resolv_conf))
+    return wrong("resolv-conf", "cannot read '" + o.resolv_conf + "'");
+  if (!o.cluster_dns.empty() && !parse_ipv4(o.cluster_dns))
+    return wrong("cluster-dns", "'" + o.cluster_dns + "' is not an IPv4 address");
+  if (o.manage_network && !o.cluster_dns.starts_with("169.254."))
+    return wrong("cluster-dns", "must be in 169.254.0.0/16, because every node takes this address");
+  if (o.manage_network && (o.api_only || o.witness))
+    return wrong("manage-network", "cannot be given together with --api-only or --witness");
+  return {};
+}
+
 Result<Options> from_flags(const po::variables_map& given) {
   Options o;
   set_text(given, "name", o.name);
@@ -421,6 +459,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
   if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
+  SHOAL_TRY(set_network_and_volumes(given, o));
   fill_defaults(o);
   SHOAL_TRY(check(o));
   return o;

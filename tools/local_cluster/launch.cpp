@@ -52,6 +52,8 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
       "--runtime",     options.runtime,
       "--pod-cidr",    node.pod_cidr};
   if (!node.cgroup.empty()) flags.insert(flags.end(), {"--cgroup-root", node.cgroup});
+  if (!node.network_namespace.empty() && options.runtime != "simulated")
+    flags.push_back("--manage-network");
   if (int share = simulated_share(plan, node, options.simulated_nodes); share > 0) {
     flags.insert(flags.end(), {"--simulated-nodes", std::to_string(share)});
   }

@@ -41,13 +41,9 @@ std::string switch_lines(const ClusterPlan& plan) {
   return lines;
 }
 
-std::string node_lines(const ClusterPlan& plan, const NodePlan& node) {
+std::string node_lines(const NodePlan& node) {
   std::string lines = "link set lo up\n";
   lines += fmt::format("addr add {}/24 dev eth0\nlink set eth0 up\n", node.address);
-  for (const auto& other : plan.nodes) {
-    if (other.number == node.number) continue;
-    lines += fmt::format("route add {} via {}\n", other.pod_cidr, other.address);
-  }
   return lines;
 }
 
@@ -71,7 +67,7 @@ Status make_networks(const ClusterPlan& plan) {
   SHOAL_TRY(ip_batch("", names));
   SHOAL_TRY(ip_batch(plan.network_namespace, switch_lines(plan)));
   for (const auto& node : plan.nodes) {
-    SHOAL_TRY(ip_batch(node.network_namespace, node_lines(plan, node)));
+    SHOAL_TRY(ip_batch(node.network_namespace, node_lines(node)));
   }
   return {};
 }

@@ -19,7 +19,11 @@ namespace shoal::agent {
 using ServiceList =
     std::function<std::vector<std::shared_ptr<const core::Service>>(const std::string& namespace_)>;
 
+struct VolumePlan;
+
 struct Sources {
+  // Completes the plan of a volume that refers to a claim. Null: claims are not supported.
+  std::function<Status(const core::Pod&, const core::Volume&, VolumePlan&)> plan_claim;
   // Returns a token of the pod's service account. Null: there are none.
   std::function<Result<std::string>(const core::ServiceAccountTokenProjection& wanted)> token;
   // These return null if the object does not exist.

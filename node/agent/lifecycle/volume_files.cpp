@@ -163,6 +163,8 @@ Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sourc
     auto projected = files(v->defaultMode);
     return plan_projected(projected, volume);
   }
+  if ((volume.persistentVolumeClaim || volume.ephemeral) && sources.plan_claim)
+    return sources.plan_claim(pod, volume, plan);
   return {Code::invalid, "this kind of volume is not supported"};
 }
 
@@ -212,7 +214,7 @@ std::optional<Rejection> overfull_volume(const core::PodSpec& spec,
 }
 
 std::string volume_path(const VolumePlan& plan, const std::string& pod_dir) {
-  if (plan.kind == VolumePlan::Kind::host_path) return plan.host_path;
+  if (!plan.host_path.empty()) return plan.host_path;
   return pod_dir + "/volumes/" + plan.name;
 }
 
@@ -228,7 +230,7 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
       return Status(Code::invalid,
                     fmt::format("no volume \"{}\" for {}", mount.name, mount.mountPath));
     SHOAL_ASSIGN(auto sub, sub_path(mount, environment));
-    bool read_only = mount.readOnly || plan->kind == VolumePlan::Kind::files;
+    bool read_only = mount.readOnly || plan->read_only || plan->kind == VolumePlan::Kind::files;
     std::string at = mount.mountPath.starts_with('/') ? mount.mountPath : "/" + mount.mountPath;
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
     mounts.back().sub_path = sub;

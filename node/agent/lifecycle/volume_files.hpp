@@ -22,15 +22,16 @@ struct VolumeFile {
 };
 
 struct VolumePlan {
-  enum class Kind : uint8_t { folder, host_path, files } kind = Kind::folder;
+  enum class Kind : uint8_t { folder, host_path, files, persistent } kind = Kind::folder;
   std::string name;
-  std::string host_path;          // for Kind::host_path
+  std::string host_path;          // for Kind::host_path and Kind::persistent
   std::string host_path_type;     // "", Directory, DirectoryOrCreate, File, FileOrCreate, …
   std::vector<VolumeFile> files;  // sorted by path
   bool secret = false;            // private to root
   std::optional<uint32_t> group;  // that owns it (fsGroup); host paths stay as they are
   bool in_memory = false;         // an emptyDir with the medium Memory
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
+  bool read_only = false;
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume

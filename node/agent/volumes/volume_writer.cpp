@@ -12,6 +12,7 @@
 #include <set>
 
 #include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -183,6 +184,9 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
         break;
       case VolumePlan::Kind::host_path:
         status = check_host_path(plan);
+        break;
+      case VolumePlan::Kind::persistent:
+        status = prepare_persistent_folder(plan);
         break;
       case VolumePlan::Kind::files:
         status = write_files(plan, volume_path(plan, pod_dir));

@@ -1,0 +1,94 @@
+"""Persistent volumes, from the claim to the deletion of their folders.
+
+    volumes_test.py SHOAL-BINARY [NAMES OF TESTS]
+"""
+import pathlib
+import sys
+import tempfile
+import unittest
+
+from pod_cluster import CORE, PodCluster, until
+
+CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
+CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+ON_N2 = {"volume.kubernetes.io/selected-node": "n2"}
+
+
+class Volumes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = PodCluster(SHOAL, "vol", 2)
+        cls.addClassCleanup(cls.cluster.down)
+        cls.api = cls.cluster.api
+
+    def create_pod(self, name, volume, script, **spec):
+        container = {"name": "main", "image": "none", "command": ["sh", "-c", script],
+                     "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
+        self.cluster.create(f"{CORE}/pods", name, {"nodeName": "n2", "restartPolicy": "Never", "containers": [container],
+                                                   "volumes": [{"name": "data", **volume}], **spec})
+
+    def output_of(self, pod):
+        until(f"{pod} ends", lambda: self.api.get(f"{CORE}/pods/{pod}")["status"]["phase"] in ("Succeeded", "Failed"))
+        return self.api.get(f"{CORE}/pods/{pod}/log")
+
+    def folder_of(self, claim):
+        name = self.api.get(f"{CLAIMS}/{claim}")["spec"]["volumeName"]
+        folder, = pathlib.Path(self.cluster.folder).glob(f"nodes/*/data/volumes/{name}")
+        return folder
+
+    def delete(self, *paths):
+        for path in paths:
+            self.api.call("DELETE", f"{CORE}/{path}")
+
+    def wait_until_gone(self, volume):
+        until(f"{volume} is gone", lambda: not self.api.get(f"{VOLUMES}?fieldSelector=metadata.name={volume}")["items"])
+
+    def test_data_lives_as_long_as_the_claim(self):
+        volume = {"persistentVolumeClaim": {"claimName": "data"}}
+        self.create_pod("writer", volume, "echo kept > /data/file", securityContext={"runAsUser": 1000})
+        self.cluster.create(CLAIMS, "data", CLAIM, annotations=ON_N2)
+        self.assertEqual(self.output_of("writer"), "")
+        self.delete("pods/writer")
+        self.create_pod("reader", {"persistentVolumeClaim": {"claimName": "data", "readOnly": True}},
+                        "cat /data/file; rm /data/file 2>&1")
+        self.assertRegex(self.output_of("reader"), "kept\n.*Read-only file system")
+        folder = self.folder_of("data")
+        self.create_pod("misplaced", volume, "true", nodeName="n2" if "/n1/" in str(folder) else "n1")
+        until("the pod is refused", lambda: "is on another node" in str(self.api.get(f"{CORE}/events")))
+        self.delete("persistentvolumeclaims/data", "pods/reader", "pods/misplaced")
+        self.wait_until_gone(folder.name)
+        self.assertFalse(folder.exists())
+
+    def test_an_ephemeral_volume_ends_with_its_pod_unless_it_is_retained(self):
+        template = {"metadata": {"annotations": ON_N2}, "spec": CLAIM}
+        for pod in ("brief", "retained"):
+            self.create_pod(pod, {"ephemeral": {"volumeClaimTemplate": template}}, "touch /data/file")
+            self.assertEqual(self.output_of(pod), "")
+        brief, retained = self.folder_of("brief-data"), self.folder_of("retained-data")
+        self.cluster.patch(f"{VOLUMES}/{retained.name}", {"spec": {"persistentVolumeReclaimPolicy": "Retain"}})
+        self.api.call("DELETE", f"{VOLUMES}/{retained.name}")
+        self.delete("pods/retained", "pods/brief")
+        for folder in (retained, brief):
+            self.wait_until_gone(folder.name)
+        self.assertEqual([brief.exists(), (retained / "file").exists()], [False, True])
+
+    def test_fs_group_applies_to_a_local_volume_but_not_to_the_targets_of_its_links(self):
+        outside = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        disk = outside / "disk"
+        disk.mkdir(0o700)
+        (disk / "file").touch(0o600)
+        (disk / "link").symlink_to(outside)
+        term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n2"]}]}
+        self.cluster.create(VOLUMES, "disk", {
+            "capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "local": {"path": str(disk)},
+            "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
+        self.cluster.create(CLAIMS, "static", {**CLAIM, "storageClassName": ""})
+        self.create_pod("member", {"persistentVolumeClaim": {"claimName": "static"}}, "echo hello > /data/file",
+                        securityContext={"runAsUser": 1000, "fsGroup": 2000})
+        self.assertEqual(self.output_of("member"), "")
+        self.assertEqual([(disk / "file").read_text(), outside.stat().st_gid], ["hello\n", 0])
+
+
+if __name__ == "__main__":
+    SHOAL = sys.argv.pop(1)
+    unittest.main(warnings="ignore")

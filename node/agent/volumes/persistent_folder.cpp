@@ -1,0 +1,56 @@
+#include "node/agent/volumes/persistent_folder.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <filesystem>
+
+namespace shoal::agent {
+namespace {
+
+constexpr int folder_depth_max = 128;
+
+// Other pods may replace files by links meanwhile, so each file is changed through its descriptor.
+// A folder is changed after its content: if the walk is interrupted, the next attempt repeats it.
+bool share_with_group(const std::string& path, gid_t group, int depth) {
+  if (depth > folder_depth_max) return errno = ELOOP, false;
+  const int fd = open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC);
+  if (fd < 0) return errno == ENOENT;
+  const std::string pinned = "/proc/self/fd/" + std::to_string(fd);
+  struct stat facts {};
+  bool ok = fstat(fd, &facts) == 0;
+  const bool folder = S_ISDIR(facts.st_mode);
+  if (folder) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator at(pinned, error), end; ok && at != end;
+         at.increment(error))
+      ok = share_with_group(at->path(), group, depth + 1);
+    ok = ok && !error;
+  }
+  if (ok && (folder || S_ISREG(facts.st_mode)))
+    ok = chown(pinned.c_str(), uid_t(-1), group) == 0 &&
+         chmod(pinned.c_str(), (facts.st_mode & 01777) | (folder ? 02770 : 0660)) == 0;
+  close(fd);
+  return ok;
+}
+
+}  // namespace
+
+Status prepare_persistent_folder(const VolumePlan& plan) {
+  const auto& path = plan.host_path;
+  auto failure = [&] { return Status(Code::unavailable, path + ": " + std::strerror(errno)); };
+  if (plan.host_path_type == "DirectoryOrCreate" && access(path.c_str(), F_OK) != 0) {
+    // Containers of any user can write to the volume. Its parent keeps out the users of the host.
+    mkdir(std::filesystem::path(path).parent_path().c_str(), 0700);
+    if (mkdir(path.c_str(), 0777) != 0 || chmod(path.c_str(), 0777) != 0) return failure();
+  }
+  const std::string root = path + "/.";
+  struct stat facts {};
+  if (stat(root.c_str(), &facts) != 0) return failure();
+  if (!plan.group || plan.read_only || geteuid() != 0 || facts.st_gid == *plan.group) return {};
+  return share_with_group(root, *plan.group, 0) ? Status() : failure();
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,54 @@
+// The parts of a node that change its machine: its network and the folders of its volumes.
+
+#include <unistd.h>
+
+#include "actors/apiserver/server/catch_up.hpp"
+#include "node/assembly/node.hpp"
+#include "node/network/kernel/kernel.hpp"
+#include "node/network/network.hpp"
+#include "node/volumes/volume_deletion.hpp"
+
+namespace shoal::node {
+namespace {
+
+Result<network::LocalNode> local_node(const Options& options, const std::string& pod_cidr) {
+  if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
+  if (access(network::nft_path, X_OK) != 0)
+    return Status(Code::not_found, "--manage-network needs nft: install the package nftables");
+  const auto ip = parse_ipv4(options.advertise);
+  if (!ip || options.advertise.starts_with("127."))
+    return Status(
+        Code::invalid,
+        "--manage-network needs --advertise with an IPv4 address that pods can reach, not " +
+            options.advertise);
+  const auto pods = parse_ipv4_range(pod_cidr);
+  if (!pods || pod_cidr.starts_with("127.") || network::contains(*pods, *ip))
+    return Status(
+        Code::invalid,
+        "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
+  return network::LocalNode{options.name,
+                            options.zone,
+                            *ip,
+                            *pods,
+                            parse_ipv4(options.cluster_dns).value(),
+                            {options.listen_api.port, options.listen_peer.port}};
+}
+
+}  // namespace
+
+Status Node::make_syncs() {
+  std::vector<SyncSpec> specs;
+  if (options_.manage_network) {
+    SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
+    specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf});
+  }
+  const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
+  if (!options_.api_only)
+    specs.push_back(volume_deletion({options_.volumes_path(), is_here, propose(), &clock_}));
+  const SyncSetup setup{[this] { return state_->view(); },
+                        api::catch_up(refs_.raft, state_->gate(), clock_), &metrics_};
+  syncs_ = std::make_unique<Syncs>(setup, std::move(specs));
+  return {};
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,20 @@
+#pragma once
+// Deletes the folders of local-path volumes that are being deleted. A folder without a
+// PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
+
+#include "node/sync/sync.hpp"
+#include "storage/log/transaction.hpp"
+#include "storage/store/outcome.hpp"
+
+namespace shoal::node {
+
+struct VolumeDeletionSetup {
+  std::string volumes_dir;
+  std::function<bool(const std::string& node)> is_here;  // this node, or one that it simulates
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  const Clock* clock = nullptr;
+};
+
+SyncSpec volume_deletion(VolumeDeletionSetup setup);
+
+}  // namespace shoal::node
