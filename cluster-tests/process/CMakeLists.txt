@@ -38,6 +38,11 @@ add_test(NAME identities
          COMMAND ${Python3_EXECUTABLE} -B identities_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(identities PROPERTIES TIMEOUT 600)
+foreach(story fairness)
+  add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald>
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(${story} PROPERTIES TIMEOUT 600)
+endforeach()
 add_test(NAME witness
          COMMAND ${Python3_EXECUTABLE} -B witness_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <iterator>
 
+#include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/apiserver/server/measures.hpp"
@@ -162,6 +163,8 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->webhooks = webhooks_;
   setup->metrics = &metrics_;
   setup->measures = std::make_shared<api::Measures>(metrics_, clock_);
+  setup->flow_gate = fairness::FlowGate::create(
+      options_.max_requests_inflight + options_.max_mutating_requests_inflight, clock_, metrics_);
   setup->health = health_checks();
   setup->shortage = [this] { return shortage(); };
   setup->standstill = [this]() -> std::optional<api::Standstill> {

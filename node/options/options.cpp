@@ -122,6 +122,11 @@ void add_api_flags(po::options_description& flags) {
       "is the user, the organizations are the groups")(
       "list-cache", text(),
       "memory for encoded objects, from which lists are put together (default: 128MiB; 0: none)")(
+      "max-requests-inflight", po::value<uint32_t>(),
+      "this number plus --max-mutating-requests-inflight is the number of seats that the priority "
+      "levels of the API share on this node (default: 400)")(
+      "max-mutating-requests-inflight", po::value<uint32_t>(),
+      "see --max-requests-inflight (default: 200)")(
       "unsafe-no-fsync", po::bool_switch(),
       "tests: never wait until data is on the disk. A crash of the machine can lose or damage all "
       "data of this node")(
@@ -405,6 +410,17 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   return {};
 }
 
+Status set_seats(const po::variables_map& given, Options& o) {
+  constexpr uint64_t seats_max = 1'000'000;
+  set_number(given, "max-requests-inflight", o.max_requests_inflight);
+  set_number(given, "max-mutating-requests-inflight", o.max_mutating_requests_inflight);
+  const uint64_t seats = uint64_t{o.max_requests_inflight} + o.max_mutating_requests_inflight;
+  if (seats > 0 && seats <= seats_max) return {};
+  return wrong("max-requests-inflight",
+               "the sum with --max-mutating-requests-inflight must be between 1 and " +
+                   std::to_string(seats_max));
+}
+
 Result<Options> from_flags(const po::variables_map& given) {
   Options o;
   set_text(given, "name", o.name);
@@ -444,6 +460,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_limit(given, "disk-soft", o.disk_limits.soft));
   SHOAL_TRY(set_limit(given, "disk-critical", o.disk_limits.critical));
   SHOAL_TRY(set_limit(given, "log-kept", o.log_kept));
+  SHOAL_TRY(set_seats(given, o));
   SHOAL_TRY(set_size(given, "list-cache", o.list_cache_bytes));
   SHOAL_TRY(set_seconds(given, "default-not-ready-toleration-seconds", o.not_ready_toleration));
   SHOAL_TRY(set_seconds(given, "default-unreachable-toleration-seconds", o.unreachable_toleration));

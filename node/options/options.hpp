@@ -92,6 +92,9 @@ struct Options {
   std::string volumes_path() const {
     return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
   }
+  // As for kube-apiserver, their sum is the number of seats that the priority levels share.
+  uint32_t max_requests_inflight = 400;
+  uint32_t max_mutating_requests_inflight = 200;
   // Tokens of other issuers, as for kube-apiserver; empty: none.
   std::string authentication_config;
   std::string token_webhook_config_file;

@@ -1,3 +1,4 @@
+#include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/supervision/supervisor.hpp"
 
@@ -21,6 +22,8 @@ ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup
     children.push_back(worker<RequestActor>("requests-" + std::to_string(i), actors.requests[i],
                                             setup, actors.watches));
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
+  if (const auto& gate = setup->flow_gate)
+    children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));
   return supervisor("api", {}, std::move(children));
 }
 

@@ -4,6 +4,7 @@
 #include "actors/apiserver/auth/bearer_token.hpp"
 #include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/authorization/impersonation.hpp"
+#include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/print.hpp"
@@ -41,6 +42,15 @@ Call call_of(const http::Request& request) {
   call.body = request.body;
   call.upgrades = !request.headers.find("upgrade").empty();
   return call;
+}
+
+// Estimates the bytes that a waiting request keeps. The target exists in several parsed forms.
+size_t memory_of(const http::Request& request) {
+  size_t bytes = sizeof request + sizeof(Call) + request.body.size() + 5 * request.target.size() +
+                 2 * request.query.parameters().size() * sizeof(http::Query::Parameter);
+  for (const auto& field : request.headers.fields())
+    bytes += sizeof field + field.first.size() + field.second.size();
+  return bytes;
 }
 
 // Explains in the audit log why the user of a request is not known.
@@ -101,7 +111,6 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
                     ? resolve(call, [this] { return setup_->view(); })
                     : Status();
   if (setup_->measures) exchange = setup_->measures->measured(call, std::move(exchange));
-  auto accept = request.headers.find("accept");
   call.caller = std::move(who.caller);
   if (setup_->audit)
     exchange = setup_->audit->observe(
@@ -112,12 +121,36 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
   auto acts_as = impersonation_of(request.headers.fields());
   if (!acts_as.ok()) return respond(*exchange, status_answer(acts_as.status(), {}));
   call.acts_as = std::move(*acts_as);
+  take_seats(std::move(call), std::move(served), request, std::move(exchange));
+}
+
+// Authorization comes first, because a request is classified by the user that it impersonates.
+// Requests without a permission need seats, too.
+void ApiResponder::take_seats(Call call, Status served, const http::Request& request,
+                              std::shared_ptr<http::Exchange> exchange) {
+  const auto permission = authorize(call, [this] { return setup_->view(); });
+  const auto& gate = setup_->flow_gate;
+  if (auto seated = gate ? gate->try_start(setup_->view(), call, exchange) : exchange)
+    return route(std::move(call), std::move(served), permission, request, std::move(seated));
+  auto resume = [weak = weak_from_this(), call, served, request](auto seated) mutable {
+    const auto self = weak.lock();
+    if (!self) return;
+    const TraceScope scope({call.trace, 0});
+    // The permission may have been revoked while the request waited.
+    const auto current = authorize(call, [&] { return self->setup_->view(); });
+    self->route(std::move(call), served, current, request, std::move(seated));
+  };
+  gate->wait(setup_->view(), call, std::move(exchange), memory_of(request), std::move(resume));
+}
+
+void ApiResponder::route(Call call, Status served, const Status& permission,
+                         const http::Request& request, std::shared_ptr<http::Exchange> exchange) {
+  const auto accept = request.headers.find("accept");
   const auto known = request.headers.find("if-none-match");
   const auto later = [&] {
     to_actor(DoUnresolved{std::move(call), std::string(accept), std::string(known), exchange}, {},
              exchange);
   };
-  const auto permission = authorize(call, [this] { return setup_->view(); });
   // The permission may be newer than this replica.
   if (!permission.ok() && !setup_->leadership->sole_replica()) return later();
   if (!permission.ok()) return respond(*exchange, status_answer(permission, {}));

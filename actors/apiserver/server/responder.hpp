@@ -33,6 +33,10 @@ class ApiResponder final : public http::Responder,
                     std::shared_ptr<http::Exchange> exchange);
   void handle_from(Authentication who, const http::Request& request,
                    std::shared_ptr<http::Exchange> exchange);
+  void take_seats(Call call, Status served, const http::Request& request,
+                  std::shared_ptr<http::Exchange> exchange);
+  void route(Call call, Status served, const Status& permission, const http::Request& request,
+             std::shared_ptr<http::Exchange> exchange);
   void serve(Call call, std::shared_ptr<http::Exchange> exchange);
   void stream_log(Call call, const std::shared_ptr<http::Exchange>& exchange);
   void read(Call call, std::shared_ptr<http::Exchange> exchange);

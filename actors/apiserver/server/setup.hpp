@@ -23,6 +23,9 @@
 #include "storage/replica/raft_actor.hpp"
 #include "storage/store/store.hpp"
 
+namespace shoal::fairness {
+class FlowGate;
+}
 namespace shoal::http {
 class Exchange;
 }
@@ -63,6 +66,7 @@ struct ApiSetup {
   std::shared_ptr<const Tokens> tokens;             // null: no tokens are accepted
   std::shared_ptr<ExternalTokens> external_tokens;  // null: tokens of others are refused
   std::shared_ptr<AuditLog> audit;                  // null: there is no audit log
+  std::shared_ptr<fairness::FlowGate> flow_gate;    // null: no priority and fairness
   std::string advertise;                            // host:port in discovery documents
   std::string version;                              // of shoal
   uint64_t id_seed = 1;                             // of the requests' ids; random, but for tests

@@ -8,6 +8,7 @@ shoal_module(controller_table PURE
                    deployment_controller
                    disruption_controller
                    endpoint_slice
+                   flow_schema_controller
                    garbage_collector
                    job_controller
                    namespace_controller

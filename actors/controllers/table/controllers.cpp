@@ -9,6 +9,7 @@
 #include "actors/controllers/endpoint_slice/endpoint_slice.hpp"
 #include "actors/controllers/endpoint_slice/endpoints.hpp"
 #include "actors/controllers/endpoint_slice/slice_mirror.hpp"
+#include "actors/controllers/flow_schema/flow_schema.hpp"
 #include "actors/controllers/garbage_collector/garbage_collector.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/job/orphan_pods.hpp"
@@ -45,6 +46,7 @@ std::span<const ControllerRow> all_controllers() {
       row<EndpointSliceController>(),
       row<EndpointSliceMirror>(),
       row<EphemeralVolumeController>(),
+      row<FlowSchemaController>(),
       row<GarbageCollector>(),
       row<JobController>(),
       row<LocalPathProvisioner>(),
