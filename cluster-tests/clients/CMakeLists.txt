@@ -61,7 +61,7 @@ list(APPEND tests edge_stories client_edge_stories)
 add_test(NAME leader_kills
          COMMAND ${story} kill-leaders ${stories}/many_objects.txt ${stories}/apply_more.txt ${stories}/helm.txt)
 # Without stories that talk to all nodes, or measure times.
-list(FILTER kubectl_stories EXCLUDE REGEX "/(custom_resources|discovery)\\.txt$")
+list(FILTER kubectl_stories EXCLUDE REGEX "/(custom_resources|discovery|shoal_resources)\\.txt$")
 add_test(NAME client_leader_kills CONFIGURATIONS Clients
          COMMAND ${story} kill-leaders ${kubectl_stories} ${stories}/javascript.txt ${stories}/python.txt)
 set_tests_properties(leader_kills PROPERTIES TIMEOUT 600)

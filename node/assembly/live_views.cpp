@@ -21,16 +21,12 @@ Reply<std::string> document_to(AnswerDone done) {
 }  // namespace
 
 void Node::answer_peers(const api::Call& call, AnswerDone done) {
-  if (call.target.verb != api::Verb::list)
-    return done(api::status_answer(api::method_not_allowed(), {}));
   cluster_->list_peers(document_to(std::move(done)));
 }
 
 void Node::answer_actors(const api::Call& call, AnswerDone done) {
-  if (call.target.verb == api::Verb::list)
-    return cluster_->list_actors(document_to(std::move(done)));
   if (call.target.verb != api::Verb::remove)
-    return done(api::status_answer(api::method_not_allowed(), {}));
+    return cluster_->list_actors(document_to(std::move(done)));
   cluster_->kill_actor(call.target.name, Reply<shoal::Done>([done](Result<shoal::Done> killed) {
                          done(api::status_answer(killed.status(), {}));
                        }));
@@ -38,12 +34,7 @@ void Node::answer_actors(const api::Call& call, AnswerDone done) {
 
 // Lists ask all nodes. A request for this node's own status needs no other node.
 void Node::answer_raft(const api::Call& call, AnswerDone done) {
-  if (call.target.verb == api::Verb::list) return cluster_->list_raft(document_to(std::move(done)));
-  if (call.target.verb != api::Verb::get)
-    return done(api::status_answer(api::method_not_allowed(), {}));
-  if (call.target.name != options_.name)
-    return done(api::status_answer(
-        api::not_found({"shoal.dev", "raftstatuses", ""}, call.target.name), {}));
+  if (call.target.name != options_.name) return cluster_->list_raft(document_to(std::move(done)));
   cluster_->raft_status(document_to(std::move(done)));
 }
 

@@ -20,6 +20,7 @@
 #include "schema/kinds/disruption.hpp"
 #include "schema/kinds/events.hpp"
 #include "schema/kinds/flowcontrol.hpp"
+#include "schema/kinds/live.hpp"
 #include "schema/kinds/networking.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/policy.hpp"
@@ -112,6 +113,9 @@ constexpr schema::Kind (*served[])() = {
     flowcontrol::FlowSchema::kind_row,
     flowcontrol::PriorityLevelConfiguration::kind_row,
     storagemigration::StorageVersionMigration::kind_row,
+    live::Actor::kind_row,
+    live::Peer::kind_row,
+    live::RaftStatus::kind_row,
 };
 
 std::vector<schema::Kind> read_rows() {

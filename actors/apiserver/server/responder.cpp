@@ -107,9 +107,7 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
   call.trace = ids_.next();
   const TraceScope scope({call.trace, 0});
   exchange = identified(call, pretty(call, std::move(exchange)), setup_->on_failed);
-  auto served = call.target.resource && call.target.group != live_group
-                    ? resolve(call, [this] { return setup_->view(); })
-                    : Status();
+  auto served = call.target.resource ? resolve(call, [this] { return setup_->view(); }) : Status();
   if (setup_->measures) exchange = setup_->measures->measured(call, std::move(exchange));
   call.caller = std::move(who.caller);
   if (setup_->audit)

@@ -3,6 +3,7 @@
 #include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/server/live_objects.hpp"
 
 namespace shoal::api {
 namespace {
@@ -36,9 +37,8 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     answer(document(setup, call, headers.accept, headers.known));
   } else if (call.target.group == live_group) {
     const auto& live = live_resource(setup, call.target.plural);
-    // They are not namespaced, so a permission in a namespace must not apply to them.
-    if (live && call.target.namespace_.empty() && call.target.subresource.empty())
-      live(call, answer);
+    if (live)
+      answer_live(setup, live, call, headers.accept, answer);
     else
       answer(status_answer(no_such_resource(), {}));
   } else {

@@ -1,0 +1,107 @@
+@0xd3c1f27a9b64e815;
+# The running parts of a shoal cluster. These objects are not stored: the nodes are asked for them.
+
+using Api = import "/schema/api.capnp";
+using Meta = import "meta.capnp";
+
+$Api.package(namespace = "live", group = "shoal.dev", version = "v1alpha1",
+    openapi = "dev.shoal.v1alpha1");
+
+struct Actor
+    $Api.kind(plural = "actors", clusterScoped = true, verbs = "delete,get,list",
+      selectable = ["status.kind", "status.state"],
+      columns = [
+        (name = "Name", format = "name"),
+        (name = "State", cell = ".status.state"),
+        (name = "Restarts", type = "integer", cell = ".status.restarts"),
+        (name = "Mailbox", type = "integer", cell = ".status.mailboxDepth"),
+        (name = "Age"),
+        (name = "Handled", type = "integer", priority = 1, cell = ".status.handled"),
+        (name = "Last Crash", priority = 1, cell = ".status.lastCrash", none = "<none>")]) {
+  # A supervised part of a node, such as the scheduler. Deleting an actor kills it, and its
+  # supervisor restarts it.
+  metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
+  # The name is the path, with ":" instead of "/". The label shoal.dev/node names the node.
+  status @1 :ActorStatus $Api.proto(2) $Api.always;
+  # Current state of the actor.
+}
+
+struct ActorStatus {
+  # State of an actor.
+  path @0 :Text $Api.proto(1) $Api.always;
+  # Position in the supervision tree. It begins with the name of the node.
+  kind @1 :Text $Api.proto(2) $Api.always;
+  # Type of the actor in the source code.
+  state @2 :Text $Api.proto(3) $Api.always;
+  # Whether the actor runs, waits for a restart, or has failed too often.
+  restarts @3 :Int64 $Api.proto(4) $Api.always;
+  # Number of restarts since the node started.
+  generation @4 :Int64 $Api.proto(5) $Api.always;
+  # Number of starts.
+  mailboxDepth @5 :Int64 $Api.proto(6) $Api.always;
+  # Number of waiting messages.
+  ageSeconds @6 :Float64 $Api.proto(7) $Api.always;
+  # Seconds since the last start.
+  oldestMessageSeconds @7 :Float64 $Api.proto(8) $Api.always;
+  # Seconds that the oldest message has been waiting.
+  handled @8 :Int64 $Api.proto(9) $Api.always;
+  # Number of handled messages.
+  quarantined @9 :Int64 $Api.proto(10) $Api.always;
+  # Number of messages that were set aside because they crashed the actor repeatedly.
+  handling @10 :Text $Api.proto(11);
+  # Type of the message that the actor is handling now.
+  lastCrash @11 :Text $Api.proto(12);
+  # Reason of the last crash.
+}
+
+struct Peer
+    $Api.kind(plural = "peers", clusterScoped = true, verbs = "get,list",
+      selectable = ["status.role"],
+      columns = [
+        (name = "Name", format = "name"),
+        (name = "Role", cell = ".status.role"),
+        (name = "Address", cell = ".status.peerAddress"),
+        (name = "Term", type = "integer", cell = ".status.term"),
+        (name = "Applied", type = "integer", cell = ".status.appliedIndex"),
+        (name = "Zone", priority = 1, cell = ".status.zone", none = "<none>"),
+        (name = "Pod CIDR", priority = 1, cell = ".status.podCIDR", none = "<none>")]) {
+  # A member of the cluster, as the node that answers the request sees it.
+  metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
+  # The name is that of the node.
+  status @1 :PeerStatus $Api.proto(2) $Api.always;
+  # Current state of the member.
+}
+
+struct PeerStatus {
+  # State of a member of the cluster.
+  role @0 :Text $Api.proto(1) $Api.always;
+  # Role in Raft, such as Leader, Voter or Learner. Dead or Unknown if the member does not answer.
+  address @1 :Text $Api.proto(2) $Api.always;
+  # Host and port of its API server.
+  peerAddress @2 :Text $Api.proto(3) $Api.always;
+  # Host and port at which it listens for other nodes.
+  connected @3 :Bool $Api.proto(4) $Api.always;
+  # Whether the member has answered within a second.
+  term @4 :Int64 $Api.proto(5) $Api.always;
+  # Its current Raft term.
+  appliedIndex @5 :Int64 $Api.proto(6) $Api.always;
+  # Index of the last log entry that it has applied.
+  memberId @6 :Text $Api.proto(7) $Api.always;
+  # Its id in Raft. A node that has lost its log gets a new one.
+  podCIDR @7 :Text $Api.proto(8) $Api.always;
+  # Range of the addresses of its pods.
+  zone @8 :Text $Api.proto(9) $Api.always;
+  # Its failure zone, as given by --zone.
+  declaredDead @9 :Bool $Api.proto(10) $Api.always;
+  # Whether the leader has declared the member dead.
+}
+
+struct RaftStatus
+    $Api.kind(plural = "raftstatuses", clusterScoped = true, verbs = "get,list",
+      columns = [(name = "Name", format = "name")]) {
+  # What one node knows about the replicated log. `shoal raft status` shows it as a table.
+  metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
+  # The name is that of the node.
+  status @1 :Api.Json $Api.proto(2) $Api.always;
+  # Role, term, log positions, voters and progress of followers. For diagnosis; fields may change.
+}
