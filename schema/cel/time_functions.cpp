@@ -1,9 +1,12 @@
 // Parts of timestamps and durations.
 
+#include <cctz/time_zone.h>
+
 #include <chrono>
 
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
+#include "schema/values/time_zones.hpp"
 
 namespace shoal::cel {
 namespace {
@@ -63,8 +66,7 @@ int64_t part_of(const Clock& clock, Unit unit, int32_t nanos) {
   return 0;
 }
 
-// Reads an offset such as +02:30 or -5:00. Names of time zones are not supported, because their
-// rules depend on the machine.
+// Reads an offset such as +02:30 or -5:00.
 bool read_offset(std::string_view zone, int64_t& seconds) {
   const bool west = zone.starts_with('-');
   if (west || zone.starts_with('+')) zone.remove_prefix(1);
@@ -83,11 +85,21 @@ bool read_offset(std::string_view zone, int64_t& seconds) {
   return true;
 }
 
+// Only known names reach the library, which opens any path and remembers each name forever.
+bool offset_in(std::string_view zone, int64_t unix_s, int64_t& seconds) {
+  if (zone.empty() || zone == "UTC") return true;
+  if (!is_time_zone(zone)) return read_offset(zone, seconds);
+  cctz::time_zone rules;
+  if (!cctz::load_time_zone(std::string(zone), &rules)) return false;
+  seconds = rules.lookup(cctz::time_point<cctz::seconds>(cctz::seconds(unix_s))).offset;
+  return true;
+}
+
 template <Unit unit>
 Value part(Args args) {
   const Timestamp time = args[0].timestamp();
   int64_t offset = 0;
-  if (args.size() > 1 && args[1].text() != "UTC" && !read_offset(args[1].text(), offset))
+  if (args.size() > 1 && !offset_in(args[1].text(), time.seconds, offset))
     return Value::error("unknown time zone " + std::string(args[1].text()));
   return part_of(clock_of(time.seconds + offset), unit, time.nanos);
 }

@@ -7,7 +7,7 @@
 #include "schema/kinds/cron_schedule.hpp"
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
-#include "schema/kinds/time_zones.hpp"
+#include "schema/values/time_zones.hpp"
 
 namespace shoal {
 namespace {

@@ -1,4 +1,4 @@
-#include "schema/kinds/time_zones.hpp"
+#include "schema/values/time_zones.hpp"
 
 #include <algorithm>
 #include <iterator>
