@@ -6,6 +6,7 @@
 #include "schema/cel/field_names.hpp"
 #include "schema/cel/fold.hpp"
 #include "schema/cel/go_text.hpp"
+#include "schema/cel/opaque.hpp"
 #include "schema/cel/operators.hpp"
 
 namespace shoal::cel {
@@ -129,6 +130,7 @@ Value Evaluation::variable(const Part& part, const Scope* scope) {
 Value Evaluation::field(const Part& part, const Scope* scope) {
   const Value target = evaluate(part.args[0], scope);
   if (target.is_error() || !charge(1)) return target;
+  if (const auto* access = as<Access>(target)) return access_field(*access, part.name);
   const Value key(part.name);
   if (target.is(Kind::optional)) {
     if (!target.optional()) return target;
@@ -267,6 +269,7 @@ Value Evaluation::call(const Part& part, const Scope* scope) {
   // These compare each element with each other.
   if (name == "distinct" || name.starts_with("sets.")) weight = weight * weight / 8;
   if (name == "size") weight = 0;
+  if (name == "check") weight += access_check_cost;
   return charge(weight) ? call_function(name, part.member, args, regexes_) : Value();
 }
 

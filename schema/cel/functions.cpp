@@ -53,6 +53,13 @@ bool is_type(const Value& value, char letter) {
       return as<Semver>(value);
     case 'F':
       return as<Format>(value);
+    case 'A':
+    case 'P':
+    case 'G':
+    case 'R':
+      return as<Access>(value) && as<Access>(value)->stage == Access::Stage{letter};
+    case 'Z':
+      return as<AccessAnswer>(value);
     default:
       return false;
   }
@@ -82,10 +89,10 @@ Value no_overload(std::string_view name, Args args) {
 
 }  // namespace
 
-std::array<std::span<const Function>, 10> function_tables() {
+std::array<std::span<const Function>, 11> function_tables() {
   return {conversion_functions(), text_functions(),     time_functions(),    list_functions(),
           optional_functions(),   quantity_functions(), address_functions(), url_functions(),
-          version_functions(),    format_functions()};
+          version_functions(),    format_functions(),   access_functions()};
 }
 
 const Regex& RegexCache::get(std::string_view pattern) {

@@ -55,7 +55,7 @@ bool has_function(std::string_view name, bool member);
 std::string_view type_named(std::string_view name);
 
 // All functions.
-std::array<std::span<const Function>, 10> function_tables();
+std::array<std::span<const Function>, 11> function_tables();
 
 // The tables of functions, by topic.
 std::span<const Function> conversion_functions();
@@ -68,5 +68,6 @@ std::span<const Function> address_functions();  // ip and cidr
 std::span<const Function> url_functions();
 std::span<const Function> version_functions();
 std::span<const Function> format_functions();
+std::span<const Function> access_functions();  // authorizer
 
 }  // namespace shoal::cel

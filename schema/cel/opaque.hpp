@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "schema/cel/authorizer.hpp"
 #include "schema/cel/value.hpp"
 #include "schema/values/quantity.hpp"
 
@@ -45,7 +46,7 @@ struct Format {
 };
 
 struct Opaque {
-  std::variant<api::Quantity, Ip, Cidr, Url, Semver, Format> state;
+  std::variant<api::Quantity, Ip, Cidr, Url, Semver, Format, Access, AccessAnswer> state;
 };
 
 template <class T>

@@ -68,7 +68,12 @@ std::string StaticType::to_string() const {
                           {'C', "net.CIDR"},
                           {'U', "kubernetes.URL"},
                           {'V', "kubernetes.Semver"},
-                          {'F', "kubernetes.NamedFormat"}};
+                          {'F', "kubernetes.NamedFormat"},
+                          {'A', "kubernetes.authorization.Authorizer"},
+                          {'P', "kubernetes.authorization.PathCheck"},
+                          {'G', "kubernetes.authorization.GroupCheck"},
+                          {'R', "kubernetes.authorization.ResourceCheck"},
+                          {'Z', "kubernetes.authorization.Decision"}};
   if (kind == 'l') return "list(" + content().to_string() + ")";
   if (kind == 'o') return "optional_type(" + content().to_string() + ")";
   if (kind == 'm')

@@ -212,9 +212,14 @@ Value Value::of(const json::Value& tree, const JsonType* type) {
 }
 
 std::string_view Value::type_name() const {
-  constexpr std::string_view opaque_names[] = {
-      "kubernetes.Quantity",   "net.IP", "net.CIDR", "kubernetes.URL", "kubernetes.Semver",
-      "kubernetes.NamedFormat"};
+  constexpr std::string_view opaque_names[] = {"kubernetes.Quantity",
+                                               "net.IP",
+                                               "net.CIDR",
+                                               "kubernetes.URL",
+                                               "kubernetes.Semver",
+                                               "kubernetes.NamedFormat",
+                                               "kubernetes.authorization.Authorizer",
+                                               "kubernetes.authorization.Decision"};
   constexpr std::string_view names[] = {"null_type",
                                         "bool",
                                         "int",

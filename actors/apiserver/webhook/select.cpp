@@ -1,6 +1,7 @@
 #include "actors/apiserver/webhook/select.hpp"
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/webhook/authorizer_variable.hpp"
 #include "actors/apiserver/webhook/review.hpp"
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
@@ -98,7 +99,8 @@ Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& ve
     return Status(Code::internal, "Internal error occurred: the object cannot be read");
   const cel::Variable variables[] = {{"object", cel::Value::of(*object)},
                                      {"oldObject", cel::Value::of(*old)},
-                                     {"request", cel::Value::of(*request)}};
+                                     {"request", cel::Value::of(*request)},
+                                     {"authorizer", authorizer_variable(subject_)}};
   cel::Evaluation evaluation;
   std::vector<std::string> faults;
   for (const auto& condition : hook.conditions) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/registry/admission/admission.hpp"
+#include "actors/apiserver/webhook/authorizer_variable.hpp"
 #include "actors/apiserver/webhook/review.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
@@ -43,7 +44,8 @@ PolicyInput::PolicyInput(const webhook::Subject& subject, const schema::Kind& ve
             {"oldObject", cel::Value::of(old_)},
             {"request", cel::Value::of(request_)},
             {"params", cel::Value::of(parameter_)},
-            {"namespaceObject", cel::Value::of(namespace_)}};
+            {"namespaceObject", cel::Value::of(namespace_)},
+            {"authorizer", webhook::authorizer_variable(subject)}};
 }
 
 cel::Value PolicyInput::run(const std::string& text) {

@@ -1,6 +1,7 @@
 #pragma once
 // PolicyInput holds what the CEL expressions of an admission policy can see: object, oldObject,
-// request, params, namespaceObject and variables. Used for one request, by one thread. Pure.
+// request, params, namespaceObject, authorizer and variables. Used for one request, by one
+// thread. Pure.
 
 #include <optional>
 #include <string>
