@@ -19,7 +19,7 @@ import unittest
 
 import shoald_node
 from shoald_node import MAPS, Node
-from webhook_server import make_certificate
+from webhook_server import Webhooks, make_certificate
 
 WHOAMI = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
 POLICY = """
@@ -28,7 +28,7 @@ kind: Policy
 omitStages: [RequestReceived]
 omitManagedFields: true
 rules:
-- {level: RequestResponse, verbs: [create], resources: [{group: "", resources: [configmaps]}]}
+- {level: RequestResponse, verbs: [create], resources: [{group: "", resources: [configmaps, pods]}]}
 - {level: Metadata, resources: [{group: authentication.k8s.io}]}
 - {level: None}
 """
@@ -200,6 +200,35 @@ class IdentitiesTest(unittest.TestCase):
         self.assertEqual(event["requestObject"]["data"], {"a": "b"})
         self.assertEqual(event["responseObject"]["data"], {"a": "b"})
         self.assertNotIn("managedFields", event["responseObject"]["metadata"])
+
+    def test_annotations_of_admission_in_the_audit_log(self):
+        hooks = Webhooks(tempfile.mkdtemp(dir=self.folder))
+        self.addCleanup(hooks.close)
+        hooks.answers["/note"] = lambda _: {"allowed": True, "auditAnnotations": {"scanned": "yes"}}
+        admission = "/apis/admissionregistration.k8s.io/v1/validating"
+        rules = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]
+        self.client.call("POST", admission + "webhookconfigurations", {"metadata": {"name": "w"}, "webhooks": [{
+            "name": "w.example.com", "clientConfig": hooks.client_config("/note"), "sideEffects": "None",
+            "admissionReviewVersions": ["v1"], "rules": rules,
+            "matchConditions": [{"name": "c", "expression": "authorizer.requestResource.check('x').allowed()"}]}]})
+        self.client.call("POST", admission + "admissionpolicies", {"metadata": {"name": "p"}, "spec": {
+            "matchConstraints": {"resourceRules": rules},
+            "validations": [{"expression": "true"}, {"expression": "false", "message": "no"}],
+            "auditAnnotations": [{"key": "pod", "valueExpression": "string(object.metadata.name)"}]}})
+        self.client.call("POST", admission + "admissionpolicybindings", {
+            "metadata": {"name": "b"}, "spec": {"policyName": "p", "validationActions": ["Audit"]}})
+        self.client.call("POST", "/api/v1/namespaces", {
+            "metadata": {"name": "audited", "labels": {"pod-security.kubernetes.io/audit": "baseline"}}})
+        self.node.until(lambda: self.client.get("/api/v1/namespaces/audited/serviceaccounts/default"))
+        self.client.call("POST", "/api/v1/namespaces/audited/pods", {
+            "metadata": {"name": "noted"}, "spec": {"hostPID": True, "containers": [{"name": "c", "image": "i"}]}})
+        notes = self.event(lambda event: event.get("objectRef", {}).get("name") == "noted")["annotations"]
+        self.assertEqual((notes["p/pod"], notes["w.example.com/scanned"]), ("noted", "yes"))
+        self.assertEqual(json.loads(notes["validation.policy.admission.k8s.io/validation_failure"]), [
+            {"message": "no", "policy": "p", "binding": "b", "expressionIndex": 1, "validationActions": ["Audit"]}])
+        self.assertEqual(notes["pod-security.kubernetes.io/enforce-policy"], "privileged:latest")
+        self.assertEqual(notes["pod-security.kubernetes.io/audit-violations"],
+                         'would violate PodSecurity "baseline:latest": host namespaces (hostPID=true)')
 
     def test_files_with_faults(self):
         wrong = self.folder / "wrong"

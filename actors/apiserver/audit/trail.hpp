@@ -30,6 +30,13 @@ class AuditTrail {
     notes_.annotations[decision] = allowed ? "allow" : "forbid";
     notes_.annotations["authorization.k8s.io/reason"] = reason;
   }
+  // The last value counts, because a write may be planned several times. Policies and webhooks
+  // choose their own names, but must not replace the decision.
+  void annotate(const std::string& key, std::string value) {
+    if (key.starts_with("authorization.k8s.io/")) return;
+    std::lock_guard lock(mutex_);
+    notes_.annotations[key] = std::move(value);
+  }
   AuditNotes notes() const {
     std::lock_guard lock(mutex_);
     return notes_;

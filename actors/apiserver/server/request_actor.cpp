@@ -63,6 +63,7 @@ void RequestActor::on(const DoWrite& m) {
   auto write = std::make_shared<Write>(Write{m.step, m.exchange, {}, {}, {}, 0});
   write->context.caller = m.step->call().caller;
   write->context.manager = field_manager(m.step->call());
+  write->context.audit = m.step->call().audit;
   write->context.by_client = true;
   write->context.now = context().wall();
   write->context.seed = context().random().next();

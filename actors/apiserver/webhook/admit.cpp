@@ -1,5 +1,6 @@
 #include "actors/apiserver/webhook/admit.hpp"
 
+#include "actors/apiserver/audit/trail.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/webhook/review.hpp"
 #include "actors/apiserver/webhook/select.hpp"
@@ -67,6 +68,8 @@ Opinion ask(Inquiry& inquiry, const Hook& hook, const Subject& subject, const sc
   auto verdict = verdict_of(**answer, hook, question, may_patch);
   if (!verdict.ok()) return fail(verdict.status().message());
   opinion.verdict = std::move(*verdict);
+  for (const auto& [key, value] : opinion.verdict.audit_annotations)
+    if (subject.audit) subject.audit->annotate(hook.name + "/" + key, value);
   if (!opinion.verdict.allowed) opinion.refused = refuse(inquiry, hook.name, opinion.verdict);
   return opinion;
 }

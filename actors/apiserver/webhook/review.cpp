@@ -197,6 +197,9 @@ Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Ques
   if (const auto* warnings = response->find("warnings"); warnings && warnings->is_array())
     for (const auto& warning : warnings->elements())
       verdict.warnings.emplace_back(warning.text_or_empty());
+  if (const auto* notes = response->find("auditAnnotations"); notes && notes->is_object())
+    for (const auto& note : notes->members())
+      verdict.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
   if (!may_patch) return verdict;
   auto patch = schema::decode_base64(text_at(*response, "patch"));
   if (!patch.ok())

@@ -25,6 +25,7 @@ struct Verdict {
   bool allowed = false;
   std::string patch;  // a JSON patch; empty: the object stays as it is
   std::vector<std::string> warnings;
+  std::vector<std::pair<std::string, std::string>> audit_annotations;
   json::Value status;  // why the request is refused; null: the webhook does not say
 };
 // Returns an error if the answer does not follow the protocol. The message is that of Kubernetes.

@@ -9,6 +9,9 @@
 #include "schema/descriptor/box.hpp"
 #include "schema/json/value.hpp"
 
+namespace shoal::api {
+class AuditTrail;
+}
 namespace shoal::custom {
 class Converter;
 }
@@ -30,6 +33,7 @@ struct Subject {
   bool dry_run = false;
   uint64_t seed = 0;                       // differs between requests
   custom::Converter* converter = nullptr;  // for other versions of a custom resource
+  api::AuditTrail* audit = nullptr;        // receives annotations; null: not audited
 
   // The request as if its path named `version`, another version of the same kind.
   Target target(const schema::Kind& version) const {

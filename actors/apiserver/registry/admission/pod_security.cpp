@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "actors/apiserver/audit/trail.hpp"
 #include "actors/apiserver/registry/admission/plugins.hpp"
 #include "actors/apiserver/registry/admission/pod_security/standard.hpp"
 #include "schema/kinds/apps.hpp"
@@ -65,10 +66,23 @@ void warn(AdmissionRequest& request, const pod_security::Standard& standard,
                                        "\": " + text_of(found));
 }
 
+void audit_violations(const AdmissionRequest& request, const pod_security::Standard& standard,
+                      const meta::ObjectMeta& metadata, const core::PodSpec& spec) {
+  if (!request.context.audit) return;
+  const auto found = violations(standard, metadata, spec);
+  if (!found.empty())
+    request.context.audit->annotate(
+        "pod-security.kubernetes.io/audit-violations",
+        "would violate PodSecurity \"" + standard.text() + "\": " + text_of(found));
+}
+
 Status check_pod(AdmissionRequest& request) {
   const auto& pod = request.object->as<core::Pod>();
   if (request.old && !has_new_images(pod.spec, request.old->as<core::Pod>().spec)) return {};
   const auto policy = policy_in(request);
+  if (const auto& audit = request.context.audit)
+    audit->annotate("pod-security.kubernetes.io/enforce-policy", policy.enforce.text());
+  audit_violations(request, policy.audit, pod.metadata, pod.spec);
   const auto found = violations(policy.enforce, pod.metadata, pod.spec);
   if (!found.empty())
     return refuse(request,
@@ -134,8 +148,11 @@ Status check_pod_security(AdmissionRequest& request) {
   if (request.object->is<core::Pod>() && request.subresource != "status") return check_pod(request);
   if (!request.subresource.empty()) return {};
   if (request.object->is<core::Namespace>()) return check_namespace(request);
-  if (const auto* found = template_in(*request.object))
-    warn(request, policy_in(request).warn, found->metadata, found->spec);
+  if (const auto* found = template_in(*request.object)) {
+    const auto policy = policy_in(request);
+    warn(request, policy.warn, found->metadata, found->spec);
+    audit_violations(request, policy.audit, found->metadata, found->spec);
+  }
   return {};
 }
 

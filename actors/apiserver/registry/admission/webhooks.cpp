@@ -36,7 +36,8 @@ webhook::Subject subject_of(const AdmissionRequest& request) {
           request.name,        request.old,
           request.object,      action.options,
           context.options,     context.dry_run,
-          context.seed,        context.inquiry ? context.inquiry->conversions().get() : nullptr};
+          context.seed,        context.inquiry ? context.inquiry->conversions().get() : nullptr,
+          context.audit.get()};
 }
 
 Status ask_mutating_webhooks(AdmissionRequest& request) {

@@ -17,6 +17,7 @@ class Inquiry;
 
 namespace shoal::api {
 
+class AuditTrail;
 struct Tokens;
 
 // The client under whose name metadata.managedFields records the changes.
@@ -50,6 +51,7 @@ struct WriteContext {
   bool by_client = false;
   // Pods run as processes of the nodes, which do not support all fields: clients get warnings.
   bool process_runtime = false;
+  std::shared_ptr<AuditTrail> audit = nullptr;  // receives annotations; null: not audited
 };
 
 struct PlannedWrite {
