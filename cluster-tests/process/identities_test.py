@@ -192,6 +192,19 @@ class IdentitiesTest(unittest.TestCase):
         self.assertEqual(self.server.reviews, asked, "the answer was not remembered")
         self.assertEqual(self.whoami("unknown")[0], 401)
 
+    def test_token_reviews_ask_other_issuers(self):
+        def user_of(token, **more):
+            status = self.client.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews",
+                                      {"spec": {"token": token, **more}})["status"]
+            return status["user"]["username"] if status.get("authenticated") else None
+
+        self.server.users["reviewed"] = {"username": "eve"}
+        self.assertEqual(user_of(self.token()), "id:ann")
+        self.assertEqual(user_of("reviewed"), "eve")
+        self.assertIsNone(user_of(self.token(), audiences=["vault"]))
+        self.assertIsNone(user_of(self.token(exp=1)))
+        self.assertIsNone(user_of(" "), "a blank token was taken for the anonymous user")
+
     def test_objects_in_the_audit_log(self):
         self.client.call("POST", MAPS, {"metadata": {"name": "seen"}, "data": {"a": "b"}})
         event = self.event(lambda event: event.get("objectRef", {}).get("name") == "seen")

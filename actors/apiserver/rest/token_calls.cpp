@@ -1,9 +1,13 @@
 #include "actors/apiserver/rest/token_calls.hpp"
 
+#include <algorithm>
+
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/apiserver/authorization/node_authorizer.hpp"
 #include "actors/apiserver/registry/managed_fields.hpp"
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/rest/foreign_token.hpp"
+#include "actors/apiserver/rest/write_step.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -157,6 +161,13 @@ Status check_node(const WriteContext& context, const objects::View& view, const 
   return {};  // a missing pod is reported later
 }
 
+// Tokens of other issuers are valid only for the audiences of the API.
+std::vector<std::string> api_audiences_in(const Tokens& tokens, std::vector<std::string> asked) {
+  if (asked.empty()) return tokens.audiences;
+  std::erase_if(asked, [&](const auto& one) { return !std::ranges::count(tokens.audiences, one); });
+  return asked;
+}
+
 }  // namespace
 
 Result<TokenRequest> request_token(const WriteContext& context, const objects::View& view,
@@ -199,6 +210,21 @@ void describe_user(const Caller& caller, authentication::UserInfo& user) {
   for (const auto& [name, values] : caller.extra) user.extra[name].items = values;
 }
 
+std::string foreign_token(const WriteContext& context, const objects::View& view,
+                          const Call& call) {
+  if (call.kind->structure != &authentication::TokenReview::descriptor() || !context.tokens)
+    return {};
+  const auto media = body_media(call.content_type, true);
+  if (!media.ok()) return {};
+  const auto body =
+      read_body(expected_body(call), *media, call.body.view(), FieldValidation::ignore);
+  if (!body.ok()) return {};
+  const auto& spec = body->value.as<authentication::TokenReview>().spec;
+  if (api_audiences_in(*context.tokens, spec.audiences).empty()) return {};
+  const auto own = check_token(*context.tokens, view, context.now, spec.token, spec.audiences);
+  return own.caller || own.from_state ? std::string() : spec.token;
+}
+
 Status review_token(const WriteContext& context, const objects::View& view,
                     authentication::TokenReview& review) {
   const auto& spec = review.spec;
@@ -209,12 +235,14 @@ Status review_token(const WriteContext& context, const objects::View& view,
       .certificate_user = {}, .certificate_groups = {}, .authorization = "Bearer " + spec.token};
   const auto who = authenticate(credentials, [&](std::string_view token) {
     answer = check_token(*context.tokens, view, context.now, token, spec.audiences);
+    if (!answer.caller && context.external_token && context.external_token->caller)
+      answer = {context.external_token->caller, api_audiences_in(*context.tokens, spec.audiences)};
     return answer;
   });
   review.status = {};
-  review.status.authenticated = who.status.ok();
+  review.status.authenticated = answer.caller.has_value();
   review.status.error = review_error(answer.error);
-  if (!who.status.ok()) return {};
+  if (!answer.caller) return {};
   describe_user(who.caller, review.status.user);
   review.status.audiences = answer.audiences;
   return {};

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/disk_space.hpp"
+#include "actors/apiserver/rest/foreign_token.hpp"
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
@@ -78,7 +80,19 @@ void RequestActor::on(const DoWrite& m) {
   write->context.process_runtime = setup_->process_runtime;
   write->deadline = context().now() + request_timeout;
   if (setup_->leadership->sole_replica()) m.step->views_are_current();
-  plan(write, setup_->view());
+  if (!setup_->external_tokens || !ask_issuers(write)) plan(write, setup_->view());
+}
+
+// Returns true if the write is a TokenReview that is planned when other issuers have answered.
+bool RequestActor::ask_issuers(const WritePtr& write) {
+  const std::string token = foreign_token(write->context, setup_->view(), write->step->call());
+  if (token.empty()) return false;
+  const auto reply = reply_here<TokenAnswer>(request_timeout, [this, write](auto answer) {
+    if (answer.ok()) write->context.external_token = std::make_shared<TokenAnswer>(*answer);
+    plan(write, setup_->view());
+  });
+  setup_->external_tokens->check(token, [reply](TokenAnswer known) { reply.answer(known); });
+  return true;
 }
 
 void RequestActor::plan(const WritePtr& write, const objects::View& view) {

@@ -64,6 +64,7 @@ class RequestActor final
   };
   std::optional<Standstill> standstill() const;
   void plan(const WritePtr& write, const objects::View& view);
+  bool ask_issuers(const WritePtr& write);
   void ask_webhooks(const WritePtr& write, const objects::View& view);
   void propose(const WritePtr& write, std::vector<log::Transaction> transactions);
   void outcome(const WritePtr& write, size_t i, Result<store::Outcome> outcome);

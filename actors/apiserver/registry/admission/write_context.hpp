@@ -52,6 +52,8 @@ struct WriteContext {
   // Pods run as processes of the nodes, which do not support all fields: clients get warnings.
   bool process_runtime = false;
   std::shared_ptr<AuditTrail> audit = nullptr;  // receives annotations; null: not audited
+  // For a TokenReview: what other issuers say about the token; null: they were not asked.
+  std::shared_ptr<const TokenAnswer> external_token = nullptr;
 };
 
 struct PlannedWrite {
