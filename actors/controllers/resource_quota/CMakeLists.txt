@@ -1,1 +1,1 @@
-shoal_module(resource_quota_controller PURE LINKS controllers kinds objects admission TEST_LINKS controllers_testing)
+shoal_module(resource_quota_controller PURE LINKS controllers kinds objects admission TEST_LINKS controllers_testing rest)

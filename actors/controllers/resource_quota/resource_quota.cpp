@@ -59,6 +59,17 @@ void count_objects(const objects::View& view, const schema::Kind& kind,
   });
 }
 
+bool is_leaving(const schema::Box& object) {
+  return object.is<core::Pod>() && !object.as<core::Pod>().metadata.deletionTimestamp.is_zero();
+}
+
+// Most changes, such as a pod that becomes ready, cannot change a sum.
+bool changes_usage(const ObjectChange& seen, const core::ResourceQuotaSpec& quota) {
+  if (!seen.before || !seen.after || is_leaving(*seen.after)) return true;
+  return api::is_in_scope(quota, *seen.before) != api::is_in_scope(quota, *seen.after) ||
+         api::quota_usage(*seen.kind, *seen.before) != api::quota_usage(*seen.kind, *seen.after);
+}
+
 // Looks at the quotas of the namespace that limit the changed object.
 void wake_quotas(const ObjectChange& seen, const objects::View& view,
                  std::vector<ObjectName>& out) {
@@ -66,7 +77,7 @@ void wake_quotas(const ObjectChange& seen, const objects::View& view,
   const auto& quotas = objects::View::kind_of<core::ResourceQuota>();
   view.each(quotas, seen.metadata().namespace_, [&](const objects::BoxPtr& box) {
     const auto& quota = box->as<core::ResourceQuota>();
-    if (!resources_used_by(*seen.kind, quota.spec.hard).empty())
+    if (!resources_used_by(*seen.kind, quota.spec.hard).empty() && changes_usage(seen, quota.spec))
       out.push_back({&quotas, quota.metadata.namespace_, quota.metadata.name});
     return true;
   });
