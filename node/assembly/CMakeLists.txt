@@ -5,5 +5,6 @@ shoal_module(assembly
              process_runtime cri_runtime http_client control_plane_actor
              supervision_actor watchdog logging scheduler_config
              network node_volumes node_sync_actor
+             api_streams aggregator aggregator_actor
              EXTERNAL fmt TEST_LINKS assembly_testing)
 shoal_subfolders()

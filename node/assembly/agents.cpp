@@ -135,4 +135,11 @@ const agent::AgentRef* Agents::find(const std::string& node) const {
   return nullptr;
 }
 
+std::shared_ptr<runtime::Runtime> Agents::runtime_of(const std::string& node) const {
+  if (own_.setup->node == node) return own_.setup->runtime;
+  for (const auto& hosted : simulated_)
+    if (hosted.setup->node == node) return hosted.setup->runtime;
+  return nullptr;
+}
+
 }  // namespace shoal::node

@@ -37,6 +37,8 @@ class Agents {
   std::vector<ActorSpec> tree();
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
+  // Returns the runtime of a node that this process represents, or null.
+  std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
   // Returns the agent of a node that this process represents, or null.
   const agent::AgentRef* find(const std::string& node) const;
 

@@ -27,6 +27,10 @@
 #include "storage/replica/raft_actor.hpp"
 #include "storage/replica/scrub_actor.hpp"
 
+namespace shoal::aggregator {
+class FrontProxy;
+}
+
 namespace shoal::node {
 
 // The references to actors that other parts send messages to. Created before any actor runs.
@@ -76,8 +80,15 @@ class Node {
   void answer_raft(const api::Call& call, std::function<void(api::Answer)> done);
   void explain_no_leader(Reply<std::string> reply);
   Status stream_log(const api::Call& call, std::shared_ptr<http::Exchange> exchange);
-  void pass_on(const std::string& node, const api::Call& call,
+  void connect(const api::Call& call, const api::Connection& connection,
                std::shared_ptr<http::Exchange> exchange);
+  // Forwards a request to the process that runs the pods of `node`. Errors begin with `failure`.
+  void pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
+               std::shared_ptr<http::Exchange> exchange);
+
+  // Aggregated APIs (extensions.cpp).
+  std::shared_ptr<api::Extensions> make_extensions();
+  Result<controllers::ConfigEntries> extension_authentication(controllers::ConfigEntries published);
 
   Options options_;
   std::atomic<bool> stopping_{false};
@@ -100,6 +111,8 @@ class Node {
   std::unique_ptr<Agents> agents_;
   std::shared_ptr<http::Proxy> proxy_ = std::make_shared<http::Proxy>();
   std::unique_ptr<Syncs> syncs_;
+  std::shared_ptr<aggregator::FrontProxy> front_proxy_;
+  std::vector<ActorSpec> extension_actors_;  // until tree() takes them
   std::shared_ptr<const api::ApiSetup> api_;
   std::unique_ptr<RunningPage> running_page_;
   std::unique_ptr<System> system_;

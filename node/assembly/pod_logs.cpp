@@ -4,6 +4,7 @@
 #include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/streams/sessions.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/http_client/proxy.hpp"
 #include "node/agent/log_query.hpp"
@@ -68,7 +69,8 @@ Status Node::stream_log(const api::Call& call, std::shared_ptr<http::Exchange> e
   else if (const auto* agent = agents_->find(node))
     read_here(*agent, call, clock_.wall(), std::move(exchange));
   else
-    pass_on(node, call, std::move(exchange));
+    pass_on(node, {.target = call.url, .timeout = log_stream_max}, "the log cannot be read",
+            std::move(exchange));
   return {};
 }
 
@@ -81,13 +83,10 @@ static NodeName host_of(const objects::View& view, const std::string& node) {
   return host ? *host : node;
 }
 
-void Node::pass_on(const std::string& node, const api::Call& call,
+void Node::pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
                    std::shared_ptr<http::Exchange> exchange) {
-  auto refuse = [exchange, node](const Status& why) {
-    Status status(Code::unavailable,
-                  "the log cannot be read: node " + node + " of the pod: " + why.message());
-    api::respond(*exchange, api::status_answer(status, {}));
-  };
+  const auto refuse =
+      streams::report_unreachable(failure + ": node " + node + " of the pod", exchange);
   auto members = cluster_->members();
   auto found = members.find(host_of(state_->view(), node));
   if (found == members.end()) return refuse({Code::not_found, "it is not a member of the cluster"});
@@ -102,9 +101,6 @@ void Node::pass_on(const std::string& node, const api::Call& call,
   options.ca_pem = identity_.secrets.ca_certificate_pem;
   options.server_name = "localhost";
   options.certificate = *inner_client_.load();
-  http::ClientRequest request;
-  request.target = call.url;
-  request.timeout = log_stream_max;
   proxy_->forward(std::move(options), std::move(request), std::move(exchange), refuse);
 }
 

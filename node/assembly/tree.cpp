@@ -49,6 +49,7 @@ std::vector<ActorSpec> Node::tree() {
       worker<GuardActor>("guard", make_ref<GuardActor>()),
       worker<replica::ScrubActor>("scrub", make_ref<replica::ScrubActor>(), scrub_setup()),
   };
+  for (auto& actor : std::exchange(extension_actors_, {})) children.push_back(std::move(actor));
   for (auto& acting : control_plane_->tree()) children.push_back(std::move(acting));
   if (options_.api_only) return children;
   children.push_back(supervisor("machine", {}, syncs_->actors()));
@@ -134,6 +135,7 @@ Status Node::make_control_plane() {
   webhooks_.asker = std::make_shared<webhook::WebhookClient>([this] { return state_->view(); },
                                                              log_failed_webhook);
   setup.warn = [](const std::string& line) { log_event(Severity::warning, line); };
+  setup.extension_authentication = std::bind_front(&Node::extension_authentication, this);
   setup.webhooks = webhooks_;
   control_plane_ = std::make_unique<ControlPlane>(std::move(setup));
   return {};
@@ -174,6 +176,8 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   };
   setup->why_no_leader = [this](Reply<std::string> reply) { explain_no_leader(std::move(reply)); };
   setup->raft_statuses = [this](const api::Call& call, auto done) { answer_raft(call, done); };
+  setup->connect = std::bind_front(&Node::connect, this);
+  setup->extensions = make_extensions();
   setup->log = [this](const api::Call& call, auto exchange) { return stream_log(call, exchange); };
   setup->tokens = tokens_;
   SHOAL_ASSIGN(setup->external_tokens, open_external_tokens(options_, *tokens_, clock_));

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/cluster/cluster.hpp"
+#include "actors/controllers/bootstrap/bootstrap.hpp"
 #include "actors/controllers/controllers_tree.hpp"
 #include "actors/scheduler/scheduler_actor.hpp"
 #include "node/control_plane/bootstrap_actor.hpp"
@@ -42,6 +43,7 @@ struct ControlPlaneSetup {
   api::DisabledPlugins disabled_plugins;
   Duration not_ready_toleration = std::chrono::seconds(3);
   Duration unreachable_toleration = std::chrono::seconds(3);
+  controllers::CompleteEntries extension_authentication;  // see ApiServers
   webhook::Webhooks webhooks;
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics

@@ -44,6 +44,7 @@ controllers::ApiServers ControlPlane::api_servers() const {
   servers.port = setup_.api_port;
   servers.root_certificate = setup_.root_certificate;
   if (setup_.service_range) servers.service_range = *setup_.service_range;
+  servers.extension_authentication = setup_.extension_authentication;
   return servers;
 }
 

@@ -16,6 +16,10 @@
 #include "schema/vocab/ids.hpp"
 #include "schema/vocab/status.hpp"
 
+namespace shoal::http {
+struct Request;
+}
+
 namespace shoal::api {
 
 class AuditTrail;
@@ -38,6 +42,8 @@ struct Call {
   std::shared_ptr<AuditTrail> audit;  // null: the request is not audited
   TraceId trace;
   bool upgrades = false;  // the client wants to go on with another protocol, such as WebSocket
+  // Set only if the request may have to be forwarded: it has no kind, or it is a connection.
+  std::shared_ptr<const http::Request> request;
 };
 
 struct Answer {

@@ -1,10 +1,12 @@
 #pragma once
-// Subresources that connect a client with a pod, a service or a node: exec, attach, portforward and
-// proxy. Pure.
+// Subresources that connect a client with a pod or a Service: exec, attach, portforward and proxy.
+// These functions check and admit such a request, and find out where it leads. Pure.
+
+#include <variant>
 
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/objects/view.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/vocab/result.hpp"
 
 namespace shoal::core {
 struct Pod;
@@ -12,12 +14,56 @@ struct Pod;
 
 namespace shoal::api {
 
+struct WriteContext;
+
+// A session that the container runtime of a pod's node serves.
+struct PodSession {
+  enum class Type : uint8_t { exec, attach, port_forward };
+  Type type = Type::exec;
+  std::string node;
+  std::string pod_uid;
+  std::string container;
+  uint32_t attempt = 0;  // the restart count of the container
+  std::vector<std::string> command;
+  bool input = false, output = false, errors = false, terminal = false;
+  std::vector<int32_t> ports;
+
+  // The query with which another node passes the admitted session on to the pod's node.
+  Query forwarded_query() const;
+};
+
+// A web server in a pod.
+struct ProxyTarget {
+  bool tls = false;
+  std::string host;  // an IPv4 address
+  uint16_t port = 0;
+  std::string prefix;  // the path of the subresource in the API
+  std::string path;    // what follows it, decoded; empty or beginning with a slash
+};
+
+struct Connection {
+  std::variant<PodSession, ProxyTarget> to;
+  std::vector<std::string> warnings;  // of admission
+};
+
 // Whether the path names such a subresource. All methods then mean to connect.
 bool is_connect(const Call& call);
 
-// Returns why the request cannot be served, with the messages of Kubernetes. The streams themselves
-// are not supported yet, so there always is a reason.
-Status refuse_connect(const Call& call, const objects::View& view);
+// Runs admission with the operation CONNECT, and returns where the request leads. Errors have the
+// messages of Kubernetes. If the inquiry of the context is waiting afterwards, the result means
+// nothing: call this again when the webhooks have answered.
+Result<Connection> plan_connect(const Call& call, const objects::View& view,
+                                const WriteContext& context);
+
+// The path of the proxy subresource of the object that the target names.
+std::string proxy_prefix(const Target& target);
+
+// Finds the server for the proxy subresource of a pod or a Service, without prefix and path.
+// `choice` selects one of several endpoints.
+Result<ProxyTarget> find_proxy_target(const Call& call, const objects::View& view, uint64_t choice);
+
+// Returns 0 unless the text is a number from 1 to 65535.
+uint16_t port_number(std::string_view text);
 
 // Checks the name of a container in the request for a stream. Without one, the pod must have only
 // one container.

@@ -162,9 +162,9 @@ Status WriteStep::read_request() {
   }
 }
 
-// A webhook can refuse a request with any HTTP status and reason.
-Answer WriteStep::refusal(const Status& status, const WriteContext& context) const {
-  Answer answer = status_answer(status, call_.response_format);
+Answer refusal_answer(const Status& status, const ResponseFormat& response_format,
+                      const WriteContext& context) {
+  Answer answer = status_answer(status, response_format);
   const auto* exact = context.inquiry ? context.inquiry->refusal_of(status) : nullptr;
   if (!exact) return answer;
   answer.status = exact->http;
@@ -186,7 +186,7 @@ WriteDecision WriteStep::decide(const objects::View& view, WriteContext context)
   if (is_waiting(context)) return NeedsAnswers{};
   if (const Status failure = conversion_failure(context); !failure.ok())
     return status_answer(failure, call_.response_format);
-  if (!planned.ok()) return refusal(planned.status(), context);
+  if (!planned.ok()) return refusal_answer(planned.status(), call_.response_format, context);
   planned_ = std::move(*planned);
   if (planned_->created) {
     const auto permission = check_create(view, context);
@@ -412,7 +412,7 @@ WriteDecision WriteStep::plan_batch(const objects::View& view, const WriteContex
     return batch.size() < delete_batch_max;
   });
   if (waiting > 0) return NeedsAnswers{};
-  if (!failed.ok() && batch.empty()) return refusal(failed, context);
+  if (!failed.ok() && batch.empty()) return refusal_answer(failed, call_.response_format, context);
   return batch;
 }
 

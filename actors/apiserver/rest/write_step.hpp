@@ -54,7 +54,6 @@ class WriteStep {
  private:
   Status read_request();
   bool may_answer() const;
-  Answer refusal(const Status& status, const WriteContext& context) const;
   WriteDecision decide(const objects::View& view, WriteContext context);
   Status check_create(const objects::View& view, const WriteContext& context) const;
   std::optional<Answer> conclude(const std::vector<Result<store::Outcome>>& outcomes);
@@ -88,6 +87,10 @@ class WriteStep {
   std::string batch_end_;     // ... and of the current batch
   std::vector<objects::BoxPtr> deleted_;
 };
+
+// Like status_answer(), but keeps the HTTP status and the reason with which a webhook has refused.
+Answer refusal_answer(const Status& status, const ResponseFormat& response_format,
+                      const WriteContext& context);
 
 // The part of the object that the request replaces; nothing if it is not about the object itself.
 std::optional<Part> part_of(const Call& call);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/http/exchange.hpp"
+#include "actors/apiserver/http/forwarding_exchange.hpp"
 
 namespace shoal::api {
 namespace {
@@ -26,7 +26,38 @@ void shorten(std::vector<std::string>& warnings) {
   warnings.resize(kept);
 }
 
+void add_warnings(std::vector<std::string> warnings, http::Headers& headers) {
+  shorten(warnings);
+  for (auto& warning : warnings) {
+    std::string quoted;
+    for (char c : warning) {
+      if (c == '"' || c == '\\') quoted += '\\';
+      quoted += c;
+    }
+    headers.add("warning", "299 - \"" + quoted + "\"");
+  }
+}
+
+class WarningExchange final : public http::ForwardingExchange {
+ public:
+  WarningExchange(std::vector<std::string> warnings, std::shared_ptr<http::Exchange> under)
+      : ForwardingExchange(std::move(under)), warnings_(std::move(warnings)) {}
+  void start(int status, http::Headers headers) override {
+    add_warnings(warnings_, headers);
+    ForwardingExchange::start(status, std::move(headers));
+  }
+
+ private:
+  const std::vector<std::string> warnings_;
+};
+
 }  // namespace
+
+std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
+                                              std::shared_ptr<http::Exchange> under) {
+  if (warnings.empty()) return under;
+  return std::make_shared<WarningExchange>(std::move(warnings), std::move(under));
+}
 
 void respond(http::Exchange& exchange, Answer answer) {
   http::Response response;
@@ -34,15 +65,7 @@ void respond(http::Exchange& exchange, Answer answer) {
   if (!answer.content_type.empty())
     response.headers.add("content-type", std::move(answer.content_type));
   response.headers.add("cache-control", std::move(answer.cache_control));
-  shorten(answer.warnings);
-  for (auto& warning : answer.warnings) {
-    std::string quoted;
-    for (char c : warning) {
-      if (c == '"' || c == '\\') quoted += '\\';
-      quoted += c;
-    }
-    response.headers.add("warning", "299 - \"" + quoted + "\"");
-  }
+  add_warnings(std::move(answer.warnings), response.headers);
   for (auto& [name, value] : answer.headers) response.headers.add(name, value);
   response.body = Bytes::copy(answer.body);
   response.rest = std::move(answer.rest);

@@ -11,4 +11,8 @@ namespace shoal::api {
 
 void respond(http::Exchange& exchange, Answer answer);
 
+// Returns an exchange that adds Warning headers to a streamed response.
+std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
+                                              std::shared_ptr<http::Exchange> under);
+
 }  // namespace shoal::api

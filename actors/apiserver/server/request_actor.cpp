@@ -55,6 +55,23 @@ std::optional<Standstill> RequestActor::standstill() const {
   return setup_->standstill ? setup_->standstill() : std::nullopt;
 }
 
+WriteContext RequestActor::write_context(const Call& call) {
+  WriteContext made;
+  made.caller = call.caller;
+  made.manager = field_manager(call);
+  made.audit = call.audit;
+  made.by_client = true;
+  made.now = context().wall();
+  made.seed = context().random().next();
+  made.tokens = setup_->tokens;
+  made.disabled_plugins = setup_->disabled_plugins;
+  made.not_ready_toleration = setup_->not_ready_toleration;
+  made.unreachable_toleration = setup_->unreachable_toleration;
+  made.inquiry = setup_->webhooks.new_inquiry();
+  made.process_runtime = setup_->process_runtime;
+  return made;
+}
+
 void RequestActor::on(const DoWrite& m) {
   if (const auto still = standstill()) return refuse(m.step->call(), *m.exchange, *still);
   if (setup_->shortage) {
@@ -62,22 +79,11 @@ void RequestActor::on(const DoWrite& m) {
     auto accepted = check_disk_space(call, setup_->shortage(), setup_->view());
     if (!accepted.ok()) return respond(*m.exchange, status_answer(accepted, call.response_format));
   }
-  auto write = std::make_shared<Write>(Write{m.step, m.exchange, {}, {}, {}, 0});
-  write->context.caller = m.step->call().caller;
-  write->context.manager = field_manager(m.step->call());
-  write->context.audit = m.step->call().audit;
-  write->context.by_client = true;
-  write->context.now = context().wall();
-  write->context.seed = context().random().next();
-  write->context.tokens = setup_->tokens;
-  write->context.disabled_plugins = setup_->disabled_plugins;
-  write->context.not_ready_toleration = setup_->not_ready_toleration;
-  write->context.unreachable_toleration = setup_->unreachable_toleration;
-  write->context.inquiry = setup_->webhooks.new_inquiry();
+  auto write =
+      std::make_shared<Write>(Write{m.step, m.exchange, write_context(m.step->call()), {}, {}, 0});
   if (needs_conversion(*setup_, m.step->call()))
     m.step->set_kind(
         custom::with_converter(*m.step->call().kind, write->context.inquiry->conversions()));
-  write->context.process_runtime = setup_->process_runtime;
   write->deadline = context().now() + request_timeout;
   if (setup_->leadership->sole_replica()) m.step->views_are_current();
   if (!setup_->external_tokens || !ask_issuers(write)) plan(write, setup_->view());
@@ -152,6 +158,7 @@ void RequestActor::outcome(const WritePtr& write, size_t i, Result<store::Outcom
 }
 
 void RequestActor::on(const DoRead& m) {
+  if (is_connect(m.call)) return connect(m);
   auto needed = freshness(m.call);
   if (!needed.ok())
     return respond(*m.exchange, status_answer(needed.status(), m.call.response_format));
@@ -183,7 +190,8 @@ void RequestActor::on(const DoUnresolved& m) {
     status = resolve(call, view);
     if (status.ok()) status = negotiate(call, m.accept);
     if (!status.ok()) return respond(*m.exchange, not_served(call, status));
-    if (!is_write(call.target.verb)) return on(DoRead{std::move(call), m.exchange});
+    if (!is_write(call.target.verb) || is_connect(call))
+      return on(DoRead{std::move(call), m.exchange});
     on(DoWrite{std::make_shared<WriteStep>(std::move(call)), m.exchange});
   };
   when_current({context().now() + request_timeout, resolve_now});
@@ -307,7 +315,6 @@ void RequestActor::read_converted(const Call& call, const std::shared_ptr<http::
 }
 
 Answer read_answer(const ApiSetup& setup, const Call& call, const objects::View& view) {
-  if (is_connect(call)) return status_answer(refuse_connect(call, view), call.response_format);
   auto now = setup.clock->wall();
   auto answer =
       call.target.verb == Verb::get

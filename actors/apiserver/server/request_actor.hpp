@@ -17,7 +17,7 @@ struct DoWrite {
   std::shared_ptr<WriteStep> step;
   std::shared_ptr<http::Exchange> exchange;
 };
-// Reads, or opens a watch, when this node's replica is fresh enough for it.
+// Reads, or opens a watch or a connection, when this node's replica is fresh enough for it.
 struct DoRead {
   Call call;
   std::shared_ptr<http::Exchange> exchange;
@@ -63,6 +63,9 @@ class RequestActor final
     std::function<void(Status)> then;
   };
   std::optional<Standstill> standstill() const;
+  WriteContext write_context(const Call& call);
+  void connect(const DoRead& m);
+  void admit_connection(const DoRead& m, const WriteContext& admission, const objects::View& view);
   void plan(const WritePtr& write, const objects::View& view);
   bool ask_issuers(const WritePtr& write);
   void ask_webhooks(const WritePtr& write, const objects::View& view);

@@ -5,6 +5,7 @@
 #include "actors/apiserver/audit/trail.hpp"
 #include "actors/apiserver/authorization/impersonation.hpp"
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -31,11 +32,16 @@ const schema::Subresource* find_subresource(const schema::Kind& kind, std::strin
   return nullptr;
 }
 
+bool opens_session(const Call& call) {
+  return is_connect(call) && call.target.subresource != "proxy";
+}
+
 }  // namespace
 
 Status resolve(Call& call, const std::function<objects::View()>& view) {
   const Target& target = call.target;
-  if (target.path.find("//") != std::string::npos) return no_such_resource();
+  const bool proxies = target.subresource == "proxy";  // the rest of the path is that of the pod
+  if (!proxies && target.path.find("//") != std::string::npos) return no_such_resource();
   call.kind = find_kind(target.group, target.version, target.plural);
   if (!call.kind) call.kind = view().find_kind(target.group, target.version, target.plural);
   if (!call.kind) return no_such_resource();
@@ -50,6 +56,7 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
   if (!target.subresource.empty()) {
     call.subresource = find_subresource(kind, target.subresource);
     if (!call.subresource) return no_such_resource();
+    if (proxies && call.method == "OPTIONS") return {};
     if (!serves(call.subresource->verbs, verb_name(target.verb))) return method_not_allowed();
     return {};
   }
@@ -69,8 +76,10 @@ Status authorize(Call& call, const std::function<objects::View()>& view) {
     return {};
   }
   const Authorizer authorizer(view());
-  const auto wanted = attributes_of(call.method, call.target, call.query);
+  auto wanted = attributes_of(call.method, call.target, call.query);
   const auto check = [&](const Caller& caller) {
+    // A WebSocket begins with GET. Permission to read must not be enough to run commands.
+    if (opens_session(call) && authorizer.check(caller, wanted).ok()) wanted.verb = "create";
     if (call.audit) {
       const Decision decision = authorizer.decide(caller, wanted);
       call.audit->decided(decision.allowed, decision.reason);
@@ -87,6 +96,7 @@ Status authorize(Call& call, const std::function<objects::View()>& view) {
 }
 
 Status negotiate(Call& call, std::string_view accept) {
+  if (is_connect(call)) return {};  // the server at the other end chooses the format
   const bool is_stored = call.kind->verbs != "create";
   const bool is_action = call.subresource && call.target.verb == Verb::create;  // such as eviction
   SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, call.target.verb == Verb::watch,

@@ -115,6 +115,7 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
   if (!who.status.ok()) return respond(*exchange, status_answer(who.status, {}));
+  if (!call.kind || is_connect(call)) call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
   auto acts_as = impersonation_of(request.headers.fields());
   if (!acts_as.ok()) return respond(*exchange, status_answer(acts_as.status(), {}));
@@ -165,7 +166,8 @@ void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
     return respond(*exchange, status_answer(no_such_resource(), call.response_format));
   if (call.subresource && call.subresource->name == "log")
     return stream_log(std::move(call), exchange);
-  if (is_write(call.target.verb) && !is_connect(call)) {
+  if (is_connect(call)) return to_actor(DoRead{std::move(call), exchange}, {}, exchange);
+  if (is_write(call.target.verb)) {
     auto response_format = call.response_format;
     auto step = std::make_shared<WriteStep>(std::move(call));
     return to_actor(DoWrite{std::move(step), exchange}, response_format, exchange);

@@ -37,6 +37,8 @@ namespace shoal::api {
 
 class AppliedGate;
 class AuditLog;
+struct Connection;
+class Extensions;
 class ExternalTokens;
 class Measures;
 
@@ -83,6 +85,9 @@ struct ApiSetup {
   std::function<std::optional<Standstill>()> standstill;
   // Answers with a sentence about the voters that are missing. None: nothing is known about them.
   std::function<void(Reply<std::string>)> why_no_leader;
+  // Carries out an admitted request for exec, attach, portforward or proxy. May be empty.
+  std::function<void(const Call&, const Connection&, std::shared_ptr<http::Exchange>)> connect;
+  std::shared_ptr<Extensions> extensions;  // may be null
   webhook::Webhooks webhooks;
   LiveResource actors;                   // shoal.dev/v1alpha1/actors
   LiveResource peers;                    // shoal.dev/v1alpha1/peers

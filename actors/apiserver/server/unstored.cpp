@@ -3,6 +3,7 @@
 #include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/server/extensions.hpp"
 #include "actors/apiserver/server/live_objects.hpp"
 
 namespace shoal::api {
@@ -33,8 +34,12 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     answer(status_answer(method_not_allowed(), {}));
   } else if (asks_for_health(call.target.path)) {
     answer_health(setup.health, call.target.path, call.query, answer);
+  } else if (setup.extensions && call.request && setup.extensions->serve(call, exchange)) {
+    return true;
   } else if (!call.target.resource) {
-    answer(document(setup, call, headers.accept, headers.known));
+    auto found = document(setup, call, headers.accept, headers.known);
+    if (setup.extensions) setup.extensions->add_to_document(call, found);
+    answer(std::move(found));
   } else if (call.target.group == live_group) {
     const auto& live = live_resource(setup, call.target.plural);
     if (live)

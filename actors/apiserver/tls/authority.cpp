@@ -58,6 +58,10 @@ bool add_leaf_extensions(X509* leaf, X509* issuer, const std::string& key_uses,
 
 Result<Authority> Authority::create(std::string_view common_name, WallTime now) {
   SHOAL_ASSIGN(PrivateKey key, PrivateKey::generate());
+  return create(common_name, std::move(key), now);
+}
+
+Result<Authority> Authority::create(std::string_view common_name, PrivateKey key, WallTime now) {
   CertificatePtr made(X509_new());
   X509* root = made.get();
   bool good =

@@ -61,6 +61,7 @@ struct SigningOrder {
 class Authority {
  public:
   static Result<Authority> create(std::string_view common_name, WallTime now);
+  static Result<Authority> create(std::string_view common_name, PrivateKey key, WallTime now);
   static Result<Authority> from_pem(std::string_view certificate_pem, std::string_view key_pem);
 
   const Certificate& certificate() const { return certificate_; }

@@ -3,6 +3,7 @@
 #include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <openssl/pem.h>
 
 #include <array>
@@ -89,6 +90,24 @@ bool PublicKey::verify(std::string_view message, std::string_view signature, Has
 Result<PrivateKey> PrivateKey::generate() {
   KeyPtr key(EVP_EC_gen("P-256"));
   if (!key) return openssl_error(Code::internal, "generating a key");
+  return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+Result<PrivateKey> PrivateKey::derive(std::string_view secret, std::string_view purpose) {
+  unsigned char scalar[32];
+  if (secret.size() < sizeof scalar)
+    return Status(Code::internal, "the secret of a key is too short");
+  if (!HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()),
+            reinterpret_cast<const unsigned char*>(purpose.data()), purpose.size(), scalar,
+            nullptr))
+    return openssl_error(Code::internal, "deriving a key");
+  scalar[0] &= 0x7f;  // keeps the number below the order of the curve
+  // An ECPrivateKey (RFC 5915): version 1, the scalar, and the identifier of P-256.
+  const std::string der = "\x30\x31\x02\x01\x01\x04\x20" + std::string(scalar, std::end(scalar)) +
+                          "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+  KeyPtr key(d2i_PrivateKey(EVP_PKEY_EC, nullptr, &bytes, static_cast<long>(der.size())));
+  if (!key) return openssl_error(Code::internal, "deriving a key");
   return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
 }
 

@@ -39,6 +39,8 @@ class PublicKey {
 class PrivateKey {
  public:
   static Result<PrivateKey> generate();  // P-256
+  // A P-256 key that depends only on the arguments. `secret` must have at least 32 random bytes.
+  static Result<PrivateKey> derive(std::string_view secret, std::string_view purpose);
   static Result<PrivateKey> from_pem(std::string_view pem);
   std::string to_pem() const;  // PKCS#8, unencrypted: never log it
   PublicKey public_key() const;

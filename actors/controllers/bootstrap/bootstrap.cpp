@@ -26,6 +26,7 @@ class Bootstrap {
   objects::Plan plan() {
     for (auto namespace_ : system_namespaces) add_namespace(namespace_);
     if (!servers_.root_certificate.empty()) add_certificate();
+    if (servers_.extension_authentication) add_extension_authentication();
     add_service();
     if (!servers_.addresses.empty()) {
       put(slice());
@@ -65,6 +66,19 @@ class Bootstrap {
     map.metadata.name = root_certificate_name;
     map.metadata.namespace_ = "kube-system";
     map.data[root_certificate_key] = servers_.root_certificate;
+    put(std::move(map));
+  }
+
+  void add_extension_authentication() {
+    core::ConfigMap map;
+    map.metadata.name = "extension-apiserver-authentication";
+    map.metadata.namespace_ = "kube-system";
+    ConfigEntries published;
+    if (const auto existing = view_.get<core::ConfigMap>("kube-system", map.metadata.name))
+      for (const auto& [key, value] : existing->data) published[key] = value;
+    const auto wanted = servers_.extension_authentication(std::move(published));
+    if (!wanted.ok()) return;
+    for (const auto& [key, value] : *wanted) map.data[key] = value;
     put(std::move(map));
   }
 

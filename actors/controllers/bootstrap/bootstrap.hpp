@@ -4,20 +4,29 @@
 // addresses of the API servers. The plan contains what is missing or has changed. The leader
 // carries it out at its start and whenever a node joins or leaves. Pure.
 
+#include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "actors/apiserver/registry/service_ranges.hpp"
 #include "actors/objects/plan.hpp"
 #include "actors/objects/view.hpp"
+#include "schema/vocab/result.hpp"
 
 namespace shoal::controllers {
+
+using ConfigEntries = std::map<std::string, std::string>;
+// Returns the data that a ConfigMap should have, given the data that it has.
+using CompleteEntries = std::function<Result<ConfigEntries>(ConfigEntries)>;
 
 struct ApiServers {
   std::vector<std::string> addresses;  // IPv4; if empty, the endpoints are not changed
   int32_t port = 6443;
   Ipv4Range service_range = api::default_service_range;  // for a new cluster
   std::string root_certificate;                          // PEM; if empty, it is not published
+  // Tells aggregated API servers whom to trust. If empty, the ConfigMap is not written.
+  CompleteEntries extension_authentication = {};
 };
 
 objects::Plan plan_bootstrap(const objects::View& view, const ApiServers& servers);

@@ -1,0 +1,64 @@
+#pragma once
+// Aggregator routes requests to the servers that APIServices name, and to the APIs that shoal
+// provides in place of such a server. An API version in the table of kinds cannot be replaced.
+// Thread safe.
+
+#include <atomic>
+#include <map>
+#include <mutex>
+
+#include "actors/apiserver/aggregator/front_proxy.hpp"
+#include "actors/apiserver/aggregator/rules/api_services.hpp"
+#include "actors/apiserver/aggregator/rules/merged_discovery.hpp"
+#include "actors/apiserver/server/extensions.hpp"
+#include "actors/http_client/proxy.hpp"
+
+namespace shoal::aggregator {
+
+// An API version that this node serves unless an APIService names a server for its group.
+struct BuiltInApi {
+  std::string group, version;
+  json::Value resources;  // an APIResourceList
+  // Answers a request for a resource. Must not block.
+  std::function<void(const api::Call&, std::shared_ptr<http::Exchange>)> serve;
+};
+
+struct AggregatorSetup {
+  std::function<objects::View()> view;
+  const Clock* clock = nullptr;
+  std::shared_ptr<http::Proxy> proxy;
+  std::shared_ptr<FrontProxy> front_proxy;
+  std::vector<BuiltInApi> built_in;
+};
+
+inline constexpr Duration discovery_timeout = std::chrono::seconds(5);
+inline constexpr size_t discovery_bytes_max = 4u << 20;
+
+class Aggregator final : public api::Extensions {
+ public:
+  explicit Aggregator(AggregatorSetup setup) : setup_(std::move(setup)) {}
+
+  bool serve(const api::Call& call, const std::shared_ptr<http::Exchange>& exchange) override;
+  void add_to_document(const api::Call& call, api::Answer& answer) const override;
+
+  objects::View view() const { return setup_.view(); }
+  // Reads a document of an aggregated server within discovery_timeout. `done` runs on any thread.
+  void fetch(const APIService& api, std::string path,
+             std::function<void(Result<http::Response>)> done);
+  // Sets what the server of an APIService offers; null if it does not answer.
+  void set_discovered(const std::string& name, std::shared_ptr<const Discovered> discovered);
+
+ private:
+  std::shared_ptr<const Discovered> discovered(const std::string& name) const;
+  std::vector<ExtensionVersion> versions() const;
+  Result<http::ClientOptions> server_of(const APIService& api, http::ClientRequest& request);
+  void forward(const APIService& api, const api::Call& call,
+               const std::shared_ptr<http::Exchange>& exchange);
+
+  const AggregatorSetup setup_;
+  std::atomic<uint64_t> next_endpoint_ = 0;
+  mutable std::mutex mutex_;
+  std::map<std::string, std::shared_ptr<const Discovered>> discovered_;
+};
+
+}  // namespace shoal::aggregator

@@ -1,0 +1,47 @@
+#pragma once
+// AvailabilityActor regularly reads the discovery document of each aggregated API server. Every
+// node needs the result for its own discovery. Only the leader writes the condition Available, so
+// nodes that disagree do not make it flap.
+
+#include "actors/apiserver/aggregator/aggregator.hpp"
+#include "schema/actor/actor.hpp"
+#include "storage/log/transaction.hpp"
+#include "storage/store/outcome.hpp"
+
+namespace shoal::aggregator {
+
+struct AvailabilitySetup {
+  std::shared_ptr<Aggregator> aggregator;
+  std::function<bool()> is_leader;
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+};
+
+struct CheckServers {};
+
+class AvailabilityActor final : public Actor<AvailabilityActor, CheckServers> {
+ public:
+  AvailabilityActor(Context& context, AvailabilitySetup setup)
+      : Actor(context), setup_(std::move(setup)) {}
+  Status start() override;
+  void on(const CheckServers&);
+
+ private:
+  using Api = objects::Typed<APIService>;
+  struct Check {
+    Api api;  // as it was checked
+    bool running = false;
+    MonoTime due{};
+    std::optional<Availability> result;
+  };
+
+  void fetch(const Api& api, std::string path, std::function<void(Result<json::Value>)> then);
+  void discover(const Api& api, int tries_left);
+  void conclude(const Api& api, Availability result, std::shared_ptr<const Discovered> discovered);
+  void write_conditions();
+
+  const AvailabilitySetup setup_;
+  std::map<std::string, Check> checks_;  // by the name of the APIService
+  size_t writes_pending_ = 0;
+};
+
+}  // namespace shoal::aggregator
