@@ -231,6 +231,8 @@ int main(int argc, char** argv) {
     return 2;
   }
   guard.program = argv + i + 1;
+  // A shoald that has lost its guard executes this program with its ports still open.
+  closefrom(3);
   if (!shoal::guard::prepare(guard, dir)) {
     perror("shoal-guard: cannot make its page");
     return 1;
