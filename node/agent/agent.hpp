@@ -124,7 +124,11 @@ struct AgentSetup {
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.
   std::string pods_dir;
-  std::string cgroup_parent;  // "/shoal/n1/pods"; empty: no cgroups
+  std::string cgroup_parent;        // "/shoal/n1/pods"; empty: no cgroups
+  std::string lease_cgroup_parent;  // replaces cgroup_parent for lease-bound pods
+  // Whether processes of this lease-bound pod may start. `unavailable` means that it has no lease
+  // now; other errors are for the user. Any thread. Null: there are no processes to fence.
+  std::function<Status(const Uid&)> check_lease;
   // The IPv4 range for addresses of pods. With root, this is the node's --pod-cidr, which is also
   // written to Node.spec.podCIDR. Without root, it is 127.N.0.0/16, where N is the number of the
   // node; each pod has its own address on which its programs can listen. If empty, pods use the

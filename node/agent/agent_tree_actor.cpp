@@ -58,6 +58,8 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->files = nullptr;
   setup->pods_dir = "/nonexistent/" + setup->node;
   setup->cgroup_parent.clear();
+  setup->lease_cgroup_parent.clear();
+  setup->check_lease = nullptr;
   setup->pod_cidr = std::move(pod_cidr);
   setup->publish_pod_cidr = true;
   setup->facts.hostname = setup->node;

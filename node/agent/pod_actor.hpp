@@ -60,6 +60,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 
   // pod_work_actor.cpp: carrying out actions
   void carry_out(const PodActions& actions, const core::Pod* pod, const objects::View& view);
+  bool may_start(const core::Pod& pod);
   void run_sandbox(const core::Pod& pod);
   void remove_sandbox();
   void start_container(const StartContainer& start, const core::Pod& pod,

@@ -8,6 +8,7 @@
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "schema/kinds/lease_bound.hpp"
 #include "schema/kinds/runtime_class.hpp"
 
 namespace shoal::agent {
@@ -29,9 +30,10 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
                          const objects::View& view) {
   for (const auto& stop : actions.stop) stop_container(stop, *pod);
   for (const auto& remove : actions.remove) remove_container(remove);
-  for (const auto& start : actions.start) start_container(start, *pod, view);
+  for (const auto& start : actions.start)
+    if (may_start(*pod)) start_container(start, *pod, view);
   for (const auto& probe : actions.probes) run_probe(probe, *pod);
-  if (actions.run_sandbox && volumes_ == Volumes::ready) run_sandbox(*pod);
+  if (actions.run_sandbox && volumes_ == Volumes::ready && may_start(*pod)) run_sandbox(*pod);
   if (actions.remove_sandbox) remove_sandbox();
   if (actions.delete_object && !reporting_) send_report(true, {});
   if (actions.gone && !removal_reported_) {
@@ -43,10 +45,21 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
   }
 }
 
+bool PodActor::may_start(const core::Pod& pod) {
+  if (!setup().check_lease || !core::is_lease_bound(pod)) return true;
+  const Status lease = setup().check_lease(name_->uid);
+  if (lease.ok()) return true;
+  const bool soon = lease.code() == Code::unavailable;
+  if (!soon) record_problem("FailedFencing", lease.message());
+  look_in(soon ? 100ms : 5000ms);
+  return false;
+}
+
 void PodActor::run_sandbox(const core::Pod& pod) {
   memory_.sandbox_starting = true;
   Places where = places();
   if (!parts_->runs_images) where.pod_ip = parts_->table->claim_address(name_->uid);
+  if (core::is_lease_bound(pod)) where.cgroup_parent = setup().lease_cgroup_parent;
   auto answer = here<Result<std::string>>(
       [this](const Result<std::string>& address) {
         if (!address.ok()) return sandbox_failed(address.status());

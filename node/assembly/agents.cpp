@@ -7,6 +7,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/fencing/lease_actor.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/shim/host/files.hpp"
@@ -72,6 +73,16 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
       std::move(events));
 }
 
+// Makes the agent respect leases, and returns the actor that renews them.
+ActorSpec fence_pods(agent::AgentSetup& setup) {
+  if (!setup.cgroup_parent.empty())
+    setup.lease_cgroup_parent = setup.cgroup_parent + "/lease-bound";
+  auto leases = std::make_shared<PodLeases>(setup.lease_cgroup_parent);
+  setup.check_lease = [leases](const Uid& pod) { return leases->check(pod); };
+  return worker<LeaseActor>("leases", make_ref<LeaseActor>(),
+                            LeaseSetup{setup.node, setup.view, setup.catch_up, leases});
+}
+
 }  // namespace
 
 Agents::~Agents() = default;
@@ -98,6 +109,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     // Relative to the root of each cgroup hierarchy. Without root, cgroups cannot be created, so
     // pods have no limits.
     if (geteuid() == 0) setup->cgroup_parent = "/" + options.cgroup_root + "/pods";
+    agents->leases_ = fence_pods(*setup);
     agents->own_ = {setup, agent};
   }
   auto host = *setup;
@@ -113,6 +125,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
 
 std::vector<ActorSpec> Agents::tree() {
   auto children = agent::agent_children(own_.setup, own_.agent);
+  if (leases_) children.push_back(*leases_);
   if (simulated_.empty()) return children;
   std::vector<ActorSpec> pretended;
   for (auto& node : simulated_) pretended.push_back(agent::simulated_node(node.setup, node.agent));

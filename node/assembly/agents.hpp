@@ -48,6 +48,7 @@ class Agents {
     agent::AgentRef agent;
   };
   Hosted own_;
+  std::optional<ActorSpec> leases_;  // none with the simulated runtime
   std::vector<Hosted> simulated_;
 };
 

@@ -44,6 +44,7 @@ struct ControlPlaneSetup {
   Duration not_ready_toleration = std::chrono::seconds(3);
   Duration unreachable_toleration = std::chrono::seconds(3);
   controllers::CompleteEntries extension_authentication;  // see ApiServers
+  bool lease_bound_statefulsets = false;
   webhook::Webhooks webhooks;
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics

@@ -20,7 +20,9 @@ ControlPlane::ControlPlane(ControlPlaneSetup setup)
       controllers_(controllers::controllers_tree(rows(), controllers_setup())) {}
 
 std::span<const controllers::ControllerRow> ControlPlane::rows() const {
-  return setup_.api_only ? controllers::api_controllers() : controllers::all_controllers();
+  if (setup_.api_only) return controllers::api_controllers();
+  return setup_.lease_bound_statefulsets ? controllers::controllers_with_lease_bound_sets()
+                                         : controllers::all_controllers();
 }
 
 ActorSpec ControlPlane::bootstrap() const {

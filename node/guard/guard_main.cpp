@@ -2,9 +2,10 @@
 //
 // Starts PROGRAM (shoald) and restarts it when it dies. Forwards SIGTERM and SIGINT to it, and
 // kills it if it does not end in time after that. Ends together with PROGRAM if that exits with 0
-// or do_not_restart. Enforces the fencing deadline and the watchdog of page.hpp, even while PROGRAM
-// is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
-// memory after its start, has no threads, and does not share file descriptors with PROGRAM.
+// or do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while
+// PROGRAM is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it
+// allocates no memory after its start, has no threads, and does not share file descriptors with
+// PROGRAM.
 
 #include <errno.h>
 #include <fcntl.h>
@@ -22,6 +23,7 @@
 
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
+#include "node/guard/fence.hpp"
 #include "node/guard/page.hpp"
 
 namespace shoal::guard {
@@ -31,6 +33,8 @@ constexpr int64_t tick_ns = 50'000'000;
 
 struct Guard {
   Page* page = nullptr;
+  LeaseTable* leases = nullptr;
+  pid_t fence_child = 0;
   char** program = nullptr;
   char page_file[4096];
   char crashes[4096];
@@ -72,38 +76,10 @@ bool Guard::start() {
   _exit(do_not_restart);
 }
 
-// Sends SIGKILL to all processes in a cgroup. Repeated at every tick until the deadline is
-// extended, because processes may have been created meanwhile.
-void kill_folder(const char* folder) {
-  char path[cgroup_bytes_max + 16], pids[4096];
-  snprintf(path, sizeof path, "%s/cgroup.kill", folder);
-  int fd = open(path, O_WRONLY | O_CLOEXEC);
-  if (fd >= 0) {
-    [[maybe_unused]] ssize_t told = write(fd, "1", 1);
-    close(fd);
-  }
-  snprintf(path, sizeof path, "%s/cgroup.procs", folder);
-  fd = open(path, O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return;
-  ssize_t size = read(fd, pids, sizeof pids - 1);
-  close(fd);
-  if (size <= 0) return;
-  pids[size] = 0;
-  for (char *at = pids, *end; (end = strchr(at, '\n')) != nullptr; at = end + 1)
-    if (pid_t pid = atoi(at); pid > 1) kill(pid, SIGKILL);
-}
-
 void Guard::fence(int64_t now) {
-  int64_t deadline = page->fencing_deadline_ns.load();
-  if (deadline == 0 || now < deadline) return;
-  uint32_t count = std::min(page->cgroup_count.load(), cgroups_max);
-  for (uint32_t i = 0; i < count; ++i) {
-    char folder[cgroup_bytes_max];
-    memcpy(folder, page->cgroups[i], sizeof folder);
-    folder[sizeof folder - 1] = 0;
-    // Never kills a hierarchy's root cgroup, even if a crashing shoald wrote invalid data.
-    if (strncmp(folder, "/sys/fs/cgroup/", 15) == 0 && strlen(folder) > 16) kill_folder(folder);
-  }
+  if (leases == nullptr) return;
+  const bool needed = enforce_leases(*leases, false) > 0 || leases->count_valid(now) > 0;
+  if (needed && fence_child == 0) leases->fence_pid = fence_child = start_fence(*leases);
 }
 
 void Guard::tick() {
@@ -181,13 +157,27 @@ int Guard::run() {
     }
     int status = 0, code = 0;
     // Also reaps shims whose shoald has ended, because the guard adopts them.
-    for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
+    for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
+      if (ended == fence_child) leases->fence_pid = fence_child = 0;
       if (ended == child && child_ended(status, code)) return code;
+    }
     tick();
   }
 }
 
+// A guard that replaces a lost one continues with its table. Without a table, the node runs no
+// lease-bound pods.
+LeaseTable* open_leases(const char* dir) {
+  char file[4096];
+  snprintf(file, sizeof file, "%s/leases-1", dir);  // the number is the version of the layout
+  setenv(leases_variable, file, 0);
+  LeaseTable* table = map_leases(getenv(leases_variable));
+  if (table == nullptr) unsetenv(leases_variable);
+  return table;
+}
+
 bool prepare(Guard& guard, const char* dir) {
+  guard.leases = open_leases(dir);
   snprintf(guard.page_file, sizeof guard.page_file, "%s/guard.page", dir);
   snprintf(guard.crashes, sizeof guard.crashes, "%s/%s", dir, crashes_file);
   // Always creates a new file. If the previous guard died, its shoald may still write to the old

@@ -8,10 +8,12 @@
 
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <sstream>
 
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
+#include "node/guard/lease_table.hpp"
 #include "node/guard/page.hpp"
 
 namespace shoal::guard {
@@ -128,29 +130,87 @@ TEST_F(Guarded, a_child_that_fails_immediately_is_restarted_with_backoff) {
   EXPECT_EQ(deaths()[0].value, 5);
 }
 
-TEST_F(Guarded, lease_bound_cgroups_are_killed_when_the_deadline_passes) {
-  std::string cgroup = "/sys/fs/cgroup/freezer/shoal-guard-test-" + std::to_string(getpid());
-  std::error_code error;
-  if (!std::filesystem::create_directory(cgroup, error)) GTEST_SKIP() << "no freezer cgroups here";
-  guard("live");
-  ASSERT_EQ(starts(1).size(), 1u);
-  Page* page = map_page((dir_ + "/guard.page").c_str(), false);
-  ASSERT_NE(page, nullptr);
-  pid_t bound = fork();
-  if (bound == 0) {
-    for (;;) pause();
+// A guard with one lease-bound pod, whose only process is a child of the test.
+class Fenced : public Guarded {
+ protected:
+  void SetUp() override {
+    Guarded::SetUp();
+    const bool v1 = std::filesystem::exists("/sys/fs/cgroup/pids");
+    root_ = std::string("/sys/fs/cgroup/") + (v1 ? "pids/" : "") + "shoal-guard-test-" +
+            std::to_string(getpid());
+    root_ += "-" + std::to_string(boot_now_ns());  // the fence of the last test may still run
+    std::error_code error;
+    ASSERT_TRUE(std::filesystem::create_directories(root_ + "/lease-bound/pod/app", error))
+        << "this test needs root and cgroups";
+    for (const char* parent : {"", "/lease-bound"})
+      std::ofstream(root_ + parent + "/cgroup.subtree_control") << "+pids";
+    guard("live");
+    ASSERT_EQ(starts(1).size(), 1u);
+    table_ = map_leases((dir_ + "/leases-1").c_str());
+    ASSERT_TRUE(table_ && table_->grant("pod", INT64_MAX, 0) &&
+                table_->set_folder(root_ + "/lease-bound"));
+    for (pod_ = fork(); pod_ == 0;) pause();
+    std::ofstream(root_ + "/lease-bound/pod/app/cgroup.procs") << pod_;
+    ASSERT_TRUE(soon([&] { return table_->fence_pid > 0; }));
   }
-  std::ofstream(cgroup + "/cgroup.procs") << bound << std::flush;
-  ASSERT_TRUE(page->add_cgroup(cgroup));
-  page->fencing_deadline_ns = boot_now_ns() + 200'000'000;
-  int64_t deadline = page->fencing_deadline_ns;
-  kill(starts()[0].pid, SIGSTOP);
-  int status = 0;
-  waitpid(bound, &status, 0);
-  EXPECT_EQ(WTERMSIG(status), SIGKILL);
-  EXPECT_GE(boot_now_ns(), deadline);
-  kill(starts()[0].pid, SIGCONT);
-  std::filesystem::remove(cgroup);
+  void TearDown() override {
+    if (table_) table_->leases[0].deadline_ns = 0;
+    if (pod_ > 0) kill(pod_, SIGKILL), waitpid(pod_, nullptr, 0);
+    Guarded::TearDown();
+    for (const char* folder : {"/lease-bound/pod/app", "/lease-bound/pod", "/lease-bound", ""})
+      rmdir((root_ + folder).c_str());
+  }
+  static bool soon(const std::function<bool()>& condition) {
+    for (int i = 0; i < 3000; ++i, usleep(10'000))
+      if (condition()) return true;
+    return false;
+  }
+  void expect_kill_at_deadline() {
+    const int64_t deadline = table_->leases[0].deadline_ns = boot_now_ns() + 200'000'000;
+    ASSERT_TRUE(soon([&] { return waitpid(pod_, nullptr, WNOHANG) == pod_; }));
+    pod_ = 0;
+    EXPECT_GE(boot_now_ns(), deadline);
+  }
+  std::string process_limit() const {
+    std::string limit;
+    std::ifstream(root_ + "/lease-bound/pod/pids.max") >> limit;
+    return limit;
+  }
+  std::string root_;
+  LeaseTable* table_ = nullptr;
+  pid_t pod_ = 0;
+};
+
+TEST_F(Fenced, a_pod_cannot_start_processes_between_two_leases) {
+  expect_kill_at_deadline();
+  EXPECT_EQ(process_limit(), "0");
+  EXPECT_TRUE(soon([&] { return table_->fence_pid == 0; }));
+  table_->grant("pod", INT64_MAX, 0);
+  EXPECT_TRUE(soon([&] { return process_limit() == "max"; }));
+}
+
+TEST_F(Fenced, a_lease_expires_after_the_guard_has_ended) {
+  kill(guard_, SIGTERM), end();
+  expect_kill_at_deadline();
+}
+
+TEST_F(Fenced, the_guard_enforces_leases_itself_and_replaces_a_killed_fence) {
+  const pid_t first = table_->fence_pid;
+  kill(first, SIGKILL);
+  pid_t second = 0;
+  ASSERT_TRUE(soon([&] { return (second = table_->fence_pid) > 0 && second != first; }));
+  kill(second, SIGSTOP);
+  expect_kill_at_deadline();
+  kill(second, SIGKILL);
+}
+
+TEST_F(Guarded, leases_do_not_survive_a_reboot) {
+  const std::string file = dir_ + "/leases";
+  LeaseTable* table = map_leases(file.c_str());
+  table->grant("pod", 100, 0);
+  EXPECT_EQ(map_leases(file.c_str())->deadline_of("pod"), 100);
+  table->boot_id[0] = 'x';
+  EXPECT_EQ(map_leases(file.c_str())->deadline_of("pod"), 0);
 }
 
 TEST(Decide, only_repeated_fast_deaths_are_held_back) {
@@ -174,15 +234,20 @@ TEST(Decide, a_spin_needs_a_still_heart_and_an_old_message) {
   EXPECT_TRUE(spins(watch, 2, 9000, 9700, 100));
 }
 
-TEST(GuardPage, cgroups_come_and_go_within_bounds) {
+TEST(LeaseTable, only_expired_leases_make_room) {
+  static LeaseTable table{};
+  EXPECT_FALSE(table.set_folder("/sys/fs/cgroup/system.slice"));
+  EXPECT_FALSE(table.grant(std::string(100, 'x'), 100, 0));
+  for (uint32_t i = 0; i < leases_max; ++i) EXPECT_TRUE(table.grant(std::to_string(i), 100 + i, 0));
+  EXPECT_FALSE(table.grant("more", 500, 99));
+  EXPECT_TRUE(table.grant("more", 500, 100));
+  EXPECT_TRUE(table.grant("more", 400, 100));
+  EXPECT_EQ(table.deadline_of("more"), 500);
+  EXPECT_EQ(table.deadline_of("0"), 0);
+}
+
+TEST(GuardPage, a_long_path_keeps_its_end) {
   static Page page{};
-  EXPECT_FALSE(page.add_cgroup(std::string(cgroup_bytes_max, 'x')));
-  for (uint32_t i = 0; i < cgroups_max; ++i) EXPECT_TRUE(page.add_cgroup("/c" + std::to_string(i)));
-  EXPECT_FALSE(page.add_cgroup("/more"));
-  page.remove_cgroup("/c0");
-  page.remove_cgroup("/unknown");
-  EXPECT_EQ(page.cgroup_count.load(), cgroups_max - 1);
-  EXPECT_STREQ(page.cgroups[0], ("/c" + std::to_string(cgroups_max - 1)).c_str());
   page.slots[0].begin(std::string(500, 'a') + "/end", 1, 2);
   EXPECT_EQ(std::string_view(page.slots[0].actor).size(), actor_bytes_max - 1);
   EXPECT_TRUE(std::string_view(page.slots[0].actor).ends_with("/end"));

@@ -7,8 +7,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <algorithm>
-
 namespace shoal::guard {
 
 void Slot::begin(std::string_view path, uint64_t message, int64_t now_ns) {
@@ -18,27 +16,6 @@ void Slot::begin(std::string_view path, uint64_t message, int64_t now_ns) {
   actor[path.size()] = 0;
   message_id = message;
   since_ns.store(now_ns, std::memory_order_release);
-}
-
-bool Page::add_cgroup(std::string_view folder) {
-  uint32_t count = std::min(cgroup_count.load(), cgroups_max);
-  if (count == cgroups_max || folder.size() >= cgroup_bytes_max) return false;
-  memcpy(cgroups[count], folder.data(), folder.size());
-  cgroups[count][folder.size()] = 0;
-  cgroup_count.store(count + 1, std::memory_order_release);
-  return true;
-}
-
-void Page::remove_cgroup(std::string_view folder) {
-  uint32_t count = std::min(cgroup_count.load(), cgroups_max);
-  for (uint32_t i = 0; i < count; ++i) {
-    if (folder != std::string_view(cgroups[i], strnlen(cgroups[i], cgroup_bytes_max))) continue;
-    // A guard that reads the list at this moment may see the last cgroup twice, but never misses
-    // one.
-    memcpy(cgroups[i], cgroups[count - 1], cgroup_bytes_max);
-    cgroup_count.store(count - 1, std::memory_order_release);
-    return;
-  }
 }
 
 Page* map_page(const char* file, bool create) {

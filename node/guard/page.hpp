@@ -5,7 +5,7 @@
 // because shoald may have died during an update. They therefore limit counts and the length of
 // texts.
 //
-// Layout version 1. Times are CLOCK_BOOTTIME in nanoseconds.
+// Layout version 2. Times are CLOCK_BOOTTIME in nanoseconds.
 
 #include <atomic>
 #include <cstdint>
@@ -14,12 +14,10 @@
 namespace shoal::guard {
 
 inline constexpr uint32_t page_magic = 0x53474431;  // "SGD1"
-inline constexpr uint32_t page_version = 1;
+inline constexpr uint32_t page_version = 2;
 // One for each worker thread; further threads are not watched.
 inline constexpr uint32_t slots_max = 64;
-inline constexpr uint32_t cgroups_max = 128;  // for the lease-bound pods of a node
 inline constexpr size_t actor_bytes_max = 104;
-inline constexpr size_t cgroup_bytes_max = 256;
 
 // What one worker thread is doing. Only that thread writes it.
 struct Slot {
@@ -38,18 +36,9 @@ struct Page {
   std::atomic<uint32_t> incarnation;  // number of the current shoald, counted by the guard from 1
   std::atomic<uint32_t> reserved;
   std::atomic<uint64_t> heartbeat;  // incremented by shoald; 0: the watchdog is off
-  // After this time the guard kills the cgroups below; 0: no deadline.
-  std::atomic<int64_t> fencing_deadline_ns;
-  std::atomic<uint32_t> cgroup_count;
-  // Absolute paths of cgroup folders, each ending with a zero byte.
-  char cgroups[cgroups_max][cgroup_bytes_max];
   Slot slots[slots_max];
 
   void beat() { heartbeat.fetch_add(1, std::memory_order_relaxed); }
-  // Adds the cgroup folder of a lease-bound pod. Returns false if the page is full or the path is
-  // too long. add_cgroup() and remove_cgroup() must not be called concurrently.
-  bool add_cgroup(std::string_view folder);
-  void remove_cgroup(std::string_view folder);
 };
 
 static_assert(std::atomic<int64_t>::is_always_lock_free);

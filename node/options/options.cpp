@@ -166,6 +166,8 @@ po::options_description described() {
       "how long pods tolerate a node that is not ready (default: 3)")(
       "default-unreachable-toleration-seconds", po::value<int64_t>(),
       "how long pods tolerate a node that cannot be reached (default: 3)")(
+      "lease-bound-statefulsets", po::bool_switch(),
+      "new pods of StatefulSets never run twice; set it on all nodes")(
       "scrub-interval-seconds", po::value<int64_t>(),
       "between two passes over this node's disk to look for damage (default: 86400; 0: never)")(
       "history-seconds", po::value<int64_t>(),
@@ -471,6 +473,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.dev = given["dev"].as<bool>();
   o.witness = given["witness"].as<bool>();
   o.edge = given["edge"].as<bool>();
+  o.lease_bound_statefulsets = given["lease-bound-statefulsets"].as<bool>();
   o.disk_faults = given["disk-faults"].as<bool>();
   o.no_guard = given["no-guard"].as<bool>();
   o.api_only = given["api-only"].as<bool>();

@@ -54,6 +54,7 @@ struct Options {
   uint32_t simulated_nodes = 0;            // additional nodes that this process simulates
   bool witness = false;                    // only votes in Raft: no state, no API, no pods
   bool edge = false;                       // never gets a replica
+  bool lease_bound_statefulsets = false;   // new pods of StatefulSets are lease-bound
   bool no_guard = false;                   // run without shoal-guard, which restarts this program
   std::string scheduler_config;            // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers

@@ -169,6 +169,9 @@ void Shim::on_sandbox(const Asker& from, const std::string& payload) {
     if (pod_.isolation == Isolation::root && !make_sandbox(spec, pod_.namespaces, error))
       return answer(from, AnswerCode::internal, "cannot make the pod's sandbox: " + error);
     if (pod_.layout.version == CgroupVersion::none) spec.cgroup_parent.clear();
+    // The guard can keep containers from starting only if the pod's cgroup exists before them.
+    if (!spec.cgroup_parent.empty())
+      make_cgroup(pod_.layout, pod_cgroup(spec.cgroup_parent, spec.uid), {}, error);
     pod_.sandbox = std::move(spec);
     created_ = wall_now();
     has_sandbox_ = true;

@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "actors/controllers/lease_expiry.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {
-
-constexpr std::string_view lease_bound_annotation = "shoal.dev/lease-bound";
 
 bool concerns_pods(const core::Node& node) {
   auto readiness = readiness_of(node);
@@ -53,20 +52,16 @@ struct Look {
   std::optional<WallTime> leaves_at(const core::Pod& pod) const {
     bool going = !pod.metadata.deletionTimestamp.is_zero();
     if (!going) return must_leave_at(pod.spec.tolerations, timed);
-    if (readiness != Readiness::lost || is_lease_bound(pod)) return {};
+    if (readiness != Readiness::lost) return {};
     const auto grace = pod.metadata.deletionGracePeriodSeconds.value_or(0);
     if (grace == 0) return {};
     const auto asked = wall_of(pod.metadata.deletionTimestamp) - std::chrono::seconds(grace);
     return times.stamped("deletion of " + pod.metadata.uid, asked) + std::chrono::seconds(grace);
   }
-  static bool is_lease_bound(const core::Pod& pod) {
-    const auto* value = pod.metadata.annotations.get(lease_bound_annotation);
-    return value && *value == "true";
-  }
 
   void evict(const core::Pod& pod) {
     auto operation = objects::remove_of(pod);
-    if (readiness == Readiness::lost && !is_lease_bound(pod)) operation.grace_s = 0;
+    if (readiness == Readiness::lost) operation.grace_s = 0;
     plan.units.push_back(objects::unit_of(
         std::move(operation), "evict " + pod.metadata.name + " from " + node.metadata.name));
   }
@@ -83,8 +78,10 @@ struct Look {
                                           pod.metadata.name + " is not ready: its node is not"));
   }
 
-  void pod(const core::Pod& pod) {
+  void pod(const core::Pod& pod, const Inputs& inputs) {
     auto leaves = leaves_at(pod);
+    if (readiness == Readiness::lost && core::is_lease_bound(pod))
+      return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
     mark_not_ready(pod);
     if (leaves) look_again_at(*leaves);
@@ -143,7 +140,7 @@ objects::Plan NodeLifecycleController::reconcile(const Observed& observed, const
       look.look_again_at(inputs.now);
       break;
     }
-    look.pod(*pod);
+    look.pod(*pod, inputs);
   }
   return std::move(look.plan);
 }

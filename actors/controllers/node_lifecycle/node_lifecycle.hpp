@@ -7,9 +7,7 @@
 //   the node is alive, it stops the pod gracefully. If the node was declared dead, the pod object
 //   is deleted at once, because the node's reports are refused anyway; its controller can then
 //   replace it.
-// - Lease-bound pods (shoal.dev/lease-bound) are never deleted at once, because nobody knows
-//   whether they still run on the unreachable node. As in Kubernetes, they remain until the node
-//   returns.
+// - A lease-bound pod on a dead node is deleted only after its lease has expired.
 //
 // Pods of deleted nodes are handled by pod_garbage. Pure.
 

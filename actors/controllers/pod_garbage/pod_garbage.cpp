@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/lease_expiry.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -62,6 +63,10 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
     Duration left = since + absent_node_grace - inputs.now;
     if (left > Duration(0)) {
       plan.look_again = std::min(plan.look_again.value_or(left), left);
+      continue;
+    }
+    if (core::is_lease_bound(*pod)) {
+      remove_after_lease(*pod, inputs.now, inputs, plan);
       continue;
     }
     auto operation = objects::remove_of(*pod);

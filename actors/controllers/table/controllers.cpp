@@ -28,8 +28,28 @@
 #include "actors/controllers/statefulset/statefulset.hpp"
 #include "actors/controllers/token_secret/token_secret.hpp"
 #include "actors/controllers/volume_protection/volume_protection.hpp"
+#include "schema/kinds/lease_bound.hpp"
 
 namespace shoal::controllers {
+namespace {
+
+struct LeaseBoundSetController : StatefulSetController {
+  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs) {
+    auto plan = StatefulSetController::reconcile(observed, inputs);
+    const std::string key(core::lease_bound_annotation);
+    for (auto& unit : plan.units) {
+      for (auto& operation : unit.operations) {
+        if (operation.verb != objects::Operation::Verb::create || !operation.object.is<core::Pod>())
+          continue;
+        auto& annotations = operation.object.as<core::Pod>().metadata.annotations;
+        if (!annotations.contains(key)) annotations[key] = "true";
+      }
+    }
+    return plan;
+  }
+};
+
+}  // namespace
 
 std::span<const ControllerRow> all_controllers() {
   static const std::vector<ControllerRow> rows = {
@@ -66,6 +86,16 @@ std::span<const ControllerRow> all_controllers() {
       row<VolumeProtectionController>(),
       // clang-format on
   };
+  return rows;
+}
+
+std::span<const ControllerRow> controllers_with_lease_bound_sets() {
+  static const auto rows = [] {
+    std::vector<ControllerRow> all(all_controllers().begin(), all_controllers().end());
+    for (auto& each : all)
+      if (each.name == StatefulSetController::name) each = row<LeaseBoundSetController>();
+    return all;
+  }();
   return rows;
 }
 

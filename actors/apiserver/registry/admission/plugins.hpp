@@ -52,6 +52,7 @@ Status apply_runtime_class(AdmissionRequest& request);
 Status check_overhead(AdmissionRequest& request);
 // topology_labels.cpp
 Status add_topology_labels(AdmissionRequest& request);
+Status check_lease_bound(AdmissionRequest& request);
 // mutating_policies.cpp
 Status apply_mutating_policies(AdmissionRequest& request);
 // validating_policies.cpp

@@ -1,0 +1,44 @@
+#include "actors/controllers/lease_expiry.hpp"
+
+#include <algorithm>
+
+#include "actors/objects/operation.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+objects::Unit suspend_lease(core::Pod pod, WallTime now) {
+  auto& all = pod.status.conditions;
+  auto ready =
+      std::find_if(all.begin(), all.end(), [](const auto& c) { return c.type == "Ready"; });
+  if (ready == all.end()) ready = all.emplace(all.end());
+  if (ready->status != "False")
+    ready->lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
+  ready->type = "Ready";
+  ready->status = "False";
+  ready->reason = core::lease_suspended_reason;
+  const std::string why = "suspend the lease of " + pod.metadata.name;
+  return objects::unit_of(objects::update_status_of(std::move(pod)), why);
+}
+
+}  // namespace
+
+void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, const Inputs& inputs,
+                        objects::Plan& plan) {
+  const auto& metadata = pod.metadata;
+  if (!core::is_lease_suspended(pod)) return plan.units.push_back(suspend_lease(pod, inputs.now));
+  if (!leaves || metadata.deletionGracePeriodSeconds == 0) return;
+  const WallTime expired =
+      inputs.times->seen("lease of " + metadata.uid + " " + metadata.resourceVersion) +
+      core::pod_lease_duration + core::pod_lease_margin;
+  if (const Duration left = std::max(*leaves, expired) - inputs.now; left > Duration::zero()) {
+    plan.look_again = std::min(plan.look_again.value_or(left), left);
+    return;
+  }
+  auto removal = objects::remove_unchanged(objects::View::kind_of<core::Pod>(), metadata);
+  removal.grace_s = 0;
+  plan.units.push_back(
+      objects::unit_of(std::move(removal), "the lease of " + metadata.name + " has expired"));
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,116 @@
+"""A lease-bound pod never runs twice, whatever happens to its node.
+
+    fencing_test.py SHOAL-BINARY
+
+Each fault hits a node of its own, all at the same time. Every node runs a StatefulSet whose pod writes its uid into a
+file of this machine, again and again. If two pods ran at the same time, their uids would alternate.
+"""
+import itertools
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import tempfile
+
+import api
+import local_nodes
+from local_nodes import PODS
+
+SETS = "/apis/apps/v1/namespaces/default/statefulsets"
+ANNOTATION = "shoal.dev/lease-bound"
+MERGE = "application/merge-patch+json"
+# n1 to n3 have replicas; the others are edge nodes. The pods of n1 and n2 must survive.
+FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6"}
+SURVIVORS = {"restarted": "n1", "new-guard": "n2"}
+
+
+class Fencing(local_nodes.LocalNodes):
+    def create_set(self, name, node, annotations=None, **spec):
+        script = f"while :; do echo $POD >> /out/{name}; sleep 0.1; done"
+        preferred = {"weight": 100, "preference": {"matchExpressions": [
+            {"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}}
+        self.links["n1"].call("POST", SETS, {"metadata": {"name": name}, "spec": {
+            "selector": {"matchLabels": {"app": name}},
+            "template": {"metadata": {"labels": {"app": name}, "annotations": annotations or {}}, "spec": {
+                "affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [preferred]}},
+                "volumes": [{"name": "out", "hostPath": {"path": str(self.out)}}], **spec,
+                "containers": [{"name": "app", "image": "host", "command": ["sh", "-c", script],
+                                "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.uid"}}}],
+                                "volumeMounts": [{"name": "out", "mountPath": "/out"}]}]}}}})
+
+    def runs(self, name):
+        """The number of lines that each writer has added in a row."""
+        file = self.out / name
+        return [len(list(lines)) for _, lines in itertools.groupby(file.read_text().split() if file.exists() else [])]
+
+    def pod(self, name):
+        return self.until(f"{name} is read", lambda: self.links["n1"].get(f"{PODS}/{name}-0"))
+
+    def restarts(self, name):
+        return self.pod(name)["status"]["containerStatuses"][0]["restartCount"]
+
+    def set_port(self, node, state):
+        subprocess.run(["ip", "-n", f"shoal-{self.name}-switch", "link", "set", f"p{node[1:]}", state], check=True)
+
+    def start_pods(self):
+        self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
+        self.addCleanup(shutil.rmtree, self.out)
+        self.up("--nodes", 6, "--edge-nodes", 3, "--", "--lease-bound-statefulsets")
+        self.until("three nodes vote", lambda: [node["role"] for node in self.nodes().values()].count("Voter") == 2)
+        for node in self.links:
+            self.until(f"{node} is ready", lambda: self.is_ready(node, at="n1"))
+        for name, node in {**FENCED, **SURVIVORS}.items():
+            self.create_set(name, node)
+        self.create_set("unfenced", "n3", {ANNOTATION: "false"})
+        self.create_set("staying", "n3", {ANNOTATION: "true"}, tolerations=[{"operator": "Exists"}])
+        for name, node in {**FENCED, **SURVIVORS, "unfenced": "n3", "staying": "n3"}.items():
+            self.until(f"{name} runs", lambda: self.runs(name))
+            self.assertEqual(self.pod(name)["spec"]["nodeName"], node)
+
+    def check_annotation_is_validated(self):
+        for path, value in (("cut-0", None), ("unfenced-0", "true")):
+            with self.assertRaisesRegex(api.Refused, "cannot be changed"):
+                self.links["n1"].call("PATCH", f"{PODS}/{path}", {"metadata": {"annotations": {ANNOTATION: value}}}, MERGE)
+        with self.assertRaisesRegex(api.Refused, "lease-bound must be"):
+            self.links["n1"].call("POST", PODS, {"metadata": {"name": "wrong", "annotations": {ANNOTATION: "yes"}},
+                                                 "spec": {"containers": [{"name": "app", "image": "host"}]}})
+
+    def test_pods_never_run_twice(self):
+        self.start_pods()
+        self.check_annotation_is_validated()
+        nodes = self.nodes()
+        for node, which in (("n1", "pid"), ("n2", "guard_pid")):
+            starts = self.log(node).count("event=serving")
+            os.kill(nodes[node][which], signal.SIGKILL)
+            self.until(f"{node} has restarted", lambda: self.log(node).count("event=serving") > starts)
+        killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
+        stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
+        self.set_port("n3", "down")
+        self.set_port("n4", "down")  # its guard may take it for spinning and replace it
+        for pid in stopped + killed:
+            os.kill(pid, signal.SIGSTOP)
+        for pid in killed:
+            os.kill(pid, signal.SIGKILL)
+        for name in FENCED:
+            self.until(f"{name} is replaced", lambda: sum(self.runs(name)[1:]) >= 5)
+        self.until("a pod without a lease does run twice", lambda: len(self.runs("unfenced")) > 2)
+
+        written = self.runs("staying")
+        self.set_port("n3", "up")
+        self.set_port("n4", "up")
+        for pid in filter(api.process_runs, stopped):
+            os.kill(pid, signal.SIGCONT)
+        self.must("start", "--node", "n6")
+        for node in FENCED.values():
+            self.until(f"{node} is back", lambda: self.is_ready(node, at=node))
+        self.until("a pod that was not replaced starts again",
+                   lambda: self.restarts("staying") > 0 and self.runs("staying") > written)
+        for name in FENCED:
+            self.assertEqual(len(self.runs(name)), 2, name)
+        for name in SURVIVORS:
+            self.assertEqual((len(self.runs(name)), self.restarts(name)), (1, 0), name)
+
+
+if __name__ == "__main__":
+    local_nodes.main()

@@ -1,0 +1,32 @@
+#pragma once
+// LeaseActor renews the leases of this node's lease-bound pods. It notes the time, waits until the
+// local state is confirmed as current by the leader, and then grants a lease from the noted time to
+// each pod that may have one. A node without such pods does not ask the leader.
+
+#include "actors/objects/view.hpp"
+#include "node/fencing/pod_leases.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::node {
+
+struct LeaseSetup {
+  NodeName node;
+  std::function<objects::View()> view;
+  std::function<void(Reply<Done>)> catch_up;  // as in AgentSetup
+  std::shared_ptr<PodLeases> leases;
+};
+
+struct RenewLeases {};
+
+class LeaseActor final : public Actor<LeaseActor, RenewLeases> {
+ public:
+  LeaseActor(Context& context, LeaseSetup setup) : Actor(context), setup_(std::move(setup)) {}
+  Status start() override;
+  void on(const RenewLeases&);
+
+ private:
+  std::vector<Uid> renewable_pods() const;
+  LeaseSetup setup_;
+};
+
+}  // namespace shoal::node

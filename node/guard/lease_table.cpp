@@ -1,0 +1,85 @@
+#include "node/guard/lease_table.hpp"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+namespace shoal::guard {
+namespace {
+
+template <size_t size>
+std::string_view text_in(const char (&field)[size]) {
+  return {field, strnlen(field, size - 1)};
+}
+
+template <size_t size>
+bool put_text(char (&field)[size], std::string_view text) {
+  if (text.size() >= size) return false;
+  memset(field, 0, size);
+  memcpy(field, text.data(), text.size());
+  return true;
+}
+
+}  // namespace
+
+std::string_view LeaseTable::folder() const {
+  const auto path = text_in(folder_text);
+  return path.starts_with("/sys/fs/cgroup/") && path.ends_with("/lease-bound") ? path : "";
+}
+
+bool LeaseTable::set_folder(std::string_view path) {
+  return put_text(folder_text, path) && !folder().empty();
+}
+
+bool LeaseTable::grant(std::string_view pod, int64_t deadline_ns, int64_t now_ns) {
+  Lease* unused = nullptr;
+  for (Lease& lease : leases) {
+    if (text_in(lease.pod) == pod) {
+      if (deadline_ns > lease.deadline_ns) lease.deadline_ns = deadline_ns;
+      return true;
+    }
+    if (!unused && lease.deadline_ns <= now_ns) unused = &lease;
+  }
+  if (!unused || !put_text(unused->pod, pod)) return false;
+  unused->deadline_ns = deadline_ns;
+  return true;
+}
+
+// The deadline is read before the uid and written after it, so a pod never gets the lease of the
+// next user of its place.
+int64_t LeaseTable::deadline_of(std::string_view pod) const {
+  for (const Lease& lease : leases)
+    if (const int64_t deadline = lease.deadline_ns; text_in(lease.pod) == pod) return deadline;
+  return 0;
+}
+
+uint32_t LeaseTable::count_valid(int64_t now_ns) const {
+  uint32_t count = 0;
+  for (const Lease& lease : leases) count += lease.deadline_ns > now_ns;
+  return count;
+}
+
+LeaseTable* map_leases(const char* file) {
+  char boot_id[sizeof LeaseTable::boot_id] = {};
+  int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return nullptr;
+  const bool known = read(fd, boot_id, sizeof boot_id - 1) > 0;
+  close(fd);
+  fd = known ? open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
+  if (fd < 0) return nullptr;
+  // Without allocated blocks, a write would raise SIGBUS when the disk is full.
+  void* memory = posix_fallocate(fd, 0, sizeof(LeaseTable)) == 0
+                     ? mmap(nullptr, sizeof(LeaseTable), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0)
+                     : MAP_FAILED;
+  close(fd);
+  if (memory == MAP_FAILED) return nullptr;
+  auto* table = static_cast<LeaseTable*>(memory);
+  if (text_in(table->boot_id) != text_in(boot_id)) {
+    memset(memory, 0, sizeof(LeaseTable));
+    put_text(table->boot_id, text_in(boot_id));
+  }
+  return table;
+}
+
+}  // namespace shoal::guard
