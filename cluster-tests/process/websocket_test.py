@@ -4,6 +4,7 @@
 """
 import base64
 import json
+import re
 import ssl
 
 import websocket
@@ -61,6 +62,10 @@ class WebSockets(group.Group):
             socket = self.connect(path, subprotocols=[name])
             self.assertEqual(socket.recv(), first)
             self.assertEqual(socket.recv_data()[0], websocket.ABNF.OPCODE_CLOSE)
+        # A quiet log opens at once, and a reader that has left does not keep its place.
+        self.connect(path + "?follow=1").shutdown()
+        self.await_true("the reader is gone", lambda: re.search(
+            r'(?m)^apiserver_longrunning_requests.*subresource="log".* 0$', self.link("n2").get("/metrics")))
 
 
 if __name__ == "__main__":

@@ -36,9 +36,12 @@ struct Session {
 
 enum class Handover : uint8_t { complete, reader_busy, reader_gone };
 
-// In pieces, so that a long tail waits for its reader like everything else.
+// In pieces, so that a long tail waits for its reader like everything else. While a log is quiet,
+// an empty piece starts the response and finds out whether the reader is still there.
 Handover deliver(Session& session) {
   std::string& text = session.text_out;
+  if (text.empty() && session.pause > Duration::zero() && !session.ask->sink({}))
+    return Handover::reader_gone;
   while (session.handed_over < text.size()) {
     if (session.ask->ready && !session.ask->ready()) return Handover::reader_busy;
     std::string piece = text.substr(session.handed_over, log_piece_bytes_max);

@@ -29,7 +29,7 @@ struct LogStream {
   }
   bool write(std::string text) {
     start();
-    return exchange->write(Bytes::copy(text));
+    return text.empty() ? !exchange->closed() : exchange->write(Bytes::copy(text));
   }
   void end(const Status& status) {
     if (!status.ok() && !started) return api::respond(*exchange, api::status_answer(status, {}));
