@@ -14,7 +14,8 @@ namespace shoal::http {
 namespace {
 
 constexpr size_t unsent_input_bytes_max = 256 * 1024;
-constexpr size_t proxy_servers_max = 64;  // above this, servers without requests are forgotten
+constexpr size_t own_requests_reserved = 256;  // so that clients cannot make send() fail
+constexpr size_t proxy_servers_max = 64;       // above this, servers without requests are forgotten
 
 // Removes the headers that describe one connection and not the message (RFC 9110, 7.6.1).
 Headers end_to_end(const Headers& headers, bool upgrades) {
@@ -183,10 +184,10 @@ class Proxy::Impl {
   // Starts a request, and calls `release` when it has ended.
   using Job = std::function<void(Client& server, std::function<void()> release)>;
 
-  Status submit(ClientOptions options, Job job) {
+  Status submit(size_t sessions_max, ClientOptions options, Job job) {
     std::lock_guard lock(mutex_);
     if (closed_) return {Code::unavailable, "this node is shutting down"};
-    if (sessions_ >= proxy_sessions_max)
+    if (sessions_ >= sessions_max)
       return {Code::too_many_requests, "this node forwards too many requests; try again"};
     if (!std::exchange(started_, true)) loop->run_in_thread("http-proxy");
     ++sessions_;
@@ -255,22 +256,24 @@ void Proxy::close() {
 void Proxy::forward(ClientOptions server, ClientRequest request, std::shared_ptr<Exchange> client,
                     std::function<void(const Status&)> on_unreachable) {
   auto session = std::make_shared<ProxySession>(impl_->loop, std::move(client), on_unreachable);
-  const Status accepted = impl_->submit(
-      std::move(server), [session, request = std::move(request)](Client& to, auto release) {
-        session->run(to, request, std::move(release));
-      });
+  const Status accepted =
+      impl_->submit(proxy_sessions_max, std::move(server),
+                    [session, request = std::move(request)](Client& to, auto release) {
+                      session->run(to, request, std::move(release));
+                    });
   if (!accepted.ok()) on_unreachable(accepted);
 }
 
 void Proxy::send(ClientOptions server, ClientRequest request,
                  std::function<void(Result<Response>)> done) {
-  const Status accepted = impl_->submit(
-      std::move(server), [done, request = std::move(request)](Client& to, auto release) {
-        (void)to.send(request, [done, release](Result<Response> response) {
-          release();
-          done(std::move(response));
-        });
-      });
+  const Status accepted =
+      impl_->submit(proxy_sessions_max + own_requests_reserved, std::move(server),
+                    [done, request = std::move(request)](Client& to, auto release) {
+                      (void)to.send(request, [done, release](Result<Response> response) {
+                        release();
+                        done(std::move(response));
+                      });
+                    });
   if (!accepted.ok()) done(accepted);
 }
 
