@@ -5,3 +5,7 @@ foreach(topic fields images kills)
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(container_${topic} PROPERTIES TIMEOUT 1200)
 endforeach()
+# Only Debian's own interpreter finds the package python3-websocket.
+add_test(NAME container_streams COMMAND /usr/bin/python3 -B streams_test.py $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(container_streams PROPERTIES TIMEOUT 1200)

@@ -50,8 +50,8 @@ class ContainerTest(unittest.TestCase):
         return self.cluster.wait_container(name, lambda c: c["state"]["terminated"])["state"]["terminated"]
 
 
-def main(prefix, flags=()):
-    with ContainerCluster(sys.argv.pop(1), prefix, flags=flags) as cluster:
+def main(prefix, flags=(), nodes=1):
+    with ContainerCluster(sys.argv.pop(1), prefix, nodes, flags) as cluster:
         ContainerTest.cluster = cluster
         passed = unittest.main(exit=False).result.wasSuccessful()
         for log in () if passed else ("shoald.log", "containerd.log"):

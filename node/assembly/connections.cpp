@@ -6,6 +6,24 @@
 #include "node/assembly/node.hpp"
 
 namespace shoal::node {
+namespace {
+
+runtime::StreamRequest stream_request(const api::PodSession& session) {
+  using Type = api::PodSession::Type;
+  using Verb = runtime::StreamRequest::Verb;
+  return {.verb = session.type == Type::exec     ? Verb::exec
+                  : session.type == Type::attach ? Verb::attach
+                                                 : Verb::port_forward,
+          .container = {session.pod_uid, session.container, session.attempt},
+          .command = session.command,
+          .in = session.input,
+          .out = session.output,
+          .err = session.errors,
+          .tty = session.terminal,
+          .ports = {session.ports.begin(), session.ports.end()}};
+}
+
+}  // namespace
 
 void Node::connect(const api::Call& call, const api::Connection& connection,
                    std::shared_ptr<http::Exchange> exchange) {
@@ -16,10 +34,11 @@ void Node::connect(const api::Call& call, const api::Connection& connection,
   if (!runtime)
     return pass_on(session.node, streams::request_for_node(*call.request, session),
                    "error dialing backend", std::move(exchange));
-  const Status refused{Code::method_not_allowed,
-                       "the " + runtime->capabilities().name +
-                           " runtime does not support exec, attach and port-forward"};
-  api::respond(*exchange, api::status_answer(refused, {}));
+  runtime->stream_url(stream_request(session), [proxy = proxy_, request = call.request, session,
+                                                exchange](const Result<std::string>& url) {
+    if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
+    streams::connect_to_runtime(*proxy, *url, *request, session, exchange);
+  });
 }
 
 }  // namespace shoal::node

@@ -1,0 +1,180 @@
+"""kubectl exec, cp, attach, port-forward, debug and top, through a node that does not run the pod.
+
+    streams_test.py SHOAL-BINARY [NAMES OF TESTS]
+"""
+import base64
+import fcntl
+import hashlib
+import http.client
+import json
+import os
+import pty
+import re
+import signal
+import struct
+import subprocess
+import termios
+import threading
+import time
+
+import websocket
+
+from suite import ContainerTest, main
+from api import pids_of
+from containers import BUSYBOX, DEFAULT, PODS, ROOT, WAIT_S, pod, until
+
+SERVER = "echo started; head -c 8000000 /dev/urandom > /tmp/big; exec httpd -f -p 127.0.0.1:80 -h /tmp"
+PROTOCOLS = {"WebSocket": "true", "SPDY": "false"}
+
+
+class Streams(ContainerTest):
+    @classmethod
+    def setUpClass(cls):
+        def roles():
+            items = cls.cluster.api.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]
+            return sorted((item["status"].get("role", ""), item["metadata"]["name"]) for item in items)
+
+        found = until("three voters", roles, lambda all: [role for role, _ in all] == ["Follower", "Follower", "Leader"])
+        cls.entry, cls.host, cls.leader = (name for _, name in found)
+        probe = {"exec": {"command": ["wget", "--spider", "127.0.0.1/big"]}, "periodSeconds": 2, "timeoutSeconds": 60}
+        cls.cluster.create(pod("far", SERVER, {"startupProbe": {**probe, "failureThreshold": 99}}, nodeName=cls.host))
+        cls.cluster.wait_ready("far")
+
+    @classmethod
+    def tearDownClass(cls):
+        """A node is dead now, so the check for remains of pods is left to the other files."""
+
+    def start(self, *words, protocol="WebSocket", **files):
+        cluster = self.cluster
+        process = subprocess.Popen(
+            [ROOT / "tools/kubectl", "--kubeconfig", cluster.kubeconfig, "--cache-dir", cluster.folder / "kubectl",
+             "--context", f"{cluster.name}-{self.entry}", *words],
+            **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **files},
+            env={**os.environ, "KUBECTL_REMOTE_COMMAND_WEBSOCKETS": PROTOCOLS[protocol],
+                 "KUBECTL_PORT_FORWARD_WEBSOCKETS": PROTOCOLS[protocol]})
+        limit = threading.Timer(WAIT_S, process.kill)
+        limit.start()
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.kill)
+        self.addCleanup(limit.cancel)
+        return process
+
+    def run_kubectl(self, *words, given=b"", **options):
+        process = self.start(*words, **options)
+        output, errors = process.communicate(given)
+        self.assertEqual(process.returncode, 0, errors)
+        return output
+
+    def assert_protocol(self, protocol, log):
+        """kubectl silently falls back to SPDY, with POST, if a WebSocket fails."""
+        methods = re.findall(rb'verb="(\w+)" .*status="101', log)
+        self.assertEqual(methods, [b"GET" if protocol == "WebSocket" else b"POST"], log)
+
+    def assert_echoes(self, process):
+        process.stdin.write(b"echo\n")
+        process.stdin.flush()
+        self.assertEqual(process.stdout.readline(), b"echo\n")
+
+    def test_exec_has_input_two_outputs_and_an_exit_code(self):
+        data = os.urandom(8_000_000)
+        for protocol in PROTOCOLS:
+            process = self.start("exec", "-v6", "-i", "far", "--", "sh", "-c", "cat; echo a b >&2; exit 3", protocol=protocol)
+            output, errors = process.communicate(data)
+            self.assertEqual(process.returncode, 3, errors)
+            self.assertTrue(output == data)
+            self.assertIn(b"a b\n", errors)
+            self.assert_protocol(protocol, errors)
+        self.assertIn(b"not found", self.start("exec", "far", "--", "missing").communicate()[1])
+
+    def test_a_terminal_follows_the_size_of_the_window(self):
+        ours, theirs = pty.openpty()
+        script = 'for size in "30 90" "40 99"; do until [ "$(stty size)" = "$size" ]; do sleep 0.1; done; echo is $size; done'
+        fcntl.ioctl(ours, termios.TIOCSWINSZ, struct.pack("4H", 30, 90, 0, 0))
+        process = self.start("exec", "-it", "far", "--", "sh", "-c", script, stdin=theirs, stdout=theirs)
+        os.close(theirs)
+        with open(ours) as terminal:
+            next(line for line in terminal if "is 30 90" in line)
+            fcntl.ioctl(ours, termios.TIOCSWINSZ, struct.pack("4H", 40, 99, 0, 0))
+            process.send_signal(signal.SIGWINCH)
+            next(line for line in terminal if "is 40 99" in line)
+            self.assertEqual(process.wait(), 0)
+
+    def test_a_client_that_does_not_read_stops_the_command(self):
+        size = 100_000_000
+        process = self.start("exec", "far", "--", "sh", "-c", "dd if=/dev/zero bs=100000 count=1000; touch /tmp/done")
+        process.stdout.peek(1)
+        time.sleep(2)
+        self.assertNotIn(b"done", self.run_kubectl("exec", "far", "--", "ls", "/tmp"))
+        self.assertEqual(len(process.stdout.read()), size)
+
+    def test_cp_in_both_directions(self):
+        there, back = self.cluster.folder / "there", self.cluster.folder / "back"
+        there.write_bytes(os.urandom(3_000_000))
+        self.run_kubectl("cp", there, "far:/tmp/copy")
+        self.run_kubectl("cp", "far:/tmp/copy", back)
+        self.assertTrue(back.read_bytes() == there.read_bytes())
+
+    def test_attach_and_debug(self):
+        self.cluster.create(pod("cat", "exec cat", {"stdin": True}, nodeName=self.host))
+        self.cluster.wait_ready("cat")
+        self.assert_echoes(self.start("attach", "-qi", "cat"))
+        self.assert_echoes(self.start("debug", "-qi", "cat", "--profile=baseline", "--image", BUSYBOX, "--", "cat"))
+
+    def test_port_forward_reaches_the_loopback_of_the_pod(self):
+        expected = self.run_kubectl("exec", "far", "--", "md5sum", "/tmp/big").split()[0].decode()
+        for protocol in PROTOCOLS:
+            process = self.start("port-forward", "-v6", "--address=127.0.0.1", "far", ":80", protocol=protocol)
+            address = process.stdout.readline().split()[2].decode()
+            for _ in range(2):
+                link = http.client.HTTPConnection(address, timeout=WAIT_S)
+                link.request("GET", "/big")
+                self.assertEqual(hashlib.md5(link.getresponse().read()).hexdigest(), expected)
+            process.kill()
+            self.assert_protocol(protocol, process.stderr.read())
+
+    def messages(self, path, subprotocol, *sent):
+        host = self.cluster.nodes[self.entry]["api"].split("//")[1]
+        socket = websocket.create_connection(f"wss://{host}{PODS}/far/{path}", WAIT_S, subprotocols=[subprotocol],
+                                             sslopt={"context": self.cluster.api.tls}, http_no_proxy=["*"])
+        self.addCleanup(socket.shutdown)
+        for message in sent:
+            socket.send_binary(message)
+        while (frame := socket.recv_data())[0] != websocket.ABNF.OPCODE_CLOSE:
+            yield frame[1]
+
+    def test_the_websocket_protocols_of_other_clients(self):
+        messages = list(self.messages("exec?command=echo&command=hi&stdout=1", "v4.channel.k8s.io"))
+        self.assertIn(b"\x01hi\n", messages)
+        self.assertEqual(json.loads(messages[-1][1:])["status"], "Success")
+        self.assertIn(b"\x01hi\n", self.messages("exec?command=echo&command=hi&stdout=1", "channel.k8s.io"))
+        answers = self.messages("portforward?ports=80", "v4.channel.k8s.io", b"\0HEAD /big HTTP/1.0\r\n\r\n")
+        self.assertTrue(any(b"200 OK" in message for message in answers))
+        self.assertIn(b"started\n", self.messages("log", "binary.k8s.io"))
+        self.assertIn(base64.b64encode(b"started\n"), self.messages("log", "base64.binary.k8s.io"))
+
+    def test_the_proxy_of_a_service_reaches_a_pod_of_another_node(self):
+        self.cluster.create(pod("web", "exec httpd -f -p 8080 -h /etc", nodeName=self.host))
+        self.cluster.create({"kind": "Service", "metadata": {"name": "web"}, "spec": {
+            "selector": {"app": "web"}, "ports": [{"name": "www", "port": 80, "targetPort": 8080}]}})
+        for name in "web:www", "http:web:80":
+            path = f"{DEFAULT}/services/{name}/proxy/hostname"
+            until(name, lambda: self.cluster.api.get(path), lambda text: text == "web\n")
+
+    def test_when_the_leader_dies_a_session_continues_and_when_containerd_dies_it_fails(self):
+        """Runs last, because tests are ordered by name."""
+        sessions = [self.start("exec", "-i", "far", "--", "cat", protocol=protocol) for protocol in PROTOCOLS]
+        for session in sessions:
+            self.assert_echoes(session)
+        self.cluster.shoal("kill", "--node", self.leader)
+        self.assertEqual(self.run_kubectl("exec", "far", "--", "echo", "new"), b"new\n")
+        for session in sessions:
+            self.assert_echoes(session)
+        for pid in pids_of(str(self.cluster.folder / f"nodes/{self.host}/containerd.toml")):
+            if os.readlink(f"/proc/{pid}/exe").endswith("/containerd"):
+                os.kill(pid, signal.SIGKILL)
+        self.assertIn(b"before it reported an exit code", sessions[0].stderr.read())
+        self.assertEqual(sessions[0].wait(), 1)
+
+
+if __name__ == "__main__":
+    main("streams", nodes=3)
