@@ -86,6 +86,28 @@ class Fields(ContainerTest):
         self.assertEqual([str(32 << 20)], self.lines("hog", f"{MEMORY_LIMIT}; sleep 1; exec dd if=/dev/zero of=/dev/null bs=99M", limits))
         self.assertEqual(137, self.terminated("hog")["exitCode"])
 
+    def test_resize(self):
+        def resize(**resources):
+            self.cluster.patch("resized/resize", {"spec": {"containers": [{"name": "app", "resources": resources}]}})
+
+        def wait_for(cpu, memory, restarts):
+            self.cluster.wait_container("resized", lambda c: c["ready"] and (cpu, memory, restarts) == (
+                c["resources"]["requests"]["cpu"], c["resources"]["limits"]["memory"], c["restartCount"]))
+
+        self.cluster.create(pod("resized", f"trap exit TERM; while sleep 0.2; do {MEMORY_LIMIT}; done", {
+            "resources": {"requests": {"cpu": "10m"}, "limits": {"memory": "32Mi"}},
+            "resizePolicy": [{"resourceName": "cpu", "restartPolicy": "RestartContainer"}]}))
+        wait_for("10m", "32Mi", 0)
+        resize(limits={"memory": "64Mi"})
+        until("the new limit", lambda: str(64 << 20) in self.cluster.logs("resized"))
+        self.cluster.shoal("kill", "n1/pods/default/resized")
+        resize(requests={"cpu": "9999"})
+        self.cluster.wait("resized", lambda status: any(each.get("reason") == "Infeasible" for each in status["conditions"]))
+        wait_for("10m", "64Mi", 0)
+        resize(requests={"cpu": "20m"})
+        wait_for("20m", "64Mi", 1)
+        self.cluster.wait("resized", lambda status: "PodResize" not in str(status["conditions"]))
+
     def test_volumes_in_memory_and_sub_paths(self):
         self.cluster.create({"kind": "Secret", "apiVersion": "v1", "metadata": {"name": "s"}, "stringData": {"k": "v\n"}})
         volumes = [{"name": "m", "emptyDir": {"medium": "Memory", "sizeLimit": "1Mi"}},

@@ -72,6 +72,20 @@ class Kills(ContainerTest):
     def test_shoald(self):
         with self.undisturbed(), self.killed(*self.program("shoald", self.data())):
             self.meanwhile()
+            stale = self.data() / "pods/deleted-meanwhile/volumes/secret"
+            self.cluster.on_node(f"mkdir -p {stale} && mount -t tmpfs secret {stale}")
+        until("the folder of an unknown pod removed", lambda: not stale.exists())
+
+    def test_shoald_while_pods_start(self):
+        names = [f"starts-{i}" for i in range(6)]
+        for name in names:
+            self.cluster.create(pod(name))
+        until("a first container", lambda: list(self.data().glob("pods/*/logs/app/0.log")))
+        self.cluster.shoal("kill", "--process", "n1")
+        for name in names:
+            self.cluster.wait_ready(name)
+        tasks = self.cluster.on_node("ctr -n k8s.io tasks ls")
+        self.assertEqual(2 * len(names), tasks.count("RUNNING"), "one pause and one app for each pod")
 
     def test_containerd(self):
         self.start("deleted", "sleep 999 & wait")

@@ -123,7 +123,9 @@ class ContainerCluster:
 
     def start_node(self, node):
         self.shoal("start", "--node", node)
-        until(f"{node} ready", lambda: Api(self.nodes[node]["api"], self.api.tls).get("/readyz"))
+        api = Api(self.nodes[node]["api"], self.api.tls)
+        until(f"{node} ready", lambda: api.get("/readyz"))
+        api.close()
         self.api.close()
         self.nodes = {each["name"]: each for each in json.loads(self.shoal("status", "-o", "json"))["nodes"]}
 

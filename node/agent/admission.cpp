@@ -6,6 +6,7 @@
 
 #include "actors/scheduler/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
+#include "node/agent/lifecycle/resize.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -93,7 +94,8 @@ std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
   auto taken = taken_.find(id);
   if (is_over(pod) || (taken != taken_.end() && taken->second.uid != pod.metadata.uid)) forget(id);
   if (is_over(pod) || taken_.contains(id)) return {};
-  auto cls = scheduler::class_of(pod);
+  const auto before = before_resize(pod);
+  auto cls = scheduler::class_of(before ? *before : pod);
   if (!runs && pod.status.startTime.is_zero())
     if (auto no = check(pod, cls)) return no;
   taken_[id] = {pod.metadata.uid, std::move(cls.requests), std::move(cls.ports)};
@@ -112,6 +114,31 @@ Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) 
     return Rejection{"PodOSNotSupported",
                      "Failed to admit pod as the OS field doesn't match node OS"};
   return {};
+}
+
+Allocation Admission::allocate(const core::Pod& pod) {
+  const int64_t generation = pod.metadata.generation;
+  const auto at = taken_.find(scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name));
+  if (at == taken_.end()) return {generation};
+  Taken& taken = at->second;
+  const scheduler::Resources wanted = scheduler::class_of(pod).requests;
+  for (auto [name, amount] : {std::pair("memory", &scheduler::Resources::memory_bytes),
+                              std::pair("cpu", &scheduler::Resources::cpu_milli)}) {
+    const int64_t own = taken.requests.*amount, capacity = node_.allocatable.*amount;
+    if (wanted.*amount <= own) continue;
+    if (wanted.*amount > capacity)
+      return {
+          generation,
+          Rejection{"Infeasible",
+                    fmt::format("Node didn't have enough capacity: {}, requested: {}, capacity: {}",
+                                name, wanted.*amount, capacity)}};
+    if (auto no = check_amount(name, wanted.*amount, node_.used.*amount - own, capacity))
+      return {generation, Rejection{"Deferred", no->message}};
+  }
+  count(taken, -1);
+  taken.requests = wanted;
+  count(taken, 1);
+  return {generation};
 }
 
 void Admission::forget(const std::string& id) {

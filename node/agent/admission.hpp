@@ -20,6 +20,8 @@ class Admission {
   // has started before, keeps its place until it has finished; any other is held against what those
   // leave free.
   std::optional<Rejection> see(const core::Pod& pod, bool runs);
+  // Reserves the current requests of an admitted pod, if the node has room for their increase.
+  Allocation allocate(const core::Pod& pod);
   void forget(const std::string& id);  // "default/web"
 
  private:

@@ -62,6 +62,18 @@ TEST_F(Admitted, pods_use_resources_until_they_have_finished) {
   EXPECT_EQ(see(pod("c", asks("cpu: '2'"))), "admitted");
 }
 
+TEST_F(Admitted, a_resize_needs_room) {
+  auto resize = [&](const std::string& amounts) {
+    return admission_.allocate(pod("a", asks(amounts))).pending.value_or(Rejection{"ok"}).reason;
+  };
+  see(pod("a", asks("cpu: 1"))), see(pod("b", asks("cpu: 1")));
+  EXPECT_EQ(resize("cpu: 3"), "Infeasible");
+  EXPECT_EQ(resize("cpu: 2"), "Deferred");
+  admission_.forget("default/b");
+  EXPECT_EQ(resize("cpu: 2"), "ok");
+  EXPECT_NE(see(pod("b", asks("cpu: 1"))), "admitted");
+}
+
 TEST_F(Admitted, running_pods_are_never_rejected) {
   EXPECT_EQ(see_as_it_is(pod("a", asks("cpu: 64")), true), "admitted");
   auto started = pod("b", asks("cpu: 64"));

@@ -154,6 +154,25 @@ void AgentActor::finish_adoption(NodeEpoch epoch) {
   parts_->table->adopt(epoch);
   (void)parts_->registrar.send(AgentReady{epoch});
   look();
+  if (setup().files) remove_stale_folders();
+}
+
+// A pod without a sandbox, such as a completed one, may have been deleted while no agent ran.
+void AgentActor::remove_stale_folders() {
+  auto answer = reply_here<std::set<Uid>>(runtime_timeout, [this](Result<std::set<Uid>> stale) {
+    if (!stale.ok() || adopting_) return;
+    const objects::View view = setup().view();
+    view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
+      stale->erase(object->uid);
+      return true;
+    });
+    for (const Uid& uid : *stale)
+      if (!parts_->table->find_uid(uid))
+        setup().files->post(
+            [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
+  });
+  setup().files->post(
+      [answer, pods_dir = setup().pods_dir] { answer.answer(pods_with_files(pods_dir)); });
 }
 
 void AgentActor::relist() {
@@ -209,6 +228,18 @@ void AgentActor::bring_pods(const objects::View& view) {
       admission_.forget(id);
       (void)entry.ref.send(PodLook{});
     }
+  if (parts_->runs_images)
+    for (const auto& pod : changed) allocate(*pod);
+}
+
+// A deferred resize is checked again after each relist.
+void AgentActor::allocate(const core::Pod& pod) {
+  const std::string id = pod.metadata.namespace_ + "/" + pod.metadata.name;
+  auto entry = parts_->table->find(id);
+  if (!entry || entry->uid != pod.metadata.uid) return;
+  entry->allocation = admission_.allocate(pod);
+  parts_->table->put(id, *entry);
+  (void)entry->ref.send(PodLook{});
 }
 
 // The resources are this process's own figures: the object may not have them yet.
@@ -261,7 +292,8 @@ void AgentActor::start_pod(const std::string& id, PodName name, Shown shown,
   auto entry = parts_->table->find(id);
   PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
   // Before its actor starts, which reads it there.
-  parts_->table->put(id, {name.uid, ref, std::move(rejection)});
+  parts_->table->put(
+      id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
   auto spec = worker<PodActor>(id, ref, parts_, std::make_shared<const PodName>(std::move(name)),
                                std::move(shown));
   spec.shutdown(Shutdown::kill());

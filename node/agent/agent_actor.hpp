@@ -49,6 +49,8 @@ class AgentActor final
   void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
   void kill_orphan(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
+  void remove_stale_folders();
+  void allocate(const core::Pod& pod);
   void relist();
   void bring_pods(const objects::View& view);
   bool is_seen(const store::Object& object) const;

@@ -61,6 +61,7 @@ class PodTable {
     Uid uid;
     PodRef ref;
     std::optional<Rejection> rejection;
+    Allocation allocation = {};
   };
   std::map<std::string, Entry> all() const {
     std::lock_guard lock(mutex_);

@@ -151,7 +151,7 @@ PodInput PodActor::input(const core::Pod* pod) const {
   in.now = context().wall();
   in.mono = context().now();
   if (auto entry = parts_->table->find(name_->id()); entry && entry->uid == name_->uid)
-    in.rejection = entry->rejection;
+    in.rejection = entry->rejection, in.allocation = entry->allocation;
   in.node_ip = setup().facts.internal_ip;
   in.runtime_name = parts_->runtime_name;
   in.volumes_error = volumes_error_;

@@ -68,12 +68,13 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void send_start(runtime::ContainerSpec spec, const core::Container& container,
                   const std::string& field);
   void started(const core::Container& container, uint32_t attempt, const std::string& id,
-               const std::string& field);
+               const runtime::Resources& resources, const std::string& field);
   void start_failed(const std::string& container, const Status& why, const char* reason,
                     const std::string& field);
   void sandbox_failed(const Status& why);
   const core::Container* find_container(const core::Pod& pod, const std::string& name) const;
   void stop_container(const StopContainer& stop, const core::Pod& pod);
+  void resize_container(const StartContainer& resize, const core::Pod& pod);
   void send_stop(const runtime::ContainerKey& key, Duration grace);
   void remove_container(const StartContainer& remove);
   // pod_images_actor.cpp

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
@@ -15,6 +16,7 @@ namespace shoal::agent {
 namespace {
 
 constexpr Duration runtime_retry = 1s;
+constexpr Duration resize_retry = 5s;
 
 }  // namespace
 
@@ -32,6 +34,7 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
   for (const auto& remove : actions.remove) remove_container(remove);
   for (const auto& start : actions.start)
     if (may_start(*pod)) start_container(start, *pod, view);
+  for (const auto& resize : actions.resize) resize_container(resize, *pod);
   for (const auto& probe : actions.probes) run_probe(probe, *pod);
   if (actions.run_sandbox && volumes_ == Volumes::ready && may_start(*pod)) run_sandbox(*pod);
   if (actions.remove_sandbox) remove_sandbox();
@@ -133,6 +136,8 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
     config_errors_.emplace_back(start.name, spec.status().message());
     return;
   }
+  if (const auto before = before_resize(pod); before && !input(&pod).allocation.covers(pod))
+    spec->resources = resources_of(pod, *find_container(*before, start.name));
   memory->starting = true;
   send_start(std::move(*spec), *container, field_of(pod, start.name));
 }
@@ -140,9 +145,10 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
 void PodActor::send_start(runtime::ContainerSpec spec, const core::Container& container,
                           const std::string& field) {
   auto answer = here<Result<std::string>>(
-      [this, attempt = spec.attempt, container, field](const Result<std::string>& id) {
+      [this, attempt = spec.attempt, resources = spec.resources, container,
+       field](const Result<std::string>& id) {
         if (setup().measures) setup().measures->container(field.starts_with("spec.init"), id.ok());
-        if (id.ok()) return started(container, attempt, *id, field);
+        if (id.ok()) return started(container, attempt, *id, resources, field);
         const bool created = id.status().code() != Code::bad_request;
         start_failed(container.name, id.status(),
                      created ? "RunContainerError" : "CreateContainerError", field);
@@ -164,7 +170,7 @@ void PodActor::send_start(runtime::ContainerSpec spec, const core::Container& co
 }
 
 void PodActor::started(const core::Container& container, uint32_t attempt, const std::string& id,
-                       const std::string& field) {
+                       const runtime::Resources& resources, const std::string& field) {
   record_event(false, "Created", "Container created", field);
   record_event(false, "Started", "Container started", field);
   auto* memory = find_memory(memory_, container.name);
@@ -176,6 +182,7 @@ void PodActor::started(const core::Container& container, uint32_t attempt, const
   if (shown_) {
     auto& run = note_started(*shown_, container.name, attempt, container.image, context().wall());
     run.id = id;
+    if (parts_->runs_images) run.resources = resources;
     if (image) run.image_digest = image->digest;
   }
   refresh(memory_, shown(), context().wall(), context().now());
@@ -234,6 +241,22 @@ void PodActor::send_stop(const runtime::ContainerKey& key, Duration grace) {
         runtime_retry, [this, key, left] { send_stop(key, left); }, "retry");
   };
   runtime().stop_container(key, grace, here<Status>(stopped, "stopped"));
+}
+
+void PodActor::resize_container(const StartContainer& resize, const core::Pod& pod) {
+  find_memory(memory_, resize.name)->resizing = true;
+  const runtime::Resources resources = resources_of(pod, *find_container(pod, resize.name));
+  auto resized = [this, resize, resources](const Status& status) {
+    find_memory(memory_, resize.name)->resize_error = status.message();
+    if (status.ok() && shown_)
+      for (auto& run : shown_->containers)
+        if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
+    auto over = [this, resize] { find_memory(memory_, resize.name)->resizing = false, look(); };
+    (void)context().later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
+    happened();
+  };
+  runtime().resize_container(key(resize.name, resize.attempt), resources,
+                             here<Status>(resized, "resized"));
 }
 
 void PodActor::remove_container(const StartContainer& remove) {

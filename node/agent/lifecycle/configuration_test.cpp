@@ -323,6 +323,14 @@ runtime::ContainerSpec secured(const std::string& pod_context, const std::string
   return spec;
 }
 
+TEST(Security, profiles_of_a_container_replace_those_of_the_pod) {
+  const auto spec =
+      secured("seccompProfile: {type: RuntimeDefault}, appArmorProfile: {type: Unconfined}",
+              "appArmorProfile: {type: Localhost, localhostProfile: web}");
+  EXPECT_EQ(spec.seccomp.type, runtime::SecurityProfile::Type::runtime_default);
+  EXPECT_EQ(spec.apparmor.value().name, "web");
+}
+
 TEST(Security, contexts_become_what_the_runtime_is_asked_for) {
   auto spec = secured("runAsUser: 5, runAsGroup: 6, fsGroup: 7, supplementalGroups: [8, 9]",
                       "runAsUser: 50, readOnlyRootFilesystem: true");

@@ -19,7 +19,7 @@ inline constexpr Duration back_off_max = 300s;
 inline constexpr Duration calm_after = 600s;
 Duration back_off(uint32_t crashes);  // 0 without crashes
 
-// Why a container is stopped whose image has changed.
+// Why a container is stopped whose image or size has changed.
 inline constexpr std::string_view definition_changed = "definition changed, will be restarted";
 
 enum class ContainerPhase : uint8_t {

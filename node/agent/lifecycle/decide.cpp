@@ -2,6 +2,7 @@
 
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/resize.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -138,9 +139,12 @@ class Decision {
     }
   }
 
-  // Another image is another program. Nothing else of a container can change.
+  // Another image is another program. Besides that, only the resources can change.
   bool replace_changed(const ContainerFacts& c) {
-    if (!c.changed()) return false;
+    const Resize resize = resize_of(in_, c);
+    if (resize == Resize::in_place && !c.memory->resizing)
+      out_.resize.push_back({c.spec->name, c.current->attempt});
+    if (!c.changed() && resize != Resize::restart) return false;
     stop(c, pod_grace(), std::string(definition_changed));
     return true;
   }

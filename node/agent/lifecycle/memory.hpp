@@ -55,9 +55,11 @@ struct ContainerMemory {
   std::optional<MonoTime> ended;  // the backoff starts here
   std::array<ProbeMemory, probe_kinds> probes;
   std::optional<Duration> stop_sent;  // the grace of the last stop
-  bool replacing = false;             // that stop makes room for another image
+  bool replacing = false;             // that stop makes room for another image or size
   bool post_start_running = false;    // the container is not reported as started before its end
   std::string post_start_error;       // why its postStart hook failed, which ends the container
+  bool resizing = false;              // a resize is in progress, or waits to be retried
+  std::string resize_error;
   // Starts that failed, in a row, of this attempt.
   uint32_t start_failures = 0;
   std::optional<MonoTime> start_failed;

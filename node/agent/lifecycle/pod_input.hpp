@@ -14,6 +14,15 @@
 
 namespace shoal::agent {
 
+// Whether the node has room for the resources in one generation of a pod's spec.
+struct Allocation {
+  int64_t generation = 0;
+  std::optional<Rejection> pending;  // why a resize must wait: Deferred or Infeasible
+  bool covers(const core::Pod& pod) const {
+    return generation >= pod.metadata.generation && !pending;
+  }
+};
+
 struct PodInput {
   // The stored object with its status. Null if it was deleted or if the pod does not belong to this
   // node any more.
@@ -24,6 +33,7 @@ struct PodInput {
   MonoTime mono{};
 
   std::optional<Rejection> rejection;  // nothing of the pod is started
+  Allocation allocation;
   std::string node_ip;
   std::string runtime_name;  // the first part of container ids
   // Why the pod's volumes are not available yet; empty if they are.
@@ -59,6 +69,7 @@ struct PodActions {
   std::vector<StartContainer> start;
   std::vector<StopContainer> stop;
   std::vector<StartContainer> remove;  // records of earlier attempts
+  std::vector<StartContainer> resize;
   std::vector<RunProbe> probes;
   std::optional<Duration> look_again;
 };

@@ -14,25 +14,6 @@ namespace {
 
 constexpr int64_t cpu_shares_max = 262'144;
 
-// Converts cpu to the units of cgroups: 1024 shares and one period of quota for each core.
-runtime::Resources resources_of(const core::Pod& pod, const core::Container& container) {
-  runtime::Resources out;
-  const auto& limits = container.resources.limits;
-  const auto& requests = container.resources.requests;
-  const auto* cpu_limit = limits.get("cpu");
-  const auto* cpu_request = requests.get("cpu");
-  if (!cpu_request) cpu_request = cpu_limit;
-  int64_t milli = cpu_request ? cpu_request->milli_value() : 0;
-  out.cpu_shares = std::clamp<int64_t>(milli * 1024 / 1000, 2, cpu_shares_max);
-  if (cpu_limit && cpu_limit->sign() > 0)
-    out.cpu_quota_us = std::max<int64_t>(cpu_limit->milli_value() * out.cpu_period_us / 1000, 1000);
-  if (const auto* memory = limits.get("memory")) out.memory_limit_bytes = memory->value();
-  out.oom_score_adj = pod.status.qosClass == "Guaranteed"   ? 0
-                      : pod.status.qosClass == "BestEffort" ? 1000
-                                                            : 500;
-  return out;
-}
-
 // The pod's sandbox has a domain only where a headless service could name it.
 std::string domain_of(const core::Pod& pod, const Places& places) {
   if (pod.spec.subdomain.empty()) return {};
@@ -60,10 +41,28 @@ void add_containers(const core::Pod& pod, runtime::SandboxSpec& spec) {
           spec.ports.push_back(
               {port.protocol, port.hostIP, uint16_t(port.hostPort), uint16_t(port.containerPort)});
     }
-  spec.cpu_shares = std::min(spec.cpu_shares, cpu_shares_max);
 }
 
 }  // namespace
+
+// Converts cpu to the units of cgroups: 1024 shares and one period of quota for each core.
+runtime::Resources resources_of(const core::Pod& pod, const core::Container& container) {
+  runtime::Resources out;
+  const auto& limits = container.resources.limits;
+  const auto& requests = container.resources.requests;
+  const auto* cpu_limit = limits.get("cpu");
+  const auto* cpu_request = requests.get("cpu");
+  if (!cpu_request) cpu_request = cpu_limit;
+  int64_t milli = cpu_request ? cpu_request->milli_value() : 0;
+  out.cpu_shares = std::clamp<int64_t>(milli * 1024 / 1000, 2, cpu_shares_max);
+  if (cpu_limit && cpu_limit->sign() > 0)
+    out.cpu_quota_us = std::max<int64_t>(cpu_limit->milli_value() * out.cpu_period_us / 1000, 1000);
+  if (const auto* memory = limits.get("memory")) out.memory_limit_bytes = memory->value();
+  out.oom_score_adj = pod.status.qosClass == "Guaranteed"   ? 0
+                      : pod.status.qosClass == "BestEffort" ? 1000
+                                                            : 500;
+  return out;
+}
 
 std::string pod_folder(const std::string& pods_dir, const Uid& uid) {
   return pods_dir + "/" + uid;

@@ -20,6 +20,7 @@ std::string pod_folder(const std::string& pods_dir, const Uid& uid);
 std::string log_path(const std::string& pods_dir, const Uid& uid, const std::string& container,
                      uint32_t attempt);
 
+runtime::Resources resources_of(const core::Pod& pod, const core::Container& container);
 runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places);
 // The error says why the configuration cannot be created yet (CreateContainerConfigError in
 // Kubernetes).

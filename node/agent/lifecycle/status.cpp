@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/container_status.hpp"
+#include "node/agent/lifecycle/resize.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -39,6 +40,11 @@ class Conditions {
     at->observedGeneration = input_.pod->metadata.generation;
     at->reason = verdict.reason;
     at->message = verdict.message;
+  }
+  // For conditions that are absent instead of false.
+  void set_or_remove(const std::string& type, const Verdict& verdict) {
+    if (verdict.holds) return set(type, verdict);
+    std::erase_if(status_.conditions, [&](const auto& each) { return each.type == type; });
   }
   bool holds(const std::string& type) const {
     for (const auto& each : status_.conditions)
@@ -85,6 +91,13 @@ Verdict judge_ready(const core::Pod& pod, const Conditions& conditions, const Ve
   return {false, "ReadinessGatesNotReady", missing};
 }
 
+Verdict judge_resizing(const PodInput& input, const std::vector<ContainerFacts>& all) {
+  for (const auto& c : all)
+    if (const auto& error = c.memory->resize_error; resize_of(input, c) != Resize::none)
+      return {true, error.empty() ? "" : "Error", error};
+  return {false};
+}
+
 void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& all,
                     core::PodStatus& status) {
   Conditions conditions(input, status);
@@ -94,6 +107,11 @@ void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& al
   conditions.set("Ready", judge_ready(*input.pod, conditions, containers));
   conditions.set("ContainersReady", containers);
   conditions.set("PodScheduled", {});
+  const auto& pending = input.allocation.pending;
+  conditions.set_or_remove(
+      "PodResizePending",
+      pending ? Verdict{true, pending->reason, pending->message} : Verdict{false});
+  conditions.set_or_remove("PodResizeInProgress", judge_resizing(input, all));
 }
 
 void set_addresses(const PodInput& input, core::PodStatus& status) {
@@ -125,11 +143,13 @@ core::PodStatus status_of(const PodInput& input) {
   status.containerStatuses.clear();
   status.ephemeralContainerStatuses.clear();
   bool ready_to_start = initialized(input, all);
-  for (const auto& c : all)
-    (c.ephemeral ? status.ephemeralContainerStatuses
-     : c.init    ? status.initContainerStatuses
-                 : status.containerStatuses)
-        .push_back(container_status(input, c, phase.phase, ready_to_start));
+  for (const auto& c : all) {
+    auto& list = c.ephemeral ? status.ephemeralContainerStatuses
+                 : c.init    ? status.initContainerStatuses
+                             : status.containerStatuses;
+    list.push_back(container_status(input, c, phase.phase, ready_to_start));
+    report_resources(input, c, list.back());
+  }
   set_conditions(input, all, status);
   return status;
 }

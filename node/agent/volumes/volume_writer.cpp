@@ -210,6 +210,15 @@ uint64_t bytes_below(const std::string& folder) {
   return bytes;
 }
 
+std::set<Uid> pods_with_files(const std::string& pods_dir) {
+  std::set<Uid> uids;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(pods_dir, error))
+    if (fs::exists(entry.path() / "volumes", error) || fs::exists(entry.path() / "logs", error))
+      uids.insert(entry.path().filename());
+  return uids;
+}
+
 void remove_pod_folder(const std::string& pod_dir) {
   std::error_code error;
   if (unmount_below(pod_dir)) fs::remove_all(pod_dir, error);

@@ -4,6 +4,7 @@
 // Readers therefore see either all old or all new files. Blocks on the disk. Thread safe for
 // different pods.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,9 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
 
 // Returns the disk space that the files in a folder use. Symbolic links are not followed.
 uint64_t bytes_below(const std::string& folder);
+
+// Returns the pods that have volumes or logs below `pods_dir`.
+std::set<Uid> pods_with_files(const std::string& pods_dir);
 
 // Deletes the pod's folder with its volumes and logs. Symbolic links are not followed. The folder
 // stays if something below it cannot be unmounted.

@@ -58,6 +58,7 @@ class Pods {
   Status add_containers(Sandbox& sandbox, const std::vector<ListedContainer>& all, Listed& next);
   Result<std::string> find(const ContainerKey& key) const;
   Result<std::string> create_container(const Uid& uid, ContainerSpec spec, std::string target_id);
+  Status set_cpu_weight(const ContainerKey& resized, int64_t cpu_shares) const;
   Status add_own_mounts(const Uid& uid, ContainerSpec& spec) const;
   std::string folder(const Uid& uid) const { return options_.pods_dir + "/" + uid + "/cri"; }
   std::string stored_config(const Uid& uid) const;

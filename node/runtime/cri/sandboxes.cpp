@@ -15,6 +15,14 @@
 namespace shoal::runtime::cri {
 namespace {
 
+Status make_pod_cgroup(const std::string& cgroup, int64_t cpu_shares) {
+  const Resources weight{.cpu_shares =
+                             std::min<int64_t>(cpu_shares, 1 << 18)};  // the kernel's limit
+  std::string error;
+  if (cgroup.empty() || shim::make_cgroup(shim::host_cgroups(), cgroup, weight, error)) return {};
+  return {Code::internal, error};
+}
+
 // runc creates the pod's cgroup in every hierarchy, but removes only those of the containers.
 void remove_pod_cgroup(const std::string& cgroup) {
   if (cgroup.empty()) return;
@@ -80,10 +88,7 @@ Result<std::string> Pods::run_sandbox(const SandboxSpec& spec) {
 Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
-  const Resources weight{.cpu_shares = spec.cpu_shares};
-  if (std::string error; !spec.cgroup_parent.empty() &&
-                         !shim::make_cgroup(shim::host_cgroups(), cgroup_of(config), weight, error))
-    return Status(Code::internal, error);
+  SHOAL_TRY(make_pod_cgroup(cgroup_of(config), spec.cpu_shares));
   const Message request = run_sandbox_request(config, spec.handler);
   SHOAL_ASSIGN(const auto created, client_.call("RunPodSandbox", request, change_timeout));
   SandboxSpec addressed = spec;
@@ -91,6 +96,17 @@ Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   const auto hosts = hosts_file(addressed, spec.host_network ? shim::read_file("/etc/hosts") : "");
   SHOAL_TRY(write_driver_file(folder(spec.uid), "hosts", hosts, 0644));
   return addressed.ip;
+}
+
+// The weight of a pod is the sum of those of its containers.
+Status Pods::set_cpu_weight(const ContainerKey& resized, int64_t cpu_shares) const {
+  SHOAL_ASSIGN(const auto all, containers(resized.pod_uid));
+  for (const ListedContainer& other : all) {
+    if (other.key == resized || other.state != State::running) continue;
+    SHOAL_ASSIGN(const ContainerStatus status, inspect(other.key, other.id));
+    cpu_shares += status.resources.value_or(Resources()).cpu_shares;
+  }
+  return make_pod_cgroup(cgroup_of(stored_config(resized.pod_uid)), cpu_shares);
 }
 
 Status Pods::remove_sandbox(const Uid& uid) {
