@@ -160,7 +160,8 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->disabled_plugins = disabled_plugins(options_);
   setup->not_ready_toleration = options_.not_ready_toleration;
   setup->unreachable_toleration = options_.unreachable_toleration;
-  setup->process_runtime = !options_.api_only && options_.runtime == RuntimeChoice::process;
+  if (options_.runtime == RuntimeChoice::simulated) setup->pod_runtime = PodRuntime::none;
+  if (options_.runtime == RuntimeChoice::cri) setup->pod_runtime = PodRuntime::cri;
   setup->actors = [this](const api::Call& call, auto done) { answer_actors(call, done); };
   setup->peers = [this](const api::Call& call, auto done) { answer_peers(call, done); };
   setup->webhooks = webhooks_;

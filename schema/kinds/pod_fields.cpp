@@ -9,6 +9,7 @@
 namespace shoal {
 namespace {
 
+// The process runtime.
 constexpr PodField fields[] = {
     {"AppArmorProfile.localhostProfile", Support::warned, "AppArmor is not used"},
     {"AppArmorProfile.type", Support::warned, "AppArmor is not used", "Unconfined"},
@@ -134,7 +135,8 @@ constexpr PodField fields[] = {
     {"PodSpec.dnsPolicy", Support::warned, "names are resolved as on the node",
      "ClusterFirst|Default"},
     {"PodSpec.enableServiceLinks", Support::applied, "Environment.services_are_variables"},
-    {"PodSpec.ephemeralContainers", Support::warned, "such containers are not started"},
+    {"PodSpec.ephemeralContainers", Support::applied,
+     "Fields.test_an_ephemeral_container_sees_its_target"},
     {"PodSpec.evictionResponders", Support::warned, "not supported yet"},
     {"PodSpec.hostAliases", Support::applied, "Specs.a_sandbox_as_the_runtime_is_asked_for_it"},
     {"PodSpec.hostIPC", Support::applied, "Isolated.namespaces_of_the_host_are_shared_on_request"},
@@ -169,7 +171,7 @@ constexpr PodField fields[] = {
     {"PodSpec.securityContext", Support::parts},
     {"PodSpec.serviceAccount", Support::applied, "Admission.answers_as_recorded"},
     {"PodSpec.serviceAccountName", Support::applied, "Admission.answers_as_recorded"},
-    {"PodSpec.setHostnameAsFQDN", Support::warned, "the host name is the short one", "false"},
+    {"PodSpec.setHostnameAsFQDN", Support::applied, "Fields.test_names"},
     {"PodSpec.shareProcessNamespace", Support::warned, "each container sees its own processes",
      "false"},
     {"PodSpec.subdomain", Support::applied, "Specs.a_sandbox_as_the_runtime_is_asked_for_it"},
@@ -283,6 +285,41 @@ constexpr PodField fields[] = {
     {"VolumeProjection.serviceAccountToken", Support::parts},
 };
 
+// The rows that differ for the CRI runtime.
+constexpr PodField cri_fields[] = {
+    {"AppArmorProfile.localhostProfile", Support::applied,
+     "Security.profiles_of_a_container_replace_those_of_the_pod"},
+    {"AppArmorProfile.type", Support::applied,
+     "Security.profiles_of_a_container_replace_those_of_the_pod"},
+    {"Container.image", Support::applied, "Images.test_pull_policies"},
+    {"Container.imagePullPolicy", Support::applied, "Images.test_pull_policies"},
+    {"Container.resizePolicy", Support::applied, "Fields.test_resize"},
+    {"Container.stdin", Support::applied, "Fields.test_terminal_input_and_shared_processes"},
+    {"Container.stdinOnce", Support::applied, "Fields.test_terminal_input_and_shared_processes"},
+    {"Container.tty", Support::applied, "Fields.test_terminal_input_and_shared_processes"},
+    {"EmptyDirVolumeSource.medium", Support::applied,
+     "Fields.test_volumes_in_memory_and_sub_paths"},
+    {"Lifecycle.stopSignal", Support::warned, "the stop signal of the image is used"},
+    {"PodSecurityContext.supplementalGroupsPolicy", Support::warned,
+     "the groups of the image are added", "Merge"},
+    {"PodSpec.dnsConfig", Support::applied, "Fields.test_names"},
+    {"PodSpec.dnsPolicy", Support::applied, "Fields.test_names"},
+    {"PodSpec.imagePullSecrets", Support::applied, "Images.test_credentials"},
+    {"PodSpec.runtimeClassName", Support::applied,
+     "Fields.test_a_runtime_class_selects_the_handler"},
+    {"PodSpec.shareProcessNamespace", Support::applied,
+     "Fields.test_terminal_input_and_shared_processes"},
+    {"SeccompProfile.localhostProfile", Support::applied,
+     "Fields.test_a_seccomp_profile_of_the_node"},
+    {"SeccompProfile.type", Support::applied, "Fields.test_a_restricted_container"},
+    {"SecurityContext.privileged", Support::applied,
+     "Fields.test_a_privileged_container_shares_a_mount"},
+    {"VolumeMount.mountPropagation", Support::applied,
+     "Fields.test_a_privileged_container_shares_a_mount"},
+    {"VolumeMount.recursiveReadOnly", Support::warned, "mounts below the volume stay writable",
+     "Disabled|IfPossible"},
+};
+
 static_assert(std::is_sorted(std::begin(fields), std::end(fields),
                              [](const auto& a, const auto& b) { return a.name < b.name; }));
 
@@ -305,12 +342,14 @@ bool is_harmless(const PodField& row, const std::string& value) {
 
 class Walk {
  public:
-  explicit Walk(std::vector<std::string>& warnings) : warnings_(warnings) {}
+  Walk(PodRuntime runtime, std::vector<std::string>& warnings)
+      : runtime_(runtime), warnings_(warnings) {}
 
   void look_at(const schema::Struct& type, const void* value, const std::string& path) {
     for (const auto& field : type.fields) {
       if (schema::is_zero_field(field, value)) continue;
-      const auto* row = find_pod_field(std::string(type.name) + "." + std::string(field.name));
+      const auto* row =
+          find_pod_field(runtime_, std::string(type.name) + "." + std::string(field.name));
       if (!row || row->support == Support::applied || row->support == Support::documented) continue;
       const void* held = schema::member(field, value);
       const bool list = field.shape == schema::Shape::list;
@@ -332,25 +371,33 @@ class Walk {
         row.support == Support::refused ? ": the pod will not start: " : ": has no effect: ";
     warnings_.push_back(path + what + std::string(row.by));
   }
+  const PodRuntime runtime_;
   std::vector<std::string>& warnings_;
 };
 
 }  // namespace
 
-std::span<const PodField> pod_fields() {
-  return fields;
+std::vector<PodField> pod_fields(PodRuntime runtime) {
+  std::vector<PodField> rows;
+  if (runtime == PodRuntime::cri) rows.assign(std::begin(cri_fields), std::end(cri_fields));
+  for (const PodField& row : fields)
+    if (find_pod_field(runtime, row.name) == &row) rows.push_back(row);
+  return rows;
 }
 
-const PodField* find_pod_field(std::string_view name) {
+const PodField* find_pod_field(PodRuntime runtime, std::string_view name) {
+  if (runtime == PodRuntime::cri)
+    for (const PodField& row : cri_fields)
+      if (row.name == name) return &row;
   const auto* at =
       std::lower_bound(std::begin(fields), std::end(fields), name,
                        [](const PodField& f, std::string_view n) { return f.name < n; });
   return at != std::end(fields) && at->name == name ? at : nullptr;
 }
 
-void warn_of_pod_fields(const core::PodSpec& spec, const std::string& path,
+void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                         std::vector<std::string>& warnings) {
-  Walk(warnings).look_at(core::PodSpec::descriptor(), &spec, path);
+  Walk(runtime, warnings).look_at(core::PodSpec::descriptor(), &spec, path);
 }
 
 }  // namespace shoal

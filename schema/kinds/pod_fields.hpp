@@ -1,12 +1,12 @@
 #pragma once
-// What becomes of each field of a pod's specification on a node of the process runtime: one table,
-// so that no field is accepted and then ignored. The simulated runtime runs nothing: there every
-// field is accepted and none has an effect. Pure.
+// Says for each field of a pod's spec what the process and CRI runtimes do with it, so that no
+// field is silently ignored. The simulated runtime runs nothing and accepts every field. Pure.
 
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "schema/kinds/pod_runtime.hpp"
 
 namespace shoal::core {
 struct PodSpec;
@@ -32,13 +32,12 @@ struct PodField {
   std::string_view harmless = {};
 };
 
-// Sorted by name.
-std::span<const PodField> pod_fields();
-const PodField* find_pod_field(std::string_view name);
+std::vector<PodField> pod_fields(PodRuntime runtime);
+const PodField* find_pod_field(PodRuntime runtime, std::string_view name);
 
 // "spec.containers[0].tty: has no effect: …", one for each such field that is set. `path` is where
 // the specification is: "spec", "spec.template.spec".
-void warn_of_pod_fields(const core::PodSpec& spec, const std::string& path,
+void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                         std::vector<std::string>& warnings);
 
 }  // namespace shoal

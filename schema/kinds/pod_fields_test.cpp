@@ -34,7 +34,19 @@ std::set<std::string> all_tests() {
         names.insert(text.substr(open + 1, comma - open - 1) + "." + text.substr(name, end - name));
       }
     }
+  for (auto [suite, file] :
+       {std::pair("Fields.", "fields_test.py"), {"Images.", "images_test.py"}}) {
+    std::ifstream in(root / "cluster-tests/containers" / file);
+    for (std::string word; in >> word;)
+      if (word.starts_with("test_")) names.insert(suite + word.substr(0, word.find('(')));
+  }
   return names;
+}
+
+std::vector<PodField> all_rows() {
+  auto rows = pod_fields(PodRuntime::process);
+  for (const auto& row : pod_fields(PodRuntime::cri)) rows.push_back(row);
+  return rows;
 }
 
 // The fields that need a row, and do not have one.
@@ -43,7 +55,7 @@ void find_missing(const schema::Struct& type, std::set<std::string>& seen,
   for (const auto& field : type.fields) {
     std::string name = std::string(type.name) + "." + std::string(field.name);
     if (!seen.insert(name).second) continue;
-    const auto* row = find_pod_field(name);
+    const auto* row = find_pod_field(PodRuntime::process, name);
     if (!row) missing.push_back(name);
     if (row && row->support == Support::parts) find_missing(*field.structure, seen, missing);
   }
@@ -54,14 +66,13 @@ TEST(PodFields, each_has_a_row_and_each_row_a_field) {
   std::vector<std::string> missing;
   find_missing(core::PodSpec::descriptor(), seen, missing);
   EXPECT_EQ(missing, std::vector<std::string>());
-  for (const auto& row : pod_fields())
-    EXPECT_TRUE(seen.contains(std::string(row.name))) << row.name;
+  for (const auto& row : all_rows()) EXPECT_TRUE(seen.contains(std::string(row.name))) << row.name;
 }
 
 TEST(PodFields, what_is_applied_has_a_test_and_what_is_documented_a_place) {
   const auto tests = all_tests();
   const std::string document = read(root / "docs/compatibility.md");
-  for (const auto& row : pod_fields()) {
+  for (const auto& row : all_rows()) {
     bool applied = row.support == Support::applied;
     bool documented = row.support == Support::documented;
     EXPECT_TRUE(!applied || tests.contains(std::string(row.by))) << row.name << ": " << row.by;
@@ -69,14 +80,21 @@ TEST(PodFields, what_is_applied_has_a_test_and_what_is_documented_a_place) {
   }
 }
 
-std::vector<std::string> warnings(const std::string& yaml) {
+std::vector<std::string> warnings(const std::string& yaml,
+                                  PodRuntime runtime = PodRuntime::process) {
   core::PodSpec spec;
   auto tree = yaml::parse(yaml);
   EXPECT_TRUE(tree.ok());
   EXPECT_TRUE(schema::decode_json_tree(*tree, core::PodSpec::descriptor(), &spec).ok());
   std::vector<std::string> all;
-  warn_of_pod_fields(spec, "spec", all);
+  warn_of_pod_fields(runtime, spec, "spec", all);
   return all;
+}
+
+TEST(PodFields, warnings_depend_on_the_runtime) {
+  EXPECT_EQ(warnings("containers: [{tty: true, lifecycle: {stopSignal: SIGINT}}]", PodRuntime::cri),
+            std::vector<std::string>{"spec.containers[0].lifecycle.stopSignal: has no effect: the "
+                                     "stop signal of the image is used"});
 }
 
 TEST(PodFields, a_client_is_told_of_each_without_effect) {

@@ -18,22 +18,25 @@ void warn_of_ports(const std::string& path, const core::Container& container,
   }
 }
 
-void warn_of_spec(const core::PodSpec& spec, const std::string& path,
+void warn_of_spec(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                   std::vector<std::string>& warnings) {
-  for (size_t i = 0; !spec.hostNetwork && i < spec.initContainers.size(); ++i)
+  const bool proxied = runtime == PodRuntime::process && !spec.hostNetwork;
+  for (size_t i = 0; proxied && i < spec.initContainers.size(); ++i)
     warn_of_ports(item_path(path, "initContainers", i), spec.initContainers[i], warnings);
-  for (size_t i = 0; !spec.hostNetwork && i < spec.containers.size(); ++i)
+  for (size_t i = 0; proxied && i < spec.containers.size(); ++i)
     warn_of_ports(item_path(path, "containers", i), spec.containers[i], warnings);
-  warn_of_pod_fields(spec, path, warnings);
+  warn_of_pod_fields(runtime, spec, path, warnings);
 }
 
 }  // namespace
 
-void warn_of_runtime(const schema::Box& object, std::vector<std::string>& warnings) {
+void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
+                     std::vector<std::string>& warnings) {
+  if (runtime == PodRuntime::none) return;
   for (const char* path : {"spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"}) {
     schema::each_at(object.type(), object.get(), path, [&](const schema::Found& found) {
       if (found.field->structure == &core::PodSpec::descriptor())
-        warn_of_spec(*static_cast<const core::PodSpec*>(found.held), path, warnings);
+        warn_of_spec(runtime, *static_cast<const core::PodSpec*>(found.held), path, warnings);
     });
   }
 }

@@ -1,14 +1,16 @@
 #pragma once
-// Warnings about fields of pods that nodes with the process runtime do not support. Pure.
+// Warnings about fields of pods that a runtime does not support. Pure.
 
 #include <string>
 #include <vector>
 
 #include "schema/descriptor/box.hpp"
+#include "schema/kinds/pod_runtime.hpp"
 
 namespace shoal {
 
 // `object` is a pod, or has a template for pods. There are none for other objects.
-void warn_of_runtime(const schema::Box& object, std::vector<std::string>& warnings);
+void warn_of_runtime(PodRuntime runtime, const schema::Box& object,
+                     std::vector<std::string>& warnings);
 
 }  // namespace shoal

@@ -144,7 +144,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   planned.transaction.guards.push_back(log::guard::Absent{key});
   put_object(view, kind, object, FreeCapacity::reduced, planned.transaction);
   if (behaviour.warn) behaviour.warn(object, planned.warnings);
-  if (context.process_runtime) warn_of_runtime(object, planned.warnings);
+  warn_of_runtime(context.pod_runtime, object, planned.warnings);
   planned.object = custom::as_read(kind, std::move(object));
   return planned;
 }

@@ -191,7 +191,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     ++metadata.generation;
 
   if (behaviour.warn && of_spec) behaviour.warn(next, planned.warnings);
-  if (context.process_runtime && of_spec) warn_of_runtime(next, planned.warnings);
+  if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
   auto stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
   planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
   if (last_finalizer_is_gone(behaviour, metadata, old_metadata) && !holds_content(next)) {

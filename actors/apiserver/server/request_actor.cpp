@@ -68,7 +68,7 @@ WriteContext RequestActor::write_context(const Call& call) {
   made.not_ready_toleration = setup_->not_ready_toleration;
   made.unreachable_toleration = setup_->unreachable_toleration;
   made.inquiry = setup_->webhooks.new_inquiry();
-  made.process_runtime = setup_->process_runtime;
+  made.pod_runtime = setup_->pod_runtime;
   return made;
 }
 

@@ -76,7 +76,7 @@ struct ApiSetup {
   DisabledPlugins disabled_plugins;
   Duration not_ready_toleration = std::chrono::seconds(3);
   Duration unreachable_toleration = std::chrono::seconds(3);
-  bool process_runtime = true;  // see WriteContext
+  PodRuntime pod_runtime = PodRuntime::process;  // see WriteContext
   std::vector<HealthCheck> health;
   // Returns the node that is low on disk space, in the form that disk_pressure::refusal takes;
   // empty if no node is. Not set: this never happens.

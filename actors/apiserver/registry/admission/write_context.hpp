@@ -8,6 +8,7 @@
 #include "actors/apiserver/auth/caller.hpp"
 #include "schema/descriptor/box.hpp"
 #include "schema/json/value.hpp"
+#include "schema/kinds/pod_runtime.hpp"
 #include "schema/vocab/time.hpp"
 #include "storage/log/transaction.hpp"
 
@@ -49,8 +50,8 @@ struct WriteContext {
   // Set for requests of clients. They may grant only permissions that the caller has. The control
   // plane may grant everything.
   bool by_client = false;
-  // Pods run as processes of the nodes, which do not support all fields: clients get warnings.
-  bool process_runtime = false;
+  // Clients get warnings about the fields of pods that this runtime does not support.
+  PodRuntime pod_runtime = PodRuntime::none;
   std::shared_ptr<AuditTrail> audit = nullptr;  // receives annotations; null: not audited
   // For a TokenReview: what other issuers say about the token; null: they were not asked.
   std::shared_ptr<const TokenAnswer> external_token = nullptr;
