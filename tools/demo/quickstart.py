@@ -2,6 +2,7 @@
 import argparse
 import json
 import os
+import shutil
 import subprocess
 import sys
 import time
@@ -13,6 +14,7 @@ NODES = 3
 REPLICAS = 6
 READY_TIMEOUT_S = 120
 HEAL_TIMEOUT_S = 60
+VISITS = "http://web/api/visits"
 ENDPOINT_SLICES = ("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
                    "?labelSelector=kubernetes.io%2Fservice-name%3Dweb")
 
@@ -34,6 +36,9 @@ def run(*words, quiet=True):
 
 
 class Demonstration:
+    """Six web servers that are programs of this machine."""
+    runtime = "process"
+
     def __init__(self, name):
         self.name = name
         self.shoal = [os.path.join(ROOT, "tools/shoal")]
@@ -44,10 +49,18 @@ class Demonstration:
 
     def start(self):
         run(*self.shoal, "down", "--name", self.name)
-        up = json.loads(run(*self.shoal, "up", "--name", self.name, "--nodes", str(NODES), "--json", quiet=False))
+        up = json.loads(run(*self.shoal, "up", "--name", self.name, "--nodes", str(NODES), "--json",
+                            "--runtime", self.runtime, quiet=False))
         self.kubeconfig = up["kubeconfig"]
         self.api = Api(Access(self.kubeconfig, self.name), timeout_s=5)
         return up["nodes"]
+
+    def deploy(self):
+        say("applying tools/demo/web.yaml")
+        self.kubectl("apply", "-f", os.path.join(ROOT, "tools/demo/web.yaml"))
+
+    def visit(self, killed=None):
+        """Checks the tiers behind the web servers. This application has none."""
 
     def until(self, what, timeout_s, look):
         """look() gives (done, what is seen now)."""
@@ -119,6 +132,52 @@ class Demonstration:
         return leader, killed_at, writer, watcher
 
 
+class ThreeTiers(Demonstration):
+    """The web servers, an API and redis, in containers."""
+    runtime = "cri"
+    visits = 0
+
+    def deploy(self):
+        say("building the images nginx and redis from Debian packages")
+        images = os.path.join(os.path.dirname(self.kubeconfig), "images")
+        run(os.path.join(ROOT, "tools/images"), "--folder", images, "build", "nginx", "redis")
+        say("applying tools/demo/three_tiers.yaml; redis avoids the leader, because its volume cannot move")
+        manifest, leader = os.path.join(ROOT, "tools/demo/three_tiers.yaml"), self.leader()
+        self.kubectl("cordon", leader)
+        self.kubectl("apply", "-f", manifest, "--selector", "app=redis")
+        self.redis_node = self.wait_pod("redis-0", is_ready)["spec"]["nodeName"]
+        self.kubectl("uncordon", leader)
+        self.kubectl("apply", "-f", manifest)
+
+    def wait_pod(self, name, accept):
+        def look():
+            pod = self.api.get(f"/api/v1/namespaces/default/pods/{name}")
+            return (True, pod) if accept(pod) else (False, pod["status"])
+
+        return self.until(f"the pod {name}", READY_TIMEOUT_S, look)
+
+    def visit(self, killed=None):
+        if killed == self.redis_node:
+            say(f"{killed} had become the leader and has the volume of redis; starting it again")
+            run(*self.shoal, "start", "--name", self.name, "--node", killed)
+        self.kubectl("run", "visitor", "--image", "local.test/busybox:1", "--restart", "Never", "--",
+                     "sh", "-c", f"until timeout 5 wget -qO- {VISITS} 2>/dev/null; do sleep 0.2; done")
+        self.wait_pod("visitor", lambda pod: pod["status"]["phase"] == "Succeeded")
+        answer = self.kubectl("logs", "visitor").strip().rpartition("\n")[2]
+        self.kubectl("delete", "pod", "visitor")
+        say(f"{VISITS} answers through nginx, the API and redis: {answer}")
+        before, self.visits = self.visits, json.loads(answer)["visits"]
+        if self.visits <= before:
+            raise StepFailed(f"redis has lost its data: it had counted {before} visits before")
+
+
+def choose_runtime():
+    if os.geteuid() == 0 and shutil.which("containerd"):
+        return "cri"
+    say("containers need root and containerd; using --runtime process")
+    return "process"
+
+
 def milliseconds(seconds):
     return None if seconds is None else round(seconds * 1000, 1)
 
@@ -126,10 +185,10 @@ def milliseconds(seconds):
 def measure(demonstration):
     say(f"starting {NODES} nodes")
     demonstration.start()
-    say("applying tools/demo/web.yaml")
-    demonstration.kubectl("apply", "-f", os.path.join(ROOT, "tools/demo/web.yaml"))
+    demonstration.deploy()
     demonstration.wait_ready()
     say(f"{REPLICAS} pods ready; {demonstration.wait_served()} of them answer")
+    demonstration.visit()
     leader, killed_at, writer, watcher = demonstration.kill_leader()
     before, after = writer.outage(killed_at)
     seen = {step: at - killed_at for step, at in watcher.seen.items()}
@@ -144,6 +203,7 @@ def measure(demonstration):
         raise StepFailed(f"did not happen within {HEAL_TIMEOUT_S} s: {'; '.join(missing)}")
     served = demonstration.wait_served()
     demonstration.wait_ready()
+    demonstration.visit(killed=leader)
     return {"nodes": NODES, "pods_ready": len(demonstration.ready_pods()), "served": served,
             "killed": leader, "write_outage_ms": milliseconds(after - before),
             "declared_dead_ms": milliseconds(seen["declared_dead"]),
@@ -155,13 +215,17 @@ def main():
     parser = argparse.ArgumentParser(prog="tools/quickstart")
     parser.add_argument("--name", default="quickstart", help=argparse.SUPPRESS)
     parser.add_argument("--json", action="store_true", help="print the figures as one JSON object, last")
+    parser.add_argument("--runtime", choices=["cri", "process"])
     arguments = parser.parse_args()
+    containers = (arguments.runtime or choose_runtime()) == "cri"
     try:
-        figures = measure(Demonstration(arguments.name))
+        figures = measure((ThreeTiers if containers else Demonstration)(arguments.name))
     except (StepFailed, subprocess.CalledProcessError, KeyError, *NO_ANSWER) as error:
         say(f"failed: {error}")
         say(f"what is up can be looked at (tools/shoal status --name {arguments.name}); "
             "tools/quickstart --stop removes it")
+        if containers:
+            say("if this machine cannot run containers, try tools/quickstart --runtime process")
         return 1
     say("the cluster is up. Try:")
     for line in (f"export KUBECONFIG={figures['kubeconfig']}", "tools/kubectl get pods -o wide",
