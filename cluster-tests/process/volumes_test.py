@@ -11,7 +11,6 @@ from pod_cluster import CORE, PodCluster, until
 
 CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
 CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-ON_N2 = {"volume.kubernetes.io/selected-node": "n2"}
 
 
 class Volumes(unittest.TestCase):
@@ -24,7 +23,7 @@ class Volumes(unittest.TestCase):
     def create_pod(self, name, volume, script, **spec):
         container = {"name": "main", "image": "none", "command": ["sh", "-c", script],
                      "volumeMounts": [{"name": "data", "mountPath": "/data"}]}
-        self.cluster.create(f"{CORE}/pods", name, {"nodeName": "n2", "restartPolicy": "Never", "containers": [container],
+        self.cluster.create(f"{CORE}/pods", name, {"restartPolicy": "Never", "containers": [container],
                                                    "volumes": [{"name": "data", **volume}], **spec})
 
     def output_of(self, pod):
@@ -46,7 +45,7 @@ class Volumes(unittest.TestCase):
     def test_data_lives_as_long_as_the_claim(self):
         volume = {"persistentVolumeClaim": {"claimName": "data"}}
         self.create_pod("writer", volume, "echo kept > /data/file", securityContext={"runAsUser": 1000})
-        self.cluster.create(CLAIMS, "data", CLAIM, annotations=ON_N2)
+        self.cluster.create(CLAIMS, "data", CLAIM)
         self.assertEqual(self.output_of("writer"), "")
         self.delete("pods/writer")
         self.create_pod("reader", {"persistentVolumeClaim": {"claimName": "data", "readOnly": True}},
@@ -60,7 +59,7 @@ class Volumes(unittest.TestCase):
         self.assertFalse(folder.exists())
 
     def test_an_ephemeral_volume_ends_with_its_pod_unless_it_is_retained(self):
-        template = {"metadata": {"annotations": ON_N2}, "spec": CLAIM}
+        template = {"spec": CLAIM}
         for pod in ("brief", "retained"):
             self.create_pod(pod, {"ephemeral": {"volumeClaimTemplate": template}}, "touch /data/file")
             self.assertEqual(self.output_of(pod), "")
