@@ -8,6 +8,7 @@ import contextlib
 import os
 import signal
 import socket
+import subprocess
 import sys
 import tempfile
 import threading
@@ -162,11 +163,29 @@ class Network(unittest.TestCase):
         self.expect("switch", "n2", port, ("b", "switch"))
         self.expect("switch", "n1", port, DROPPED)
         self.expect("a", "n1", port, ("b", "a"))
+        health = self.cluster.api.get(f"{CORE}/services/outer")["spec"]["healthCheckNodePort"]
+        for node, status in [("n1", b"503"), ("n2", b"200")]:
+            until("the health port is open", lambda: self.open("switch").connect_ex((self.ips[node], health)) == 0)
+            with self.open("switch") as link:
+                link.connect((self.ips[node], health))
+                link.sendall(b"GET /healthz HTTP/1.0\r\n\r\n")
+                self.assertEqual(link.recv(100).split()[1], status)
 
-    def test_a_service_cannot_take_over_the_port_of_the_api(self):
-        ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (6443, 81)]
-        self.service("thief", {"name": "b"}, externalIPs=[self.ips["n1"]], ports=ports)
-        self.expect("switch", "n1", 81, ("b", "n1"))
+    def test_a_node_cannot_join_with_an_overlapping_pod_range(self):
+        with tempfile.TemporaryDirectory() as folder, inside(self.cluster.networks["switch"]):
+            result = subprocess.run(
+                [f"{SHOAL}d", "--no-guard", "--runtime", "simulated", "--name", "n9", "--data-dir", folder,
+                 "--advertise", self.ips["switch"], "--pod-cidr", "10.244.0.0/22", "--join", f"{self.ips['n1']}:6444",
+                 "--token-file", f"{self.cluster.folder}/nodes/n1/data/join-token"],
+                capture_output=True, text=True, timeout=120)
+        self.assertIn("the pod range 10.244.0.0/22 is another node's", result.stderr)
+
+    def test_a_service_cannot_take_over_a_node_port_or_the_api(self):
+        taken = self.service("victim", {"name": "b"}, type="NodePort")["ports"][0]["nodePort"]
+        ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (6443, 81, taken)]
+        self.service("thief", {"name": "a"}, externalTrafficPolicy="Local", externalIPs=[self.ips["n1"]], ports=ports)
+        self.expect("switch", "n1", 81, ("a", "switch"))
+        self.expect("switch", "n1", taken, ("b", "n1"))
         self.cluster.api.close()
         self.assertEqual(self.cluster.api.get("/version")["major"], "1")
 

@@ -6,6 +6,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "node/network/dns/server/server.hpp"
+#include "node/network/health_ports.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
@@ -63,13 +64,15 @@ class RouteSync final : public node::Sync {
 
 class ServiceSync final : public node::Sync {
  public:
-  explicit ServiceSync(const NetworkSetup& setup) : window_(*setup.window), rules_(setup.node) {}
+  explicit ServiceSync(const NetworkSetup& setup)
+      : window_(*setup.window), rules_(setup.node), health_ports_(setup.node.ip) {}
 
   Status run(const objects::View& view, bool verify) override {
     if (auto ranges = view.derived<CurrentRanges>(); std::exchange(ranges_, ranges) != ranges)
       rules_.set_ranges(*ranges);
     rules_.update(view, window_);
     SHOAL_TRY(apply_table(rules_.table(), verify));
+    health_ports_.update(rules_.health_checks());
     auto& changed = rules_.changed_udp();
     if (changed.empty()) return {};
     SHOAL_TRY(delete_udp_flows([&](Address frontend, Address endpoint) {
@@ -83,6 +86,7 @@ class ServiceSync final : public node::Sync {
  private:
   const store::WatchWindow& window_;
   ServiceRules rules_;
+  HealthPorts health_ports_;
   std::shared_ptr<const CurrentRanges> ranges_;
 };
 

@@ -86,6 +86,12 @@ void add_external(const core::Service& service, Frontend frontend, std::vector<F
 
 }  // namespace
 
+std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
+                                 const LocalNode& node) {
+  return Candidates(entry, port, node)
+      .in_cluster(entry.service->spec.trafficDistribution.value_or(""));
+}
+
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);

@@ -25,4 +25,8 @@ struct Frontend {
 // Empty for headless Services, for ExternalName, and for Services of another proxy.
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
 
+// Returns the endpoints that get new connections to a port, regardless of traffic policies.
+std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
+                                 const LocalNode& node);
+
 }  // namespace shoal::network

@@ -55,7 +55,10 @@ class FrontendItems {
 
   void add(const LocalNode& node) {
     route(cluster_scope, frontend_.backends);
-    if (frontend_.local_backends) route(local_scope, *frontend_.local_backends);
+    if (frontend_.local_backends)
+      route(local_scope, *frontend_.local_backends);
+    else if (frontend_.address.ip == node.ip)  // keeps external IPs from taking this place
+      items_.element("local-services", key_, "continue");
     if (frontend_.allowed_sources) add_firewall();
     for (const auto& backend : frontend_.serving)
       if (contains(node.pod_range, backend.ip))
@@ -134,6 +137,14 @@ class FrontendItems {
   const std::string key_;
 };
 
+HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) {
+  std::set<uint32_t> ready;
+  for (const auto& [key, slice] : entry.slices)
+    for (const auto& endpoint : slice.endpoints)
+      if (endpoint.ready && endpoint.node == node.name) ready.insert(endpoint.ip);
+  return {static_cast<uint16_t>(entry.service->spec.healthCheckNodePort), ready.size()};
+}
+
 }  // namespace
 
 ServiceRules::ServiceRules(LocalNode node) : node_(std::move(node)) {
@@ -167,6 +178,9 @@ void ServiceRules::update(const objects::View& view, const store::WatchWindow& w
     table_.put("allocated " + id, std::move(allocated));
     table_.put("external " + id, std::move(external));
     note_udp(id, frontends);
+    health_checks_.erase(id);
+    if (!frontends.empty() && entry->service->spec.healthCheckNodePort != 0)
+      health_checks_[id] = health_check_of(*entry, node_);
   }
 }
 

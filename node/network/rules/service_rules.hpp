@@ -21,6 +21,11 @@ struct ClusterRanges {
 // that is gone. For each frontend, this lists the endpoints (sorted) whose flows may stay.
 using UdpTargets = std::map<Address, std::vector<Address>>;
 
+struct HealthCheck {
+  uint16_t port = 0;
+  size_t local_endpoints = 0;  // that are ready
+};
+
 class ServiceRules {
  public:
   explicit ServiceRules(LocalNode node);
@@ -31,6 +36,8 @@ class ServiceRules {
   Table& table() { return table_; }
   // The frontends that have changed. The caller clears it after it has deleted their other flows.
   UdpTargets& changed_udp() { return changed_udp_; }
+  // By Service, for those with a healthCheckNodePort.
+  const std::map<std::string, HealthCheck>& health_checks() const { return health_checks_; }
 
  private:
   void note_udp(const std::string& id, const std::vector<Frontend>& frontends);
@@ -40,6 +47,7 @@ class ServiceRules {
   Table table_{"shoal"};
   std::map<std::string, UdpTargets> udp_;  // by Service
   UdpTargets changed_udp_;
+  std::map<std::string, HealthCheck> health_checks_;
 };
 
 }  // namespace shoal::network
