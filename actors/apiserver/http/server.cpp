@@ -75,7 +75,9 @@ Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
 }
 
 Status Server::Impl::listen() {
-  if (!options_.plain) SHOAL_TRY(set_certificate(options_.certificate, options_.client_ca_pem));
+  tls_ = options_.tls;
+  if (!options_.plain && !tls_)
+    SHOAL_TRY(set_certificate(options_.certificate, options_.client_ca_pem));
   for (size_t i = 0; i < std::max<size_t>(1, options_.io_threads); ++i) {
     shards_.push_back(std::make_unique<Shard>());
   }

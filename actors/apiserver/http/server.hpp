@@ -15,6 +15,8 @@
 
 namespace shoal::http {
 
+class TlsContext;
+
 struct ServerLimits {
   size_t header_bytes_max = 64 * 1024;  // names and values of one request
   // Of one request, decompressed; larger ones get status 413.
@@ -47,6 +49,7 @@ struct ServerOptions {
   tls::KeyPair certificate;   // the server's certificate; not needed if `plain`
   std::string client_ca_pem;  // if set, clients may use a certificate of this CA
   ServerLimits limits;
+  std::shared_ptr<const TlsContext> tls;  // if set, replaces `certificate` and `client_ca_pem`
 };
 
 struct ServerCounters {

@@ -18,6 +18,7 @@ struct TlsContext::Impl {
   std::unique_ptr<SSL_CTX, tls::Freer<SSL_CTX_free>> context;
   bool is_server = false;
   TlsClientRules rules;  // only for clients
+  Chooser choose;
 };
 
 TlsContext::TlsContext(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -43,7 +44,8 @@ Status use_certificate(SSL_CTX* context, const tls::KeyPair& pair) {
   }
   ERR_clear_error();  // OpenSSL reports the end of the text as an error
   SHOAL_ASSIGN(tls::PrivateKey key, tls::PrivateKey::from_pem(pair.key_pem));
-  if (SSL_CTX_use_PrivateKey(context, key.impl().key.get()) != 1) {
+  if (SSL_CTX_use_PrivateKey(context, key.impl().key.get()) != 1 ||
+      SSL_CTX_check_private_key(context) != 1) {
     return openssl_error(Code::bad_request, "the key does not belong to the certificate");
   }
   return Status();
@@ -68,6 +70,15 @@ int choose_protocol(SSL*, const unsigned char** out, unsigned char* out_size,
   int outcome = SSL_select_next_proto(&chosen, out_size, ours, sizeof ours - 1, in, in_size);
   *out = chosen;
   return outcome == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_NOACK;
+}
+
+int choose_context(SSL* ssl, int* alert, void* chooser) {
+  const char* name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+  const auto chosen = (*static_cast<TlsContext::Chooser*>(chooser))(name ? name : "");
+  // The connection takes its own reference to the SSL_CTX.
+  if (chosen && SSL_set_SSL_CTX(ssl, chosen->impl().context.get())) return SSL_TLSEXT_ERR_OK;
+  *alert = SSL_AD_UNRECOGNIZED_NAME;
+  return SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
 std::unique_ptr<TlsContext::Impl> new_context(bool is_server) {
@@ -102,6 +113,14 @@ Result<std::shared_ptr<const TlsContext>> TlsContext::server(const tls::KeyPair&
     SHOAL_TRY(trust(context, client_ca_pem, true));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, judge_later);
   }
+  return std::make_shared<const TlsContext>(std::move(impl));
+}
+
+std::shared_ptr<const TlsContext> TlsContext::by_server_name(Chooser choose) {
+  auto impl = new_context(true);
+  impl->choose = std::move(choose);
+  SSL_CTX_set_tlsext_servername_callback(impl->context.get(), choose_context);
+  SSL_CTX_set_tlsext_servername_arg(impl->context.get(), &impl->choose);
   return std::make_shared<const TlsContext>(std::move(impl));
 }
 

@@ -3,6 +3,7 @@
 // configuration and is immutable and shared. A TlsChannel belongs to one connection and is used on
 // its I/O thread only.
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,6 +30,10 @@ class TlsContext {
   static Result<std::shared_ptr<const TlsContext>> server(const tls::KeyPair& certificate,
                                                           const std::string& client_ca_pem);
   static Result<std::shared_ptr<const TlsContext>> client(const TlsClientRules& rules);
+  // A server that continues each handshake with the context for the name that the client asks for
+  // (SNI). If `choose` returns null, the handshake fails. It is called on I/O threads.
+  using Chooser = std::function<std::shared_ptr<const TlsContext>(const std::string& name)>;
+  static std::shared_ptr<const TlsContext> by_server_name(Chooser choose);
   struct Impl;
   explicit TlsContext(std::unique_ptr<Impl> impl);
   ~TlsContext();
