@@ -4,7 +4,7 @@ shoal_module(assembly
              objects sealing apiserver apiserver_actor webhook webhook_client http_server tls token_keys external_tokens audit_log cluster cluster_actor agent agent_actor
              process_runtime cri_runtime http_client control_plane_actor
              supervision_actor watchdog fencing fencing_actor logging scheduler_config
-             network node_volumes node_sync_actor
+             network node_volumes node_ingress node_sync_actor
              api_streams aggregator aggregator_actor
              EXTERNAL fmt TEST_LINKS assembly_testing)
 shoal_subfolders()

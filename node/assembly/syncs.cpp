@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/server/catch_up.hpp"
 #include "node/assembly/node.hpp"
+#include "node/network/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
 #include "node/volumes/volume_deletion.hpp"
@@ -34,6 +35,10 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             {options.listen_api.port, options.listen_peer.port}};
 }
 
+network::Address listen_address(const Endpoint& endpoint) {
+  return {parse_ipv4(endpoint.host).value_or(0), endpoint.port};
+}
+
 }  // namespace
 
 Status Node::make_syncs() {
@@ -41,6 +46,20 @@ Status Node::make_syncs() {
   if (options_.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf});
+  }
+  if (options_.serves_ingress()) {
+    const auto& secrets = identity_.secrets;
+    SHOAL_ASSIGN(const auto authority,
+                 tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
+    const auto issue = [this, authority](const std::string& host) {
+      return authority.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
+    };
+    specs.push_back(network::ingress_sync({listen_address(options_.listen_http),
+                                           listen_address(options_.listen_https),
+                                           {options_.name, options_.zone},
+                                           issue,
+                                           &state_->store().window(),
+                                           &clock_}));
   }
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)

@@ -106,7 +106,10 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "resolv-conf", text(),
       "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
       "/dev/null: none)")("volumes-dir", text(),
-                          "folder for the data of local-path volumes (default: DATA/volumes)");
+                          "folder for the data of local-path volumes (default: DATA/volumes)")(
+      "listen-http", text(),
+      "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
+      "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)");
 }
 
 // Flags of the API server, for users of kube-apiserver and for test environments.
@@ -407,6 +410,10 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
     return wrong("cluster-dns", "'" + o.cluster_dns + "' is not an IPv4 address");
   if (o.manage_network && !o.cluster_dns.starts_with("169.254."))
     return wrong("cluster-dns", "must be in 169.254.0.0/16, because every node takes this address");
+  SHOAL_TRY(set_endpoint(given, "listen-http", o.listen_http));
+  SHOAL_TRY(set_endpoint(given, "listen-https", o.listen_https));
+  if (o.serves_ingress() && (o.api_only || o.witness))
+    return wrong("listen-http", "nodes with --api-only or --witness cannot serve Ingresses");
   if (o.manage_network && (o.api_only || o.witness))
     return wrong("manage-network", "cannot be given together with --api-only or --witness");
   return {};

@@ -89,7 +89,9 @@ struct Options {
   // cluster has no DNS, and pods use the name servers of resolv_conf.
   std::string cluster_dns;
   std::string resolv_conf = "/etc/resolv.conf";  // name servers for names outside the cluster
-  std::string volumes_dir;                       // of local-path volumes; empty: DATA/volumes
+  Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
+  bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
+  std::string volumes_dir;  // of local-path volumes; empty: DATA/volumes
   std::string volumes_path() const {
     return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
   }

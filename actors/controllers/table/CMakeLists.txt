@@ -10,6 +10,7 @@ shoal_module(controller_table PURE
                    endpoint_slice
                    flow_schema_controller
                    garbage_collector
+                   ingress_controller
                    job_controller
                    namespace_controller
                    node_lifecycle

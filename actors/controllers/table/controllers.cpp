@@ -11,6 +11,7 @@
 #include "actors/controllers/endpoint_slice/slice_mirror.hpp"
 #include "actors/controllers/flow_schema/flow_schema.hpp"
 #include "actors/controllers/garbage_collector/garbage_collector.hpp"
+#include "actors/controllers/ingress/ingress.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/job/orphan_pods.hpp"
 #include "actors/controllers/namespace/api_only_namespace.hpp"
@@ -68,6 +69,7 @@ std::span<const ControllerRow> all_controllers() {
       row<EphemeralVolumeController>(),
       row<FlowSchemaController>(),
       row<GarbageCollector>(),
+      row<IngressController>(),
       row<JobController>(),
       row<LocalPathProvisioner>(),
       row<NamespaceController>(),

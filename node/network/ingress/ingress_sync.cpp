@@ -1,0 +1,140 @@
+#include "node/network/ingress/ingress_sync.hpp"
+
+#include "actors/apiserver/http/server.hpp"
+#include "node/logging/logging.hpp"
+#include "node/network/ingress/router.hpp"
+#include "node/network/rules/frontends.hpp"
+#include "schema/kinds/core.hpp"
+
+namespace shoal::network {
+namespace {
+
+using controllers::IngressRoutes;
+
+constexpr Duration reissue_after = std::chrono::hours(1);
+// Bodies are collected in memory before they are forwarded.
+constexpr http::ServerLimits ingress_limits{.header_bytes_max = 32 * 1024,
+                                            .body_bytes_max = 1 << 20,
+                                            .connections_max = 1024,
+                                            .streams_max = 100,
+                                            .stream_buffer_bytes = 128 * 1024,
+                                            .connection_body_bytes_max = 2 << 20,
+                                            .idle_timeout = std::chrono::seconds(60)};
+
+class RouterResponder final : public http::Responder {
+ public:
+  RouterResponder(Router& router, bool secure) : router_(router), secure_(secure) {}
+  void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) override {
+    router_.handle(request, secure_, std::move(exchange));
+  }
+
+ private:
+  Router& router_;
+  const bool secure_;
+};
+
+class IngressSync final : public node::Sync {
+ public:
+  explicit IngressSync(IngressSetup setup) : setup_(std::move(setup)), router_(setup_.https.port) {}
+
+  Status run(const objects::View& view, bool verify) override {
+    for (const auto& id : index_.update(view, *setup_.window))
+      router_.set_service(id, ports_of(id));
+    const auto routes = view.derived<IngressRoutes>();
+    const auto now =
+        std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
+    if (std::exchange(installed_, now) != now || verify)
+      router_.set_routes(routes, certificates(view, *routes));
+    const Status plain = listen(setup_.http, false, http_);
+    SHOAL_TRY(listen(setup_.https, true, https_));
+    return plain;
+  }
+
+ private:
+  struct Loaded {
+    Revision secret;
+    WallTime at;
+    std::shared_ptr<const http::TlsContext> context;
+  };
+
+  std::vector<Router::Port> ports_of(const std::string& id) const {
+    std::vector<Router::Port> ports;
+    if (const auto* entry = index_.find(id))
+      for (const auto& port : entry->service->spec.ports)
+        if (port.protocol == "TCP")
+          ports.push_back({port.name, port.port, backends_of(*entry, port, setup_.node)});
+    return ports;
+  }
+
+  Router::Certificates certificates(const objects::View& view, const IngressRoutes& routes) {
+    Router::Certificates out;
+    const auto now = setup_.clock->wall();
+    for (const auto& [name, host] : routes.hosts) {
+      if (!host.tls_secret) continue;
+      const auto secret = view.get<core::Secret>(host.namespace_, *host.tls_secret);
+      auto& loaded = loaded_[name];
+      if (loaded.secret != secret.revision || std::chrono::abs(now - loaded.at) > reissue_after) {
+        const auto context = load(name, secret.value.get());
+        // A broken update of a Secret does not replace a certificate that works.
+        loaded = {secret.revision, now,
+                  context.ok() ? *context
+                  : secret     ? loaded.context
+                               : nullptr};
+        if (!context.ok())
+          node::log_event(node::Severity::error,
+                          "event=ingress_certificate_failed host=" + node::quoted_text(name) +
+                              " error=" + node::quoted_text(context.status().message()));
+      }
+      out[name] = loaded.context;
+    }
+    std::erase_if(loaded_, [&](const auto& entry) { return !out.contains(entry.first); });
+    return out;
+  }
+
+  Result<std::shared_ptr<const http::TlsContext>> load(const std::string& host,
+                                                       const core::Secret* secret) const {
+    if (secret) {
+      const auto *certificate = secret->data.get("tls.crt"), *key = secret->data.get("tls.key");
+      if (!certificate || !key)
+        return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
+      return http::TlsContext::server({.certificate_pem = *certificate, .key_pem = *key}, "");
+    }
+    if (!controllers::may_issue_certificate(host))
+      return Status(Code::forbidden, "this host needs a Secret");
+    SHOAL_ASSIGN(const auto issued, setup_.issue(host));
+    return http::TlsContext::server(issued, "");
+  }
+
+  Status listen(Address at, bool secure, std::unique_ptr<http::Server>& server) {
+    if (server || at.port == 0) return {};
+    http::ServerOptions options{
+        .address = print_ipv4(at.ip), .port = at.port, .plain = !secure, .limits = ingress_limits};
+    if (secure)
+      options.tls = http::TlsContext::by_server_name([this](const std::string& host) {
+        return router_.certificate_for(http::to_lower(host)).value_or(nullptr);
+      });
+    SHOAL_ASSIGN(server,
+                 http::Server::start(options, std::make_shared<RouterResponder>(router_, secure)));
+    return {};
+  }
+
+  const IngressSetup setup_;
+  ServiceIndex index_;
+  // What the router has: the routes, and the last change of any Secret.
+  std::pair<std::shared_ptr<const IngressRoutes>, Revision> installed_;
+  std::map<std::string, Loaded> loaded_;
+  Router router_;
+  std::unique_ptr<http::Server> http_, https_;
+};
+
+}  // namespace
+
+node::SyncSpec ingress_sync(IngressSetup setup) {
+  return {.name = "ingress",
+          .sources = {IngressRoutes::sources[0], IngressRoutes::sources[1], services_prefix,
+                      slices_prefix, "/secrets/"},
+          .make = [setup] { return std::make_unique<IngressSync>(setup); },
+          .wait_for_leader = false};
+}
+
+}  // namespace shoal::network

@@ -1,0 +1,23 @@
+#pragma once
+// Serves the Ingresses of the cluster on this node; see docs/networking.md.
+
+#include "actors/apiserver/tls/certificate.hpp"
+#include "node/network/rules/addresses.hpp"
+#include "node/sync/sync.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::network {
+
+struct IngressSetup {
+  Address http, https;  // port 0: do not listen
+  LocalNode node;       // only its name and zone are used
+  // Issues a server certificate with the cluster's authority. It must be valid for some hours.
+  std::function<Result<tls::KeyPair>(const std::string& host)> issue;
+  // Both must outlive the Sync.
+  const store::WatchWindow* window = nullptr;
+  const Clock* clock = nullptr;
+};
+
+node::SyncSpec ingress_sync(IngressSetup setup);
+
+}  // namespace shoal::network
