@@ -1,6 +1,7 @@
 // Tests of the agent's actors with a simulated runtime, in one thread, with a different order of
 // events for each seed.
 
+#include "actors/objects/operation.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/system.hpp"
 #include "node/agent/agent_fixture.hpp"
@@ -76,6 +77,27 @@ struct World {
 
 class Shuffled : public testing::TestWithParam<uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, Shuffled, testing::Range<uint64_t>(1, 11));
+
+TEST_P(Shuffled, a_report_keeps_conditions_that_others_have_written_meanwhile) {
+  World w(GetParam());
+  w.pass(2s);
+  w.create("web");
+  constexpr int writes = 100;
+  for (int i = 0; i < writes; ++i) {
+    core::Pod pod = *w.replica.pod("web");
+    auto& condition = pod.status.conditions.emplace_back();
+    condition.type = "example.com/gate-" + std::to_string(i);
+    condition.status = "True";
+    ASSERT_TRUE(w.replica.write(objects::update_status_of(std::move(pod)), w.clock.wall()).ok());
+    w.clock.advance(50ms);
+    w.system->fire_timers();
+    for (int step = 0; step < 1 + i % 7; ++step) w.system->run_one();
+  }
+  w.pass(5s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+  const auto is_gate = [](const auto& one) { return one.type.starts_with("example.com/"); };
+  EXPECT_EQ(std::ranges::count_if(w.replica.pod("web")->status.conditions, is_gate), writes);
+}
 
 TEST_P(Shuffled, a_node_registers_itself_and_renews_its_lease) {
   World w(GetParam());

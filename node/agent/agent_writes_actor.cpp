@@ -37,6 +37,9 @@ Result<std::optional<log::Transaction>> AgentActor::plan(const PodStatusReport& 
     operation.verb = objects::Operation::Verb::remove;
     operation.grace_s = 0;
   } else {
+    // Others write parts of the status too, such as the conditions of readiness gates.
+    if (pod->metadata.resourceVersion != report.based_on)
+      return Status(Code::conflict, "the pod has changed");
     operation.verb = objects::Operation::Verb::update_status;
     core::Pod next = *pod;
     next.status = report.status;

@@ -34,8 +34,9 @@ struct PodStatusReport {
   std::string namespace_, name;
   Uid uid;
   core::PodStatus status;
-  bool remove = false;  // the pod was stopped, so its object can be deleted
-  Reply<Done> reply;    // sent when this replica has applied the write
+  std::string based_on;  // the resourceVersion of the pod from which `status` was computed
+  bool remove = false;   // the pod was stopped, so its object can be deleted
+  Reply<Done> reply;     // sent when this replica has applied the write
 };
 struct PodGone {
   std::string id;

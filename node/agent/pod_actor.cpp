@@ -287,16 +287,17 @@ void PodActor::report(const PodInput& in, const core::Pod& pod) {
   bool often = reported_ && !is_terminal(status.phase);
   if ((starting || often) && context().now() < report_after_)
     return look_in(report_after_ - context().now());
-  send_report(false, std::move(status));
+  send_report(false, std::move(status), pod.metadata.resourceVersion);
 }
 
-void PodActor::send_report(bool remove, core::PodStatus status) {
+void PodActor::send_report(bool remove, core::PodStatus status, std::string based_on) {
   if (reporting_ && !remove) return;
   reporting_ = true;
   reported_ = true;
   auto report = std::make_shared<PodStatusReport>();
   report->namespace_ = name_->namespace_, report->name = name_->name, report->uid = name_->uid;
   report->status = std::move(status);
+  report->based_on = std::move(based_on);
   report->remove = remove;
   report->reply = reply_here<Done>(report_timeout, [this](Result<Done> result) {
     reporting_ = false;

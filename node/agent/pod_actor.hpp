@@ -50,7 +50,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   Sources sources(const objects::View& view) const;
   Places places() const;
   void report(const PodInput& in, const core::Pod& pod);
-  void send_report(bool remove, core::PodStatus status);
+  void send_report(bool remove, core::PodStatus status, std::string based_on = "");
   void write_volumes(const core::Pod& pod, const objects::View& view);
   Result<std::string> token(const core::Pod& pod, const objects::View& view,
                             const core::ServiceAccountTokenProjection& wanted);
