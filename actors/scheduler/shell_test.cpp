@@ -141,7 +141,7 @@ TEST_P(Scheduler, tells_why_and_tries_again_when_a_node_comes) {
   ASSERT_TRUE(why.ok());
   EXPECT_EQ(why->message, message);
   EXPECT_EQ(why->attempts, 1u);
-  EXPECT_EQ(why->nodes.at(0).detail, "cpu: wants 2000, 0 of 1000 in use");
+  EXPECT_EQ(why->nodes.at(0).detail, "cpu: wants 2000m, 0m of 1000m in use");
   ASSERT_EQ(w.replica.reports.size(), 1u);
   EXPECT_EQ(w.replica.reports[0].report.reason, "FailedScheduling");
   EXPECT_EQ(w.explain("nobody").status().code(), Code::not_found);

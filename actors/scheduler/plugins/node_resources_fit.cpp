@@ -1,9 +1,16 @@
 // A pod's requests must fit into the allocatable resources that the node's other pods leave free.
 
 #include "actors/scheduler/plugins/plugins.hpp"
+#include "schema/values/quantity.hpp"
 
 namespace shoal::scheduler {
 namespace {
+
+std::string amount_text(std::string_view resource, int64_t amount) {
+  if (resource == "cpu") return std::to_string(amount) + "m";
+  const bool is_count = resource.find('/') != resource.npos;
+  return is_count ? std::to_string(amount) : api::Quantity::bytes(amount).to_string();
+}
 
 struct Fit {
   Refusal refusal;
@@ -13,8 +20,8 @@ struct Fit {
     refusal.reasons.push_back("Insufficient " + std::string(name));
     if (wanted > allocatable) refusal.resolvable = false;
     if (!refusal.detail.empty()) refusal.detail += "; ";
-    refusal.detail += std::string(name) + ": wants " + std::to_string(wanted) + ", " +
-                      std::to_string(used) + " of " + std::to_string(allocatable) + " in use";
+    refusal.detail += std::string(name) + ": wants " + amount_text(name, wanted) + ", " +
+                      amount_text(name, used) + " of " + amount_text(name, allocatable) + " in use";
   }
 };
 
