@@ -1,10 +1,13 @@
 // Evictions: deletions of pods that respect PodDisruptionBudgets. The transaction that deletes the
 // pod also counts the disruption in the budget, so two evictions cannot both use the last one.
+// A Deployment can ask that its pods are moved instead (actors/objects/pod_move.hpp).
 
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/pod_move.hpp"
+#include "schema/kinds/apps.hpp"
 #include "schema/kinds/disruption.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/pod_status.hpp"
@@ -135,6 +138,46 @@ RemoveOptions options_of(const policy::Eviction& eviction) {
   return options;
 }
 
+template <class Owner>
+objects::Typed<Owner> live_controller(const objects::View& view, const meta::ObjectMeta& child) {
+  for (const auto& reference : child.ownerReferences) {
+    if (!reference.controller.value_or(false)) continue;
+    auto owner = view.get<Owner>(child.namespace_, reference.name);
+    if (owner && owner->metadata.uid == reference.uid &&
+        owner->metadata.deletionTimestamp.is_zero())
+      return owner;
+  }
+  return {};
+}
+
+bool is_replaced_first(const objects::View& view, const core::Pod& pod) {
+  if (is_free(pod) || !is_ready(pod)) return false;
+  const auto set = live_controller<apps::ReplicaSet>(view, pod.metadata);
+  if (!set) return false;
+  const auto deployment = live_controller<apps::Deployment>(view, set->metadata);
+  if (!deployment) return false;
+  const auto* value = deployment->metadata.annotations.get("shoal.dev/replace-before-eviction");
+  return value && *value == "true";
+}
+
+// Turns the planned deletion, which has checked the preconditions, into the request for a move.
+void move_instead(const WriteContext& context, const objects::View& view, const schema::Box& stored,
+                  PlannedWrite& planned) {
+  const auto& kind = objects::View::kind_of<core::Pod>();
+  planned = {};
+  planned.object = stored.clone();
+  auto& pod = planned.object.as<core::Pod>();
+  planned.warnings.push_back("pod " + pod.metadata.name +
+                             " keeps running until its replacement is available");
+  planned.unchanged = objects::move_of(pod) != objects::Move::none;
+  if (planned.unchanged) return;
+  objects::set_move(pod, objects::Move::requested, context.now);
+  const auto object =
+      view.snapshot().get(objects::key_of(kind, pod.metadata.namespace_, pod.metadata.name));
+  planned.transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  put_object(view, kind, planned.object, FreeCapacity::unchanged, planned.transaction);
+}
+
 }  // namespace
 
 Result<PlannedWrite> plan_eviction(const WriteContext& context, const objects::View& view,
@@ -151,7 +194,10 @@ Result<PlannedWrite> plan_eviction(const WriteContext& context, const objects::V
   AdmissionRequest request{action, context, view, nullptr, &admitted, admission};
   SHOAL_TRY(admit(request));
   const auto& pod = existing->as<core::Pod>();
-  const auto budgets = is_free(pod) ? std::vector<objects::BoxPtr>() : budgets_of(view, pod);
+  // A move never lowers the number of available pods, so it needs no budget.
+  const bool moves = is_replaced_first(view, pod);
+  const auto budgets =
+      is_free(pod) || moves ? std::vector<objects::BoxPtr>() : budgets_of(view, pod);
   if (budgets.size() > 1)
     return Status(Code::internal,
                   "This pod has more than one PodDisruptionBudget, which the eviction subresource "
@@ -164,6 +210,7 @@ Result<PlannedWrite> plan_eviction(const WriteContext& context, const objects::V
   }
   SHOAL_ASSIGN(auto planned, plan_remove(context, view, *call.kind, call.target.namespace_, name,
                                          options_of(asked)));
+  if (moves) move_instead(context, view, *existing, planned);
   add_admission(std::move(admission), planned);
   auto& transaction = planned.transaction;
   std::ranges::move(counted.guards, std::back_inserter(transaction.guards));

@@ -6,6 +6,7 @@
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/pod_move.hpp"
 #include "schema/kinds/apps.hpp"
 #include "schema/walk/access_path.hpp"
 
@@ -120,7 +121,7 @@ void count_pods(const DisruptionController::Observed& observed, const Needs& nee
   status.disruptedPods = still_disrupted(observed, inputs, plan);
   const auto healthy = std::ranges::count_if(observed.pods, [&](const auto& pod) {
     return !is_going(pod->metadata) && !status.disruptedPods.get(pod->metadata.name) &&
-           is_ready(*pod);
+           is_ready(*pod) && objects::move_of(*pod) == objects::Move::none;
   });
   const int64_t allowed = needs.pods > 0 ? std::max<int64_t>(healthy - needs.healthy, 0) : 0;
   status.currentHealthy = static_cast<int32_t>(healthy);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/objects/pod_move.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -44,10 +45,15 @@ bool has_ended(const core::Pod& pod) {
   return pod.status.phase == "Succeeded" || pod.status.phase == "Failed";
 }
 
+bool is_terminating(const core::Pod& pod) {
+  return !pod.metadata.deletionTimestamp.is_zero() ||
+         objects::move_of(pod) == objects::Move::replaced;
+}
+
 bool same_for_services(const core::Pod& a, const core::Pod& b) {
   return a.status.podIP == b.status.podIP && a.spec.nodeName == b.spec.nodeName &&
          has_ended(a) == has_ended(b) && a.metadata.labels == b.metadata.labels &&
-         a.metadata.deletionTimestamp.is_zero() == b.metadata.deletionTimestamp.is_zero() &&
+         is_terminating(a) == is_terminating(b) &&
          condition_of(a.status.conditions, "Ready") == condition_of(b.status.conditions, "Ready");
 }
 
@@ -86,7 +92,7 @@ void wake_for_node(const ObjectChange& seen, const objects::View& view,
 ServicePod service_pod(const objects::View& view, const objects::Typed<core::Pod>& pod) {
   ServicePod found{pod};
   found.ready = condition_of(pod->status.conditions, "Ready") == "True";
-  found.terminating = !pod->metadata.deletionTimestamp.is_zero();
+  found.terminating = is_terminating(*pod);
   if (auto node = view.get<core::Node>("", pod->spec.nodeName)) {
     found.ready = found.ready && may_serve(*node);
     found.zone = zone_of(*node);

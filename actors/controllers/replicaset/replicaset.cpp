@@ -9,6 +9,7 @@
 #include "actors/controllers/pod_keepers.hpp"
 #include "actors/controllers/replicaset/creation_back_off.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
+#include "actors/controllers/replicaset/moves.hpp"
 #include "actors/controllers/slow_start.hpp"
 
 namespace shoal::controllers {
@@ -115,8 +116,9 @@ void wait_for_availability(const Observed& observed, const Pods& pods, const Inp
     const auto at = available_at(*pod, observed.set->spec.minReadySeconds, *inputs.times);
     if (at > inputs.now) next = std::min(next, at);
   }
-  if (next != not_ready)
-    plan.look_again = std::max<Duration>(next - inputs.now, std::chrono::milliseconds(1));
+  if (next == not_ready) return;
+  const auto left = std::max<Duration>(next - inputs.now, std::chrono::milliseconds(1));
+  plan.look_again = std::min(plan.look_again.value_or(left), left);
 }
 
 }  // namespace
@@ -159,6 +161,7 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
     claim(controller_reference(*observed.kind, set.metadata), selector_of(set.spec.selector), true,
           observed.owned, observed.unowned, plan);
   Pods pods = active(observed.owned);
+  const Pods stand_ins = going ? Pods() : plan_moves(set, pods, inputs, plan);
   int64_t diff = int64_t{wanted(set)} - int64_t(pods.size());
   Duration back_off = diff > 0 ? creation_back_off(observed.owned, inputs.now) : Duration::zero();
   if (!going && diff > 0 && back_off == Duration::zero())
@@ -169,10 +172,12 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
 
   apps::ReplicaSet next = set;
   next.status = status_of_pods(observed, pods, inputs);
+  count_stand_ins(set, stand_ins, inputs, next.status);
   if (!(next.status == set.status))
     plan.units.push_back(
         objects::unit_of(observed.write_status(std::move(next)), "tell the status"));
   wait_for_availability(observed, pods, inputs, plan);
+  wait_for_availability(observed, stand_ins, inputs, plan);
   if (!going && back_off > Duration::zero())
     plan.look_again = std::min(plan.look_again.value_or(back_off), back_off);
   return plan;

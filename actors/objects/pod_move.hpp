@@ -1,0 +1,38 @@
+#pragma once
+// A move replaces a pod of a ReplicaSet without a gap: the new pod is available before the old one
+// stops. The state of a move is a condition of the old pod. Evictions and `shoal rebalance` request
+// moves, and the ReplicaSet controller carries them out. Pure.
+
+#include <algorithm>
+
+#include "schema/kinds/pod.hpp"
+#include "schema/vocab/time.hpp"
+
+namespace shoal::objects {
+
+inline constexpr std::string_view move_condition = "shoal.dev/Moving";
+
+enum class Move : uint8_t {
+  none,
+  requested,  // the pod serves until its replacement is available
+  replaced,   // the pod gets no new connections, and is about to be deleted
+};
+
+inline Move move_of(const core::Pod& pod) {
+  for (const auto& condition : pod.status.conditions)
+    if (condition.type == move_condition && condition.status == "True")
+      return condition.reason == "Replaced" ? Move::replaced : Move::requested;
+  return Move::none;
+}
+
+inline void set_move(core::Pod& pod, Move move, WallTime now) {
+  std::erase_if(pod.status.conditions, [](const auto& one) { return one.type == move_condition; });
+  if (move == Move::none) return;
+  auto& condition = pod.status.conditions.emplace_back();
+  condition.type = move_condition;
+  condition.status = "True";
+  condition.reason = move == Move::replaced ? "Replaced" : "Requested";
+  condition.lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
+}
+
+}  // namespace shoal::objects
