@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "schema/kinds/core.hpp"
 #include "schema/kinds/pod.hpp"
 
 namespace shoal::controllers {
@@ -13,9 +15,11 @@ namespace {
 using Observed = DeploymentController::Observed;
 using objects::Plan;
 
+constexpr Duration retry_rollback = std::chrono::seconds(30);
+
 Rollout rollout_of(const Observed& observed) {
   Rollout rollout;
-  rollout.deployment = &*observed.deployment;
+  rollout.deployment = observed.copies.resolved.get();
   for (const auto& set : observed.owned) rollout.sets.push_back({set, *set, {}, false});
   std::stable_sort(rollout.sets.begin(), rollout.sets.end(),
                    [](const RolloutSet& a, const RolloutSet& b) {
@@ -35,7 +39,7 @@ bool old_pods_run(const Observed& observed, const Rollout& rollout) {
 bool step(const Observed& observed, Rollout& rollout) {
   const auto& deployment = *observed.deployment;
   if (is_going(deployment.metadata)) return false;
-  if (deployment.spec.paused || size_has_changed(rollout)) {
+  if (deployment.spec.paused || size_has_changed(rollout) || !observed.copies.missing.empty()) {
     sync_revision(rollout, false);
     scale_proportionally(rollout);
     if (deployment.spec.paused) clean_up(rollout);
@@ -158,9 +162,11 @@ DeploymentController::Observed DeploymentController::observe(const objects::View
         observed.with_pods.push_back(set->metadata.uid);
     }
   }
-  bool carried = rollout_of(observed).current.has_value();
-  observed.name_taken =
-      !carried && bool(view.get<apps::ReplicaSet>(object.namespace_, set_name(deployment)));
+  observed.copies = observe_copies(view, observed.deployment, observed.owned);
+  const Rollout rollout = rollout_of(observed);
+  observed.rollback_cause = rollback_cause(view, rollout);
+  observed.name_taken = !rollout.current && bool(view.get<apps::ReplicaSet>(
+                                                object.namespace_, set_name(*rollout.deployment)));
   return observed;
 }
 
@@ -182,6 +188,10 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
     return plan;  // first find out which ReplicaSets belong to the Deployment
 
   Rollout rollout = rollout_of(observed);
+  const bool refused = report_refused_rollback(inputs.last, plan);
+  if (observed.rollback_cause && !refused && plan_rollback(rollout, *observed.rollback_cause, plan))
+    return plan;
+  plan_copies(observed.copies, inputs.last, plan);
   bool rolled = step(observed, rollout);
   const auto* current = rollout.current_set();
   if (observed.name_taken && current && !current->read) {
@@ -189,7 +199,8 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
     return plan;
   }
   auto status = status_of(rollout, rolled, inputs);
-  plan.look_again = deadline_look(deployment, status, inputs);
+  plan.look_again = refused ? retry_rollback : deadline_look(deployment, status, inputs);
+  note_completion(rollout, status);
   bool created = current && !current->read;
   for (auto& set : rollout.sets) write_set(set, plan);
   write_deployment(observed, rollout.revision, created, std::move(status), plan);
@@ -197,7 +208,8 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
 }
 
 std::vector<Watch> DeploymentController::watches() {
-  return {watch<apps::ReplicaSet>(wake_for_set), watch<core::Pod>(wake_for_pod)};
+  return {watch<apps::ReplicaSet>(wake_for_set), watch<core::Pod>(wake_for_pod),
+          watch<core::ConfigMap>(wake_followers), watch<core::Secret>(wake_followers)};
 }
 
 }  // namespace shoal::controllers

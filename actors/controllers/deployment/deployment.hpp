@@ -7,6 +7,7 @@
 // Kubernetes; the resulting status changes of the ReplicaSets trigger the next one. Pure.
 
 #include "actors/controllers/controller.hpp"
+#include "actors/controllers/deployment/config_copies.hpp"
 #include "schema/kinds/apps.hpp"
 
 namespace shoal::controllers {
@@ -24,6 +25,8 @@ struct DeploymentController {
     std::vector<Uid> with_pods;
     // Another ReplicaSet has the name of the one to be created.
     bool name_taken = false;
+    ConfigCopies copies;
+    std::optional<std::string> rollback_cause;  // set if an automatic rollback is due
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/deployment/template_hash.hpp"
 #include "actors/controllers/ownership.hpp"
@@ -18,6 +19,8 @@ constexpr std::string_view kept_from_sets[] = {"kubectl.kubernetes.io/last-appli
                                                history_annotation,
                                                desired_annotation,
                                                max_annotation,
+                                               result_annotation,
+                                               last_rollback_annotation,
                                                "deprecated.deployment.rollback.to"};
 
 int64_t number_of(const std::string* text) {

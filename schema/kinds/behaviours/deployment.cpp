@@ -32,6 +32,20 @@ void validate_set_status(const apps::ReplicaSetStatus& status, const std::string
                   path, faults);
 }
 
+void warn_of_deployment(const schema::Box& object, std::vector<std::string>& warnings) {
+  warn_of_template<apps::Deployment>(object, warnings);
+  for (const std::string key : {"shoal.dev/auto-rollback", "shoal.dev/follow-config",
+                                "shoal.dev/replace-before-eviction"}) {
+    const auto& deployment = object.as<apps::Deployment>();
+    const auto* value = deployment.metadata.annotations.get(key);
+    if (value && *value != "true" && *value != "false")
+      warnings.push_back("metadata.annotations[" + key + "]: has no effect unless it is \"true\"");
+    if (deployment.spec.template_.metadata.annotations.get(key))
+      warnings.push_back("spec.template.metadata.annotations[" + key +
+                         "]: has no effect here; annotate the Deployment itself");
+  }
+}
+
 const schema::Rules deployment_rules[] = {
     rules_of<apps::DeploymentStatus, nullptr, validate_status>()};
 const schema::Rules replica_set_rules[] = {
@@ -39,9 +53,8 @@ const schema::Rules replica_set_rules[] = {
 
 }  // namespace
 
-const Behaviour apps::Deployment::behaviour{.rules = deployment_rules,
-                                            .counts_change = annotations_change,
-                                            .warn = warn_of_template<apps::Deployment>};
+const Behaviour apps::Deployment::behaviour{
+    .rules = deployment_rules, .counts_change = annotations_change, .warn = warn_of_deployment};
 const Behaviour apps::ReplicaSet::behaviour{.rules = replica_set_rules,
                                             .warn = warn_of_template<apps::ReplicaSet>};
 
