@@ -59,6 +59,7 @@ void serve_client(const CorePtr& core, const NodeName& client, Frame frame) {
     case PeerFrame::status:
     case PeerFrame::actor_tree:
     case PeerFrame::actor_kill:
+    case PeerFrame::pod_usage:
     case PeerFrame::state_hashes:
     case PeerFrame::changes:
     case PeerFrame::read_index:

@@ -75,6 +75,11 @@ struct ClusterSetup {
   // node's name.
   std::function<std::vector<ActorView>()> tree;
   std::function<Status(const std::string& path)> kill;
+  // Answers a question about the resources that this node's pods use (actors/usage/usage.hpp).
+  std::function<void(const Bytes& question, Reply<Bytes>)> usage = [](const Bytes&,
+                                                                      Reply<Bytes> reply) {
+    reply.answer(Status(Code::unavailable, "this node runs no pods"));
+  };
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
@@ -149,6 +154,8 @@ class Cluster {
   // list of peers.
   virtual void list_peers(Reply<std::string> reply) = 0;
   virtual void list_actors(Reply<std::string> reply) = 0;
+  // Returns the answers of ClusterSetup::usage on this node and on all that answer within a second.
+  virtual void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) = 0;
   // The state of Raft on every node that answers, and on this node alone.
   virtual void list_raft(Reply<std::string> reply) = 0;
   virtual void raft_status(Reply<std::string> reply) = 0;

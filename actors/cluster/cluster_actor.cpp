@@ -109,6 +109,9 @@ class RealCluster final : public Cluster {
   Held held() const override { return {core_->setup.disk->held_at(), core_->readable}; }
   void list_peers(Reply<std::string> reply) override { cluster::list_peers(core_, reply); }
   void list_actors(Reply<std::string> reply) override { cluster::list_actors(core_, reply); }
+  void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) override {
+    cluster::ask_usage(core_, question, reply);
+  }
   void list_raft(Reply<std::string> reply) override { cluster::list_raft(core_, reply); }
   void raft_status(Reply<std::string> reply) override { cluster::raft_status(core_, reply); }
   void kill_actor(const std::string& name, Reply<Done> reply) override {
@@ -153,6 +156,8 @@ struct Inbox {
         return core->respond(from, frame, local_status(*core), LinkClass::control);
       case PeerFrame::actor_tree:
         return core->respond(from, frame, local_tree(*core), LinkClass::bulk);
+      case PeerFrame::pod_usage:
+        return answer_usage(core, from, frame);
       case PeerFrame::actor_kill: {
         const auto& kill = core->setup.kill;
         auto status = kill ? kill(std::string(frame.payload.view()))

@@ -24,7 +24,7 @@ struct Gathering {
 }  // namespace
 
 void gather(const CorePtr& core, PeerFrame question, LinkClass lane,
-            std::function<void(const std::map<NodeName, Bytes>&)> done) {
+            std::function<void(const std::map<NodeName, Bytes>&)> done, const Bytes& payload) {
   auto gathering = std::make_shared<Gathering>();
   gathering->done = std::move(done);
   std::vector<NodeName> asked;
@@ -34,9 +34,9 @@ void gather(const CorePtr& core, PeerFrame question, LinkClass lane,
   gathering->missing = asked.size();
   if (asked.empty()) return gathering->done({});
   for (const auto& name : asked)
-    core->request(name, question, {}, lane, view_deadline, [gathering, name](Result<Frame> answer) {
-      gathering->take(name, std::move(answer));
-    });
+    core->request(
+        name, question, payload, lane, view_deadline,
+        [gathering, name](Result<Frame> answer) { gathering->take(name, std::move(answer)); });
 }
 
 }  // namespace shoal::cluster

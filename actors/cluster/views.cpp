@@ -128,6 +128,26 @@ void list_raft(const CorePtr& core, Reply<std::string> reply) {
   raft_status(core, Reply<std::string>(with_own));
 }
 
+void ask_usage(const CorePtr& core, const Bytes& question, Reply<std::vector<Bytes>> reply) {
+  const auto with_own = [core, question, reply](Result<Bytes> own) {
+    const auto finish = [reply, own](const std::map<NodeName, Bytes>& answers) {
+      std::vector<Bytes> all;
+      if (own.ok()) all.push_back(*own);
+      for (const auto& [name, answer] : answers) all.push_back(answer);
+      reply.answer(std::move(all));
+    };
+    gather(core, PeerFrame::pod_usage, LinkClass::bulk, finish, question);
+  };
+  core->setup.usage(question, Reply<Bytes>(with_own));
+}
+
+void answer_usage(const CorePtr& core, const NodeName& from, const Frame& request) {
+  const auto respond = [core, from, request](Result<Bytes> samples) {
+    core->respond(from, request, std::move(samples), LinkClass::bulk);
+  };
+  core->setup.usage(request.payload, Reply<Bytes>(respond));
+}
+
 void kill_actor(const CorePtr& core, const std::string& name, Reply<Done> reply) {
   const std::string path = actor_path(name);
   const NodeName node = path.substr(0, path.find('/'));

@@ -44,6 +44,9 @@ struct Tokens;
 namespace shoal::meta {
 struct ObjectMeta;
 }
+namespace shoal::usage {
+struct Table;
+}
 
 namespace shoal::controllers {
 
@@ -80,6 +83,7 @@ struct Inputs {
   // For everything that waits: timestamps of objects are never compared with `now`. Never null.
   FactTimes* times = nullptr;
   const api::Tokens* tokens = nullptr;  // issues tokens of service accounts; null: there are none
+  const usage::Table* usage = nullptr;  // what the pods of autoscalers use; null: not measured
 };
 
 // A change as watches report it. `before` is null for a new object, `after` for a deleted one.

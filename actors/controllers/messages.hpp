@@ -62,6 +62,8 @@ struct ControllersSetup {
   Duration unreachable_toleration = std::chrono::seconds(3);
   webhook::Webhooks webhooks;
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
+  // The latest measurement of pods, or null if this node cannot measure them.
+  std::function<std::shared_ptr<const usage::Table>()> usage = [] { return nullptr; };
   ControllerBounds bounds;
   metrics::Registry* metrics = nullptr;  // may be null
 };

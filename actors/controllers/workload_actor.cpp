@@ -48,8 +48,9 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
   Look& look = *planned->look;
   look.about = about(name_, view);
   look.times = request.times;
-  Inputs inputs{context().wall(), context().random().next(), request.last, &look.times,
-                setup_->tokens.get()};
+  const auto usage = setup_->usage();
+  Inputs inputs{context().wall(), context().random().next(), request.last,
+                &look.times,      setup_->tokens.get(),      usage.get()};
   look.times.begin_look(inputs.now, context().now(), request.first_look);
   planned->plan = row_->look(view, name_, inputs);
 

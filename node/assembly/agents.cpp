@@ -138,6 +138,12 @@ std::vector<ActorSpec> Agents::tree() {
   return children;
 }
 
+std::vector<std::shared_ptr<runtime::Runtime>> Agents::runtimes() const {
+  std::vector all{own_.setup->runtime};
+  for (const auto& node : simulated_) all.push_back(node.setup->runtime);
+  return all;
+}
+
 void Agents::changed(const store::Resources& of, Revision revision) const {
   static const auto watched = agent::watched_resources();
   if (!watched.meet(of)) return;

@@ -35,6 +35,7 @@ class Agents {
   // Returns the actors for the node's tree: agent, registrar and pods. Those of simulated nodes are
   // below "simulated".
   std::vector<ActorSpec> tree();
+  std::vector<std::shared_ptr<runtime::Runtime>> runtimes() const;
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
   // Returns the runtime of a node that this process represents, or null.

@@ -17,6 +17,7 @@
 #include "node/assembly/health.hpp"
 #include "node/assembly/measures.hpp"
 #include "node/assembly/parts.hpp"
+#include "node/assembly/pod_usage.hpp"
 #include "node/logging/logging.hpp"
 #include "node/watchdog/watchdog.hpp"
 #include "schema/vocab/random.hpp"
@@ -139,6 +140,10 @@ Status Node::join_links() {
   setup.shards = control_plane_->shard_host();
   setup.tree = [this] { return system_->tree(); };
   setup.kill = [this](const std::string& path) { return system_->kill(path); };
+  setup.usage = [this](const Bytes& question, Reply<Bytes> reply) {
+    if (!has_agents_) return reply.answer(Status(Code::unavailable, "this node is starting"));
+    answer_usage(agents_->runtimes(), clock_, question, std::move(reply));
+  };
   setup.rebuild = [data_dir = options_.data_dir](const std::string& why) {
     rebuild(data_dir, why);
   };
@@ -187,6 +192,7 @@ Status Node::make_agents() {
   auto agents = Agents::create(options_, std::move(agents_setup));
   if (!agents.ok()) return agents.status();
   agents_ = std::move(*agents);
+  has_agents_ = !options_.api_only;
   return {};
 }
 

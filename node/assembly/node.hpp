@@ -92,6 +92,7 @@ class Node {
 
   Options options_;
   std::atomic<bool> stopping_{false};
+  std::atomic<bool> has_agents_{false};  // other nodes can ask before the agents exist
   const Clock& clock_;
   metrics::Registry metrics_;
   metrics::Counter* growth_refused_;

@@ -20,6 +20,7 @@
 #include "node/assembly/measures.hpp"
 #include "node/assembly/node.hpp"
 #include "node/assembly/parts.hpp"
+#include "node/assembly/pod_usage.hpp"
 #include "node/logging/logging.hpp"
 #include "node/watchdog/watchdog.hpp"
 
@@ -123,6 +124,9 @@ Status Node::make_control_plane() {
   setup.leadership = &state_->leadership();
   setup.propose = propose();
   setup.members = [this] { return cluster_->members(); };
+  setup.collect_samples = [this](const auto& namespaces, auto reply) {
+    collect_samples(*cluster_, namespaces, std::move(reply));
+  };
   setup.api_port = options_.listen_api.port;
   setup.root_certificate = identity_.secrets.ca_certificate_pem;
   setup.service_range = options_.service_range;

@@ -4,11 +4,13 @@
 //   bootstrap    creates the objects that every cluster needs
 //   controllers  one branch for each controller of the table
 //   scheduler
+//   usage        measures the pods of autoscalers
 //   events       writes the reports of the scheduler as core/v1 Events
 //   pod-events   the same for this node's pods
 // Shards of the controllers and the scheduler are idle unless this node hosts them. Thread safe
 // once its actors are running; it must outlive them.
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -20,6 +22,7 @@
 #include "node/control_plane/bootstrap_actor.hpp"
 #include "node/control_plane/events_actor.hpp"
 #include "node/control_plane/hosted_shards.hpp"
+#include "node/control_plane/usage_actor.hpp"
 
 namespace shoal::node {
 
@@ -46,6 +49,7 @@ struct ControlPlaneSetup {
   controllers::CompleteEntries extension_authentication;  // see ApiServers
   bool lease_bound_statefulsets = false;
   webhook::Webhooks webhooks;
+  CollectSamples collect_samples = [](const auto&, auto reply) { reply.answer(usage::Samples()); };
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics
   std::function<void(const std::string& line)> warn = [](const std::string&) {};
@@ -73,10 +77,13 @@ class ControlPlane {
   controllers::ApiServers api_servers() const;
   std::shared_ptr<const controllers::ControllersSetup> controllers_setup() const;
   std::shared_ptr<const scheduler::SchedulerSetup> scheduler_setup() const;
+  std::shared_ptr<const UsageSetup> usage_setup() const;
   std::shared_ptr<const EventsSetup> events_setup(std::string component, std::string user) const;
 
   ControlPlaneSetup setup_;
   HostedShards hosted_;
+  mutable std::atomic<std::shared_ptr<const usage::Table>> usage_{
+      std::make_shared<const usage::Table>()};
   std::shared_ptr<std::atomic<bool>> bootstrapped_ = std::make_shared<std::atomic<bool>>(false);
   scheduler::SchedulerRef scheduler_ = make_ref<scheduler::SchedulerActor>();
   EventsRef events_ = make_ref<EventsActor>();

@@ -5,6 +5,7 @@ namespace shoal::node {
 namespace {
 
 constexpr const char* scheduler_shard = "scheduler";
+constexpr const char* autoscaler_shard = "horizontal-pod-autoscaler-0";
 
 std::function<Result<store::Changes>(store::Resources, Revision, size_t)> changes_of(
     const store::Store& store) {
@@ -54,6 +55,7 @@ std::vector<ActorSpec> ControlPlane::tree() const {
   if (setup_.api_only) return {controllers_.spec};
   return {controllers_.spec,
           worker<scheduler::SchedulerActor>("scheduler", scheduler_, scheduler_setup()),
+          worker<UsageActor>("usage", make_ref<UsageActor>(), usage_setup()),
           worker<EventsActor>("events", events_,
                               events_setup("default-scheduler", "system:kube-scheduler")),
           worker<EventsActor>("pod-events", pod_events_,
@@ -88,6 +90,7 @@ void ControlPlane::changed(const store::Resources& of) const {
 std::shared_ptr<const controllers::ControllersSetup> ControlPlane::controllers_setup() const {
   auto setup = std::make_shared<controllers::ControllersSetup>();
   setup->tokens = setup_.tokens;
+  setup->usage = [this] { return usage_.load(); };
   setup->metrics = setup_.metrics;
   setup->node = setup_.node;
   setup->view = setup_.view;
@@ -115,6 +118,17 @@ std::shared_ptr<const scheduler::SchedulerSetup> ControlPlane::scheduler_setup()
   setup->hosts = [this](std::string_view shard) { return hosted_.has(shard); };
   setup->report = [events = events_](std::vector<scheduler::PodReport> reports) {
     (void)events.send(PodReports{std::move(reports)});
+  };
+  return setup;
+}
+
+std::shared_ptr<const UsageSetup> ControlPlane::usage_setup() const {
+  auto setup = std::make_shared<UsageSetup>();
+  setup->view = setup_.view;
+  setup->hosts_autoscalers = [this] { return hosted_.has(autoscaler_shard); };
+  setup->collect = setup_.collect_samples;
+  setup->publish = [this](usage::Table table) {
+    usage_ = std::make_shared<const usage::Table>(std::move(table));
   };
   return setup;
 }

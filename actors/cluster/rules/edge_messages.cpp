@@ -74,8 +74,8 @@ Bytes encode(const Relayed& relayed) {
 
 Result<Relayed> decode_relayed(const Bytes& bytes) {
   return io::read<wire::Relayed>(bytes.view(), [](auto in) -> Result<Relayed> {
-    for (auto type :
-         {PeerFrame::status, PeerFrame::raft_status, PeerFrame::actor_tree, PeerFrame::actor_kill})
+    for (auto type : {PeerFrame::status, PeerFrame::raft_status, PeerFrame::actor_tree,
+                      PeerFrame::actor_kill, PeerFrame::pod_usage})
       if (peer_frame(in.getType()) == type)
         return Relayed{io::text(in.getTo()), type,
                        in.getBulk() ? LinkClass::bulk : LinkClass::control,

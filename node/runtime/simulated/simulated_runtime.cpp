@@ -34,6 +34,13 @@ std::optional<Duration> milliseconds(const std::string* text) {
   return value ? std::optional<Duration>(std::chrono::milliseconds(*value)) : std::nullopt;
 }
 
+ContainerStats scripted_stats(const Pairs& script, const ContainerStatus& container, WallTime now) {
+  const uint64_t cpu_milli = number(scripted(script, "cpu-milli", container.name)).value_or(0);
+  const uint64_t memory_mib = number(scripted(script, "memory-mib", container.name)).value_or(0);
+  const uint64_t age_us = std::max(now - container.started, Duration()).count() / 1000;
+  return {container.name, cpu_milli * age_us, memory_mib << 20};
+}
+
 Status no_container(const ContainerKey& key) {
   return Status(Code::not_found, "container " + key.name + " of pod " + key.pod_uid + " not found");
 }
@@ -282,7 +289,7 @@ void SimulatedRuntime::stats(const Uid& uid, Answer<std::vector<ContainerStats>>
     std::vector<ContainerStats> all;
     for (const auto& [name, container] : pod->second.containers)
       if (container.status.state == ContainerState::running)
-        all.push_back({.name = container.status.name});
+        all.push_back(scripted_stats(pod->second.script, container.status, clock_.wall()));
     return [answer, all = std::move(all)] { answer(all); };
   });
 }

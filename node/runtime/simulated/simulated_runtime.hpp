@@ -12,6 +12,8 @@
 //   shoal.dev/simulated-start-error     every start fails with this message
 //   shoal.dev/simulated-exit-after-ms   containers end this long after their start,
 //   shoal.dev/simulated-exit-code       with this code (137 with simulated-oom "true")
+//   shoal.dev/simulated-cpu-milli       the CPU that a running container uses, in millicores
+//   shoal.dev/simulated-memory-mib      its memory, in MiB
 //   shoal.dev/simulated-stop-ms         how long a container needs to end after SIGTERM (default 0)
 //   shoal.dev/simulated-probe-code      exit code of every exec (default 0)
 // Append ".<container>" to a key to set it for a single container.

@@ -1,0 +1,56 @@
+#pragma once
+// The CPU and memory that pods use. Nodes keep no history: they report the counters of their
+// runtimes, and the node that asks computes rates from two reports. Nothing is written to the Raft
+// log. Plain values; pure.
+
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+
+#include "schema/vocab/bytes.hpp"
+#include "schema/vocab/ids.hpp"
+#include "schema/vocab/result.hpp"
+#include "schema/vocab/time.hpp"
+
+namespace shoal::usage {
+
+using Namespaces = std::set<std::string>;
+
+struct Counters {
+  uint64_t cpu_ns = 0;        // since the container started
+  uint64_t memory_bytes = 0;  // the working set
+  bool operator==(const Counters&) const = default;
+};
+struct PodSample {
+  MonoTime read{};  // comparable only with other samples of the same pod
+  std::map<std::string, Counters> containers;
+  bool operator==(const PodSample&) const = default;
+};
+using Samples = std::map<Uid, PodSample>;
+
+struct ContainerUsage {
+  int64_t cpu_milli = 0;
+  int64_t memory_bytes = 0;
+};
+struct PodUsage {
+  Duration window{};  // the time over which the CPU usage is averaged
+  std::map<std::string, ContainerUsage> containers;
+};
+struct Table {
+  Namespaces namespaces;  // those that have been measured
+  std::map<Uid, PodUsage> pods;
+};
+
+// Returns the usage of the pods in the last of the rounds, which are ordered by age, oldest first.
+// Each pod is compared with its oldest sample since which none of its containers has started. Pods
+// without such a sample are omitted.
+std::map<Uid, PodUsage> rates(std::span<const Samples> rounds);
+
+// The messages of schema/internal/usage.capnp. Decoding accepts any bytes; errors are bad_request.
+Bytes encode(const Namespaces& namespaces);
+Bytes encode(const Samples& samples);
+Result<Namespaces> decode_namespaces(const Bytes& bytes);
+Result<Samples> decode_samples(const Bytes& bytes);
+
+}  // namespace shoal::usage

@@ -1,0 +1,43 @@
+#pragma once
+// UsageActor measures the pods of namespaces that have HorizontalPodAutoscalers, on the node that
+// hosts their controller. Every five seconds, it asks all nodes for samples and publishes the
+// average of the last fifteen. Without autoscalers, it asks nobody.
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+#include "actors/usage/usage.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::node {
+
+// Collects samples of the pods in these namespaces (none: in all) from the nodes that answer.
+using CollectSamples = std::function<void(const usage::Namespaces&, Reply<usage::Samples>)>;
+
+struct UsageSetup {
+  std::function<objects::View()> view;
+  std::function<bool()> hosts_autoscalers;
+  CollectSamples collect;
+  std::function<void(usage::Table)> publish;
+};
+
+struct MeasureUsage {};
+
+class UsageActor final : public Actor<UsageActor, MeasureUsage> {
+ public:
+  UsageActor(Context& context, std::shared_ptr<const UsageSetup> setup)
+      : Actor(context), setup_(std::move(setup)) {}
+  Status start() override;
+  void on(const MeasureUsage&);
+
+ private:
+  void finish_round(usage::Namespaces namespaces, usage::Samples samples);
+
+  const std::shared_ptr<const UsageSetup> setup_;
+  std::vector<usage::Samples> rounds_;  // oldest first
+  usage::Namespaces measured_;          // in the last round
+};
+
+}  // namespace shoal::node
