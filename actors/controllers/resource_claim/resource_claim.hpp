@@ -1,0 +1,42 @@
+#pragma once
+// The controllers of ResourceClaims. Neither has pods as its primary objects, so that pods without
+// claims cost nothing. Pure.
+
+#include "actors/controllers/controller.hpp"
+#include "schema/kinds/pod.hpp"
+#include "schema/kinds/resource.hpp"
+
+namespace shoal::controllers {
+
+// Creates a claim for each pod that refers to a template. One transaction creates the claim and
+// records its name in the status of the pod, so no claim is created twice.
+struct ResourceClaimTemplateController {
+  static constexpr std::string_view name = "resource-claim-template";
+  using Primary = resource::ResourceClaimTemplate;
+
+  struct Observed {
+    objects::Typed<Primary> template_;
+    std::vector<objects::Typed<core::Pod>> pods;  // that lack a claim from it
+  };
+  static Observed observe(const objects::View& view, const ObjectName& object);
+  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static std::vector<Watch> watches();
+};
+
+// Removes pods that have ended from the reservations of a claim. Without reservations, the devices
+// are released, and a claim that was created for such a pod is deleted.
+struct ResourceClaimController {
+  static constexpr std::string_view name = "resource-claim";
+  using Primary = resource::ResourceClaim;
+
+  struct Observed {
+    objects::Typed<Primary> claim;
+    std::vector<resource::ResourceClaimConsumerReference> consumers;  // that still need it
+    bool owner_ended = false;
+  };
+  static Observed observe(const objects::View& view, const ObjectName& object);
+  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static std::vector<Watch> watches();
+};
+
+}  // namespace shoal::controllers
