@@ -42,6 +42,14 @@ void FactTimes::forget(const std::string& fact) {
   now_known_.erase(fact);
 }
 
+std::vector<std::string> FactTimes::starting_with(const std::string& prefix) const {
+  std::vector<std::string> facts;
+  for (auto at = known_.lower_bound(prefix); at != known_.end() && at->first.starts_with(prefix);
+       ++at)
+    facts.push_back(at->first);
+  return facts;
+}
+
 WallTime FactTimes::time_of(const std::string& fact, Duration age_at_first_sight) {
   auto [at, fresh] = now_known_.try_emplace(fact);
   if (fresh) {

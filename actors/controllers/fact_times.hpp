@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "schema/vocab/time.hpp"
 
@@ -41,6 +42,8 @@ class FactTimes {
   // that asks for nothing else.
   std::optional<WallTime> known(const std::string& fact);
   void forget(const std::string& fact);
+  // The facts of earlier looks with this prefix. Listing them does not keep them.
+  std::vector<std::string> starting_with(const std::string& prefix) const;
 
  private:
   WallTime time_of(const std::string& fact, Duration age_at_first_sight);

@@ -1,6 +1,7 @@
 # The list of controllers a cluster runs, and what is demanded of every one of them. Pure.
 shoal_module(controller_table PURE
              LINKS controllers
+                   autoscaler_controller
                    certificate_controller
                    cronjob_controller
                    custom_resource_controller
@@ -17,6 +18,7 @@ shoal_module(controller_table PURE
                    persistent_volume
                    pod_garbage
                    replicaset_controller
+                   resource_claim_controller
                    resource_quota_controller
                    role_aggregation
                    service_account_controller

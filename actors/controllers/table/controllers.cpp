@@ -1,5 +1,6 @@
 #include "actors/controllers/table/controllers.hpp"
 
+#include "actors/controllers/autoscaler/autoscaler.hpp"
 #include "actors/controllers/certificate/certificate.hpp"
 #include "actors/controllers/cronjob/cronjob.hpp"
 #include "actors/controllers/custom_resource/custom_resource.hpp"
@@ -23,6 +24,7 @@
 #include "actors/controllers/pod_garbage/pod_garbage.hpp"
 #include "actors/controllers/replicaset/replicaset.hpp"
 #include "actors/controllers/replicaset/replication.hpp"
+#include "actors/controllers/resource_claim/resource_claim.hpp"
 #include "actors/controllers/resource_quota/resource_quota.hpp"
 #include "actors/controllers/role_aggregation/role_aggregation.hpp"
 #include "actors/controllers/service_account/service_account.hpp"
@@ -56,6 +58,7 @@ std::span<const ControllerRow> all_controllers() {
   static const std::vector<ControllerRow> rows = {
       // clang-format off: one row a line, so that additions can be merged
       row<AttributesClassProtectionController>(),
+      row<AutoscalerController>(),
       row<CertificateController>(),
       row<ClaimProtectionController>(),
       row<CronJobController>(),
@@ -78,6 +81,8 @@ std::span<const ControllerRow> all_controllers() {
       row<PodGarbageController>(),
       row<ReplicaSetController>(),
       row<ReplicationController>(),
+      row<ResourceClaimController>(),
+      row<ResourceClaimTemplateController>(),
       row<ResourceQuotaController>(),
       row<RoleAggregationController>(),
       row<RootCertificatePublisher>(),

@@ -75,8 +75,9 @@ std::string Stage::reconcile(Words words, bool write) {
   LastPlan& last = last_[key];
   auto [times, first_look] = times_.try_emplace(key);
   times->second.begin_look(world_.clock().wall(), world_.clock().mono(), first_look);
-  Inputs inputs{world_.clock().wall(), random_.next(), std::exchange(last, {}), &times->second,
-                world_.tokens().get()};
+  const auto usage = world_.usage();
+  Inputs inputs{world_.clock().wall(), random_.next(),        std::exchange(last, {}),
+                &times->second,        world_.tokens().get(), usage.get()};
   auto plan = row->look(view, name, inputs);
   std::string out = print(plan, view, full);
   if (!write) return out;
@@ -191,6 +192,7 @@ std::string Stage::control(const Words& words) {
   if (verb == "kubelet" && words.size() == 2) return world_.set_kubelet(words[1] == "on"), "";
   if (verb == "run" && words.size() == 1) return world_.run() ? "" : "it never came to rest\n";
   if (words.size() != 2) return "no command " + verb + "\n";
+  if (verb == "load") return world_.set_load(std::stoll(words[1])), "";
   auto duration = duration_of(words[1]);
   if (!duration.ok()) return told(duration.status());
   if (verb == "run") return world_.run_for(*duration), "";

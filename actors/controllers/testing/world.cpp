@@ -77,6 +77,7 @@ std::shared_ptr<const ControllersSetup> World::setup() {
   };
   made->hosts = [](std::string_view) { return true; };
   made->tokens = tokens_;
+  made->usage = [this] { return usage(); };
   return made;
 }
 
@@ -155,6 +156,7 @@ void World::commit(Proposed proposed, uint64_t n) {
   Step step;
   step.user = proposed.transaction.user;
   for (const auto& write : proposed.transaction.writes) step.keys.push_back(write.key);
+  if (faults_.committing) faults_.committing(proposed.transaction);
   step.outcome = model_.commit(std::move(proposed.transaction));
   step.view = model_.view();
   step.reply = std::move(proposed.reply);

@@ -22,6 +22,8 @@ struct Faults {
   // What happens to the n-th proposal (starting with 1). lose: it is committed after a few later
   // ones, and its outcome is not reported.
   std::function<Fate(uint64_t n)> fate;
+  // Called immediately before a proposal is applied.
+  std::function<void(const log::Transaction&)> committing;
   // Called after the n-th proposal was committed, before its outcome is reported.
   std::function<void(uint64_t n)> committed;
   // How many times the n-th notification (starting with 1) is delivered.
@@ -54,6 +56,11 @@ class World {
   // deleted ones. Pods that name no node run on n1. Pods that are not always restarted end after a
   // second instead, with the exit code in their annotation shoal.dev/simulated-exit-code.
   void set_kubelet(bool on) { kubelet_ = on; }
+
+  // Running pods use what the annotations of the simulated runtime say. Those without annotations
+  // use an equal share of the load, in millicores, or have no samples if no load is set.
+  void set_load(int64_t milli) { load_milli_ = milli; }
+  std::shared_ptr<const usage::Table> usage() const;
 
   // Kills the actors of all shards; their supervisors restart them. What they had proposed reaches
   // the log after the next few commits.
@@ -113,6 +120,7 @@ class World {
   std::map<std::string, std::pair<std::string, Revision>> told_;
   std::vector<std::string> blind_;
   bool kubelet_ = false;
+  std::optional<int64_t> load_milli_;
   Duration quiet_ = std::chrono::seconds(2);
   ControllersTree tree_;
   std::unique_ptr<System> system_;
