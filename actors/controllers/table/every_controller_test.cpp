@@ -8,6 +8,7 @@
 
 #include "actors/controllers/table/controllers.hpp"
 #include "actors/controllers/testing/properties.hpp"
+#include "actors/controllers/testing/story.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -18,7 +19,14 @@ class EveryController : public ::testing::TestWithParam<size_t> {
   testing::Scenario scenario() const {
     std::stringstream text;
     text << std::ifstream("testdata/" + std::string(row().name) + ".txt").rdbuf();
-    return {all_controllers(), text.str(), row().primaries};
+    auto kinds = row().primaries;
+    // Some controllers find the objects that they act on through their namespace.
+    for (const auto& kind : KindTable::built_in())
+      if (text.str().find("# acts on " + std::string(kind.plural) + "\n") != std::string::npos)
+        kinds.push_back(&kind);
+    // The simulated kubelet needs its node.
+    if (kinds.size() > 1) std::erase_if(kinds, [](auto* kind) { return kind->plural == "nodes"; });
+    return {all_controllers(), text.str(), kinds};
   }
 };
 
@@ -53,6 +61,12 @@ TEST_P(EveryController, takes_a_namesake_for_another_object) {
 TEST_P(EveryController, goes_back_when_its_objects_do) {
   EXPECT_EQ(testing::return_to_first_version(scenario()), "");
 }
+TEST_P(EveryController, undoes_the_change_of_each_property) {
+  EXPECT_EQ(testing::change_each_property_and_back(scenario()), "");
+}
+TEST_P(EveryController, does_not_overwrite_concurrent_updates) {
+  EXPECT_EQ(testing::keep_concurrent_updates(scenario()), "");
+}
 
 INSTANTIATE_TEST_SUITE_P(Table, EveryController,
                          ::testing::Range<size_t>(0, all_controllers().size()),
@@ -61,6 +75,30 @@ INSTANTIATE_TEST_SUITE_P(Table, EveryController,
                            std::replace(name.begin(), name.end(), '-', '_');
                            return name;
                          });
+
+TEST(AllControllers, cope_with_bad_input) {
+  EXPECT_EQ(testing::failed_stories("testdata/bad_input", all_controllers()), "");
+}
+
+TEST(AllControllers, complete_ten_thousand_jobs_that_arrive_at_once) {
+  testing::Stage stage(all_controllers());
+  ASSERT_EQ(stage.run("given\nkind: Node\nmetadata: {name: n1}"), "");
+  for (int i = 0; i < 10'000; ++i) {
+    const std::string name = "{name: job-" + std::to_string(i) + "}";
+    ASSERT_EQ(
+        stage.run("given\nkind: Job\nmetadata: " + name +
+                  "\nspec: {selector: {matchLabels: " + name +
+                  "}, template: {metadata: {labels: " + name + "}, spec: {restartPolicy: Never}}}"),
+        "");
+  }
+  stage.world().run_for(2s);
+  stage.world().set_kubelet(true);
+  stage.world().run_for(0s);
+  stage.world().set_kubelet(false);
+  stage.world().run_for(5s);
+  EXPECT_EQ(stage.run("count jobs status.conditions[Complete].status"), "10000 True\n");
+  EXPECT_EQ(stage.run("count pods"), "10000\n");
+}
 
 }  // namespace
 }  // namespace shoal::controllers

@@ -14,14 +14,6 @@ namespace {
 
 constexpr uint64_t deletions_max = 5;  // number of writes after which owners are deleted
 
-// The commands up to the first `run`: they create the objects, and controllers act on them.
-Scenario beginning_of(const Scenario& scenario) {
-  Scenario beginning = scenario;
-  const auto run = scenario.text.find("\nrun");
-  if (run != std::string::npos) beginning.text.resize(scenario.text.find('\n', run + 1) + 1);
-  return beginning;
-}
-
 // A scenario that runs for a certain time has another result when its objects are created later.
 bool depends_on_time(const Scenario& scenario) {
   return scenario.text.find("\nrun ") != std::string::npos;
@@ -37,67 +29,94 @@ std::vector<Given> first_objects(const Scenario& scenario, World& world) {
   return objects.ok() ? std::move(*objects) : std::vector<Given>();
 }
 
-bool is_node(const schema::Kind& kind) {
-  return kind.plural == "nodes";
+// The primary objects that the scenario creates before its first `run`.
+std::vector<Given> given_primaries(const Scenario& scenario, World& world) {
+  std::istringstream lines(beginning_of(scenario).text);
+  std::string yaml;
+  bool given = false;
+  for (std::string line; std::getline(lines, line);) {
+    if (given) yaml += line + "\n";
+    if (line == "given" && !yaml.empty()) yaml += "---\n";
+    given = line == "given" || (given && !line.empty());
+  }
+  auto all = objects_of(yaml, world.clock().wall(), *world.kinds());
+  if (!all.ok()) return {};
+  std::erase_if(*all, [&](const Given& object) {
+    return std::ranges::count(scenario.primaries, object.kind.get()) == 0;
+  });
+  return std::move(*all);
 }
 
-// Nodes do not own the pods that run on them: a new node with the same name takes them over.
-bool is_primary(const Scenario& scenario, const schema::Kind& kind) {
-  return !is_node(kind) && std::ranges::find(scenario.primaries, &kind) != scenario.primaries.end();
-}
-
-void remove(World& world, const Given& object, objects::Propagation propagation) {
-  const auto& metadata = objects::metadata_of(*object.kind, object.object);
+// Returns false if the API refuses it, as for the namespace `default`.
+bool remove(World& world, const ObjectName& name, objects::Propagation propagation) {
   Model& model = world.model();
   api::RemoveOptions options;
   options.propagation = propagation;
-  // Some objects cannot be deleted, such as the namespace `default`.
-  (void)model.commit(api::plan_remove(model.context(), model.view(), *object.kind,
-                                      metadata.namespace_, metadata.name, options));
+  return model
+      .commit(api::plan_remove(model.context(), model.view(), *name.kind, name.namespace_,
+                               name.name, options))
+      .ok();
 }
 
-bool exists(World& world, const Given& object) {
-  const auto& metadata = objects::metadata_of(*object.kind, object.object);
-  return world.model().view().get(*object.kind, metadata.namespace_, metadata.name) != nullptr;
-}
-
-// Deletes the primary objects and creates them again, with other uids.
-void replace_primaries(const Scenario& scenario, World& world, bool rest_between) {
-  constexpr int looks_max = 10'000;
-  for (auto& object : first_objects(scenario, world)) {
-    if (!is_primary(scenario, *object.kind) || !exists(world, object)) continue;
-    remove(world, object, objects::Propagation::background);
-    for (int i = 0; i < looks_max && exists(world, object); ++i) world.run_for(1ms);
-    if (exists(world, object)) continue;
-    if (rest_between) (void)world.run();
-    objects::metadata_of(*object.kind, object.object).uid.clear();
+// Deletes the primary objects and creates them again, with other uids. Returns their number.
+size_t replace_primaries(const Scenario& scenario, World& world, bool rest_between) {
+  constexpr int looks_max = 2'000;
+  auto primaries = given_primaries(scenario, world);
+  for (auto& object : primaries) {
+    auto& metadata = objects::metadata_of(*object.kind, object.object);
+    const ObjectName name{object.kind, metadata.namespace_, metadata.name};
+    const auto exists = [&] {
+      return world.model().view().get(*name.kind, name.namespace_, name.name) != nullptr;
+    };
+    remove(world, name, objects::Propagation::background);
+    for (int i = 0; i < looks_max && exists(); ++i) world.run_for(1ms);
+    // As if a user had removed the finalizers that still hold it.
+    if (exists()) world.model().drop(*name.kind, name.namespace_, name.name);
+    // Nodes do not own their pods: a new node with the same name takes them over, unless they have
+    // been collected by then.
+    if (rest_between && name.kind->plural != "nodes") (void)world.run();
+    metadata.uid.clear();
     world.model().put(*object.kind, std::move(object.object));
   }
+  return primaries.size();
 }
 
 std::string judge_shape(const std::string& what, const Run& wanted, const Run& run) {
   std::string wrong = run.trouble + run.dangling;
-  if (run.shape != wanted.shape)
-    wrong += "another result: wanted\n" + wanted.shape + "got\n" + run.shape;
+  if (run.shape != wanted.shape) wrong += "another result:\n" + difference(wanted.shape, run.shape);
   return wrong.empty() ? "" : what + ": " + wrong;
 }
 
 }  // namespace
 
+Scenario beginning_of(const Scenario& scenario) {
+  Scenario beginning = scenario;
+  const auto run = scenario.text.find("\nrun");
+  if (run != std::string::npos) beginning.text.resize(scenario.text.find('\n', run + 1) + 1);
+  return beginning;
+}
+
+std::vector<ObjectName> primaries_in(const Scenario& scenario, World& world) {
+  return all_primaries({.primaries = scenario.primaries}, world.model().view());
+}
+
 std::string delete_owners_early(const Scenario& scenario) {
   const Scenario beginning = beginning_of(scenario);
   const Run calm = play(beginning);
   std::string wrong;
+  size_t deleted = 0;
+  // Most of the first proposals only raise the epochs of the shards.
+  const uint64_t first = std::min<uint64_t>(scenario.rows.size(), calm.proposals);
   using objects::Propagation;
   for (const auto way : {Propagation::background, Propagation::foreground, Propagation::orphan}) {
-    const uint64_t step = std::max<uint64_t>(1, calm.proposals / deletions_max);
-    for (uint64_t k = 1; k <= calm.proposals; k += step) {
+    const uint64_t step = std::max<uint64_t>(1, (calm.proposals - first) / deletions_max);
+    for (uint64_t k = first; k <= calm.proposals; k += step) {
       const Run run = play(beginning, 1, [&, k](World& world) {
         Faults faults;
         faults.committed = [&, k](uint64_t n) {
           if (n != k) return;
-          for (const auto& object : first_objects(scenario, world))
-            if (is_primary(scenario, *object.kind)) remove(world, object, way);
+          for (const auto& name : primaries_in(scenario, world))
+            deleted += remove(world, name, way);
         };
         return faults;
       });
@@ -106,17 +125,18 @@ std::string delete_owners_early(const Scenario& scenario) {
                  std::to_string(k) + ": " + run.trouble + run.dangling;
     }
   }
-  return wrong;
+  return deleted == 0 ? "the scenario has no primary object at its first run\n" : wrong;
 }
 
 std::string replace_by_namesakes(const Scenario& scenario) {
-  if (depends_on_time(scenario)) return "";
+  size_t replaced = 0;
   const Scenario beginning = beginning_of(scenario);
   const auto replace = [&](bool rest_between) {
     return play(beginning, 1, {},
-                [&](World& world) { replace_primaries(scenario, world, rest_between); });
+                [&](World& world) { replaced = replace_primaries(scenario, world, rest_between); });
   };
-  return judge_shape("replaced at once", replace(true), replace(false));
+  const auto wrong = judge_shape("replaced at once", replace(true), replace(false));
+  return replaced == 0 ? "the scenario gives no primary object before its first run\n" : wrong;
 }
 
 std::string return_to_first_version(const Scenario& scenario) {

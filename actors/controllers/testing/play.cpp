@@ -60,11 +60,17 @@ std::string text_of(const schema::Kind& kind, const schema::Box& object) {
   return out;
 }
 
+// Objects are compared only in the version in which they are stored.
+bool is_ignored(const objects::View& view, const schema::Kind& kind) {
+  const auto stored = view.find_stored_kind(kind.group, kind.plural);
+  return kind.plural == "events" || (stored && stored->version != kind.version);
+}
+
 std::string end_state_of(const objects::View& view) {
   std::vector<std::string> texts;
   const auto kinds = view.kinds();
   for (const auto& kind : *kinds) {
-    if (kind.plural == "events") continue;
+    if (is_ignored(view, kind)) continue;
     view.each(kind, "", [&](const objects::BoxPtr& box) {
       texts.push_back(text_of(kind, *box));
       return true;
@@ -81,12 +87,18 @@ bool is_history(const schema::Kind& kind) {
   return kind.plural == "replicasets" || kind.plural == "controllerrevisions";
 }
 
+bool records_the_past(const std::string& path) {
+  if (path.starts_with("status.conditions")) return !path.ends_with(".status");
+  return path.starts_with("metadata.managedFields") || path.ends_with("/revision") ||
+         path.ends_with("template-generation");
+}
+
 std::string shape_of(const objects::View& view) {
   std::string out;
   std::vector<std::string> specs;
   const auto kinds = view.kinds();
   for (const auto& kind : *kinds) {
-    if (kind.plural == "events" || is_history(kind)) continue;
+    if (is_ignored(view, kind) || is_history(kind)) continue;
     size_t count = 0;
     view.each(kind, "", [&](const objects::BoxPtr& box) {
       ++count;
@@ -138,6 +150,25 @@ std::string written_since(const Model& model, Revision since) {
 }
 
 }  // namespace
+
+std::string content_of(const objects::View& view) {
+  std::multiset<std::string> lines;
+  const auto kinds = view.kinds();
+  for (const auto& kind : *kinds) {
+    if (is_ignored(view, kind) || kind.plural == "controllerrevisions") continue;
+    view.each(kind, "", [&](const objects::BoxPtr& box) {
+      const auto& metadata = objects::metadata_of(kind, *box);
+      if (is_history(kind) && !metadata.ownerReferences.empty()) return true;
+      for (const auto& [path, value] : leaves(tree_of(kind, *box)))
+        if (!may_differ(path, !metadata.generateName.empty()) && !records_the_past(path))
+          lines.insert(std::string(kind.plural) + " " + path + ": " + value + "\n");
+      return true;
+    });
+  }
+  std::string out;
+  for (const auto& line : lines) out += line;
+  return out;
+}
 
 Run play(const Scenario& scenario, uint64_t seed, const MakeFaults& faults, const Finale& finale) {
   Stage stage(scenario.rows, seed);

@@ -16,7 +16,19 @@ uint64_t stride(uint64_t places) {
   return std::max<uint64_t>(1, (places + places_max - 1) / places_max);
 }
 
-// Returns the lines in which two end states differ.
+std::string judge(const std::string& what, const Run& calm, const Run& run) {
+  std::string out = run.trouble;
+  if (run.end_state != calm.end_state)
+    out += "another end state:\n" + difference(calm.end_state, run.end_state);
+  return out.empty() ? "" : what + ": " + out;
+}
+
+std::string number(uint64_t n) {
+  return std::to_string(n);
+}
+
+}  // namespace
+
 std::string difference(const std::string& wanted, const std::string& got) {
   std::istringstream a(wanted), b(got);
   std::string x, y, out;
@@ -30,19 +42,6 @@ std::string difference(const std::string& wanted, const std::string& got) {
   }
   return out;
 }
-
-std::string judge(const std::string& what, const Run& calm, const Run& run) {
-  std::string out = run.trouble;
-  if (run.end_state != calm.end_state)
-    out += "another end state:\n" + difference(calm.end_state, run.end_state);
-  return out.empty() ? "" : what + ": " + out;
-}
-
-std::string number(uint64_t n) {
-  return std::to_string(n);
-}
-
-}  // namespace
 
 std::string rest_and_see_own_writes(const Scenario& scenario) {
   Run calm = play(scenario);

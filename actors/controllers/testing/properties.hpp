@@ -41,6 +41,15 @@ using Finale = std::function<void(World& world)>;
 Run play(const Scenario& scenario, uint64_t seed = 1, const MakeFaults& faults = {},
          const Finale& finale = {});
 
+// Returns the lines in which two end states differ.
+std::string difference(const std::string& wanted, const std::string& got);
+// The end state without what records the past, such as revisions, managed fields and conditions.
+std::string content_of(const objects::View& view);
+// The commands up to the first `run`: they create the objects, and controllers act on them.
+Scenario beginning_of(const Scenario& scenario);
+// The primary objects that exist now.
+std::vector<ObjectName> primaries_in(const Scenario& scenario, World& world);
+
 // R1, R11: all controllers' actors crash after the k-th write, for every k. Writes in flight reach
 // the log later and are refused.
 std::string crash_after_each_write(const Scenario& scenario);
@@ -65,9 +74,19 @@ std::string delete_owners_early(const Scenario& scenario);
 // R8: each primary object is deleted, and created again under the same name as soon as it is gone.
 // The result is the same as if all its dependents had disappeared first.
 std::string replace_by_namesakes(const Scenario& scenario);
-// R10, R12: after the scenario, its first objects are written again, without a resource version.
+// R10: after the scenario, its first objects are written again, without a resource version.
 // The result is the same as if nothing else had happened. This is only asked of scenarios that do
 // nothing but change objects.
 std::string return_to_first_version(const Scenario& scenario);
+
+// spec_walk.cpp
+// R10: each property of each primary object is changed and changed back, by updates without a
+// resource version. Afterwards, all objects are as before. A comment in the scenario exempts a
+// property: "# irreversible: statefulsets.spec.replicas leaves a claim behind".
+std::string change_each_property_and_back(const Scenario& scenario);
+// R12: somebody else updates each object just before a controller's write of it is applied. No
+// such update is lost, and the result is the same. The update adds an annotation; a scenario whose
+// controller removes those on purpose says so in a comment: "# replaces annotations".
+std::string keep_concurrent_updates(const Scenario& scenario);
 
 }  // namespace shoal::controllers::testing

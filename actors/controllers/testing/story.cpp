@@ -27,7 +27,7 @@ std::string read_file(const std::filesystem::path& path) {
 
 }  // namespace
 
-std::string Stage::run(const std::string& block) {
+std::string Stage::run(const std::string& block, const Questions& questions) {
   std::istringstream lines(block);
   std::string command, body;
   for (std::string line; std::getline(lines, line);) {
@@ -38,6 +38,7 @@ std::string Stage::run(const std::string& block) {
   if (words.empty()) return "no command\n";
   std::string verb = words.front();
   words.erase(words.begin());
+  if (questions.contains(verb)) return questions.at(verb)(world_.model().view(), words);
   if (verb == "given") return given(body);
   if (verb == "reconcile" || verb == "step") return reconcile(std::move(words), verb == "step");
   if (verb == "patch" || verb == "status") return patch(words, body, verb == "status");
@@ -51,14 +52,15 @@ std::string Stage::run(const std::string& block) {
   return control(words);
 }
 
-std::string replay(std::string_view story, std::span<const ControllerRow> rows) {
+std::string replay(std::string_view story, std::span<const ControllerRow> rows,
+                   const Questions& questions) {
   Stage stage(rows);
   std::string out, block;
   bool in_result = false;
   std::istringstream lines{std::string(story)};
   for (std::string line; std::getline(lines, line);) {
     if (line == "----") {
-      out += block + "----\n" + stage.run(block) + "\n";
+      out += block + "----\n" + stage.run(block, questions) + "\n";
       block.clear();
       in_result = true;
     } else if (line.empty() && in_result) {
@@ -71,14 +73,15 @@ std::string replay(std::string_view story, std::span<const ControllerRow> rows) 
   return out;
 }
 
-std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows) {
+std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows,
+                           const Questions& questions) {
   std::string failed;
   size_t count = 0;
   for (const auto& file : std::filesystem::directory_iterator(folder)) {
     if (file.path().extension() != ".txt") continue;
     ++count;
     std::string expected = read_file(file.path());
-    std::string actual = replay(expected, rows);
+    std::string actual = replay(expected, rows, questions);
     if (actual == expected) continue;
     if (std::getenv("REWRITE")) {
       std::ofstream(file.path()) << actual;

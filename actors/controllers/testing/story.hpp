@@ -13,6 +13,7 @@
 //   drop KIND NS/NAME                  deletes an object, ignoring its finalizers
 //   crash                              crashes all controllers' actors
 //   kubelet on|off                     whether a node runs the pods (World::set_kubelet)
+//   load MILLICORES                    the CPU that all pods use together (World::set_load)
 //   advance DURATION                   advances the time while nothing runs
 //   show KIND [NS/NAME] [PATH ...]     prints objects, optionally only the fields below PATH
 //   count KIND [PATH]                  counts objects, optionally by the value of PATH
@@ -27,11 +28,15 @@
 
 namespace shoal::controllers::testing {
 
+// More commands, by their first word. They get the current state and the remaining words.
+using Questions =
+    std::map<std::string, std::string (*)(const objects::View&, const std::vector<std::string>&)>;
+
 class Stage {
  public:
   explicit Stage(std::span<const ControllerRow> rows, uint64_t seed = 1, Faults faults = {});
   // Runs one command with its input. Returns the result, which is empty or ends with a newline.
-  std::string run(const std::string& block);
+  std::string run(const std::string& block, const Questions& questions = {});
   World& world() { return world_; }
 
  private:
@@ -52,10 +57,12 @@ class Stage {
 };
 
 // Returns the story with its current results.
-std::string replay(std::string_view story, std::span<const ControllerRow> rows);
+std::string replay(std::string_view story, std::span<const ControllerRow> rows,
+                   const Questions& questions = {});
 
 // Runs every .txt file of the folder. Returns an empty string if all results were as expected,
 // otherwise the differences. A folder without stories is an error, too.
-std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows);
+std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows,
+                           const Questions& questions = {});
 
 }  // namespace shoal::controllers::testing
