@@ -31,6 +31,8 @@ Command start_command();
 Command list_command();
 Command status_command();
 Command tree_command();
+Command why_command();
+Command rebalance_command();
 Command raft_command();
 Command upgrade_command();
 Command snapshot_command();

@@ -68,10 +68,7 @@ Result<std::vector<T>> list(ApiCall call, const std::string& resource, T (*read)
 
 Result<ApiAnswer> call_api(const ApiCall& call) {
   SHOAL_ASSIGN(Access access, access_of(call.kubeconfig, call.context));
-  http::ClientOptions options;
-  options.port = access.port;
-  options.ca_pem = access.ca_pem;
-  options.certificate = {access.certificate_pem, access.key_pem};
+  http::ClientOptions options = client_options(access);
   options.connect_timeout = std::chrono::milliseconds(call.timeout_ms);
   http::ClientRequest request;
   request.method = call.method;

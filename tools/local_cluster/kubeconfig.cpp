@@ -4,6 +4,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <array>
+#include <charconv>
 
 namespace shoal::local {
 namespace {
@@ -52,6 +53,38 @@ YAML::Node named(const YAML::Node& list, const std::string& name) {
   return YAML::Node(YAML::NodeType::Undefined);
 }
 
+std::string text_of(const YAML::Node& map, const char* key) {
+  return map[key] ? map[key].as<std::string>() : "";
+}
+
+Status check_supported(const YAML::Node& cluster, const YAML::Node& user) {
+  if (cluster["certificate-authority"] || user["client-certificate"] || user["client-key"])
+    return {Code::invalid,
+            "the kubeconfig refers to files; embed them with `kubectl config view --flatten`"};
+  for (const char* key : {"exec", "auth-provider", "tokenFile", "as", "proxy-url"})
+    if (user[key] || cluster[key])
+      return {Code::invalid, fmt::format("shoal does not support `{}` in a kubeconfig; connect "
+                                         "directly, with a certificate or a token",
+                                         key)};
+  return {};
+}
+
+Status read_server(std::string_view url, Access& access) {
+  constexpr std::string_view scheme = "https://";
+  const Status malformed(Code::invalid, "the server of the kubeconfig must be https://HOST[:PORT]");
+  if (!url.starts_with(scheme)) return malformed;
+  url.remove_prefix(scheme.size());
+  if (url.ends_with('/')) url.remove_suffix(1);
+  access.port = 443;
+  if (const size_t colon = url.rfind(':'); colon != url.npos && !url.ends_with(']')) {
+    const auto [end, error] = std::from_chars(url.begin() + colon + 1, url.end(), access.port);
+    if (error != std::errc() || end != url.end()) return malformed;
+    url = url.substr(0, colon);
+  }
+  access.host = url.starts_with('[') ? url.substr(1, url.size() - 2) : url;
+  return url.empty() || url.find('/') != url.npos ? malformed : Status();
+}
+
 }  // namespace
 
 Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan& plan) {
@@ -85,19 +118,37 @@ Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan&
 Result<Access> access_of(const std::string& kubeconfig, const std::string& context) {
   try {
     YAML::Node config = YAML::Load(kubeconfig);
-    YAML::Node chosen = named(config["contexts"], context)["context"];
+    const std::string name = context.empty() ? text_of(config, "current-context") : context;
+    if (!named(config["contexts"], name))
+      return Status(Code::invalid, "the kubeconfig has no context \"" + name + "\"");
+    YAML::Node chosen = named(config["contexts"], name)["context"];
     YAML::Node cluster = named(config["clusters"], chosen["cluster"].as<std::string>())["cluster"];
     YAML::Node user = named(config["users"], chosen["user"].as<std::string>())["user"];
+    SHOAL_TRY(check_supported(cluster, user));
     Access access;
-    SHOAL_ASSIGN(access.ca_pem, from_base64(cluster[ca_key].as<std::string>()));
-    SHOAL_ASSIGN(access.certificate_pem, from_base64(user[certificate_key].as<std::string>()));
-    SHOAL_ASSIGN(access.key_pem, from_base64(user[private_key_key].as<std::string>()));
-    std::string server = cluster["server"].as<std::string>();
-    access.port = static_cast<uint16_t>(std::atoi(server.substr(server.rfind(':') + 1).c_str()));
+    SHOAL_ASSIGN(access.ca_pem, from_base64(text_of(cluster, ca_key)));
+    SHOAL_ASSIGN(access.certificate_pem, from_base64(text_of(user, certificate_key)));
+    SHOAL_ASSIGN(access.key_pem, from_base64(text_of(user, private_key_key)));
+    access.token = text_of(user, "token");
+    access.server_name = text_of(cluster, "tls-server-name");
+    access.namespace_ = text_of(chosen, "namespace");
+    if (access.namespace_.empty()) access.namespace_ = "default";
+    SHOAL_TRY(read_server(text_of(cluster, "server"), access));
     return access;
   } catch (const YAML::Exception& error) {
     return Status(Code::invalid, fmt::format("the kubeconfig: {}", error.what()));
   }
+}
+
+http::ClientOptions client_options(const Access& access) {
+  http::ClientOptions options;
+  options.host = access.host;
+  options.port = access.port;
+  options.server_name = access.server_name;
+  options.ca_pem = access.ca_pem;
+  options.certificate = {access.certificate_pem, access.key_pem};
+  options.bearer_token = access.token;
+  return options;
 }
 
 }  // namespace shoal::local

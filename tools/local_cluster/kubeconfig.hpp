@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "actors/http_client/client.hpp"
 #include "schema/vocab/result.hpp"
 #include "tools/local_cluster/plan.hpp"
 
@@ -18,8 +19,14 @@ struct Access {
   std::string ca_pem;
   std::string certificate_pem;
   std::string key_pem;  // secret
-  uint16_t port = 0;    // on 127.0.0.1
+  std::string token;    // secret
+  std::string host;
+  uint16_t port = 0;
+  std::string server_name;  // the name in the server's certificate, if it is not `host`
+  std::string namespace_;
 };
+// An empty context means the current one. The credentials must be embedded in the kubeconfig.
 Result<Access> access_of(const std::string& kubeconfig, const std::string& context);
+http::ClientOptions client_options(const Access& access);
 
 }  // namespace shoal::local

@@ -1,0 +1,52 @@
+// The stories in testdata/ have the commands of controller stories, and two more:
+//   why KIND NAME [json]
+//   rebalance MOVES
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/story.hpp"
+#include "schema/kinds/pod.hpp"
+#include "tools/advice/object_copies.hpp"
+#include "tools/advice/rebalance.hpp"
+#include "tools/advice/why.hpp"
+
+namespace shoal::advice {
+namespace {
+
+std::string ask_why(const objects::View& view, const std::vector<std::string>& words) {
+  const auto kind = diagnosed_kind(words.at(0));
+  if (!kind.ok()) return kind.status().message() + "\n";
+  const auto diagnosis = diagnose(view, **kind, "default", words.at(1));
+  if (!diagnosis.ok()) return diagnosis.status().message() + "\n";
+  return words.size() > 2 ? to_json(*diagnosis) : to_text(*diagnosis);
+}
+
+std::string ask_rebalance(const objects::View& view, const std::vector<std::string>& words) {
+  return to_text(plan_rebalance(view, "", std::stoul(words.at(0))));
+}
+
+TEST(Advice, is_what_the_stories_say) {
+  EXPECT_EQ(controllers::testing::failed_stories("testdata", {},
+                                                 {{"why", ask_why}, {"rebalance", ask_rebalance}}),
+            "");
+}
+
+TEST(Advice, counts_the_nodes_that_it_does_not_list) {
+  Diagnosis diagnosis{.path = {"pod/a"}};
+  diagnosis.nodes.assign(5000, {"n", {"Too many pods"}, ""});
+  EXPECT_TRUE(to_text(diagnosis).ends_with("  n: Too many pods\n  4980 more: Too many pods\n"));
+}
+
+TEST(ObjectCopies, reads_pages_and_refuses_anything_else) {
+  ObjectCopies copies;
+  const auto& pods = objects::View::kind_of<core::Pod>();
+  EXPECT_EQ(*copies.add_page(pods, R"({"metadata": {"continue": "next"}, "items": [
+      {"metadata": {"namespace": "a", "name": "b"}, "spec": {"nodeName": "n1"}}]})"),
+            "next");
+  EXPECT_EQ(copies.view().by_index<core::Pod>("node", "n1").size(), 1u);
+  for (const char* text : {"", "[]", R"({"items": 1})", R"({"items": [{"spec": 1}]})"})
+    EXPECT_FALSE(copies.add_page(pods, text).ok()) << text;
+}
+
+}  // namespace
+}  // namespace shoal::advice

@@ -1,0 +1,40 @@
+#pragma once
+// Finds the most likely reason why an object is not ready. The diagnosis of a workload follows its
+// pods, and that of a pod its claims, until it reaches a cause that the user can fix. Pure.
+
+#include <string>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+#include "actors/scheduler/explanation.hpp"
+#include "schema/vocab/result.hpp"
+
+namespace shoal::advice {
+
+inline constexpr std::string_view no_problem = "None";
+
+struct Diagnosis {
+  std::string cause;    // one word for scripts, such as InsufficientMemory; see docs/workloads.md
+  std::string summary;  // "no node has enough memory"
+  std::vector<std::string> fixes{};
+  std::vector<std::string> details{};  // the evidence, from the object down to the cause
+  std::vector<scheduler::NodeReasons> nodes{};
+  std::vector<std::string> path{};  // "deployment/web", "pod/web-6d4-x2x"
+  // A view with all objects of scheduling_kinds() would give the reasons for each node.
+  bool needs_nodes = false;
+};
+
+// Finds a kind that can be diagnosed by one of the names that kubectl accepts. Else bad_request.
+Result<const schema::Kind*> diagnosed_kind(std::string name);
+// Other kinds whose objects the view should have, in the namespace of the object.
+std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind);
+
+// Code::not_found: the object does not exist.
+Result<Diagnosis> diagnose(const objects::View& view, const schema::Kind& kind,
+                           const std::string& namespace_, const std::string& name);
+
+// The first line names the cause. At most 20 nodes are listed; the others are counted by reason.
+std::string to_text(const Diagnosis& diagnosis);
+std::string to_json(const Diagnosis& diagnosis);
+
+}  // namespace shoal::advice

@@ -1,0 +1,47 @@
+#pragma once
+// The diagnoses of single kinds, and what they share. For this folder only. Pure.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/pod_facts.hpp"
+#include "schema/kinds/apps.hpp"
+#include "schema/kinds/batch.hpp"
+#include "schema/kinds/persistent_volume.hpp"
+#include "schema/kinds/stateful_set.hpp"
+#include "tools/advice/why.hpp"
+
+namespace shoal::advice {
+
+Diagnosis why(const objects::View& view, const core::Pod& pod);
+Diagnosis why(const objects::View& view, const core::PersistentVolumeClaim& claim);
+Diagnosis why(const objects::View& view, const apps::Deployment& deployment);
+Diagnosis why(const objects::View& view, const apps::StatefulSet& set);
+Diagnosis why(const objects::View& view, const batch::Job& job);
+
+Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod);
+// Returns nothing if none of the pod's claims keeps it from being scheduled.
+std::optional<Diagnosis> why_claims_block(const objects::View& view, const core::Pod& pod);
+Diagnosis why_terminating(const meta::ObjectMeta& metadata);
+
+inline Diagnosis healthy(std::string summary) {
+  return {std::string(no_problem), std::move(summary)};
+}
+// Records that the cause was found in another object, such as "pod/web-1".
+inline Diagnosis found_in(std::string object, Diagnosis diagnosis) {
+  diagnosis.path.insert(diagnosis.path.begin(), std::move(object));
+  return diagnosis;
+}
+// Returns the message of the object's latest Event with this reason, or "". With `container`, only
+// Events about that container count, and with `prefix` only messages that begin with it.
+std::string last_event(const objects::View& view, const meta::ObjectMeta& about,
+                       std::string_view reason, const std::string& container = "",
+                       std::string_view prefix = "");
+inline bool mentions(std::string_view text, std::string_view part) {
+  return text.find(part) != text.npos;
+}
+
+}  // namespace shoal::advice

@@ -1,0 +1,36 @@
+#pragma once
+// ApiSession talks to the API of any cluster, with the permissions of a kubeconfig's user. Requests
+// block for at most a minute. Not thread safe.
+
+#include <memory>
+
+#include "actors/http_client/client.hpp"
+#include "tools/advice/object_copies.hpp"
+#include "tools/cli/arguments.hpp"
+
+namespace shoal::cli {
+
+// Returns `own` and the options that ApiSession::open reads.
+std::vector<Option> with_session_options(std::vector<Option> own);
+
+class ApiSession {
+ public:
+  // Uses --kubeconfig, the local cluster --name, $KUBECONFIG, or the local cluster "shoal",
+  // whichever comes first. Also checks the value of --output.
+  static Result<ApiSession> open(const Arguments& arguments);
+
+  // --namespace, or that of the context, or "default".
+  const std::string& current_namespace() const { return namespace_; }
+
+  // Returns the body of a successful answer. A PATCH is a strategic merge patch. Errors: not_found,
+  // forbidden, and unavailable for everything else.
+  Result<std::string> send(std::string method, std::string target, const std::string& body = "");
+  // Copies all objects of a kind in a namespace, or in all if it is empty.
+  Status copy(const schema::Kind& kind, const std::string& namespace_, advice::ObjectCopies& into);
+
+ private:
+  std::unique_ptr<http::Client> client_;
+  std::string namespace_;
+};
+
+}  // namespace shoal::cli
