@@ -76,6 +76,14 @@ if(NPM)
   set_property(TEST leader_kills client_leader_kills APPEND PROPERTY ENVIRONMENT KUBECTL_VERSION=1.35)
 endif()
 
+# Stories that need simulated pods, or drain nodes, have clusters of their own.
+set(own ${CMAKE_CURRENT_SOURCE_DIR}/workloads)
+add_test(NAME workloads_why COMMAND ${story} own simulated ${own}/why.txt ${own}/rollback.txt)
+add_test(NAME workloads_autoscaler COMMAND ${story} own simulated ${own}/autoscaler.txt)
+add_test(NAME workloads_moves COMMAND ${story} own process ${own}/follow_config.txt ${own}/moves.txt)
+set_tests_properties(workloads_why workloads_autoscaler workloads_moves PROPERTIES TIMEOUT 900
+                     ENVIRONMENT "SHOAL=$<TARGET_FILE:shoal>")
+
 # Programs in Go are compiled with the flags and versions of the conformance suite, because Go keeps compiled packages.
 add_test(NAME go_clients_build CONFIGURATIONS Clients
          COMMAND go build -o ${bin}/ ./client_go ./operator

@@ -2,6 +2,7 @@
 """Runs a story: commands of real clients against a node that does not lead, and what they print.
 
     client_story.py up | down             the cluster all stories share
+    client_story.py own RUNTIME STORY...  in a cluster of its own, for stories that change nodes
     client_story.py run STORY             REWRITE=1 writes what was printed into the story instead
     client_story.py kill-leaders STORY... in a cluster of its own, whose leader is killed again and again
     client_story.py edge STORY...         in a cluster of its own, through an edge node
@@ -23,7 +24,7 @@ import tempfile
 import time
 from dataclasses import dataclass, field
 
-from story_cluster import ROOT, Cluster, EdgeCluster, LeaderKills
+from story_cluster import ROOT, SHOAL, Cluster, EdgeCluster, LeaderKills
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
@@ -143,6 +144,8 @@ class Session:
         for tool in TOOLS:
             (folder / "bin" / tool).write_text(f'#!/bin/sh\nexec "{ROOT}/tools/{tool}" "$@"\n')
             (folder / "bin" / tool).chmod(0o755)
+        (folder / "bin/shoal").write_text(f'#!/bin/sh\nexec "{os.path.abspath(SHOAL)}" "$@"\n')
+        (folder / "bin/shoal").chmod(0o755)
         space = f"story-{story.stem.replace('_', '-')}"
         self.environment = dict(
             os.environ, KUBECONFIG=str(self.kubeconfig), HOME=str(folder), NAMESPACE=space,
@@ -185,6 +188,16 @@ def tell(story, cluster, kills=None):
     if os.environ.get("REWRITE"):
         story.write_text(render(steps))
     return 0
+
+
+def tell_in_own_cluster(runtime, stories):
+    subprocess.check_call([ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL)  # fetches it
+    cluster = Cluster(f"own-{secrets.token_hex(3)}")
+    try:
+        return (cluster.call("up", "--nodes", "3", "--runtime", runtime)
+                or max(tell(pathlib.Path(story), cluster) for story in stories))
+    finally:
+        cluster.down()
 
 
 def tell_while_leaders_die(stories):
@@ -239,6 +252,8 @@ def stop_cluster():
 def main(words):
     if words[:1] == ["up"]:
         return start_cluster()
+    if words[:1] == ["own"] and len(words) > 2:
+        return tell_in_own_cluster(words[1], words[2:])
     if words[:1] == ["down"]:
         return stop_cluster()
     if words[:1] == ["run"] and len(words) == 2:
