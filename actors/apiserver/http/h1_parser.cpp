@@ -78,6 +78,7 @@ struct H1Parser::Impl {
   bool started = false;
   bool header_fault = false;
   bool head_taken = false;
+  size_t head_bytes_left = 0;
 
   template <class Visitor>
   auto visit(Visitor&& visitor) {
@@ -90,6 +91,7 @@ struct H1Parser::Impl {
 H1Parser::H1Parser(Kind kind, Limits limits, std::function<void(std::string_view)> on_body)
     : impl_(std::make_unique<Impl>()) {
   impl_->on_body = std::move(on_body);
+  impl_->head_bytes_left = limits.header_bytes;
   if (kind == Kind::request) {
     impl_->request = std::make_unique<Parser<true>>(impl_->head, impl_->on_body);
   } else {
@@ -122,6 +124,9 @@ Result<size_t> H1Parser::Impl::put(std::string_view bytes) {
       return parser.put(boost::asio::buffer(bytes.data() + used, bytes.size() - used), error);
     });
     used += n;
+    // Some versions of Beast apply their limit to each piece of input, not to the whole header.
+    if (!head_taken && n > head_bytes_left) error = beast::http::error::header_limit;
+    head_bytes_left -= std::min(n, head_bytes_left);
     if (error && error != beast::http::error::need_more) {
       header_fault = error == beast::http::error::header_limit;
       return fault_of(error);
