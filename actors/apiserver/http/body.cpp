@@ -29,7 +29,9 @@ Response refusal(int status, std::string_view why) {
       R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Failure","message":")" + safe +
       R"(","reason":")" + std::string(reason_of(status)) + R"(","code":)" + std::to_string(status) +
       "}\n";
-  return Response{status, {{"content-type", "application/json"}}, Bytes::copy(json)};
+  Response response{status, {{"content-type", "application/json"}}, Bytes::copy(json)};
+  if (status == 429) response.headers.add("retry-after", "1");
+  return response;
 }
 
 std::string too_large(size_t body_bytes_max) {

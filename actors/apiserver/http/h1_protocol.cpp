@@ -5,6 +5,7 @@
 
 #include "actors/apiserver/http/body.hpp"
 #include "actors/apiserver/http/h1_parser.hpp"
+#include "actors/apiserver/http/incoming_request.hpp"
 #include "actors/apiserver/http/protocol.hpp"
 #include "actors/apiserver/http/stream.hpp"
 #include "actors/apiserver/http/uri.hpp"
@@ -52,8 +53,9 @@ class H1Protocol final : public Protocol, public StreamHost {
 
   const std::shared_ptr<ConnectionContext> context_;
   std::unique_ptr<H1Parser> parser_;
-  std::string input_;               // received but not parsed yet
-  std::string body_;                // body of the request being received
+  std::string input_;  // received but not parsed yet
+  IncomingRequest incoming_{*context_};
+  bool out_of_memory_ = false;      // a piece of the body was dropped
   std::string prepared_;            // output that belongs to no stream: 100 Continue, refusals
   std::shared_ptr<Stream> stream_;  // the request being answered
   MonoTime since_;                  // start of the current wait
@@ -67,11 +69,11 @@ class H1Protocol final : public Protocol, public StreamHost {
 };
 
 void H1Protocol::next_message() {
-  body_.clear();
+  incoming_.clear();
   const ServerLimits& limits = context_->limits;
   parser_ = std::make_unique<H1Parser>(
       H1Parser::Kind::request, H1Parser::Limits{limits.header_bytes_max, limits.body_bytes_max},
-      [this](std::string_view piece) { body_ += piece; });
+      [this](std::string_view piece) { out_of_memory_ |= !incoming_.append(piece); });
 }
 
 void H1Protocol::receive(std::string_view bytes, MonoTime now) {
@@ -99,6 +101,7 @@ void H1Protocol::parse(MonoTime now) {
       int status = !too_large ? 400 : parser_->header_fault() ? 431 : 413;
       return refuse(status, used.status().message());
     }
+    if (out_of_memory_) return refuse(429, "too many large requests are being received");
     input_.erase(0, *used);
     if (parser_->head_done() && !head_was_done) on_head(now);
     if (done_) return;
@@ -137,7 +140,7 @@ void H1Protocol::on_message(MonoTime now) {
   if (Status status = parse_target(head.target, request); !status.ok()) {
     return refuse(400, status.message());
   }
-  request.body = Bytes::copy(std::exchange(body_, {}));
+  request.body = Bytes::copy(incoming_.body());
   since_ = now;
   dispatch(std::move(request));
 }
@@ -162,11 +165,12 @@ void H1Protocol::refuse(int status, const std::string& why) {
   Response response =
       refusal(status, status == 413 ? too_large(context_->limits.body_bytes_max) : why);
   prepared_ += "HTTP/1.1 " + std::to_string(status) + " " + std::string(reason_phrase(status)) +
+               (status == 429 ? "\r\nretry-after: 1" : "") +
                "\r\ncontent-type: application/json\r\nconnection: close\r\ncontent-length: " +
                std::to_string(response.body.size()) + "\r\n\r\n";
   prepared_ += response.body.view();
   input_.clear();
-  body_.clear();
+  incoming_.clear();
   done_ = true;
   context_->wake();
 }

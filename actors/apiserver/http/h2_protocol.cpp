@@ -7,6 +7,7 @@
 #include <map>
 
 #include "actors/apiserver/http/body.hpp"
+#include "actors/apiserver/http/incoming_request.hpp"
 #include "actors/apiserver/http/protocol.hpp"
 #include "actors/apiserver/http/stream.hpp"
 #include "actors/apiserver/http/uri.hpp"
@@ -23,9 +24,10 @@ struct Session {
 };
 
 struct H2Stream {
+  explicit H2Stream(ConnectionContext& context) : incoming(context) {}
   Request request;
   std::string path;  // the value of :path, parsed when the request is complete
-  std::string body;
+  IncomingRequest incoming;
   size_t header_bytes = 0;
   std::shared_ptr<Stream> exchange;  // set when the request is complete
   MonoTime since;                    // last progress of the request, later of the response
@@ -68,7 +70,6 @@ class H2Protocol final : public Protocol, public StreamHost {
   std::unique_ptr<nghttp2_session, Session> session_;
   std::map<int32_t, H2Stream> streams_;
   std::string prepared_;  // output of nghttp2 that exceeded the requested amount
-  size_t body_bytes_ = 0;
   MonoTime now_;
   MonoTime idle_since_;
   MonoTime window_began_;  // start of the current second for the counters below
@@ -170,7 +171,7 @@ void H2Protocol::receive(std::string_view bytes, MonoTime now) {
 int H2Protocol::begin_headers(const nghttp2_frame& frame) {
   if (frame.headers.cat != NGHTTP2_HCAT_REQUEST) return 0;
   if (stopping_) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-  H2Stream& stream = streams_[frame.hd.stream_id];
+  H2Stream& stream = streams_.try_emplace(frame.hd.stream_id, *context_).first->second;
   stream.since = now_;
   stream.request.version = Version::http2;
   return 0;
@@ -182,6 +183,11 @@ int H2Protocol::header(int32_t id, std::string_view name, std::string_view value
   stream->header_bytes += name.size() + value.size() + field_overhead_bytes;
   if (stream->header_bytes > context_->limits.header_bytes_max) {
     stream->refused = 431;  // further fields are ignored
+    return 0;
+  }
+  // With header compression, a few bytes from the client can stand for a large field.
+  if (!stream->incoming.reserve(name.size() + value.size() + field_overhead_bytes)) {
+    stream->refused = 429;
     return 0;
   }
   if (name.starts_with(':')) {
@@ -203,17 +209,12 @@ int H2Protocol::data(int32_t id, std::string_view bytes) {
   if (!stream || stream->refused || stream->exchange) return 0;
   stream->since = now_;
   const ServerLimits& limits = context_->limits;
-  if (stream->body.size() + bytes.size() > limits.body_bytes_max) stream->refused = 413;
-  if (body_bytes_ + bytes.size() > limits.connection_body_bytes_max) stream->refused = 429;
-  if (stream->refused) {
-    body_bytes_ -= stream->body.size();
-    stream->body.clear();
-    // Answer now, because some clients read the response only after they have sent the whole body.
-    complete(id, *stream);
-    return 0;
-  }
-  body_bytes_ += bytes.size();
-  stream->body += bytes;
+  if (stream->incoming.body().size() + bytes.size() > limits.body_bytes_max)
+    stream->refused = 413;
+  else if (!stream->incoming.append(bytes))
+    stream->refused = 429;
+  // Answer now, because some clients read the response only after they have sent the whole body.
+  if (stream->refused) complete(id, *stream);
   return 0;
 }
 
@@ -246,12 +247,11 @@ int H2Protocol::frame_received(const nghttp2_frame& frame) {
 }
 
 void H2Protocol::complete(int32_t id, H2Stream& stream) {
-  body_bytes_ -= stream.body.size();
   Request& request = stream.request;
   std::string why = stream.refused ? std::string(reason_phrase(stream.refused)) : "";
   if (!stream.refused) {
     Status status = parse_target(stream.path, request);
-    request.body = Bytes::copy(std::exchange(stream.body, {}));
+    request.body = Bytes::copy(stream.incoming.body());
     if (!status.ok()) stream.refused = code_facts(status.code()).http;
     why = status.message();
   }
@@ -259,7 +259,9 @@ void H2Protocol::complete(int32_t id, H2Stream& stream) {
       std::make_shared<Stream>(context_->loop, this, context_->limits.stream_buffer_bytes, request);
   stream.exchange->id = id;
   stream.since = now_;
+  stream.incoming.clear();
   if (stream.refused) {
+    request = {};  // the client decides how long this stream stays
     context_->on_refused();
     if (stream.refused == 413) why = too_large(context_->limits.body_bytes_max);
     stream.exchange->respond(refusal(stream.refused, why));
@@ -348,7 +350,6 @@ ssize_t H2Protocol::read_body(int32_t id, uint8_t* out, size_t length, uint32_t&
 int H2Protocol::stream_closed(int32_t id) {
   auto node = streams_.extract(id);
   if (node.empty()) return 0;
-  if (!node.mapped().exchange) body_bytes_ -= node.mapped().body.size();
   if (streams_.empty()) idle_since_ = now_;
   if (node.mapped().exchange) node.mapped().exchange->close();
   return 0;

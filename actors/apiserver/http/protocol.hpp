@@ -3,6 +3,7 @@
 // passed in, output is pulled. Implemented for HTTP/1.1 and HTTP/2 and tested without a network.
 // Used only on one I/O thread.
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -24,6 +25,10 @@ struct ConnectionContext {
   std::string remote_address;
   uint16_t remote_port = 0;
   bool tls = false;
+  // Memory of the incomplete requests of this connection, and of all connections.
+  size_t incoming_bytes = 0;
+  std::shared_ptr<std::atomic<size_t>> server_incoming_bytes =
+      std::make_shared<std::atomic<size_t>>();
   std::function<void()> wake;        // there is output; call pull() soon
   std::function<void()> on_request;  // updates a counter
   std::function<void()> on_refused;

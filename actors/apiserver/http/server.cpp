@@ -62,6 +62,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::mutex mutex_;  // guards tls_ and the wait for open connections
   std::condition_variable all_closed_;
   std::shared_ptr<const TlsContext> tls_;
+  std::shared_ptr<std::atomic<size_t>> incoming_bytes_ = std::make_shared<std::atomic<size_t>>();
   std::atomic<bool> stopping_{false};
   std::atomic<uint64_t> accepted_{0}, open_{0}, requests_{0}, refused_{0};
 };
@@ -140,6 +141,7 @@ std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
   context->remote_address = peer.address().to_string();
   context->remote_port = peer.port();
   context->tls = !options_.plain;
+  context->server_incoming_bytes = incoming_bytes_;
   context->on_request = [this] { ++requests_; };
   context->on_refused = [this] { ++refused_; };
   return context;

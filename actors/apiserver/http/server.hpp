@@ -27,6 +27,10 @@ struct ServerLimits {
   size_t stream_buffer_bytes = 1024 * 1024;
   // Total size of the request bodies that one connection may have in memory.
   size_t connection_body_bytes_max = 16 * 1024 * 1024;
+  // The same for all connections together; further requests get status 429. A connection can always
+  // use the minimum, so that small requests are still served.
+  size_t server_body_bytes_max = 256 * 1024 * 1024;
+  size_t connection_body_bytes_min = 128 * 1024;
   Duration handshake_timeout = std::chrono::seconds(10);
   Duration header_timeout = std::chrono::seconds(10);  // from the first byte to the complete header
   // From the complete header to the complete body.
