@@ -24,6 +24,14 @@ struct Refused {
   int line;
 };
 
+bool is_deeper_than(const Value& value, size_t levels) {
+  if (!value.is_array() && !value.is_object()) return false;
+  if (levels == 0) return true;
+  const auto deeper = [&](const Value& inside) { return is_deeper_than(inside, levels - 1); };
+  return value.is_array() ? std::ranges::any_of(value.elements(), deeper)
+                          : std::ranges::any_of(value.members(), deeper, &json::Member::value);
+}
+
 // Creates trees from the events of yaml-cpp's parser. The nodes of yaml-cpp are not used, because
 // aliased nodes are shared there, and visiting them would expand them without a limit.
 class Builder : public YAML::EventHandler {
@@ -47,6 +55,8 @@ class Builder : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end()) throw Refused{"an alias refers to what contains it", mark.line};
+    if (is_deeper_than(found->second.value, limits_.depth_max - frames_.size()))
+      throw Refused{"nested too deep", mark.line};
     finish(mark, found->second.value, YAML::NullAnchor, found->second.nodes);
   }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -120,7 +130,8 @@ class Builder : public YAML::EventHandler {
   void finish(const YAML::Mark& mark, Value value, YAML::anchor_t anchor, size_t nodes,
               size_t nodes_before) {
     nodes_ += nodes;
-    if (nodes_ > limits_.nodes_max)
+    if (anchor != YAML::NullAnchor) anchored_nodes_ += nodes_ - nodes_before;
+    if (std::max(nodes_, anchored_nodes_) > limits_.nodes_max)
       throw Refused{"document contains excessive aliasing", mark.line};
     if (anchor != YAML::NullAnchor) anchors_[anchor] = {value, nodes_ - nodes_before};
     if (frames_.empty()) {
@@ -164,6 +175,7 @@ class Builder : public YAML::EventHandler {
   const Limits& limits_;
   std::vector<std::string>* repeated_;
   size_t nodes_ = 0;
+  size_t anchored_nodes_ = 0;  // each anchor keeps a copy, also inside another anchor
   Value root_;
   bool has_root_ = false;
   std::vector<Frame> frames_;
