@@ -135,25 +135,28 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
 
 void WatchActor::pump(uint64_t id, Watch& watch) {
   while (!watch.full) {
-    const auto before = watch.session.events();
-    auto chunk =
-        needs_conversion(*setup_, watch.session.call()) ? next_converted(id, watch) : next(watch);
-    if (watch.events) watch.events->add(watch.session.events() - before);
-    if (!chunk.ok()) {
-      watch.exchange->write(Bytes::copy(watch.session.error_chunk(chunk.status())));
-      watch.exchange->finish();
-      closed_.push_back(id);
-      return;
-    }
-    if (chunk->empty()) return;
-    // The chunk is refused if the client has disconnected or has not read a whole buffer.
-    if (!watch.exchange->write(Bytes::copy(*chunk))) {
-      watch.exchange->abort();
-      closed_.push_back(id);
-      return;
-    }
-    watch.full = watch.exchange->buffered() > watch_chunk_bytes;
+    if (watch.unsent.empty() && !prepare_chunk(id, watch)) return;
+    // A refused chunk is sent again when the client has read more.
+    watch.full = !watch.exchange->write(watch.unsent);
+    if (watch.full) return;
+    watch.unsent = {};
+    if (!watch.failed) continue;
+    watch.exchange->finish();
+    return closed_.push_back(id);
   }
+}
+
+// Returns false if there is nothing to send.
+bool WatchActor::prepare_chunk(uint64_t id, Watch& watch) {
+  const auto before = watch.session.events();
+  auto chunk =
+      needs_conversion(*setup_, watch.session.call()) ? next_converted(id, watch) : next(watch);
+  if (watch.events) watch.events->add(watch.session.events() - before);
+  watch.failed = !chunk.ok();
+  if (watch.failed) chunk = watch.session.error_chunk(chunk.status());
+  if (chunk->empty()) return false;
+  watch.unsent = Bytes::copy(*chunk);
+  return true;
 }
 
 void WatchActor::close(uint64_t id) {
@@ -169,7 +172,7 @@ void WatchActor::look() {
     if (now >= watch.ends) {
       watch.exchange->finish();
       closed_.push_back(id);
-    } else if (now >= watch.bookmark_due) {
+    } else if (now >= watch.bookmark_due && watch.unsent.empty()) {
       watch.bookmark_due = now + bookmark_every;
       auto bookmark = watch.session.bookmark(context().wall());
       if (!bookmark.empty()) watch.exchange->write(Bytes::copy(bookmark));

@@ -45,6 +45,8 @@ class WatchActor final : public Actor<WatchActor, OpenWatch, Changed> {
     MonoTime bookmark_due;
     metrics::Counter* events = nullptr;  // for this resource; null without a metrics registry
     bool full = false;                   // waits until the client has read more
+    Bytes unsent = {};    // events that the session has produced and the client has not accepted
+    bool failed = false;  // `unsent` is the error that ends the watch
     // Set while a webhook converts the objects of the next events, see convert().
     std::shared_ptr<webhook::Inquiry> inquiry;
     Revision until;  // the last change that these events include
@@ -53,6 +55,7 @@ class WatchActor final : public Actor<WatchActor, OpenWatch, Changed> {
             const std::shared_ptr<webhook::Inquiry>& inquiry);
   Result<std::string> next(Watch& watch);
   Result<std::string> next_converted(uint64_t id, Watch& watch);
+  bool prepare_chunk(uint64_t id, Watch& watch);
   void pump(uint64_t id, Watch& watch);
   bool pump_all();
   void close(uint64_t id);

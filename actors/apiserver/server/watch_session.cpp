@@ -88,8 +88,13 @@ Result<std::string> WatchSession::next(const store::WatchWindow& window, objects
     if (!changes.ok())
       return expired("too old resource version: " + std::to_string(position_.value) + " (" +
                      std::to_string(window.horizon().value) + ")");
-    for (const auto& change : changes->changes)
-      if (change.revision <= until) append_change(change, cache, out, now);
+    for (const auto& change : changes->changes) {
+      if (change.revision > until) break;
+      append_change(change, cache, out, now);
+      if (out.size() < bytes_max) continue;
+      position_ = change.revision;
+      return out;
+    }
     const Revision through = std::min(changes->through, until);
     if (through <= position_) break;
     position_ = through;
