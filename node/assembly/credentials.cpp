@@ -66,6 +66,25 @@ Result<std::string> client_authorities(const std::string& authority_pem, const O
   return authority_pem + "\n" + more;
 }
 
+Result<TrustedClients> trusted_clients(const std::string& authority_pem, const Options& options) {
+  const FrontProxyOptions& proxy = options.front_proxy;
+  SHOAL_ASSIGN(const auto users, client_authorities(authority_pem, options));
+  if (proxy.ca_file.empty()) return TrustedClients{users, {tls::fingerprints_in(users)}};
+  SHOAL_ASSIGN(const auto proxies, read_file(proxy.ca_file));
+  api::ClientTrust trust{tls::fingerprints_in(users), tls::fingerprints_in(proxies),
+                         proxy.allowed_names,         proxy.user_headers,
+                         proxy.uid_headers,           proxy.group_headers,
+                         proxy.extra_prefixes};
+  const std::string flag = "--requestheader-client-ca-file: " + proxy.ca_file;
+  if (trust.proxy_authorities.empty()) return Status(Code::invalid, flag + " has no certificate");
+  if (proxy.allowed_names.empty() && trust.is_user({.issuers = trust.proxy_authorities}))
+    return Status(Code::invalid,
+                  flag +
+                      " also signs the certificates of users, who could then act as anybody; use "
+                      "another authority, or --requestheader-allowed-names");
+  return TrustedClients{users + "\n" + proxies, std::move(trust)};
+}
+
 Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const Options& options,
                                         WallTime now) {
   tls::ServerNames names;

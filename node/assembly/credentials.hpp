@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/apiserver/auth/client_trust.hpp"
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/apiserver/tls/authority.hpp"
 #include "node/options/options.hpp"
@@ -25,6 +26,13 @@ Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
 // Returns the certificates of the authorities that may sign client certificates: `authority`, and
 // those in options.client_ca_file.
 Result<std::string> client_authorities(const std::string& authority_pem, const Options& options);
+
+// The same with the authorities of front proxies, and what the certificates of each one prove.
+struct TrustedClients {
+  std::string pem;
+  api::ClientTrust trust;
+};
+Result<TrustedClients> trusted_clients(const std::string& authority_pem, const Options& options);
 
 // What this node presents to the API servers of other nodes. It only forwards requests that it has
 // authorized itself, so it is in the group system:masters.

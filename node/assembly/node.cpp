@@ -209,13 +209,14 @@ Status Node::renew_certificates() {
 
 // Starts the API server with its first certificate.
 Status Node::install_certificate(const tls::KeyPair& certificate) {
-  SHOAL_ASSIGN(auto client_ca, client_authorities(identity_.secrets.ca_certificate_pem, options_));
-  if (server_) return server_->set_certificate(certificate, client_ca);
+  SHOAL_ASSIGN(auto clients, trusted_clients(identity_.secrets.ca_certificate_pem, options_));
+  client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
+  if (server_) return server_->set_certificate(certificate, clients.pem);
   http::ServerOptions serve;
   serve.address = options_.listen_api.host;
   serve.port = options_.listen_api.port;
   serve.certificate = certificate;
-  serve.client_ca_pem = std::move(client_ca);
+  serve.client_ca_pem = std::move(clients.pem);
   SHOAL_ASSIGN(server_,
                http::Server::start(serve, std::make_shared<api::ApiResponder>(api_, refs_.api)));
   return {};

@@ -102,6 +102,7 @@ class Node {
   std::vector<Renewed> certificates_;
   // Presented to the API servers of other nodes.
   std::atomic<std::shared_ptr<const tls::KeyPair>> inner_client_;
+  std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
   std::shared_ptr<const api::Tokens> tokens_;
   Refs refs_;
   std::shared_ptr<replica::Outbox> outbox_;

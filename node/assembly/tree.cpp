@@ -186,6 +186,7 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->extensions = make_extensions();
   setup->log = [this](const api::Call& call, auto exchange) { return stream_log(call, exchange); };
   setup->tokens = tokens_;
+  setup->client_trust = [this] { return client_trust_.load(); };
   SHOAL_ASSIGN(setup->external_tokens, open_external_tokens(options_, *tokens_, clock_));
   SHOAL_ASSIGN(setup->audit, open_audit_log(options_, clock_, metrics_));
   return std::shared_ptr<const api::ApiSetup>(std::move(setup));

@@ -82,6 +82,19 @@ void add_scheduler_flags(po::options_description& flags) {
                       "same on all nodes, because any of them can run the scheduler");
 }
 
+void add_front_proxy_flags(po::options_description& flags) {
+  auto texts = [] { return po::value<std::vector<std::string>>()->composing(); };
+  flags.add_options()("requestheader-client-ca-file", po::value<std::string>(),
+                      "clients with a certificate of these authorities are front proxies: they "
+                      "name the user of a request in headers")(
+      "requestheader-allowed-names", texts(), "common names of front proxies (default: all)")(
+      "requestheader-username-headers", texts(), "headers with the user, such as X-Remote-User")(
+      "requestheader-uid-headers", texts(), "headers with the uid, such as X-Remote-Uid")(
+      "requestheader-group-headers", texts(), "headers with groups, such as X-Remote-Group")(
+      "requestheader-extra-headers-prefix", texts(),
+      "prefixes of headers with further attributes, such as X-Remote-Extra-");
+}
+
 void add_audit_flags(po::options_description& flags) {
   auto text = [] { return po::value<std::string>(); };
   auto number = [] { return po::value<uint32_t>(); };
@@ -201,6 +214,7 @@ po::options_description described() {
                                                  "error, warn, info or debug (default: info)");
   add_container_flags(flags);
   add_token_flags(flags);
+  add_front_proxy_flags(flags);
   add_audit_flags(flags);
   add_scheduler_flags(flags);
   add_network_and_volume_flags(flags);
@@ -419,6 +433,23 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   return {};
 }
 
+Status set_front_proxy(const po::variables_map& given, FrontProxyOptions& o) {
+  const auto set_headers = [&](const char* flag, std::vector<std::string>& names) {
+    set_texts(given, flag, true, names);
+    for (auto& name : names)
+      for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  };
+  set_text(given, "requestheader-client-ca-file", o.ca_file);
+  set_texts(given, "requestheader-allowed-names", true, o.allowed_names);
+  set_headers("requestheader-username-headers", o.user_headers);
+  set_headers("requestheader-uid-headers", o.uid_headers);
+  set_headers("requestheader-group-headers", o.group_headers);
+  set_headers("requestheader-extra-headers-prefix", o.extra_prefixes);
+  if (o == FrontProxyOptions() || (!o.ca_file.empty() && !o.user_headers.empty())) return {};
+  return wrong("requestheader-client-ca-file",
+               "a front proxy needs this flag and --requestheader-username-headers");
+}
+
 Status set_seats(const po::variables_map& given, Options& o) {
   constexpr uint64_t seats_max = 1'000'000;
   set_number(given, "max-requests-inflight", o.max_requests_inflight);
@@ -470,6 +501,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_limit(given, "disk-critical", o.disk_limits.critical));
   SHOAL_TRY(set_limit(given, "log-kept", o.log_kept));
   SHOAL_TRY(set_seats(given, o));
+  SHOAL_TRY(set_front_proxy(given, o.front_proxy));
   SHOAL_TRY(set_size(given, "list-cache", o.list_cache_bytes));
   SHOAL_TRY(set_seconds(given, "default-not-ready-toleration-seconds", o.not_ready_toleration));
   SHOAL_TRY(set_seconds(given, "default-unreachable-toleration-seconds", o.unreachable_toleration));

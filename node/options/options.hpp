@@ -34,6 +34,14 @@ struct ContainerOptions {
   Duration image_gc_age = std::chrono::minutes(2);
 };
 
+// A front proxy authenticates users, and names them in headers (--requestheader-*).
+struct FrontProxyOptions {
+  std::string ca_file;                     // empty: there is no front proxy
+  std::vector<std::string> allowed_names;  // common names of its certificate; empty: all
+  std::vector<std::string> user_headers, uid_headers, group_headers, extra_prefixes;  // lower case
+  bool operator==(const FrontProxyOptions&) const = default;
+};
+
 struct Options {
   std::string name;      // of this node; defaults to the host name
   std::string data_dir;  // the directory for everything this node stores
@@ -82,6 +90,7 @@ struct Options {
   std::string tls_private_key_file;
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
+  FrontProxyOptions front_proxy;
   uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::Encodings
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;

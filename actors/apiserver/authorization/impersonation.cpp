@@ -1,7 +1,8 @@
 #include "actors/apiserver/authorization/impersonation.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "actors/apiserver/auth/client_trust.hpp"
 
 namespace shoal::api {
 namespace {
@@ -9,23 +10,6 @@ namespace {
 constexpr std::string_view header_prefix = "impersonate-", extra_prefix = "impersonate-extra-";
 constexpr std::string_view account_prefix = "system:serviceaccount:";
 constexpr std::string_view anonymous = "system:anonymous";
-
-// Keys may contain characters that are not allowed in the names of headers, in the form %2F.
-std::string unescaped(std::string_view key) {
-  std::string out;
-  for (size_t i = 0; i < key.size(); ++i) {
-    unsigned value = 0;
-    const char* digits = key.data() + i + 1;
-    if (key[i] == '%' && i + 2 < key.size() &&
-        std::from_chars(digits, digits + 2, value, 16).ptr == digits + 2) {
-      out += static_cast<char>(value);
-      i += 2;
-    } else {
-      out += key[i];
-    }
-  }
-  return out;
-}
 
 struct Account {
   std::string namespace_, name;
@@ -91,7 +75,8 @@ Result<std::shared_ptr<const Impersonation>> impersonation_of(
     if (name == "impersonate-uid") other->uid = value;
     if (name == "impersonate-group") other->groups.push_back(value);
     if (name.starts_with(extra_prefix))
-      other->extra[unescaped(std::string_view(name).substr(extra_prefix.size()))].push_back(value);
+      other->extra[unescape_extra_key(std::string_view(name).substr(extra_prefix.size()))]
+          .push_back(value);
   }
   if (!other || !other->user.empty()) return std::shared_ptr<const Impersonation>(std::move(other));
   if (other->groups.empty() && other->extra.empty() && other->uid.empty())

@@ -186,6 +186,12 @@ const BIO_METHOD* pipe_method() {
   return method;
 }
 
+tls::Certificate shared_certificate(X509* certificate) {
+  X509_up_ref(certificate);
+  return tls::Certificate(
+      std::make_shared<tls::Certificate::Impl>(tls::CertificatePtr(certificate)));
+}
+
 bool is_ip(const std::string& name) {
   unsigned char bytes[16];
   return inet_pton(AF_INET, name.c_str(), bytes) == 1 ||
@@ -231,14 +237,10 @@ TlsChannel::~TlsChannel() = default;
 
 Status TlsChannel::Impl::judge_pin(X509* leaf) const {
   STACK_OF(X509)* chain = SSL_get_peer_cert_chain(ssl.get());
-  X509_up_ref(leaf);
-  tls::Certificate own(std::make_shared<const tls::Certificate::Impl>(
-      tls::Certificate::Impl{tls::CertificatePtr(leaf)}));
+  const tls::Certificate own = shared_certificate(leaf);
   for (int i = 0; i < sk_X509_num(chain); ++i) {
     X509* link = sk_X509_value(chain, i);
-    X509_up_ref(link);
-    tls::Certificate candidate(std::make_shared<const tls::Certificate::Impl>(
-        tls::Certificate::Impl{tls::CertificatePtr(link)}));
+    const tls::Certificate candidate = shared_certificate(link);
     if (!X509_get0_pubkey(link) || candidate.pin() != context->impl().rules.ca_pin) continue;
     if (i == 0) return Status();
     return own.verified_by(candidate, tls::Certificate::Use::server, system_clock().wall());
@@ -351,10 +353,13 @@ bool TlsChannel::http2() const {
 std::optional<tls::Identity> TlsChannel::peer() const {
   X509* leaf = SSL_get0_peer_certificate(impl_->ssl.get());
   if (!leaf || !impl_->peer_error.empty()) return std::nullopt;
-  X509_up_ref(leaf);
-  tls::Certificate certificate(std::make_shared<const tls::Certificate::Impl>(
-      tls::Certificate::Impl{tls::CertificatePtr(leaf)}));
-  return certificate.identity();
+  const tls::Certificate certificate = shared_certificate(leaf);
+  tls::Identity identity = certificate.identity();
+  STACK_OF(X509)* chain = SSL_get0_verified_chain(impl_->ssl.get());
+  const int length = sk_X509_num(chain);
+  for (int i = length == 1 ? 0 : 1; i < length; ++i)  // a self-signed certificate is its own issuer
+    identity.issuers.push_back(shared_certificate(sk_X509_value(chain, i)).fingerprint());
+  return identity;
 }
 
 }  // namespace shoal::http

@@ -2,6 +2,7 @@
 
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/auth/bearer_token.hpp"
+#include "actors/apiserver/auth/client_trust.hpp"
 #include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/authorization/impersonation.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
@@ -29,6 +30,23 @@ Credentials credentials_of(const http::Request& request) {
   credentials.authorization = request.headers.find("authorization");
   credentials.wrong_certificate = !request.peer_error.empty();
   return credentials;
+}
+
+// Returns the user whom a front proxy names. Removes the headers of front proxies, so that they are
+// never forwarded, and a certificate that does not identify a user.
+std::optional<Caller> apply_trust(const ClientTrust& trust, http::Request& request) {
+  std::optional<Caller> proxied;
+  if (request.peer) proxied = trust.proxied_user(*request.peer, request.headers.fields());
+  if (request.peer && !trust.is_user(*request.peer)) {
+    request.peer_error = "its authority is not trusted";
+    request.peer.reset();
+  }
+  if (trust.proxy_authorities.empty()) return proxied;
+  http::Headers kept;
+  for (const auto& [name, value] : request.headers.fields())
+    if (!trust.is_proxy_header(name)) kept.add(name, value);
+  request.headers = std::move(kept);
+  return proxied;
 }
 
 Call call_of(const http::Request& request) {
@@ -73,6 +91,9 @@ Authentication ApiResponder::identify(const http::Request& request) const {
 
 void ApiResponder::handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) {
   streams::move_token_to_header(request);
+  if (auto proxied =
+          setup_->client_trust ? apply_trust(*setup_->client_trust(), request) : std::nullopt)
+    return handle_from({{}, std::move(*proxied)}, request, std::move(exchange));
   auto who = identify(request);
   if (!who.from_state || setup_->leadership->sole_replica())
     return handle_known(std::move(who), std::move(request), std::move(exchange));

@@ -39,6 +39,7 @@ class AppliedGate;
 class AuditLog;
 struct Connection;
 class Extensions;
+struct ClientTrust;
 class ExternalTokens;
 class Measures;
 
@@ -73,6 +74,8 @@ struct ApiSetup {
   std::string version;                              // of shoal
   uint64_t id_seed = 1;                             // of the requests' ids; random, but for tests
   OnFailed on_failed;                               // may be empty
+  // Returns the current authorities. Not set: each verified client certificate names a user.
+  std::function<std::shared_ptr<const ClientTrust>()> client_trust;
   DisabledPlugins disabled_plugins;
   Duration not_ready_toleration = std::chrono::seconds(3);
   Duration unreachable_toleration = std::chrono::seconds(3);

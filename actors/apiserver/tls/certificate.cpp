@@ -8,6 +8,7 @@
 #include <ctime>
 
 #include "actors/apiserver/tls/openssl_types.hpp"
+#include "actors/apiserver/tls/token.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -136,6 +137,19 @@ Status Certificate::verified_by(const Certificate& authority, Use use, WallTime 
 bool Certificate::due_for_rotation(WallTime now) const {
   const WallTime issued = not_before() + backdate;
   return now < issued - backdate / 2 || now >= issued + (not_after() - issued) / 3 * 2;
+}
+
+std::string Certificate::fingerprint() const {
+  return sha256_hex(to_der());
+}
+
+std::vector<std::string> fingerprints_in(std::string_view pem) {
+  std::vector<std::string> all;
+  const BioPtr bio = memory_bio(pem);
+  while (CertificatePtr one{PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr)})
+    all.push_back(Certificate(std::make_shared<Certificate::Impl>(std::move(one))).fingerprint());
+  ERR_clear_error();  // OpenSSL reports the end of the text as an error
+  return all;
 }
 
 }  // namespace shoal::tls

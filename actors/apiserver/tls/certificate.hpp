@@ -29,6 +29,7 @@ class Certificate {
   WallTime not_after() const;
   PublicKey public_key() const;
   std::string pin() const { return public_key().pin(); }
+  std::string fingerprint() const;  // SHA-256 of the DER, in hexadecimal
   // Checks that this CA signed the certificate, and that it is valid at `now` for a TLS client or
   // server.
   enum class Use { client, server };
@@ -44,6 +45,9 @@ class Certificate {
  private:
   std::shared_ptr<const Impl> impl_;
 };
+
+// Returns the fingerprints of all certificates in a text, up to the first malformed one.
+std::vector<std::string> fingerprints_in(std::string_view pem);
 
 // A certificate with its private key, as a server or client uses it. certificate_pem may include
 // intermediate certificates.

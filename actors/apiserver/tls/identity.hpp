@@ -14,6 +14,8 @@ struct Identity {
   std::vector<std::string> organizations;  // the groups, in the order of the certificate
   std::string serial;                      // lower-case hex
   WallTime not_after{};
+  // Fingerprints of the authorities in the verified chain. Only set for the peer of a connection.
+  std::vector<std::string> issuers = {};
   bool operator==(const Identity&) const = default;
 };
 
