@@ -24,6 +24,15 @@ void propose(const CorePtr& core, const NodeName& client, Frame frame) {
   (void)core->setup.proposer.send(std::move(message));
 }
 
+void serve_rotation(const CorePtr& core, const NodeName& client, const Frame& frame) {
+  const Reply<Bytes> reply([core, client, frame](Result<Bytes> answer) {
+    core->respond(client, frame, std::move(answer), LinkClass::control);
+  });
+  if (!core->setup.rotate)
+    return reply.answer(Status(Code::conflict, "a witness has no keys; ask another node"));
+  core->setup.rotate(std::string(frame.payload.view()), reply);
+}
+
 }  // namespace
 
 void answer_raft_status(const CorePtr& core, const NodeName& to, const Frame& frame) {
@@ -47,6 +56,8 @@ void serve_client(const CorePtr& core, const NodeName& client, Frame frame) {
       return serve_skip(core, client, std::move(frame));
     case PeerFrame::remove_member:
       return serve_removal(core, client, std::move(frame));
+    case PeerFrame::rotate:
+      return serve_rotation(core, client, frame);
     case PeerFrame::members:
     case PeerFrame::addresses:
     case PeerFrame::program:

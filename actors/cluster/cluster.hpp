@@ -86,6 +86,10 @@ struct ClusterSetup {
   // Called when this node has got or lost its replica, after the members were saved with its new
   // role. The process must restart. May be called repeatedly, from any thread.
   std::function<void(bool edge)> change_role = [](bool) {};
+  // Carries out a step of `shoal rotate` (actors/keys). Not set on a witness.
+  std::function<void(std::string step, Reply<Bytes> reply)> rotate;
+  // Returns the current value of Secrets::rotated_keys, for a node that joins.
+  std::function<std::string()> rotated_keys = [] { return std::string(); };
   // Number of entries between two state hashes that are compared.
   uint64_t hash_every = state_hash_every;
   // Logs problems that require an action. `log` receives all other messages.

@@ -185,6 +185,7 @@ struct Inbox {
       case PeerFrame::propose:
       case PeerFrame::snapshot_read:
       case PeerFrame::skip:
+      case PeerFrame::rotate:
       case PeerFrame::remove_member:
         return;  // only programs of this node send these
     }

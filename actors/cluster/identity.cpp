@@ -37,6 +37,8 @@ Status write_secrets(const Files& files, const Secrets& secrets) {
   SHOAL_TRY(tls::write_private_file(files.at("ca.key"), secrets.ca_key_pem));
   SHOAL_TRY(
       tls::write_private_file(files.at("service-account.key"), secrets.service_account_key_pem));
+  if (!secrets.rotated_keys.empty() || files.has("keys"))
+    SHOAL_TRY(keep_rotated_keys(files.directory, secrets.rotated_keys));
   return tls::write_private_file(files.at("data.key"), secrets.data_key);
 }
 
@@ -50,6 +52,9 @@ Result<Secrets> read_secrets(const Files& files, const std::string& cluster, boo
   SHOAL_ASSIGN(secrets.data_key, tls::read_private_file(files.at("data.key")));
   if (secrets.data_key.size() != data_key_bytes)
     return Status(Code::internal, files.at("data.key") + " is damaged");
+  if (files.has("keys")) {
+    SHOAL_ASSIGN(secrets.rotated_keys, tls::read_private_file(files.at("keys")));
+  }
   return secrets;
 }
 
@@ -103,8 +108,9 @@ Status found(const EntryOptions& options, const Files& files, WallTime now) {
 
 Status enter_by_answer(const EntryOptions& options, const Files& files, const JoinToken& token,
                        const JoinAnswer& answer) {
-  Secrets secrets{answer.cluster, answer.ca_certificate_pem, answer.ca_key_pem,
-                  answer.service_account_key_pem, answer.data_key};
+  Secrets secrets{answer.cluster,    answer.ca_certificate_pem,
+                  answer.ca_key_pem, answer.service_account_key_pem,
+                  answer.data_key,   answer.rotated_keys};
   const size_t key_bytes = options.self.witness ? 0 : data_key_bytes;
   if (secrets.cluster != token.cluster || secrets.data_key.size() != key_bytes)
     return {Code::bad_request, "the answer to the join is not of the token's cluster"};
@@ -242,6 +248,10 @@ Status place_identity(const EntryOptions& options) {
 
 Status keep_members(const std::string& identity, const Members& members) {
   return tls::write_private_file(identity + "/members", std::string(encode(members).view()));
+}
+
+Status keep_rotated_keys(const std::string& identity, std::string_view keys) {
+  return tls::write_private_file(identity + "/keys", keys);
 }
 
 bool knows_others(const std::string& data_dir, const NodeName& self) {

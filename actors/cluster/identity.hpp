@@ -33,6 +33,9 @@ struct Secrets {
   // Signs service account tokens; its public key verifies them.
   std::string service_account_key_pem;
   std::string data_key;  // 32 bytes
+  // Empty until the first rotation. Then it replaces the authority and the data key above
+  // (actors/keys/key_set.hpp).
+  std::string rotated_keys = {};
 };
 
 struct Identity {
@@ -46,6 +49,8 @@ struct Identity {
 
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
 [[nodiscard]] Status keep_members(const std::string& identity, const Members& members);
+
+[[nodiscard]] Status keep_rotated_keys(const std::string& identity, std::string_view keys);
 
 // Whether this node knows other members, which could accept it again if it lost its log.
 bool knows_others(const std::string& data_dir, const NodeName& self);

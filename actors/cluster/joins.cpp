@@ -17,9 +17,10 @@ JoinAnswer answer_of(const Core& core, bool witness) {
   const Secrets& secrets = core.setup.identity.secrets;
   if (witness)
     return {secrets.cluster, secrets.ca_certificate_pem, {}, {}, {}, members_of(core.snapshot())};
-  return {secrets.cluster,    secrets.ca_certificate_pem,
-          secrets.ca_key_pem, secrets.service_account_key_pem,
-          secrets.data_key,   members_of(core.snapshot())};
+  return {secrets.cluster,          secrets.ca_certificate_pem,
+          secrets.ca_key_pem,       secrets.service_account_key_pem,
+          secrets.data_key,         members_of(core.snapshot()),
+          core.setup.rotated_keys()};
 }
 
 // The feature level may be raised before the transaction is applied, above what the new member's

@@ -28,11 +28,11 @@ Result<std::string> sign(const tls::Authority& authority, const api::Certificate
 }  // namespace
 
 std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
-                                                  std::string authority_pem, std::string key_pem) {
+                                                  CurrentAuthority current) {
   auto made = std::make_shared<api::Tokens>(tokens);
-  made->sign_certificate = [authority_pem = std::move(authority_pem), key_pem = std::move(key_pem)](
-                               const api::CertificateOrder& order) -> Result<std::string> {
-    SHOAL_ASSIGN(const auto authority, tls::Authority::from_pem(authority_pem, key_pem));
+  made->sign_certificate =
+      [current = std::move(current)](const api::CertificateOrder& order) -> Result<std::string> {
+    SHOAL_ASSIGN(const auto authority, current());
     return sign(authority, order);
   };
   return made;

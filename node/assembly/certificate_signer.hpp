@@ -6,11 +6,14 @@
 #include <string>
 
 #include "actors/apiserver/auth/tokens.hpp"
+#include "actors/apiserver/tls/authority.hpp"
 
 namespace shoal::node {
 
+using CurrentAuthority = std::function<Result<tls::Authority>()>;
+
 // Returns the same tokens, and the authority.
 std::shared_ptr<const api::Tokens> with_authority(const api::Tokens& tokens,
-                                                  std::string authority_pem, std::string key_pem);
+                                                  CurrentAuthority current);
 
 }  // namespace shoal::node

@@ -113,12 +113,11 @@ Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime
   return authority.issue_client("kubernetes-admin", {"system:masters"}, now, admin_life);
 }
 
-Status write_admin_kubeconfig(const tls::Certificate& authority, const tls::KeyPair& admin,
+Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port) {
   std::string host =
       options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
-  auto text =
-      print_kubeconfig("shoal", host + ":" + std::to_string(api_port), authority.to_pem(), admin);
+  auto text = print_kubeconfig("shoal", host + ":" + std::to_string(api_port), trusted_pem, admin);
   return tls::write_private_file(options.data_dir + "/admin.kubeconfig", text);
 }
 

@@ -43,7 +43,7 @@ Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Opt
 Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now);
 
 // Writes DATA/admin.kubeconfig, 0600.
-Status write_admin_kubeconfig(const tls::Certificate& authority, const tls::KeyPair& admin,
+Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port);
 
 // Returns a function that finds the user of a static token. Each line of `token_file` contains

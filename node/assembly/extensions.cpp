@@ -7,8 +7,10 @@
 namespace shoal::node {
 
 std::shared_ptr<api::Extensions> Node::make_extensions() {
-  front_proxy_ =
-      std::make_shared<aggregator::FrontProxy>([this] { return identity_.secrets.ca_key_pem; });
+  front_proxy_ = std::make_shared<aggregator::FrontProxy>([this] {
+    const auto keys = keys_->current();
+    return keys->authorities[keys->signer].key_pem;
+  });
   aggregator::AggregatorSetup setup{
       [this] { return state_->view(); }, &clock_, proxy_, front_proxy_, {}};
   const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
@@ -22,8 +24,7 @@ std::shared_ptr<api::Extensions> Node::make_extensions() {
 
 Result<controllers::ConfigEntries> Node::extension_authentication(
     controllers::ConfigEntries published) {
-  SHOAL_ASSIGN(const auto client_ca,
-               client_authorities(identity_.secrets.ca_certificate_pem, options_));
+  SHOAL_ASSIGN(const auto client_ca, client_authorities(trusted_pem(), options_));
   return front_proxy_->publish(std::move(published), client_ca, clock_.wall());
 }
 

@@ -9,7 +9,6 @@
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/cluster/cluster_epoch.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
-#include "actors/objects/sealing/sealing.hpp"
 #include "node/assembly/certificate_signer.hpp"
 #include "node/assembly/damage.hpp"
 #include "node/assembly/edge.hpp"
@@ -58,7 +57,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   measure_disk(node->metrics_, options.data_dir);
   const auto& secrets = node->identity_.secrets;
   SHOAL_ASSIGN(const auto tokens, open_tokens(options, secrets.service_account_key_pem));
-  node->tokens_ = with_authority(*tokens, secrets.ca_certificate_pem, secrets.ca_key_pem);
+  node->tokens_ = with_authority(*tokens, [self = node.get()] { return self->authority(); });
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name))
       log_event(Severity::warning, "event=unknown_admission_plugin name=" + quoted_text(name));
@@ -96,8 +95,7 @@ Status Node::open_state() {
     log_event(Severity::error, "event=replica_held entry=" + std::to_string(held.value) +
                                    " deaths=" + std::to_string(replica::apply_deaths_max) +
                                    " reason=" + quoted_text(why_held(held)));
-  SHOAL_ASSIGN(auto keys, objects::make_keyring({identity_.secrets.data_key}));
-  state_->cache()->use(std::move(keys));
+  SHOAL_TRY(open_keys());
   outbox_ = std::make_shared<replica::Outbox>(log::Origin{
       log::node_origin(options_.name), static_cast<uint64_t>(to_unix_ns(clock_.wall()))});
   return {};
@@ -126,6 +124,7 @@ void Node::make_system() {
 Status Node::join_links() {
   cluster::ClusterSetup setup;
   setup.identity = identity_;
+  share_keys(setup);
   setup.self = self_;
   setup.listen_host = options_.listen_peer.host;
   setup.listen_port = options_.listen_peer.port;
@@ -209,7 +208,7 @@ Status Node::renew_certificates() {
 
 // Starts the API server with its first certificate.
 Status Node::install_certificate(const tls::KeyPair& certificate) {
-  SHOAL_ASSIGN(auto clients, trusted_clients(identity_.secrets.ca_certificate_pem, options_));
+  SHOAL_ASSIGN(auto clients, trusted_clients(trusted_pem(), options_));
   client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
   if (server_) return server_->set_certificate(certificate, clients.pem);
   http::ServerOptions serve;
@@ -222,44 +221,47 @@ Status Node::install_certificate(const tls::KeyPair& certificate) {
   return {};
 }
 
-Renewed Node::api_certificate(std::shared_ptr<const tls::Authority> authority) {
+Renewed Node::api_certificate() {
   const bool issued = options_.tls_cert_file.empty();
   return {"the API server",
-          [this, issued, authority = std::move(authority)](WallTime now) {
-            return issued ? server_certificate(*authority, options_, now)
-                          : read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
+          [this, issued](WallTime now) -> Result<tls::KeyPair> {
+            if (!issued)
+              return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
+            SHOAL_ASSIGN(const auto signer, authority());
+            return server_certificate(signer, options_, now);
           },
           [this](const tls::KeyPair& pair) { return install_certificate(pair); },
           issued ? Renewed::Source::authority : Renewed::Source::file};
 }
 
 Status Node::serve_api() {
-  const auto& secrets = identity_.secrets;
-  SHOAL_ASSIGN(auto made, tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
-  const auto authority = std::make_shared<const tls::Authority>(std::move(made));
-  {
-    std::lock_guard lock(certificates_mutex_);
-    certificates_.emplace_back(
-        "the client certificate of this node",
-        [this, authority](WallTime now) { return node_certificate(*authority, options_, now); },
-        [this](const tls::KeyPair& pair) {
-          inner_client_ = std::make_shared<const tls::KeyPair>(pair);
-          return Status();
-        });
-    certificates_.push_back(api_certificate(authority));
-    const bool founder = !identity_.first_membership.voters.empty();
-    if (options_.init || founder)
-      certificates_.emplace_back(
-          "the administrator's kubeconfig",
-          [authority](WallTime now) { return admin_certificate(*authority, now); },
-          [this, authority](const tls::KeyPair& pair) {
-            return write_admin_kubeconfig(authority->certificate(), pair, options_,
-                                          server_->port());
-          });
-  }
-  // Stops at the first error: the kubeconfig names the port of a server that has started.
   std::lock_guard lock(certificates_mutex_);
-  for (auto& certificate : certificates_) SHOAL_TRY(certificate.renew(clock_.wall()));
+  std::vector<Renewed> certificates;
+  certificates.emplace_back(
+      "the client certificate of this node",
+      [this](WallTime now) -> Result<tls::KeyPair> {
+        SHOAL_ASSIGN(const auto signer, authority());
+        return node_certificate(signer, options_, now);
+      },
+      [this](const tls::KeyPair& pair) {
+        inner_client_ = std::make_shared<const tls::KeyPair>(pair);
+        return Status();
+      });
+  certificates.push_back(api_certificate());
+  const bool founder = !identity_.first_membership.voters.empty();
+  if (options_.init || founder)
+    certificates.emplace_back(
+        "the administrator's kubeconfig",
+        [this](WallTime now) -> Result<tls::KeyPair> {
+          SHOAL_ASSIGN(const auto signer, authority());
+          return admin_certificate(signer, now);
+        },
+        [this](const tls::KeyPair& pair) {
+          return write_admin_kubeconfig(trusted_pem(), pair, options_, server_->port());
+        });
+  // Stops at the first error: the kubeconfig names the port of a server that has started.
+  for (auto& certificate : certificates) SHOAL_TRY(certificate.renew(clock_.wall()));
+  certificates_ = std::move(certificates);
   return {};
 }
 

@@ -12,6 +12,7 @@
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/cluster/cluster.hpp"
 #include "actors/http_client/proxy.hpp"
+#include "actors/keys/keys_actor.hpp"
 #include "actors/supervision/running_page.hpp"
 #include "actors/supervision/system.hpp"
 #include "node/assembly/agents.hpp"
@@ -37,6 +38,7 @@ namespace shoal::node {
 struct Refs {
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
+  Ref<keys::KeysActor::Mail> keys = make_ref<keys::KeysActor>();
   api::ApiActors api = api::make_api_actors();
 };
 
@@ -60,9 +62,17 @@ class Node {
   Status make_agents();
   Status make_syncs();
   Status serve_api();
-  Renewed api_certificate(std::shared_ptr<const tls::Authority> authority);
+  Renewed api_certificate();
   Status install_certificate(const tls::KeyPair& certificate);
   Status renew_certificates();
+
+  // The keys that can be rotated (cluster_keys.cpp).
+  Status open_keys();
+  void share_keys(cluster::ClusterSetup& setup);
+  ActorSpec keys_actor();
+  Status install_keys(const keys::KeySet& keys);
+  Result<tls::Authority> authority() const;  // the one that signs now
+  std::string trusted_pem() const { return keys_->current()->trusted_pem(); }
 
   std::vector<ActorSpec> tree();
   std::shared_ptr<const replica::RaftSetup> raft_setup();
@@ -107,6 +117,7 @@ class Node {
   Refs refs_;
   std::shared_ptr<replica::Outbox> outbox_;
   std::unique_ptr<State> state_;
+  std::shared_ptr<const keys::NodeKeys> keys_;
   webhook::Webhooks webhooks_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<ControlPlane> control_plane_;

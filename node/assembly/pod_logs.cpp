@@ -98,7 +98,7 @@ void Node::pass_on(const std::string& node, http::ClientRequest request, const s
   http::ClientOptions options;
   options.host = endpoint->host;
   options.port = endpoint->port;
-  options.ca_pem = identity_.secrets.ca_certificate_pem;
+  options.ca_pem = trusted_pem();
   options.server_name = "localhost";
   options.certificate = *inner_client_.load();
   proxy_->forward(std::move(options), std::move(request), std::move(exchange), refuse);

@@ -30,6 +30,8 @@ class Renewed {
 
   // Makes and installs a certificate if there is none yet or the installed one must be replaced.
   [[nodiscard]] Status renew(WallTime now);
+  // The next call of renew() installs a certificate in any case.
+  void expire() { installed_.reset(); }
 
  private:
   std::string name_;

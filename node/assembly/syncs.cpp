@@ -48,11 +48,9 @@ Status Node::make_syncs() {
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf});
   }
   if (options_.serves_ingress()) {
-    const auto& secrets = identity_.secrets;
-    SHOAL_ASSIGN(const auto authority,
-                 tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
-    const auto issue = [this, authority](const std::string& host) {
-      return authority.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
+    const auto issue = [this](const std::string& host) -> Result<tls::KeyPair> {
+      SHOAL_ASSIGN(const auto signer, authority());
+      return signer.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
     };
     specs.push_back(network::ingress_sync({listen_address(options_.listen_http),
                                            listen_address(options_.listen_https),

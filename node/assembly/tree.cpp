@@ -46,6 +46,7 @@ std::vector<ActorSpec> Node::tree() {
       control_plane_->bootstrap(),
       worker<CertificatesActor>("certificates", make_ref<CertificatesActor>(),
                                 std::function<Status()>([this] { return renew_certificates(); })),
+      keys_actor(),
       worker<CacheActor>("cache", make_ref<CacheActor>(), state_->cache()),
       worker<GuardActor>("guard", make_ref<GuardActor>()),
       worker<replica::ScrubActor>("scrub", make_ref<replica::ScrubActor>(), scrub_setup()),
@@ -128,7 +129,7 @@ Status Node::make_control_plane() {
     collect_samples(*cluster_, namespaces, std::move(reply));
   };
   setup.api_port = options_.listen_api.port;
-  setup.root_certificate = identity_.secrets.ca_certificate_pem;
+  setup.root_certificate = [this] { return trusted_pem(); };
   setup.service_range = options_.service_range;
   setup.disabled_plugins = disabled_plugins(options_);
   setup.not_ready_toleration = options_.not_ready_toleration;

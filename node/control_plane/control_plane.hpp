@@ -40,7 +40,7 @@ struct ControlPlaneSetup {
   // The addresses of the API for pods: all live members, with this port and CA certificate.
   std::function<cluster::Members()> members;
   uint16_t api_port = 0;
-  std::string root_certificate;
+  std::function<std::string()> root_certificate;
   std::optional<Ipv4Range> service_range;                         // for a new cluster
   std::shared_ptr<const scheduler::Profiles> scheduler_profiles;  // null: the default profile
   api::DisabledPlugins disabled_plugins;

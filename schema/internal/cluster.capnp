@@ -71,6 +71,7 @@ struct JoinAnswer {
   serviceAccountKey @3 :Text;
   dataKey @4 :Data;
   members @5 :List(Member);
+  rotatedKeys @6 :Data;  # KeySet (keys.capnp); empty until the first rotation
 }
 
 struct Chunk {

@@ -34,11 +34,12 @@ enum class PeerFrame : uint32_t {
   read_index = 20,     // request, control: an edge node asks the leader for a read index
   relay = 21,          // request, either: an edge node asks another one through a replica
   pod_usage = 22,      // request, bulk: samples of the receiver's pods (usage.capnp)
+  rotate = 23,         // request, from clients: a step of a key rotation; answered with its status
 };
 
 constexpr std::optional<PeerFrame> peer_frame(uint32_t type) {
   if (type < static_cast<uint32_t>(PeerFrame::raft) ||
-      type > static_cast<uint32_t>(PeerFrame::pod_usage))
+      type > static_cast<uint32_t>(PeerFrame::rotate))
     return std::nullopt;
   return static_cast<PeerFrame>(type);
 }

@@ -35,6 +35,7 @@ Command why_command();
 Command rebalance_command();
 Command raft_command();
 Command upgrade_command();
+Command rotate_command();
 Command snapshot_command();
 Command recover_command();
 Command witness_command();

@@ -17,7 +17,7 @@ namespace shoal::tls {
 
 constexpr Duration authority_life = std::chrono::hours(24 * 3652);
 constexpr Duration leaf_life = std::chrono::hours(24);
-// An authority can't be replaced, so it also has to survive that the founder's clock was ahead.
+// An authority is rarely replaced, so it has to survive that the founder's clock was ahead.
 constexpr Duration authority_backdate = std::chrono::hours(24 * 365);
 
 struct ServerNames {

@@ -178,6 +178,7 @@ Bytes encode(const JoinAnswer& answer) {
   out.setCaCertificate(answer.ca_certificate_pem);
   out.setCaKey(answer.ca_key_pem);
   out.setServiceAccountKey(answer.service_account_key_pem);
+  out.setRotatedKeys(io::data(answer.rotated_keys));
   out.setDataKey(io::data(answer.data_key));
   auto members = out.initMembers(static_cast<unsigned>(answer.members.size()));
   unsigned at = 0;
@@ -192,6 +193,7 @@ Result<JoinAnswer> decode_join_answer(const Bytes& bytes) {
     out.ca_certificate_pem = io::text(in.getCaCertificate());
     out.ca_key_pem = io::text(in.getCaKey());
     out.service_account_key_pem = io::text(in.getServiceAccountKey());
+    out.rotated_keys = std::string(io::view(in.getRotatedKeys()));
     out.data_key = std::string(io::view(in.getDataKey()));
     for (auto one : in.getMembers()) {
       SHOAL_ASSIGN(auto member, get(one));

@@ -65,6 +65,7 @@ struct JoinAnswer {
   std::string service_account_key_pem;
   std::string data_key;
   Members members;
+  std::string rotated_keys = {};
 };
 Bytes encode(const JoinAnswer& answer);
 [[nodiscard]] Result<JoinAnswer> decode_join_answer(const Bytes& bytes);

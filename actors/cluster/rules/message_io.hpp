@@ -1,5 +1,5 @@
 #pragma once
-// Converts Cap'n Proto messages to Bytes and back. For the .cpp files of this folder only. Reading
+// Converts Cap'n Proto messages to Bytes and back. Include it only in .cpp files. Reading
 // accepts any input and returns an error if it is malformed.
 
 #include <capnp/message.h>

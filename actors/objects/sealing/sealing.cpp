@@ -53,9 +53,9 @@ std::array<uint8_t, nonce_bytes> nonce_of(std::string_view key, std::string_view
   return nonce;
 }
 
-uint32_t id_of(const Digest& digest) {
+uint32_t id_at(const uint8_t* bytes) {
   uint32_t id = 0;
-  for (size_t i = 0; i < sizeof id; ++i) id |= uint32_t{digest[i]} << (8 * i);
+  for (size_t i = 0; i < sizeof id; ++i) id |= uint32_t{bytes[i]} << (8 * i);
   return id;
 }
 
@@ -74,8 +74,7 @@ class DataKeys : public Keyring {
     if (!keys_.empty()) OPENSSL_cleanse(keys_.data(), keys_.size() * sizeof(Key));
   }
   void add(const std::string& data_key) {
-    keys_.push_back({id_of(keyed_digest(data_key, "shoal: id of a data key")),
-                     keyed_digest(data_key, "shoal: bodies of objects"),
+    keys_.push_back({data_key_id(data_key), keyed_digest(data_key, "shoal: bodies of objects"),
                      keyed_digest(data_key, "shoal: nonces of objects")});
   }
 
@@ -120,8 +119,7 @@ Result<std::string> DataKeys::open(std::string_view object_key, std::string_view
   if (sealed.size() < head_bytes + tag_bytes) return unreadable("it is too short");
   const uint8_t* at = bytes_of(sealed);
   if (at[0] != version) return unreadable("its version is unknown");
-  uint32_t id = 0;
-  for (size_t i = 0; i < sizeof id; ++i) id |= uint32_t{at[1 + i]} << (8 * i);
+  const uint32_t id = id_at(at + 1);
   const Key* key = nullptr;
   for (const Key& candidate : keys_)
     if (candidate.id == id) key = &candidate;
@@ -157,6 +155,15 @@ Result<std::shared_ptr<const Keyring>> make_keyring(const std::vector<std::strin
     ring->add(data_key);
   }
   return std::shared_ptr<const Keyring>(std::move(ring));
+}
+
+uint32_t data_key_id(std::string_view data_key) {
+  return id_at(keyed_digest(data_key, "shoal: id of a data key").data());
+}
+
+std::optional<uint32_t> sealed_with(std::string_view sealed) {
+  if (sealed.size() < head_bytes || sealed[0] != version) return std::nullopt;
+  return id_at(bytes_of(sealed) + 1);
 }
 
 }  // namespace shoal::objects

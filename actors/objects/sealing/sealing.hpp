@@ -9,6 +9,7 @@
 // (little-endian), nonce 12 bytes, ciphertext, tag 16 bytes.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,5 +23,10 @@ inline constexpr size_t data_key_bytes = 32;
 // keep the others until nothing encrypted with them is left. Returns bad_request if there is no key
 // or if one has the wrong length.
 Result<std::shared_ptr<const Keyring>> make_keyring(const std::vector<std::string>& data_keys);
+
+// The id that encrypted bodies contain. It reveals nothing about the key.
+uint32_t data_key_id(std::string_view data_key);
+// Returns the id of the key that has encrypted a body; nothing if it has another format.
+std::optional<uint32_t> sealed_with(std::string_view sealed);
 
 }  // namespace shoal::objects

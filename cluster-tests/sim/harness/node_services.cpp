@@ -50,7 +50,7 @@ void NodeServices::make_control_plane() {
   node_setup.propose = propose();
   node_setup.members = setup_.members;
   node_setup.api_port = 6443;
-  node_setup.root_certificate = "simulated";
+  node_setup.root_certificate = [] { return "simulated"; };
   control_plane_ = std::make_unique<node::ControlPlane>(std::move(node_setup));
 }
 

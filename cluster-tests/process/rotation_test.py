@@ -1,0 +1,112 @@
+"""`shoal rotate` replaces the data key and the certificate authority while nodes fail.
+
+    rotation_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+"""
+import json
+import pathlib
+import shutil
+import signal
+
+import api
+import group
+from group import shoal
+from shoald_node import MAPS
+
+SECRETS = "/api/v1/namespaces/default/secrets"
+
+
+class RotationTest(group.Group):
+    def rotate(self, at, *words):
+        done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def create_secrets(self, count):
+        for i in range(count):
+            self.client.call("POST", SECRETS, {"metadata": {"name": f"s{i}"}, "stringData": {"value": str(i)}})
+        return self.secrets("n1")
+
+    def secrets(self, at):
+        """The first answer counts: a node must never leave out a Secret because it lacks a key."""
+        items = group.await_true(f"{at} answers", lambda: self.link(at).get(SECRETS))["items"]
+        return {one["metadata"]["uid"]: one["data"] for one in items}
+
+    def test_a_rotation_survives_the_leader_and_reaches_absent_and_new_nodes(self):
+        self.grow(3)
+        expected = self.create_secrets(150)
+        first = self.rotate("n2", "data-key")
+        self.assertEqual((first["phase"], first["secretsCurrent"]), ("Complete", 150))
+        leader = self.leader()
+        other = next(name for name in self.nodes if name != leader)
+        begun = self.rotate(other, "data-key", "--timeout", "0")
+        self.nodes[leader].end(signal.SIGKILL)
+        self.await_true("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 150)
+        last = self.rotate(other, "data-key")
+        self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
+        self.start(leader)
+        self.assertEqual(self.secrets(leader), expected)
+        self.start("n4", *self.flags["n2"])
+        for name in self.nodes:
+            self.assertEqual(self.secrets(name), expected, name)
+            self.assertEqual(self.rotate(name, "status"), last, name)
+
+    def test_snapshots_and_identities_from_before_and_after_a_rotation_fit_together(self):
+        node, folder = self.nodes["n1"], pathlib.Path(self.folder)
+        expected = self.create_secrets(3)
+        for age in ("old", "new"):
+            self.rotate("n1", "data-key")
+            self.assertEqual(shoal("snapshot", "save", folder / f"{age}.shoal", *self.asked_at("n1")).returncode, 0)
+            shutil.copytree(node.data / "identity", folder / age)
+        for snapshot, identity in (("old", "new"), ("new", "old")):
+            node.end()
+            for part in ("log", "state", "identity"):
+                shutil.rmtree(node.data / part)
+            shutil.copytree(folder / identity, node.data / "identity")
+            restored = shoal("snapshot", "restore", folder / f"{snapshot}.shoal", "--data-dir", node.data)
+            self.assertEqual(restored.returncode, 0, restored.stderr)
+            self.start("n1").ready()
+            self.assertEqual(self.secrets("n1"), expected)
+            self.assertEqual(self.rotate("n1", "data-key")["secretsCurrent"], 3)
+
+    def connect(self, name, tls):
+        link = api.Api(f"https://127.0.0.1:{self.nodes[name].api_port}", tls, group.COMMAND_S)
+        self.addCleanup(link.close)
+        return link
+
+    def ca_step(self, step, authorities):
+        """Returns the administrator's credentials after the step."""
+        bundle = self.rotate("n1", "ca", step)["caBundle"]
+        self.assertEqual(bundle.count("BEGIN CERTIFICATE"), authorities)
+        tls = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
+        link = self.connect("n2", tls)
+        self.await_true("pods get the bundle", lambda: link.get(MAPS + "/kube-root-ca.crt")["data"]["ca.crt"] == bundle)
+        return tls
+
+    def test_the_authority_is_replaced_without_restarts(self):
+        self.grow(3)
+        original = self.client.tls
+        early = shoal("rotate", "ca", "finish", *self.asked_at("n1"))
+        self.assertEqual(early.returncode, 1)
+        self.assertIn("shoal rotate ca start", early.stderr)
+        trusts_both = self.ca_step("start", 2)
+        self.connect("n1", original).get(MAPS)
+        self.nodes["n3"].end(signal.SIGKILL)
+        renewed = self.ca_step("switch", 2)
+        kept = self.connect("n1", trusts_both)
+        kept.get(MAPS)
+        with self.assertRaisesRegex(api.Unsure, "CERTIFICATE_VERIFY_FAILED"):
+            self.connect("n1", original).get(MAPS)
+        final = self.ca_step("finish", 1)
+        self.connect("n1", renewed).get(MAPS)
+        for link in (kept, self.connect("n1", trusts_both)):
+            with self.assertRaisesRegex(api.Refused, "401"):
+                link.get(MAPS)
+        self.start("n3")
+        self.start("n4", *self.flags["n2"])
+        for name in self.nodes:
+            link = self.connect(name, final)
+            self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
+
+
+if __name__ == "__main__":
+    group.main()

@@ -1,0 +1,111 @@
+// `shoal rotate` replaces the key that encrypts Secrets, and the certificate authority.
+
+#include <fmt/format.h>
+
+#include <thread>
+
+#include "schema/json/parse.hpp"
+#include "schema/json/writer.hpp"
+#include "tools/cli/command.hpp"
+#include "tools/local_cluster/cluster.hpp"
+
+namespace shoal::cli {
+namespace {
+
+constexpr Duration rotate_link_timeout = std::chrono::seconds(5);
+constexpr Duration rotate_step_timeout = std::chrono::seconds(35);
+constexpr Duration rotate_poll = std::chrono::milliseconds(200);
+
+std::string rotation_field(const json::Value& status, std::string_view name) {
+  const json::Value* value = status.find(name);
+  if (!value) return "";
+  return value->text_or_empty().empty() ? json::print(*value) : std::string(value->text());
+}
+
+std::string_view authority_advice(const std::string& next_step) {
+  if (next_step == "switch")
+    return "the old one signs; the new one is trusted too\n\n"
+           "Give all clients the new bundle (`shoal rotate ca bundle`) and restart pods that use\n"
+           "the API. Then run `shoal rotate ca switch`.";
+  if (next_step == "finish")
+    return "the new one signs; the old one is still trusted\n\n"
+           "Replace all client certificates, including copies of admin.kubeconfig.\n"
+           "Then run `shoal rotate ca finish`.";
+  return "no rotation is in progress";
+}
+
+std::string rotation_text(const json::Value& status) {
+  const auto field = [&](std::string_view name) { return rotation_field(status, name); };
+  std::string text = fmt::format("data key    {} ({})\n", field("dataKey"), field("phase"));
+  if (field("waitsFor") != "[]")
+    text += fmt::format("waits for   {}: start, upgrade or remove them\n", field("waitsFor"));
+  return text + fmt::format(
+                    "Secrets     {} with this key, {} with older keys, {} with unknown keys\n"
+                    "authority   {}\n",
+                    field("secretsCurrent"), field("secretsOutdated"), field("secretsUnreadable"),
+                    authority_advice(field("nextCAStep")));
+}
+
+Result<json::Value> ask_rotation(ClientLink& link, const std::string& step) {
+  const auto answer = link.ask(PeerFrame::rotate, Bytes::copy(step), rotate_step_timeout);
+  if (answer.ok()) return json::parse(answer->view());
+  const Code code = answer.status().code();
+  if (code != Code::timeout && code != Code::unavailable) return answer.status();
+  return Status(code, answer.status().message() +
+                          "; a rotation that has begun continues, see `shoal rotate status`");
+}
+
+Status run_rotate(const Arguments& arguments) {
+  std::string step;
+  for (const auto& word : arguments.words()) step += (step.empty() ? "" : " ") + word;
+  const bool reads = step == "status" || step == "ca bundle";
+  const bool changes_ca = step == "ca start" || step == "ca switch" || step == "ca finish";
+  if (!reads && !changes_ca && step != "data-key")
+    return {Code::bad_request, "expected status, data-key, or ca with a step"};
+  SHOAL_ASSIGN(const int timeout_s, arguments.number("timeout"));
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(timeout_s);
+  SHOAL_ASSIGN(auto link, link_to_node(arguments, rotate_link_timeout));
+  SHOAL_ASSIGN(auto status, ask_rotation(*link, reads ? "status" : step));
+  const auto pending = [&] { return !reads && rotation_field(status, "phase") != "Complete"; };
+  while (pending() && std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(rotate_poll);
+    SHOAL_ASSIGN(status, ask_rotation(*link, "status"));
+  }
+  if (arguments.json())
+    print(json::print(status) + "\n");
+  else
+    print(step == "ca bundle" ? rotation_field(status, "caBundle") : rotation_text(status));
+  if (changes_ca && !arguments.has("data-dir")) {
+    SHOAL_ASSIGN(const auto record, local::load_record(arguments.get("name")));
+    SHOAL_TRY(local::refresh_kubeconfig(record));
+  }
+  if (!pending() || timeout_s == 0) return {};
+  return {Code::timeout, "the rotation is not complete yet; it continues in the background"};
+}
+
+}  // namespace
+
+Command rotate_command() {
+  return {"rotate",
+          "(status | data-key | ca (start | bundle | switch | finish)) "
+          "[--name X | --data-dir DIR --node N --at HOST:PORT] [-o json]",
+          "Replaces the key that encrypts Secrets, or the certificate authority",
+          "No node has to be restarted. Nodes that are down get the new keys when they return.\n\n"
+          "  shoal rotate status      shows the progress, and the next step\n"
+          "  shoal rotate data-key    creates a new key and encrypts all Secrets with it\n\n"
+          "The authority is replaced in three steps, so that clients can follow:\n\n"
+          "  shoal rotate ca start    creates a new authority and a new data key\n"
+          "  shoal rotate ca bundle   prints the certificates that clients must trust\n"
+          "  shoal rotate ca switch   signs with the new authority; clients need the bundle first\n"
+          "  shoal rotate ca finish   refuses client certificates of the old authority\n\n"
+          "See docs/key-rotation.md.\n",
+          {cluster_name_option(),
+           output_option(),
+           {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"},
+           {"data-dir", "DIR", "ask the node whose data this is"},
+           {"node", "N", "its name"},
+           {"at", "HOST:PORT", "where it listens for peers"}},
+          run_rotate};
+}
+
+}  // namespace shoal::cli
