@@ -87,14 +87,14 @@ class EdgeNodes(local_nodes.LocalNodes):
             self.until("writes continue", lambda: writer.acknowledged >= goal or not writer.is_alive())
             self.assertTrue(writer.is_alive(), "a write has failed")
 
-        pid = self.nodes()[self.upstream_of(edge)]["pid"]
+        pid = self.until("the upstream runs", lambda: self.nodes()[self.upstream_of(edge)]["pid"])
         os.kill(pid, signal.SIGSTOP)
         writes_continue()
         if api.process_runs(pid):  # its guard may have replaced it
             os.kill(pid, signal.SIGCONT)
         self.must("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
         writes_continue()
-        self.must("kill", f"{edge}/upstream")
+        self.until("the actor is killed", lambda: self.shoal("kill", f"{edge}/upstream").returncode == 0)
         writes_continue()
         dead = self.upstream_of(edge)
         self.must("kill", "--node", dead)

@@ -1,6 +1,6 @@
 """A lease-bound pod never runs twice, whatever happens to its node.
 
-    fencing_test.py SHOAL-BINARY
+    fencing_test.py SHOAL-BINARY [Fencing | FencingWithContainerd]
 
 Each fault hits a node of its own, all at the same time. Every node runs a StatefulSet whose pod writes its uid into a
 file of this machine, again and again. If two pods ran at the same time, their uids would alternate.
@@ -19,6 +19,7 @@ from local_nodes import PODS
 
 SETS = "/apis/apps/v1/namespaces/default/statefulsets"
 ANNOTATION = "shoal.dev/lease-bound"
+IMAGE = "local.test/busybox:1"
 MERGE = "application/merge-patch+json"
 # n1 to n3 have replicas; the others are edge nodes. The pods of n1 and n2 must survive.
 FENCED = {"cut": "n3", "stopped": "n4", "stopped-with-guard": "n5", "killed-with-guard": "n6"}
@@ -35,7 +36,7 @@ class Fencing(local_nodes.LocalNodes):
             "template": {"metadata": {"labels": {"app": name}, "annotations": annotations or {}}, "spec": {
                 "affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [preferred]}},
                 "volumes": [{"name": "out", "hostPath": {"path": str(self.out)}}], **spec,
-                "containers": [{"name": "app", "image": "host", "command": ["sh", "-c", script],
+                "containers": [{"name": "app", "image": IMAGE, "command": ["sh", "-c", script],
                                 "env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.uid"}}}],
                                 "volumeMounts": [{"name": "out", "mountPath": "/out"}]}]}}}})
 
@@ -74,12 +75,13 @@ class Fencing(local_nodes.LocalNodes):
                 self.links["n1"].call("PATCH", f"{PODS}/{path}", {"metadata": {"annotations": {ANNOTATION: value}}}, MERGE)
         with self.assertRaisesRegex(api.Refused, "lease-bound must be"):
             self.links["n1"].call("POST", PODS, {"metadata": {"name": "wrong", "annotations": {ANNOTATION: "yes"}},
-                                                 "spec": {"containers": [{"name": "app", "image": "host"}]}})
+                                                 "spec": {"containers": [{"name": "app", "image": IMAGE}]}})
 
     def test_pods_never_run_twice(self):
         self.start_pods()
         self.check_annotation_is_validated()
         nodes = self.nodes()
+        self.assertTrue(all(node["pid"] and node["guard_pid"] for node in nodes.values()), nodes)
         for node, which in (("n1", "pid"), ("n2", "guard_pid")):
             starts = self.log(node).count("event=serving")
             os.kill(nodes[node][which], signal.SIGKILL)
@@ -101,6 +103,7 @@ class Fencing(local_nodes.LocalNodes):
         self.set_port("n4", "up")
         for pid in filter(api.process_runs, stopped):
             os.kill(pid, signal.SIGCONT)
+        self.must("kill", "--node", "n6")  # `shoal start` expects that containerd has ended too
         self.must("start", "--node", "n6")
         for node in FENCED.values():
             self.until(f"{node} is back", lambda: self.is_ready(node, at=node))
@@ -110,6 +113,10 @@ class Fencing(local_nodes.LocalNodes):
             self.assertEqual(len(self.runs(name)), 2, name)
         for name in SURVIVORS:
             self.assertEqual((len(self.runs(name)), self.restarts(name)), (1, 0), name)
+
+
+class FencingWithContainerd(Fencing):
+    runtime = "cri"
 
 
 if __name__ == "__main__":

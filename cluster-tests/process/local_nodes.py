@@ -16,11 +16,13 @@ SHOAL = ""
 
 
 class LocalNodes(unittest.TestCase):
+    runtime = "process"
+
     def up(self, *words):
         self.assertEqual(os.geteuid(), 0, "this test needs root, for network namespaces and cgroups")
         self.name = f"test-{secrets.token_hex(3)}"
         self.addCleanup(self.shoal, "down")
-        made = json.loads(self.must("up", "--json", "--runtime", "process", "--timeout", PATIENCE_S, *words))
+        made = json.loads(self.must("up", "--json", "--runtime", self.runtime, "--timeout", PATIENCE_S, *words))
         self.folder = pathlib.Path(made["kubeconfig"]).parent / "nodes"
         tls = api.tls_of(made["kubeconfig"])
         self.links = {node["name"]: api.Api(node["api"], tls, PATIENCE_S) for node in made["nodes"]}
