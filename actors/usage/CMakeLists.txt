@@ -1,2 +1,3 @@
 # The CPU and memory that pods use: samples, their wire format, and the rates between them. Pure.
 shoal_module(usage PURE LINKS vocab usage_message)
+shoal_subfolders()

@@ -160,6 +160,10 @@ class Streams(ContainerTest):
             path = f"{DEFAULT}/services/{name}/proxy/hostname"
             until(name, lambda: self.cluster.api.get(path), lambda text: text == "web\n")
 
+    def test_top(self):
+        self.assertRegex(self.run_kubectl("top", "pod", "far"), rb"\nfar +\d+m +\d+Mi")
+        self.assertEqual(len(re.findall(rb"\nn\d +[1-9]\d*m +\d+% +[1-9]\d+Mi", self.run_kubectl("top", "node"))), 3)
+
     def test_when_the_leader_dies_a_session_continues_and_when_containerd_dies_it_fails(self):
         """Runs last, because tests are ordered by name."""
         sessions = [self.start("exec", "-i", "far", "--", "cat", protocol=protocol) for protocol in PROTOCOLS]

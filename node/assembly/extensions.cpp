@@ -1,10 +1,28 @@
-// Connects the aggregator with the rest of the node.
+// Connects the aggregator and the metrics API with the rest of the node.
 
 #include "actors/apiserver/aggregator/availability_actor.hpp"
+#include "actors/apiserver/server/answer.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "actors/usage/metrics_api/metrics_actor.hpp"
 #include "node/assembly/node.hpp"
+#include "node/assembly/pod_usage.hpp"
 
 namespace shoal::node {
+namespace {
+
+aggregator::BuiltInApi metrics_api(const std::string& version,
+                                   Ref<usage::MetricsActor::Mail> actor) {
+  const auto serve = [actor](const api::Call& call, std::shared_ptr<http::Exchange> exchange) {
+    const auto done = [exchange](api::Answer answer) {
+      api::respond(*exchange, std::move(answer));
+    };
+    if (actor.send(usage::ReadMetrics{call, done}) != Delivery::accepted)
+      done(api::status_answer({Code::too_many_requests, "the metrics API is busy; try again"}, {}));
+  };
+  return {usage::metrics_group, version, usage::metrics_resources(version), serve};
+}
+
+}  // namespace
 
 std::shared_ptr<api::Extensions> Node::make_extensions() {
   front_proxy_ = std::make_shared<aggregator::FrontProxy>([this] {
@@ -13,6 +31,16 @@ std::shared_ptr<api::Extensions> Node::make_extensions() {
   });
   aggregator::AggregatorSetup setup{
       [this] { return state_->view(); }, &clock_, proxy_, front_proxy_, {}};
+  if (!options_.api_only) {
+    const auto actor = make_ref<usage::MetricsActor>();
+    const auto collect = [this](Reply<usage::Samples> reply) {
+      collect_samples(*cluster_, {}, std::move(reply));
+    };
+    extension_actors_.push_back(worker<usage::MetricsActor>(
+        "metrics-api", actor, usage::MetricsSetup{setup.view, collect}));
+    for (const auto* served : usage::metrics_versions)
+      setup.built_in.push_back(metrics_api(served, actor));
+  }
   const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
   const auto is_leader = [this] { return state_->leadership().leader() == state_->member(); };
   using aggregator::AvailabilityActor;

@@ -141,7 +141,8 @@ Status Node::join_links() {
   setup.kill = [this](const std::string& path) { return system_->kill(path); };
   setup.usage = [this](const Bytes& question, Reply<Bytes> reply) {
     if (!has_agents_) return reply.answer(Status(Code::unavailable, "this node is starting"));
-    answer_usage(agents_->runtimes(), clock_, question, std::move(reply));
+    const auto machine = options_.runtime == RuntimeChoice::simulated ? "" : options_.name;
+    answer_usage(agents_->runtimes(), machine, clock_, question, std::move(reply));
   };
   setup.rebuild = [data_dir = options_.data_dir](const std::string& why) {
     rebuild(data_dir, why);

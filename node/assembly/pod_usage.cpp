@@ -1,6 +1,9 @@
 #include "node/assembly/pod_usage.hpp"
 
+#include <fstream>
 #include <mutex>
+
+#include "actors/usage/machine.hpp"
 
 namespace shoal::node {
 namespace {
@@ -43,15 +46,26 @@ void sample_runtime(runtime::Runtime& runtime, const Clock& clock,
   });
 }
 
+std::string proc_text(const char* path) {
+  std::string text;
+  std::getline(std::ifstream(path), text, '\0');
+  return text;
+}
+
 }  // namespace
 
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
-                  const Clock& clock, const Bytes& question, Reply<Bytes> reply) {
+                  const std::string& machine, const Clock& clock, const Bytes& question,
+                  Reply<Bytes> reply) {
   auto namespaces = usage::decode_namespaces(question);
   if (!namespaces.ok()) return reply.answer(namespaces.status());
   const auto sampling = std::make_shared<Sampling>();
   sampling->namespaces = std::move(*namespaces);
   sampling->reply = std::move(reply);
+  if (!machine.empty() && sampling->namespaces.empty())
+    if (const auto counters =
+            usage::machine_counters(proc_text("/proc/stat"), proc_text("/proc/meminfo")))
+      sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
   for (const auto& runtime : runtimes) sample_runtime(*runtime, clock, sampling);
 }
 

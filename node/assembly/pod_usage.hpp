@@ -13,9 +13,11 @@
 namespace shoal::node {
 
 // Answers an encoded question with encoded samples. Pods that a runtime cannot measure are omitted.
-// The clock must outlive the runtimes.
+// The clock must outlive the runtimes. Unless `machine` is empty, a question about all namespaces
+// also gets a sample of this machine, under that node name.
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
-                  const Clock& clock, const Bytes& question, Reply<Bytes> reply);
+                  const std::string& machine, const Clock& clock, const Bytes& question,
+                  Reply<Bytes> reply);
 
 // Asks all nodes. The pods of nodes that do not answer in time are omitted.
 void collect_samples(cluster::Cluster& cluster, const usage::Namespaces& namespaces,

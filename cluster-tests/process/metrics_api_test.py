@@ -1,0 +1,41 @@
+"""metrics.k8s.io, with pods whose usage the simulated runtime takes from annotations.
+
+    metrics_api_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+"""
+import re
+
+import group
+from proxy_test import API_SERVICES, CORE, ProxyCase
+
+METRICS = "/apis/metrics.k8s.io/v1beta1"
+
+
+class MetricsApi(ProxyCase):
+    def await_top(self, pattern, *words):
+        self.await_true(pattern, lambda: re.fullmatch(pattern, self.kubectl("n1", "top", *words, "--no-headers")))
+
+    def test_top_shows_the_pods_of_another_node(self):
+        self.grow(2)
+        for name, amount in ("small", "150"), ("large", "400"):
+            self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+                "metadata": {"name": name, "labels": {"size": name}, "annotations": {
+                    "shoal.dev/simulated-cpu-milli": amount, "shoal.dev/simulated-memory-mib": amount}},
+                "spec": {"nodeName": "n2", "containers": [{"name": "main", "image": "none"}]}}))
+        self.await_top(r"n2 +5\d\dm +\d+% +550Mi.*\n", "node", "n2")
+        self.await_top(r"small +main +1\d\dm +150Mi *\n", "pod", "--containers", "-l", "size=small")
+        self.assertEqual(self.client.get(METRICS + "/namespaces/kube-system/pods")["items"], [])
+
+    def test_bad_requests_and_a_metrics_server_that_takes_over(self):
+        for path, status in (("/namespaces/default/pods/none", 404), ("/namespaces/default/nodes", 404),
+                             ("/other", 404), ("/pods?watch=1", 405), ("/pods?labelSelector=(", 400)):
+            self.assertEqual(self.ask(METRICS + path).status, status, path)
+        self.assert_refused(self.ask(METRICS + "/pods", headers={"Impersonate-User": "eve"}), 403, "cannot list")
+        self.client.call("POST", API_SERVICES, {"metadata": {"name": "v1beta1.metrics.k8s.io"}, "spec": {
+            "group": "metrics.k8s.io", "version": "v1beta1", "groupPriorityMinimum": 100, "versionPriority": 100,
+            "service": {"namespace": "kube-system", "name": "metrics-server"}}})
+        self.assert_refused(self.ask(METRICS + "/pods"), 503, "service unavailable")
+        self.assertEqual([each["version"] for each in self.client.get("/apis/metrics.k8s.io")["versions"]], ["v1beta1"])
+
+
+if __name__ == "__main__":
+    group.main()
