@@ -13,7 +13,7 @@
 
 namespace shoal::api {
 
-inline constexpr Duration read_wait_max = std::chrono::seconds(3);
+inline constexpr shoal::Duration read_wait_max = std::chrono::seconds(3);
 
 class AppliedGate {
  public:
