@@ -22,7 +22,12 @@ class LocalNodes(unittest.TestCase):
         self.assertEqual(os.geteuid(), 0, "this test needs root, for network namespaces and cgroups")
         self.name = f"test-{secrets.token_hex(3)}"
         self.addCleanup(self.shoal, "down")
-        made = json.loads(self.must("up", "--json", "--runtime", self.runtime, "--timeout", PATIENCE_S, *words))
+        for _ in range(5):  # another test may choose the same ports at this moment
+            done = self.shoal("up", "--json", "--runtime", self.runtime, "--timeout", PATIENCE_S, *words)
+            if "Address already in use" not in done.stderr:
+                break
+        self.assertEqual(done.returncode, 0, done.stderr)
+        made = json.loads(done.stdout)
         self.folder = pathlib.Path(made["kubeconfig"]).parent / "nodes"
         tls = api.tls_of(made["kubeconfig"])
         self.links = {node["name"]: api.Api(node["api"], tls, PATIENCE_S) for node in made["nodes"]}
