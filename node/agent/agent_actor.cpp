@@ -213,6 +213,13 @@ void AgentActor::bring_pods(const objects::View& view) {
       if (auto pod = view.get<core::Pod>(parts.namespace_, parts.name)) changed.push_back(pod);
     return here.size() < pods_per_node_max;
   });
+  // Deleted pods make room before new ones are admitted.
+  for (const auto& [id, entry] : parts_->table->all())
+    if (!here.contains(id)) {
+      seen_.erase(id);
+      admission_.forget(id);
+      (void)entry.ref.send(PodLook{});
+    }
   // Pods that were admitted before keep their place. Among the others, older pods come first.
   std::stable_sort(changed.begin(), changed.end(), [](const auto& a, const auto& b) {
     auto rank = [](const core::Pod& pod) {
@@ -222,12 +229,6 @@ void AgentActor::bring_pods(const objects::View& view) {
   });
   for (const auto& pod : changed) see_pod(*pod, pod.revision);
   found_.clear();
-  for (const auto& [id, entry] : parts_->table->all())
-    if (!here.contains(id)) {
-      seen_.erase(id);
-      admission_.forget(id);
-      (void)entry.ref.send(PodLook{});
-    }
   if (parts_->runs_images)
     for (const auto& pod : changed) allocate(*pod);
 }
@@ -351,6 +352,7 @@ void AgentActor::on(const std::shared_ptr<const PodGone>& m) {
   if (!stopping_.insert(m->id).second) return;
   auto reply = reply_here<Done>(runtime_timeout, [this, id = m->id](const Result<Done>&) {
     stopping_.erase(id);
+    admission_.forget(id);  // the pod's actor may have noticed the deletion first
     parts_->table->erase(id);
     seen_.erase(id);
     look_soon();

@@ -121,6 +121,18 @@ TEST_P(Shuffled, a_node_registers_itself_and_renews_its_lease) {
   EXPECT_EQ(w.replica.writes(), writes + 2) << "an idle node writes its lease and nothing else";
 }
 
+TEST_P(Shuffled, a_deleted_pod_frees_its_resources) {
+  World w(GetParam());
+  for (std::string name : {"a", "b", "c"}) {
+    w.create(name, "    resources: {requests: {cpu: '1'}}\n");
+    w.pass(2s);
+    ASSERT_EQ(w.replica.phase(name), "Running") << name;
+    const bool forced = name == "b";  // the agent then sees the deletion and the next pod together
+    ASSERT_TRUE(w.replica.remove("default", name, w.clock.wall(), forced ? 0 : 5).ok());
+    if (!forced) w.pass(2s);
+  }
+}
+
 TEST_P(Shuffled, failed_pulls_are_repeated_with_backoff) {
   World w(GetParam());
   w.create("web", "", "shoal.dev/simulated-pull-error: no such tag");
