@@ -26,6 +26,9 @@ struct SystemOptions {
   uint64_t seed = 1;
   bool deterministic = false;
   size_t threads = 2;
+  // The path of an actor that gets a thread of its own, so that it never waits for other actors.
+  // Empty: none. Has no effect in deterministic mode.
+  std::string dedicated_path;
   std::function<void(const CrashReport&)> on_crash;  // called on any thread; must return quickly
   RunningPage* running_page = nullptr;
 };

@@ -15,13 +15,20 @@ namespace {
 constexpr Duration root_retry = 100ms;  // delay before the root supervisor is restarted
 
 struct Config : caf::actor_system_config {
-  explicit Config(const SystemOptions& options) {
+  Config(const SystemOptions& options, size_t threads) {
     set("scheduler.policy", options.deterministic ? caf::atom("testing") : caf::atom("sharing"));
-    set("scheduler.max-threads", options.threads);
+    set("scheduler.max-threads", threads);
     // Without a limit, one actor could keep others from running. Cells limit their batches as well.
     set("scheduler.max-throughput", size_t{50});
     set("logger.verbosity", caf::atom("quiet"));
   }
+};
+
+// A scheduler with one thread. Unlike that of a detached actor, the thread outlives restarts.
+struct DedicatedThread {
+  explicit DedicatedThread(const SystemOptions& options) : config(options, 1), system(config) {}
+  Config config;
+  caf::actor_system system;
 };
 
 std::unique_ptr<TimerQueue> make_timers(const SystemOptions& options) {
@@ -44,8 +51,11 @@ class RealSystem final : public System, public Spawner {
       : options_(std::move(options)),
         random_(options_.seed),
         timers_(make_timers(options_)),
-        config_(std::make_unique<Config>(options_)),
-        caf_(std::make_unique<caf::actor_system>(*config_)) {}
+        config_(std::make_unique<Config>(options_, options_.threads)),
+        caf_(std::make_unique<caf::actor_system>(*config_)) {
+    if (!options_.deterministic && !options_.dedicated_path.empty())
+      dedicated_ = std::make_unique<DedicatedThread>(options_);
+  }
   ~RealSystem() override;
 
   void run(SupervisorFlags flags, std::vector<ActorSpec> children) override;
@@ -93,6 +103,7 @@ class RealSystem final : public System, public Spawner {
   std::unique_ptr<TimerQueue> timers_;
   std::unique_ptr<Config> config_;
   std::unique_ptr<caf::actor_system> caf_;
+  std::unique_ptr<DedicatedThread> dedicated_;
 };
 
 RealSystem::~RealSystem() {
@@ -101,6 +112,7 @@ RealSystem::~RealSystem() {
   // CAF would wait forever for the thread of a handler that never returns. Since the process is
   // about to end, leave such threads alone; the guard ends the process if necessary.
   if (alive_ == 0) return;
+  (void)dedicated_.release();
   (void)caf_.release();
   (void)config_.release();
 }
@@ -229,7 +241,8 @@ std::shared_ptr<CellHandle> RealSystem::spawn(const ActorSpec& spec, const std::
   world.running_page = options_.running_page;
   world.on_crash = &options_.on_crash;
   world.alive = &alive_;
-  return spawn_cell(*caf_, std::move(world));
+  const bool dedicated = dedicated_ && path == options_.dedicated_path;
+  return spawn_cell(dedicated ? dedicated_->system : *caf_, std::move(world));
 }
 
 void RealSystem::supervisor_started(const std::string& path) {

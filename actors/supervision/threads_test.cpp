@@ -50,6 +50,23 @@ SystemOptions real() {
   return options;
 }
 
+TEST(Threads, a_dedicated_actor_answers_while_all_other_threads_are_busy) {
+  auto busy = make_ref<EchoActor>(), urgent = make_ref<EchoActor>();
+  std::promise<void> entered, released;
+  auto options = real();
+  options.threads = 1;
+  options.dedicated_path = "n1/urgent";
+  auto system = System::create(options);
+  system->run({}, {worker<EchoActor>("urgent", urgent), worker<EchoActor>("busy", busy)});
+  (void)busy.send(Ping{Reply<uint64_t>([&](Result<uint64_t>) {
+    entered.set_value();
+    released.get_future().wait();
+  })});
+  entered.get_future().wait();
+  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
+  released.set_value();
+}
+
 TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again) {
   auto echo = make_ref<EchoActor>();
   auto system = System::create(real());
