@@ -6,6 +6,9 @@
 namespace shoal::replica {
 namespace {
 
+constexpr size_t probes_max = 8;
+constexpr size_t repeated_at_once_max = 256;
+
 Status unconfirmed() {
   return {Code::timeout, "the write was not confirmed in time; it may have happened"};
 }
@@ -100,12 +103,19 @@ std::vector<Bytes> Outbox::waiting() const {
   return all;
 }
 
+// A late transaction is usually just waiting in an overloaded cluster, and copies of all of them
+// would multiply the load. It counts as lost only if a later one has been answered. The newest few
+// are repeated anyway: if everything was lost, their answers reveal it.
 std::vector<Bytes> Outbox::overdue(MonoTime before, MonoTime now) {
   std::vector<Bytes> late;
+  size_t newer = pending_.size();
   for (auto& [sequence, pending] : pending_) {
+    --newer;
     if (!open_ && sequence != opening) continue;
     if (pending.submitted == MonoTime{}) pending.submitted = now;
-    if (pending.submitted > before) continue;
+    if (pending.submitted > before || late.size() == repeated_at_once_max) continue;
+    const bool overtaken = sequence + newer + 1 < next_;
+    if (open_ && !overtaken && newer >= probes_max) continue;
     pending.submitted = now;
     late.push_back(pending.bytes);
   }

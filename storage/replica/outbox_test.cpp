@@ -33,6 +33,18 @@ log::Transaction put(const std::string& key) {
   return transaction;
 }
 
+TEST(Outbox, repeats_only_the_newest_transactions_until_an_answer_shows_a_loss) {
+  Outbox outbox({"node/n1", 7});
+  outbox.outcome(opening, {});
+  for (int i = 0; i < 300; ++i) ASSERT_TRUE(outbox.add(put("/a"), now + 10s, {}).ok());
+  EXPECT_EQ(outbox.overdue(now + 1s, now + 1s).size(), 8u);
+  outbox.outcome({2}, {});
+  EXPECT_EQ(outbox.overdue(now + 1s, now + 2s).size(), 8u) << "slow, but in order";
+  outbox.outcome(outbox.newest(), {});
+  EXPECT_EQ(outbox.overdue(now + 2s, now + 3s).size(), 256u);
+  EXPECT_EQ(outbox.overdue(now + 2s, now + 3s).size(), 42u);
+}
+
 TEST(Outbox, only_the_opening_is_sent_before_the_origin_is_open) {
   Outbox outbox({"node/n1", 7});
   Asked asked;
