@@ -119,6 +119,22 @@ Status take_past(const ListSources& sources, const std::string& prefix, const Wh
   return {};
 }
 
+// Uses an index if the field selector requires a value for its field, as in spec.nodeName=n1.
+void take_current(const store::Snapshot& snapshot, const schema::Kind& kind,
+                  const ListOptions& options, const std::string& prefix, const Where& at,
+                  Page& page) {
+  const auto fields = schema::FieldSelector::parse(options.field_selector);
+  for (const auto& index : kind.indexes) {
+    const auto* value = fields.ok() ? fields->required_value(index.path) : nullptr;
+    if (!value || value->empty()) continue;  // empty values are not indexed
+    return snapshot.by_index(index.name, *value, [&](const store::ObjectPtr& object) {
+      return !object->key.starts_with(prefix) || object->key <= at.after || page.take(object);
+    });
+  }
+  snapshot.scan(prefix, at.after,
+                [&](const store::ObjectPtr& object) { return page.take(object); });
+}
+
 // The client may go on in the newest state, with the token in the answer.
 Answer expired_page(const Status& why, const ResponseFormat& response_format,
                     const std::string& after) {
@@ -176,8 +192,7 @@ Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTim
       return expired_page(taken, call.response_format, at.after.substr(prefix.size()));
     SHOAL_TRY(taken);
   } else {
-    sources.view.snapshot().scan(prefix, at.after,
-                                 [&](const store::ObjectPtr& object) { return page.take(object); });
+    take_current(sources.view.snapshot(), *call.kind, options, prefix, at, page);
   }
   ListTail tail;
   tail.resource_version = std::to_string(at.revision.value);
