@@ -1,5 +1,7 @@
 #include "schema/values/json.hpp"
 
+#include <algorithm>
+
 namespace shoal::api {
 namespace {
 
@@ -12,6 +14,8 @@ bool hex(char c) {
 bool is_whitespace(char c) {
   return c == ' ' || c == '\t' || c == '\n' || c == '\r';
 }
+// A character that stands for itself in a string.
+constexpr auto is_plain = [](unsigned char c) { return c >= 0x20 && c != '"' && c != '\\'; };
 
 // Copies each token of the text in one pass. Open brackets are kept in a string instead of using
 // recursion.
@@ -80,7 +84,9 @@ class Compactor {
       } else if (static_cast<unsigned char>(in_[at_]) < 0x20) {
         return false;
       } else {
-        out_ += in_[at_++];
+        const size_t from = at_;
+        at_ = size_t(std::find_if_not(in_.begin() + from, in_.end(), is_plain) - in_.begin());
+        out_.append(in_, from, at_ - from);
       }
     }
     return false;
