@@ -11,6 +11,7 @@ namespace {
 constexpr Duration death_look_soon = std::chrono::milliseconds(200);  // while a node is returning
 constexpr Duration death_look_seldom = std::chrono::seconds(2);
 constexpr size_t node_cache_bytes_max = 4u << 20;
+constexpr size_t transaction_nodes_max = 500;
 
 void put_node(log::Transaction& transaction, const objects::Typed<core::Node>& before,
               core::Node after) {
@@ -75,12 +76,20 @@ void WatchActor::set_dead(const NodeName& name, bool dead) {
   if (!member.ok() || member->dead == dead || writing_.contains(name)) return;
   member->dead = dead;
   log::Transaction transaction;
-  put_member(transaction, *member, object);
+  bool complete = true;
   if (dead) {
     auto nodes = nodes_of(view, name);
     if (nodes.empty()) {
       auto epoch = view.snapshot().node_epoch(name).next();
       transaction.records.push_back(log::record::NodeEpochRaise{name, epoch});
+    }
+    if (nodes.size() > transaction_nodes_max) {
+      std::erase_if(nodes, [&](const auto& node) {
+        return node->metadata.name != name && is_declared_dead(*node) && !is_back(*node);
+      });
+      complete = nodes.size() <= transaction_nodes_max;
+      if (!complete) nodes.resize(transaction_nodes_max);
+      rounds_.soon();
     }
     for (const auto& node : nodes) {
       auto epoch = view.snapshot().node_epoch(node->metadata.name).next();
@@ -88,15 +97,34 @@ void WatchActor::set_dead(const NodeName& name, bool dead) {
       put_node(transaction, node, declare_dead(*node, context().wall()));
     }
   }
+  if (!complete) return write(name, std::move(transaction), "loses a part of its simulated nodes");
+  put_member(transaction, *member, object);
   write(name, std::move(transaction), dead ? "is declared dead" : "is back");
+}
+
+// Decodes only the nodes that have changed since the last call.
+void WatchActor::find_tainted(const objects::View& view) {
+  const auto& kind = objects::View::kind_of<core::Node>();
+  const auto prefix = objects::prefix_of(kind, {});
+  if (scanned_ && view.snapshot().last_change(store::Resources::place_of(prefix)) <= scanned_)
+    return;
+  view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
+    const auto node = object->revision > scanned_ ? cache_->get(kind, object) : nullptr;
+    if (node && is_declared_dead(node->as<core::Node>()))
+      tainted_.insert(node->as<core::Node>().metadata.name);
+    return true;
+  });
+  scanned_ = view.revision();
 }
 
 void WatchActor::clear_taints() {
   objects::View view(core_->snapshot(), cache_);
-  for (const auto& node : view.list<core::Node>("")) {
-    if (!node) continue;
-    const auto& name = node->metadata.name;
-    if (is_declared_dead(*node)) rounds_.soon();  // there is no notification when the node is ready
+  find_tainted(view);
+  for (const auto& name : std::exchange(tainted_, {})) {
+    const auto node = view.get<core::Node>("", name);
+    if (!node || !is_declared_dead(*node)) continue;
+    tainted_.insert(name);
+    rounds_.soon();  // there is no notification when the node is ready
     if (!is_back(*node) || writing_.contains(name)) continue;
     log::Transaction transaction;
     put_node(transaction, node, declare_back(*node));

@@ -1,8 +1,8 @@
 #pragma once
 // WatchActor runs on the leader. It declares nodes dead as decided by decide_deaths(), and revokes
 // this when they return. A single transaction raises the epochs and updates the Node objects and
-// the member's record. It also covers the simulated nodes that the node's process hosts. The actor
-// keeps no state except for transactions in flight.
+// the member's record. It also covers the simulated nodes that the node's process hosts; if there
+// are too many for one transaction, the record is written by the last one.
 
 #include <set>
 
@@ -25,6 +25,7 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
  private:
   void look();
   void set_dead(const NodeName& name, bool dead);
+  void find_tainted(const objects::View& view);
   void clear_taints();
   void write(const NodeName& about, log::Transaction transaction, const char* what);
   // Returns the Node object of the member and those of the nodes that it simulates.
@@ -34,6 +35,8 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
   CorePtr core_;
   std::shared_ptr<objects::Cache> cache_;
   std::set<NodeName> writing_;  // nodes with a transaction in flight
+  std::set<NodeName> tainted_;  // includes all nodes that were declared dead at revision scanned_
+  Revision scanned_;
   CheckTimer rounds_;
 };
 
