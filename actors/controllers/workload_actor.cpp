@@ -10,6 +10,12 @@ namespace {
 // The replica is at most a moment behind the changes that the controller has read.
 constexpr Duration view_retry = 2ms;
 
+// A reconcile reads all pods of its object. To do so for each change of one of them would take a
+// time that grows with the square of their number. After a reconcile, an object therefore rests for
+// a multiple of the time that it took, and the changes meanwhile are handled together.
+constexpr int rest_factor = 20;
+constexpr Duration rest_max = 1s;
+
 About about(const ObjectName& name, const objects::View& view) {
   auto box = view.get(*name.kind, name.namespace_, name.name);
   if (!box) return {};
@@ -25,6 +31,10 @@ WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const Controllers
     : Actor(context), setup_(std::move(setup)), row_(std::move(row)), name_(std::move(name)) {}
 
 void WorkloadActor::on(const LookAt& m) {
+  if (const auto rest = rests_until_ - context().now(); rest > Duration::zero()) {
+    send_later(rest, m);
+    return;
+  }
   objects::View view = setup_->view();
   if (view.revision() < m.at_least) {
     send_later(view_retry, m);
@@ -52,7 +62,12 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
   Inputs inputs{context().wall(), context().random().next(), request.last,
                 &look.times,      setup_->tokens.get(),      usage.get()};
   look.times.begin_look(inputs.now, context().now(), request.first_look);
+  const MonoTime began = context().now();
   planned->plan = row_->look(view, name_, inputs);
+  // A single slow reconcile may only mean that the thread was preempted.
+  const Duration cost = context().now() - began;
+  rests_until_ = began + cost + std::min(rest_factor * std::min(cost, last_cost_), rest_max);
+  last_cost_ = cost;
 
   api::WriteContext& write = planned->context;
   write.caller = caller_of(*row_);

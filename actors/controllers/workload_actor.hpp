@@ -26,6 +26,8 @@ class WorkloadActor final : public Actor<WorkloadActor, LookAt> {
   std::shared_ptr<const ControllersSetup> setup_;
   std::shared_ptr<const ControllerRow> row_;
   ObjectName name_;
+  Duration last_cost_{};  // of the last reconcile
+  MonoTime rests_until_{};
 };
 
 using WorkloadRef = Ref<WorkloadActor::Mail>;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/lease_expiry.hpp"
+#include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -14,7 +15,9 @@ void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out)
 }
 
 bool is_lost(const objects::View& view, const core::Pod& pod) {
-  return !pod.spec.nodeName.empty() && !view.get<core::Node>("", pod.spec.nodeName);
+  return !pod.spec.nodeName.empty() &&
+         !view.snapshot().get(
+             objects::key_of(objects::View::kind_of<core::Node>(), "", pod.spec.nodeName));
 }
 
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
