@@ -19,6 +19,14 @@ const schema::Kind& pods() {
   return objects::View::kind_of<core::Pod>();
 }
 
+// Only its agent changes a simulated runtime, so a relist is unlikely to find anything. A process
+// can have thousands of them, which must not all do it at the same time.
+Duration relist_delay(const AgentSetup& setup, Random& random) {
+  constexpr uint64_t simulated_spread_s = 1200;
+  if (setup.hosted_by.empty()) return relist_every;
+  return relist_every + std::chrono::seconds(random.below(simulated_spread_s));
+}
+
 }  // namespace
 
 store::Resources watched_resources() {
@@ -38,7 +46,7 @@ Status AgentActor::start() {
   if (setup().advance) on(RuntimeDue{context().now()});
   look_soon();
   (void)context().later(
-      relist_every, [this] { relist(); }, "relist");
+      relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
   return {};
 }
 
@@ -177,7 +185,7 @@ void AgentActor::remove_stale_folders() {
 
 void AgentActor::relist() {
   (void)context().later(
-      relist_every, [this] { relist(); }, "relist");
+      relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
   seen_.clear();  // makes sure that every pod has an actor
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
@@ -245,8 +253,10 @@ void AgentActor::allocate(const core::Pod& pod) {
 
 // The resources are this process's own figures: the object may not have them yet.
 void AgentActor::see_own_node(const objects::View& view) {
+  const auto object =
+      view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node));
+  if (object && object->revision == node_seen_) return;
   auto stored = view.get<core::Node>("", setup().node);
-  if (stored && stored.revision == node_seen_) return;
   core::Node node = stored ? *stored : new_node(setup());
   set_resources(setup().facts, node.status);
   admission_.see_node(node);
@@ -306,9 +316,9 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
   for (const auto& [id, seen] : seen_) {
     bool changed = false;
     for (const auto& key : seen.references) {
-      auto object = snapshot.get(key);
-      Revision revision = object ? object->revision : Revision{};
-      now[key] = revision;
+      const auto [at, first] = now.try_emplace(key);
+      Revision& revision = at->second;
+      if (const auto object = first ? snapshot.get(key) : nullptr) revision = object->revision;
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;
     }

@@ -1,12 +1,12 @@
 #include "node/agent/registrar_actor.hpp"
 
+#include "actors/objects/key.hpp"
 #include "node/agent/node_object.hpp"
 #include "node/agent/node_writes.hpp"
 
 namespace shoal::agent {
 namespace {
 
-constexpr Duration look_every = 10s;
 constexpr Duration write_retry_after = 500ms;
 constexpr Duration lease_retry = 1s;
 
@@ -21,6 +21,17 @@ objects::Operation operation(Verb verb, const std::string& namespace_, T value) 
   o.name = value.metadata.name;
   o.object = schema::Box::of(std::move(value));
   return o;
+}
+
+// The agent reports changes of the Node object, and nothing else changes on a simulated node.
+Duration look_every(const AgentSetup& setup) {
+  return setup.hosted_by.empty() ? 10s : 300s;
+}
+
+// The nodes of one process renew at the same moments, so that their writes share log entries.
+Duration next_renewal(const AgentSetup& setup, MonoTime now) {
+  if (setup.hosted_by.empty()) return lease_renewal;
+  return lease_renewal - now.time_since_epoch() % 2s;
 }
 
 bool is_ready(const core::Node& node) {
@@ -93,7 +104,7 @@ void RegistrarActor::look() {
   };
   if (next.status != stored->status)
     return write(operation(Verb::update_status, "", std::move(next)), view, told);
-  look_in(look_every);
+  look_in(look_every(setup()));
 }
 
 void RegistrarActor::renew_in(Duration delay) {
@@ -106,16 +117,17 @@ void RegistrarActor::renew() {
   const objects::View view = setup().view();
   std::string namespace_(lease_namespace);
   auto stored = view.get<coordination::Lease>(namespace_, setup().node);
-  auto node = view.get<core::Node>("", setup().node);
-  auto lease =
-      node_lease(setup(), stored.value.get(), node ? node->metadata.uid : Uid(), context().wall());
+  const auto node =
+      view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node));
+  auto lease = node_lease(setup(), stored.value.get(), node ? node->uid : Uid(), context().wall());
   auto o = operation(stored ? Verb::update : Verb::create, namespace_, std::move(lease));
   auto planned = plan_as_node(setup(), view.snapshot().node_epoch(setup().node), view, o,
                               context().wall(), context().random().next());
   if (!planned.ok()) return renew_in(lease_retry);
   if (!*planned) return renew_in(lease_renewal);
   auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> result) {
-    renew_in(result.ok() && result->committed() ? lease_renewal : lease_retry);
+    renew_in(result.ok() && result->committed() ? next_renewal(setup(), context().now())
+                                                : lease_retry);
   });
   setup().propose(std::move(**planned), answer);
 }
@@ -129,7 +141,7 @@ void RegistrarActor::write(const objects::Operation& o, const objects::View& vie
   if (!*planned) {
     // The API server's rules make this update a no-op, so do not retry it immediately.
     writing_ = false;
-    return look_in(look_every);
+    return look_in(look_every(setup()));
   }
   auto answer = reply_here<store::Outcome>(write_timeout, [then](Result<store::Outcome> result) {
     then(result.ok() && result->committed());

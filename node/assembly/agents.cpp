@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <set>
 
 #include "actors/controllers/ingress/node_label.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -124,6 +125,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     auto made =
         agent::make_simulated_node(host, name, simulated_cidr(common.pod_cidr, n), *common.clock);
     agents->simulated_.push_back({made.setup, made.agent});
+    agents->simulated_by_name_[name] = made.agent;
   }
   return agents;
 }
@@ -148,15 +150,31 @@ void Agents::changed(const store::Resources& of, Revision revision) const {
   static const auto watched = agent::watched_resources();
   if (!watched.meet(of)) return;
   (void)own_.agent.send(agent::Changed{revision});
+}
+
+void Agents::notify_simulated(const std::vector<store::Change>& changes) const {
+  if (simulated_.empty()) return;
+  constexpr std::string_view nodes_prefix = "/nodes/";
+  std::set<std::string_view> affected;
+  for (const auto& change : changes) {
+    const std::string_view key = change.key();
+    if (key.starts_with(nodes_prefix)) affected.insert(key.substr(nodes_prefix.size()));
+    for (const auto& [index, value] : (change.after ? change.after : change.before)->indexes)
+      if (index == "node") affected.insert(value);
+  }
+  for (const auto node : affected)
+    if (const auto found = simulated_by_name_.find(node); found != simulated_by_name_.end())
+      (void)found->second.send(agent::Changed{changes.back().revision});
+}
+
+void Agents::notify_all_simulated(Revision revision) const {
   for (const auto& node : simulated_) (void)node.agent.send(agent::Changed{revision});
 }
 
 const agent::AgentRef* Agents::find(const std::string& node) const {
   if (own_.setup->node == node) return &own_.agent;
-  for (const auto& hosted : simulated_) {
-    if (hosted.setup->node == node) return &hosted.agent;
-  }
-  return nullptr;
+  const auto found = simulated_by_name_.find(node);
+  return found == simulated_by_name_.end() ? nullptr : &found->second;
 }
 
 std::shared_ptr<runtime::Runtime> Agents::runtime_of(const std::string& node) const {

@@ -2,6 +2,7 @@
 // Agents contains the agents of all nodes that this process represents: its own, with the selected
 // runtime, and any number of simulated ones. Owns their runtimes.
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -40,6 +41,11 @@ class Agents {
   void changed(const store::Resources& of, Revision revision) const;
   // Returns the runtime of a node that this process represents, or null.
   std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
+  // Notifies the simulated nodes whose pods or Node objects have changed. They write no volumes, so
+  // they need no other changes: a pod that lacks a ConfigMap or Secret retries every few seconds.
+  void notify_simulated(const std::vector<store::Change>& changes) const;
+  // Call this when a snapshot has replaced the state.
+  void notify_all_simulated(Revision revision) const;
   // Returns the agent of a node that this process represents, or null.
   const agent::AgentRef* find(const std::string& node) const;
 
@@ -51,6 +57,7 @@ class Agents {
   Hosted own_;
   std::optional<ActorSpec> leases_;  // none with the simulated runtime
   std::vector<Hosted> simulated_;
+  std::map<NodeName, agent::AgentRef, std::less<>> simulated_by_name_;
 };
 
 }  // namespace shoal::node

@@ -88,7 +88,9 @@ class State {
   std::vector<std::function<void()>> replaced_listeners_;
   replica::Leadership leadership_;
   api::AppliedGate gate_;
-  std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
+  // Must hold what one reconcile reads: for a DaemonSet, 5,000 nodes and as many pods.
+  static constexpr size_t cache_bytes_max = 192u << 20;
+  std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>(cache_bytes_max);
   std::unique_ptr<replica::Disk> disk_;
   // These are destroyed first, because their jobs use the members above.
   std::unique_ptr<Executor> flush_executor_;

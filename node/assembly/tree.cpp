@@ -245,15 +245,17 @@ void Node::listen_to_state() {
     agents_->changed(of, revision);
     syncs_->changed(of);
   };
-  state_->on_applied([notify_all](const store::Applied& applied) {
+  state_->on_applied([this, notify_all](const store::Applied& applied) {
     if (applied.changes.empty()) return;
     store::Resources touched;
     for (const auto& change : applied.changes) touched.add(store::Resources::of(change.key()));
     notify_all(touched, applied.revision);
+    agents_->notify_simulated(applied.changes);
   });
   state_->on_replaced([this, notify_all] {
     cluster_->replaced();
     notify_all(store::Resources::all(), state_->store().snapshot().revision());
+    agents_->notify_all_simulated(state_->store().snapshot().revision());
   });
 }
 
