@@ -28,10 +28,14 @@ Duration look_every(const AgentSetup& setup) {
   return setup.hosted_by.empty() ? 10s : 300s;
 }
 
-// The nodes of one process renew at the same moments, so that their writes share log entries.
+// Simulated nodes renew in groups. The writes of a group share log entries, while those of all
+// nodes at once would exceed what a process may have in flight.
 Duration next_renewal(const AgentSetup& setup, MonoTime now) {
   if (setup.hosted_by.empty()) return lease_renewal;
-  return lease_renewal - now.time_since_epoch() % 2s;
+  constexpr unsigned groups = 10;
+  unsigned group = 0;
+  for (const unsigned char c : setup.node) group = (group + c) % groups;
+  return lease_renewal - (now.time_since_epoch() + lease_renewal / groups * group) % lease_renewal;
 }
 
 bool is_ready(const core::Node& node) {
