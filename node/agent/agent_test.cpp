@@ -158,6 +158,19 @@ TEST_P(Shuffled, a_pod_runs_with_one_write_of_its_status) {
   EXPECT_LE(w.replica.writes(), before + 4) << "and leases";
 }
 
+TEST_P(Shuffled, a_deleted_pod_ends_although_a_finalizer_keeps_it) {
+  World w(GetParam());
+  w.pass(1s);
+  const std::string pod =
+      "{metadata: {name: web, finalizers: [example.com/keep]}, "
+      "spec: {nodeName: sim-1, containers: [{name: app, image: any}]}}";
+  ASSERT_TRUE(w.replica.create<core::Pod>("default", pod, w.clock.wall()).ok());
+  w.pass(1s);
+  ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall()).ok());
+  w.pass(5s);
+  EXPECT_TRUE(w.replica.phase("web") == "Failed" || w.replica.phase("web") == "Succeeded");
+}
+
 TEST_P(Shuffled, a_pod_with_volumes_runs_where_no_file_is_written) {
   World w(GetParam());
   w.pass(1s);
