@@ -12,7 +12,7 @@ struct Joining : Three {
   ~Joining() { nodes.clear(); }  // must run before the machines are destroyed
 
   void join_late() {
-    three_voters();
+    ASSERT_NO_FATAL_FAILURE(three_voters());
     for (int i = 0; i < objects; ++i)
       ASSERT_TRUE((*this)["n1"].put(key(i), std::string(20000, 'x')).ok());
     ASSERT_TRUE(eventually([&] {
@@ -38,7 +38,7 @@ struct Joining : Three {
 
 TEST(SnapshotSource, a_follower_sends_the_state_to_a_joining_member) {
   Joining group;
-  group.join_late();
+  ASSERT_NO_FATAL_FAILURE(group.join_late());
   EXPECT_TRUE(eventually([&] { return group.arrived(); }));
   const auto delegate = group.delegate();
   ASSERT_NE(delegate, "");
@@ -49,7 +49,7 @@ TEST(SnapshotSource, a_follower_sends_the_state_to_a_joining_member) {
 
 TEST(SnapshotSource, a_delegate_that_dies_is_followed_by_another) {
   Joining group;
-  group.join_late();
+  ASSERT_NO_FATAL_FAILURE(group.join_late());
   ASSERT_TRUE(eventually([&] { return group.delegate() != ""; }));
   group.nodes.erase(group.delegate());
   EXPECT_TRUE(eventually([&] { return group.arrived(); }));

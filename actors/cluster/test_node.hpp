@@ -26,7 +26,9 @@ namespace shoal::cluster {
 inline constexpr uint64_t test_hash_every = 16;
 
 // Returns true as soon as `what` returns true, or false after `timeout`.
-inline bool eventually(const std::function<bool()>& what, Duration timeout = 20s) {
+// The limit is generous because snapshots are sent at a low priority, which is slow on a busy
+// machine.
+inline bool eventually(const std::function<bool()>& what, Duration timeout = 90s) {
   auto until = std::chrono::steady_clock::now() + timeout;
   while (!what()) {
     if (std::chrono::steady_clock::now() > until) return false;

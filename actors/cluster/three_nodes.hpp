@@ -2,6 +2,7 @@
 // Three members of one cluster in the process of a test.
 
 #include <map>
+#include <sstream>
 
 #include "actors/cluster/test_node.hpp"
 
@@ -35,7 +36,22 @@ struct Three {
     ASSERT_TRUE(eventually([&] {
       auto* l = leader();
       return l && l->status().membership.voters.size() == 3 && !l->status().membership.joint();
-    })) << to_string(nodes["n1"]->status().membership);
+    })) << describe();
+  }
+  // Returns one line for each node, for the message of a failed test.
+  std::string describe() const {
+    std::ostringstream out;
+    for (const auto& [name, node] : nodes) {
+      const auto status = node->status();
+      out << name << ": " << to_string(status.membership) << " last=" << status.last.value
+          << " applied=" << status.applied.value << " knows";
+      for (const auto& [other, member] : node->cluster->members())
+        out << " " << other << (node->cluster->connected(other) ? "" : " (no link)");
+      for (const auto& peer : status.peers)
+        out << "; " << peer.id.value << " match=" << peer.match.value;
+      out << "\n";
+    }
+    return out.str();
   }
 };
 
