@@ -2,6 +2,7 @@
 
 #include <condition_variable>
 #include <mutex>
+#include <thread>
 
 #include "actors/cluster/ask_to_join.hpp"
 #include "storage/log/transaction.hpp"
@@ -25,9 +26,11 @@ struct Answers {
     if (answer.status().code() == Code::gone) ended = answer.status();
     changed.notify_all();
   }
-  Status wait() {
+  // Returns nothing if answers are still missing after `timeout`.
+  std::optional<Status> wait(Duration timeout) {
     std::unique_lock lock(mutex);
-    changed.wait_for(lock, cluster_epoch_timeout, [this] { return missing == 0 || !ended.ok(); });
+    if (!changed.wait_for(lock, timeout, [this] { return missing == 0 || !ended.ok(); }))
+      return std::nullopt;
     return ended;
   }
 };
@@ -50,7 +53,8 @@ ClusterEpoch cluster_epoch_of(const log::LogStore& log, const store::Store& stor
   return epoch;
 }
 
-Status check_cluster_epoch(const Identity& identity, const Member& self, ClusterEpoch epoch) {
+Status check_cluster_epoch(const Identity& identity, const Member& self, ClusterEpoch epoch,
+                           void (*ended_later)(const Status&)) {
   auto answers = std::make_shared<Answers>();
   for (const auto& [name, member] : identity.known)
     if (name != self.name && !member.edge) ++answers->missing;
@@ -60,9 +64,15 @@ Status check_cluster_epoch(const Identity& identity, const Member& self, Cluster
   question.member.pin = identity.key.pin;
   for (const auto& [name, member] : identity.known)
     if (name != self.name && !member.edge)
-      links->join(member.address(), member.pin, encode(question), cluster_epoch_timeout,
+      links->join(member.address(), member.pin, encode(question), cluster_epoch_late_timeout,
                   [answers](const Result<Bytes>& answer) { answers->take(answer); });
-  return answers->wait();
+  if (auto status = answers->wait(cluster_epoch_timeout)) return *status;
+  // An unreachable member must not delay the start, but the answer of a slow one still counts.
+  std::thread([links = std::move(links), answers, ended_later] {
+    const auto status = answers->wait(cluster_epoch_late_timeout);
+    if (status && !status->ok()) ended_later(*status);
+  }).detach();
+  return {};
 }
 
 }  // namespace shoal::cluster

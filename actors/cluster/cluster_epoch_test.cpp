@@ -64,7 +64,7 @@ TEST(ClusterEpochCheck, unreachable_members_do_not_prevent_a_start) {
   Member self;
   self.name = "n2";
   self.id = MemberId{5};
-  EXPECT_TRUE(check_cluster_epoch(identity, self, {1}).ok());
+  EXPECT_TRUE(check_cluster_epoch(identity, self, {1}, [](const Status&) {}).ok());
 }
 
 }  // namespace

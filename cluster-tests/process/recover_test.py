@@ -89,8 +89,7 @@ class Recover(group.Group):
         for name in names:
             node = self.nodes[name]
             self.assertEqual(USAGE, node.process.wait(PATIENCE_S), node.log.read_text()[-2000:])
-            said = node.log.read_text().splitlines()[-1]
-            self.assertIn("of the cluster has ended", said)
+            self.assertIn("of the cluster has ended", node.log.read_text())
         for name in names:  # the last of them too, when all others are away
             code, said = self.nodes[name].refused(*self.flags[name])
             self.assertEqual(USAGE, code, said)
@@ -159,6 +158,22 @@ class Recover(group.Group):
 
     def test_with_the_disks_of_a_quorum_nothing_acknowledged_is_lost(self):
         self.again(3, 1)
+
+    def test_an_old_member_stops_even_if_the_new_cluster_answers_late(self):
+        self.grow(2)
+        self.seen_by("n2")
+        for node in self.nodes.values():
+            node.end()
+        self.recover(["n1"])
+        self.lives_on("n1", 0, 0)
+        self.nodes["n1"].process.send_signal(signal.SIGSTOP)
+        try:
+            self.nodes["n2"].log.write_text("")
+            old = self.start("n2")
+            old.until(lambda: "event=serving" in old.log.read_text())
+        finally:
+            self.nodes["n1"].process.send_signal(signal.SIGCONT)
+        self.assertEqual(USAGE, old.process.wait(PATIENCE_S), old.log.read_text()[-2000:])
 
     def test_what_is_running_or_no_replicas_is_left_alone(self):
         first = self.nodes["n1"]

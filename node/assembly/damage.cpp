@@ -7,6 +7,7 @@
 #include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/identity.hpp"
 #include "node/assembly/disk_reserve.hpp"
+#include "node/guard/decide.hpp"
 #include "node/logging/logging.hpp"
 #include "schema/vocab/random.hpp"
 #include "storage/engine/engine.hpp"
@@ -116,6 +117,11 @@ Result<std::unique_ptr<State>> open_or_rejoin(StateOptions options, const NodeNa
   auto state = open_databases(std::move(options), name);
   if (state.ok()) keep_disk_reserve(data_dir);
   return state;
+}
+
+void end_former_member(const Status& why) {
+  log_event(Severity::error, "event=cluster_epoch_ended reason=" + quoted_text(why.message()));
+  std::_Exit(guard::do_not_restart);
 }
 
 void rebuild(const std::string& data_dir, const std::string& why) {

@@ -51,7 +51,8 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   SHOAL_TRY(node->open_state());
   SHOAL_TRY(cluster::check_cluster_epoch(
       node->identity_, node->self_,
-      cluster::cluster_epoch_of(node->state_->disk().log(), node->state_->store())));
+      cluster::cluster_epoch_of(node->state_->disk().log(), node->state_->store()),
+      end_former_member));
   measure_process(node->metrics_);
   measure_replica(node->metrics_, *node->state_);
   measure_disk(node->metrics_, options.data_dir);
