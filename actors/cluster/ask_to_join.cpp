@@ -23,7 +23,7 @@ Result<Bytes> one_try(Links& links, const PeerAddress& peer, const KeyPin& pin,
 
 // The key at an address may belong to any of several members, so all of them are tried.
 Result<Bytes> try_address(Links& links, const MemberAddress& address, const Bytes& request) {
-  Status last(Code::unavailable, "it is not known whose key to expect there");
+  Status last(Code::unavailable, "the key of the node at this address is unknown");
   for (const KeyPin& pin : address.pins) {
     auto answer = one_try(links, address.at, pin, request);
     // Only if the key does not match, the next one can help.

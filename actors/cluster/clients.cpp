@@ -75,7 +75,8 @@ void serve_client(const CorePtr& core, const NodeName& client, Frame frame) {
     case PeerFrame::changes:
     case PeerFrame::read_index:
     case PeerFrame::relay:
-      return core->respond(client, frame, Status(Code::forbidden, "only nodes say this"),
+      return core->respond(client, frame,
+                           Status(Code::forbidden, "only nodes may send this message"),
                            LinkClass::control);
   }
 }

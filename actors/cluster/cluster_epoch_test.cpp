@@ -26,7 +26,7 @@ TEST(ClusterEpochCheck, a_node_with_an_older_epoch_is_refused) {
   (void)store.apply({2}, {1}, entry_of({2}));
   const auto told = judge_cluster_epoch(store.snapshot(), asked_in({1}));
   EXPECT_EQ(told.code(), Code::gone);
-  EXPECT_NE(told.message().find("the membership of n2: life 2"), std::string::npos);
+  EXPECT_NE(told.message().find("the membership of n2: epoch 2"), std::string::npos);
   EXPECT_TRUE(judge_cluster_epoch(store.snapshot(), asked_in({2})).ok());
   EXPECT_TRUE(judge_cluster_epoch(store.snapshot(), asked_in({3})).ok())
       << "it is this node that is behind";

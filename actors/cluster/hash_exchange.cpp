@@ -9,8 +9,9 @@ HashExchange::HashExchange(metrics::Registry* registry) {
   compared_ =
       &registry->counter("shoal_state_hashes_compared_total",
                          "State hashes of other replicas that were compared with this one's");
-  differing_ = &registry->counter("shoal_state_hashes_differing_total",
-                                  "Those of them that differed: one of the two replicas is wrong");
+  differing_ = &registry->counter(
+      "shoal_state_hashes_differing_total",
+      "Compared state hashes that differed, which means that one replica is damaged");
 }
 
 std::deque<StateHash> HashExchange::own(const Core& core) const {

@@ -105,7 +105,7 @@ TEST_F(HeldNode, all_before_the_same_entry_can_be_read_and_go_on_when_it_is_skip
     EXPECT_EQ(three[name].value("demo/k/kept"), "v");
   }
   EXPECT_EQ(skip("n1", index.next()).status().message(),
-            "nobody is held before entry " + std::to_string(index.next().value) +
+            "no node is held before entry " + std::to_string(index.next().value) +
                 "; n1 is held before entry " + std::to_string(index.value));
   EXPECT_EQ(skip("n1", index.previous()).status().code(), Code::conflict);
   EXPECT_EQ(three["n2"].cluster->held().at, index) << "nothing has changed";

@@ -113,7 +113,8 @@ Status enter_by_answer(const EntryOptions& options, const Files& files, const Jo
                   answer.data_key,   answer.rotated_keys};
   const size_t key_bytes = options.self.witness ? 0 : data_key_bytes;
   if (secrets.cluster != token.cluster || secrets.data_key.size() != key_bytes)
-    return {Code::bad_request, "the answer to the join is not of the token's cluster"};
+    return {Code::bad_request,
+            "the answer to the join request came from a different cluster than the token"};
   if (!options.self.witness)
     SHOAL_TRY(tls::Authority::from_pem(secrets.ca_certificate_pem, secrets.ca_key_pem));
   SHOAL_TRY(write_secrets(files, secrets));
@@ -214,8 +215,7 @@ Status enter(const EntryOptions& options, const Files& files, const NodeKey& key
   }
   if (token) return enter_by_token(options, files, key, *token, clock);
   SHOAL_TRY(options.token_problem);
-  if (options.self.witness)
-    return {Code::invalid, "a witness joins a cluster: say --join and --token-file"};
+  if (options.self.witness) return {Code::invalid, "a witness needs --join and --token-file"};
   if (cluster)
     return {Code::invalid,
             "the log of this node was lost, and it knows no other member: start it with --join "
@@ -241,7 +241,7 @@ Status place_identity(const EntryOptions& options) {
     return {Code::internal, "cannot make " + usual + ": " + error.message()};
   }
   return {Code::conflict, usual + " is not " + target.string() +
-                              ": move what is in it there, or leave --identity-dir out"};
+                              ": move its contents there, or omit --identity-dir"};
 }
 
 }  // namespace
@@ -269,7 +269,7 @@ Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock) 
   SHOAL_ASSIGN(auto key, load_or_make_node_key(files.directory));
   SHOAL_TRY(enter(options, files, key, clock));
   SHOAL_ASSIGN(auto version, log::read_version(options.data_dir));
-  if (!version) return Status(Code::internal, "the file VERSION has gone");
+  if (!version) return Status(Code::internal, "the file VERSION is missing");
   Identity identity;
   SHOAL_ASSIGN(identity.secrets, read_secrets(files, version->cluster, options.self.witness));
   SHOAL_ASSIGN(identity.known, known_members(files));

@@ -13,7 +13,8 @@ void answer_part(const CorePtr& core, const NodeName& client, const Frame& frame
   };
   auto source = core->exports.find(id, client, core->setup.clock->mono());
   if (!source)
-    return answer(Status(Code::gone, "the snapshot was closed, since nobody read it: begin again"));
+    return answer(
+        Status(Code::gone, "the snapshot was closed because it was not read in time; try again"));
   auto part = source->chunk(number);
   if (!part.ok() || part->empty()) core->exports.close(id);
   if (!part.ok()) return answer(part.status());

@@ -88,7 +88,7 @@ void MembersActor::judge(const raft::RaftStatus& status) {
       std::move(*change), reply_here<Done>(change_deadline, [this](Result<Done> done) {
         asking_ = false;
         if (!done.ok() && done.status().code() != Code::conflict)
-          core_->setup.log("cluster: the members stay as they are: " + done.status().message());
+          core_->setup.log("cluster: cannot change the membership: " + done.status().message());
       })});
 }
 
@@ -102,7 +102,7 @@ void MembersActor::keep_members_file() {
   if (status.ok())
     kept_ = std::move(now);
   else
-    core_->setup.log("cluster: the members are not kept: " + status.message());
+    core_->setup.log("cluster: cannot save the list of members: " + status.message());
 }
 
 // The first member of a cluster writes a token for its administrator.

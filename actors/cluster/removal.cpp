@@ -22,8 +22,8 @@ void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done
       object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
   if (!member.ok()) return reply.answer(Status(Code::not_found, "there is no member " + node));
   if (removal == Removal::gone && !member->dead)
-    return reply.answer(Status(
-        Code::conflict, node + " is not dead: stop it first; a moment later that is declared"));
+    return reply.answer(
+        Status(Code::conflict, node + " is not dead: stop it, wait a few seconds, and try again"));
   if (member->has_replica() && count_replicas(*core.directory.members()) < 2)
     return reply.answer(Status(Code::conflict, "the last member with a replica cannot leave"));
   log::Transaction transaction;

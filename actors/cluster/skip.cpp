@@ -12,7 +12,7 @@ Result<Bytes> propose_skip(const Core& core, LogIndex index,
   SHOAL_TRY(may_skip(index, reachable));
   SHOAL_ASSIGN(auto transaction, log::encode(replica::skip_of(index)));
   if (!core.submit({std::move(transaction)}))
-    return Status(Code::unavailable, "nobody leads yet: try again in a few seconds");
+    return Status(Code::unavailable, "there is no leader yet: try again in a few seconds");
   return Bytes::copy("p");
 }
 

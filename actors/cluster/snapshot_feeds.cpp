@@ -52,7 +52,7 @@ void SnapshotFeeds::follow_here(const FeedRequest& ask, Callback callback) {
   }
   const auto to = core_->directory.find(ask.receiver);
   if (!begins || !to || to->witness || !core_->setup.self.has_replica())
-    return callback(Status(Code::not_found, "no such state is on its way from here"));
+    return callback(Status(Code::not_found, "this node is not sending that snapshot"));
   auto feed = std::make_shared<Feed>();
   feed->ask = ask;
   feed->to = to->name;
@@ -104,7 +104,8 @@ void SnapshotFeeds::begin(const FeedPtr& feed) {
 void SnapshotFeeds::exported(const FeedPtr& feed, Result<replica::Disk::Exported> exported) {
   if (!exported.ok()) return end(*feed, exported.status());
   if (exported->meta.index < feed->ask.at_least)
-    return end(*feed, {Code::unavailable, "the state here is older than the log there"});
+    return end(*feed, {Code::unavailable,
+                       "the state of this node is older than the start of the leader's log"});
   feed->meta = raft::encode(exported->meta);
   feed->source = std::move(exported->source);
   read_chunk(feed);

@@ -366,7 +366,7 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
   if (type == Wire::credit) return l.lane.credit(body);
   if (type != Wire::frame && type != Wire::part) {
     return l.lane.connection()->close(Connection::CloseReason::protocol,
-                                      "a greeting after the greeting");
+                                      "unexpected handshake message");
   }
   auto frame = l.lane.receive(type, std::move(body));
   if (!frame.ok()) {

@@ -39,7 +39,7 @@ void PeerDiscovery::met(Connection& connection) {
   const bool own = pin == context_.options.key.pin;
   const NodeName owner = own ? NodeName() : context_.callbacks.is_pinned(pin);
   ended_ = own || !owner.empty();
-  connection.close(Connection::CloseReason::local, "it is no known member of this cluster");
+  connection.close(Connection::CloseReason::local, "it is not a known member of this cluster");
   if (!owner.empty()) context_.on_found({owner, place_.host, place_.port});
 }
 

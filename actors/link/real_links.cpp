@@ -335,7 +335,7 @@ void Impl::welcome(const Guest& guest, const Hello& hello) {
 
 void Impl::welcome_client(const Guest& guest) {
   if (guest->pin() != options_.key.pin || !callbacks_.on_client)
-    return refuse(guest, {RefusalReason::key, "programs of this node show this node's own key"});
+    return refuse(guest, {RefusalReason::key, "local clients must present the key of this node"});
   if (clients_ >= options_.clients_max)
     return refuse(guest, {RefusalReason::busy, "too many programs are connected; try again"});
   guest->write(Wire::answer, encode(Answer(Welcome{})));
@@ -414,7 +414,7 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
     Connection::Events events;
     events.on_ready = [this, raw = connection.get(), expected, token, call] {
       if (raw->pin() != expected) {
-        call->finish(Status(Code::not_found, "the node has another key than the token says"));
+        call->finish(Status(Code::not_found, "the key of the node does not match the token"));
         return raw->close(Connection::CloseReason::local, "wrong key");
       }
       Hello hello;

@@ -55,7 +55,7 @@ class BadInput(unittest.TestCase):
                  (["--listen-api", "nowhere"], "--listen-api", "address:port"),
                  (["--init", "--join", "127.0.0.1:1"], "--join"),
                  (["--join", "127.0.0.1:1"], "--token-file"),
-                 (["--join", "127.0.0.1:1", "--token-file", str(token)], "no join token"),
+                 (["--join", "127.0.0.1:1", "--token-file", str(token)], "not a join token"),
                  (["--join", "127.0.0.1:1", "--token-file", "/nonexistent"], "/nonexistent"),
                  (["--disk-soft", "much"], "--disk-soft", "'much'"),
                  (["--disk-soft", "1%", "--disk-critical", "2%"], "--disk-critical"),

@@ -54,7 +54,7 @@ class RaftStatus(group.Group):
         code, status, verdict = await_true(f"{name} knows that nobody leads", leaderless)
         self.assertEqual(1, code)
         self.assertNotEqual("Leader", status["role"])
-        self.assertIn("hears no leader: it takes no writes", verdict)
+        self.assertIn("hears no leader and cannot accept writes", verdict)
         self.assertIn("shoal recover --help", verdict)
         through_api = self.statuses(at=name)
         self.assertEqual(set(answering), set(through_api))

@@ -81,7 +81,7 @@ class Snapshot(group.Group):
         shutil.copy2(old / "VERSION", node.data / "VERSION")
         said = shoal("snapshot", "restore", self.path(name + ".shoal"), "--data-dir", node.data)
         self.assertEqual(0, said.returncode, said.stderr)
-        self.assertIn("as life 2", said.stdout)
+        self.assertIn("as epoch 2", said.stdout)
         node.start("--init")
         link = group.api.Api(f"https://127.0.0.1:{node.api_port}", self.client.tls)
         self.addCleanup(link.close)
@@ -120,8 +120,8 @@ class Snapshot(group.Group):
                 left = [path.name for path in target.rglob("*")] if target.exists() else []
                 self.assertEqual([], left, "nothing may look like a data directory")
         self.assertIn("newer program", self.refused("verify", self.path("newer")))
-        self.assertIn("is there already", shoal("snapshot", "save", good, *self.asked_at("n1")).stderr)
-        self.assertIn("is there already", shoal("snapshot", "restore", good, "--data-dir",
+        self.assertIn("already exists", shoal("snapshot", "save", good, *self.asked_at("n1")).stderr)
+        self.assertIn("already exists", shoal("snapshot", "restore", good, "--data-dir",
                                                 self.nodes["n1"].data).stderr)
         self.assertEqual(whole, good.read_bytes())
 

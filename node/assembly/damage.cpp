@@ -33,7 +33,7 @@ Status set_aside(const std::string& data_dir) {
   // The request is deleted last, so that an interrupted run is repeated completely.
   for (const char* part : {"/apply.page", rebuild_file})
     if (!error) fs::remove(data_dir + part, error);
-  if (error) return {Code::internal, "cannot set aside what is damaged: " + error.message()};
+  if (error) return {Code::internal, "cannot move the damaged data away: " + error.message()};
   return {};
 }
 
@@ -51,7 +51,7 @@ Result<std::unique_ptr<State>> without_a_state(const StateOptions& options, cons
   if (!cluster::knows_others(options.data_dir, name))
     return Status(Code::internal, options.data_dir + "/state is lost, and the log begins at " +
                                       std::to_string(first) +
-                                      ": restore a snapshot, as there is nobody to have it from");
+                                      ": restore a snapshot, because no other node has the state");
   log_event(Severity::warning, "event=state_lost log_begins_at=" + std::to_string(first));
   return std::move(state);
 }

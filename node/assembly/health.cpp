@@ -130,7 +130,7 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
                     true});
   checks.push_back({"shutdown",
                     [ask = setup.stopping](Reply<Done> reply) {
-                      reply.answer(said(!ask(), "this node is about to end"));
+                      reply.answer(said(!ask(), "this node is shutting down"));
                     },
                     true});
   return checks;

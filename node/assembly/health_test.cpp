@@ -67,7 +67,7 @@ TEST(NodeHealth, each_check_says_what_is_wrong) {
             "applying entry 57 of the log killed this node again and again: it holds before it and "
             "takes no writes until a node that could apply it is reached, or `shoal raft skip 57`");
   health.stopping = true;
-  EXPECT_EQ(health.ask("shutdown"), "this node is about to end");
+  EXPECT_EQ(health.ask("shutdown"), "this node is shutting down");
   health.space.free = 5u << 20;
   EXPECT_EQ(health.ask("disk"), "5 MiB are free, 128 are needed");
   health.space.size = 100u << 20;

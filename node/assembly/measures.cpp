@@ -90,7 +90,7 @@ void measure_process(metrics::Registry& registry) {
                       [started] { return started; });
   registry.gauge_read("shoal_process_threads", "Threads of this process", threads);
   registry.gauges_read("shoal_heap_bytes",
-                       "Of the heap: allocated by the program, in active pages, resident, mapped",
+                       "Heap memory in bytes: allocated, in active pages, resident and mapped",
                        {"kind"}, read_heap);
   registry.gauges("shoal_build_info", "1, labelled with the version of shoal", {"version"})
       .with({version})

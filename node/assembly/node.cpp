@@ -41,10 +41,9 @@ std::string loopback_range(const std::string& range) {
 Node::Node(const Options& options)
     : options_(options),
       clock_(system_clock()),
-      growth_refused_(
-          &metrics_.counter("shoal_growth_refused_total",
-                            "Writes of controllers, agents and Events that were refused because a "
-                            "disk is short of room")) {}
+      growth_refused_(&metrics_.counter("shoal_growth_refused_total",
+                                        "Writes of controllers, agents and Events that were "
+                                        "refused because a disk is low on space")) {}
 
 Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   std::unique_ptr<Node> node(new Node(options));

@@ -24,10 +24,10 @@ void measure_leadership(metrics::Registry& registry, State& state) {
 }
 
 void measure_held(metrics::Registry& registry, State& state) {
-  registry.gauge_read("shoal_apply_held_index",
-                      "The log entry that killed this node again and again and is not applied; 0: "
-                      "none",
-                      [&state] { return static_cast<double>(state.disk().held_at().value); });
+  registry.gauge_read(
+      "shoal_apply_held_index",
+      "Index of the log entry that repeatedly crashed this node and is not applied; 0: none",
+      [&state] { return static_cast<double>(state.disk().held_at().value); });
 }
 
 void measure_content(metrics::Registry& registry, State& state) {
@@ -37,27 +37,26 @@ void measure_content(metrics::Registry& registry, State& state) {
   registry.gauge_read("etcd_debugging_mvcc_current_revision", "The revision this node has applied",
                       number([](State& s) { return s.store().snapshot().revision().value; }));
   registry.gauge_read("etcd_debugging_mvcc_compact_revision",
-                      "The revision up to which history is gone",
+                      "The revision up to which history has been compacted",
                       number([](State& s) { return s.store().window().horizon().value; }));
   registry.gauge_read("etcd_debugging_mvcc_keys_total", "Objects this node holds",
                       number([](State& s) { return s.store().snapshot().count(""); }));
-  registry.gauge_read("shoal_watch_window_changes", "Changes that watches can still begin at",
+  registry.gauge_read("shoal_watch_window_changes", "Number of changes in the history for watches",
                       number([](State& s) { return s.store().window().count(); }));
-  registry.gauge_read("shoal_watch_window_bytes", "Keys and bodies of these changes",
+  registry.gauge_read("shoal_watch_window_bytes", "Size of the history for watches, in bytes",
                       number([](State& s) { return s.store().window().bytes(); }));
-  registry.gauge_read("etcd_mvcc_db_total_size_in_bytes", "Files of the state database",
+  registry.gauge_read("etcd_mvcc_db_total_size_in_bytes", "Size of the state database, in bytes",
                       number([](State& s) { return s.state_bytes(); }));
-  registry.gauge_read("shoal_log_size_bytes", "Files of the log",
+  registry.gauge_read("shoal_log_size_bytes", "Size of the log, in bytes",
                       number([](State& s) { return s.log_bytes(); }));
 }
 
 }  // namespace
 
 void measure_disk(metrics::Registry& registry, const std::string& data_dir) {
-  registry.gauge_read("shoal_disk_available_bytes",
-                      "What is left of the disk that holds this node's data",
+  registry.gauge_read("shoal_disk_available_bytes", "Free space on the data disk, in bytes",
                       [data_dir] { return static_cast<double>(disk_space_of(data_dir).free); });
-  registry.gauge_read("shoal_disk_size_bytes", "The size of that disk",
+  registry.gauge_read("shoal_disk_size_bytes", "Size of the data disk, in bytes",
                       [data_dir] { return static_cast<double>(disk_space_of(data_dir).size); });
 }
 
@@ -112,21 +111,22 @@ void measure_actors(metrics::Registry& registry, std::function<std::vector<Actor
   };
   by_branch("shoal_actors", "Actors below a branch of the node's tree",
             [](const Branch& branch) { return static_cast<double>(branch.actors); });
-  by_branch("shoal_actors_degraded", "Of these, those that died too often and are retried slowly",
+  by_branch("shoal_actors_degraded",
+            "Actors of a branch that failed too often and are restarted slowly",
             [](const Branch& branch) { return static_cast<double>(branch.degraded); });
-  by_branch("shoal_actor_restarts", "How often those that are there now were started again",
+  by_branch("shoal_actor_restarts", "Restarts of the current actors of a branch",
             [](const Branch& branch) { return static_cast<double>(branch.restarts); });
   by_branch("shoal_mailbox_letters", "Messages that wait in the mailboxes of a branch",
             [](const Branch& branch) { return static_cast<double>(branch.letters); });
   by_branch(
-      "shoal_mailbox_oldest_seconds", "How long the oldest of these has waited",
+      "shoal_mailbox_oldest_seconds", "Age of the oldest message in the mailboxes of a branch",
       [](const Branch& branch) { return std::chrono::duration<double>(branch.oldest).count(); });
 }
 
 ApplyMeasures::ApplyMeasures(metrics::Registry& r)
     : committed_(r.counter("etcd_mvcc_txn_total", "Transactions that took effect")),
       repeated_(r.counter("shoal_transactions_repeated_total",
-                          "Transactions that had come before; their first outcome was kept")),
+                          "Duplicate transactions, which were answered with their first outcome")),
       refused_(r.counters("shoal_transactions_refused_total",
                           "Transactions without effect, by the guard or rule that refused them",
                           {"refusal"})),

@@ -47,8 +47,8 @@ std::unique_ptr<engine::Engine> measured_log(std::unique_ptr<engine::Engine> eng
   auto& r = *options.metrics;
   return engine::measure(
       std::move(engine),
-      {&r.histogram("etcd_disk_wal_fsync_duration_seconds",
-                    "Writing to the log on the disk, made durable", metrics::disk_seconds),
+      {&r.histogram("etcd_disk_wal_fsync_duration_seconds", "Duration of synced writes to the log",
+                    metrics::disk_seconds),
        &r.counter("etcd_disk_wal_write_bytes_total", "Bytes written to the log"), nullptr},
       *options.clock);
 }
@@ -59,12 +59,10 @@ std::unique_ptr<engine::Engine> measured_state(std::unique_ptr<engine::Engine> e
   return engine::measure(
       std::move(engine),
       {&r.histogram("shoal_state_write_duration_seconds",
-                    "Writing applied changes to the state database, not made durable",
-                    metrics::disk_seconds),
+                    "Duration of unsynced writes to the state database", metrics::disk_seconds),
        &r.counter("shoal_state_write_bytes_total", "Bytes written to the state database"),
        &r.histogram("etcd_disk_backend_commit_duration_seconds",
-                    "Making the state database durable, when enough is unflushed",
-                    metrics::disk_seconds)},
+                    "Duration of flushes of the state database", metrics::disk_seconds)},
       *options.clock);
 }
 

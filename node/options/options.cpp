@@ -158,26 +158,30 @@ po::options_description described() {
   po::options_description flags("Flags");
   auto text = [] { return po::value<std::string>(); };
   flags.add_options()("help,h", "this text")("version", "print the version")(
-      "config", text(), "read flags from this file: name = value, one a line")(
+      "config", text(), "file with more flags, one `name = value` on each line")(
       "name", text(), "name of this node (default: the host's name)")(
-      "data-dir", text(), "where this node keeps everything (default: /var/lib/shoal)")(
-      "identity-dir", text(), "this node's key, apart from what it keeps (default: DATA/identity)")(
-      "zone", text(),
-      "what may fail as one with this node: voters are spread over zones, pods too")(
+      "data-dir", text(), "directory for the data of this node (default: /var/lib/shoal)")(
+      "identity-dir", text(), "directory for the key of this node (default: DATA/identity)")(
+      "zone", text(), "failure zone of this node; voters and pods are spread over zones")(
       "listen-api", text(), "address:port of the Kubernetes API (default: 0.0.0.0:6443)")(
       "listen-peer", text(), "address:port for other nodes (default: 0.0.0.0:7443)")(
-      "advertise", text(), "address others reach this node at (default: that of --listen-peer)")(
-      "init", po::bool_switch(), "make a new cluster; no effect once the data directory has one")(
+      "advertise", text(),
+      "address at which other nodes reach this node (default: that of --listen-peer)")(
+      "init", po::bool_switch(),
+      "create a new cluster, unless the data directory already belongs to one")(
       "join", text(),
-      "address:port for peers of any member; a node that is a member looks for others there too")(
-      "token-file", text(), "file with the join token of that cluster")(
-      "witness", po::bool_switch(), "only vote, beside two nodes: no state, no API, no pods")(
+      "peer address:port of any member of the cluster to join. A node that has already joined uses "
+      "it to find members that have moved")("token-file", text(),
+                                            "file with the join token of that cluster")(
+      "witness", po::bool_switch(),
+      "run as the third voter of a cluster of two nodes, without state, API and pods")(
       "edge", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
       "runtime", text(), "cri (containerd), process (programs of this host; default) or simulated")(
       "pod-cidr", text(), "range of this node's pods (default: chosen from 10.244.0.0/16)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
-      "simulated-nodes", po::value<uint32_t>(), "pretend to be this many further nodes")(
-      "dev", po::bool_switch(), "a single node with everything below one private folder")(
+      "simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate")(
+      "dev", po::bool_switch(),
+      "run a single node for development, with all files in one private directory")(
       "default-not-ready-toleration-seconds", po::value<int64_t>(),
       "how long pods tolerate a node that is not ready (default: 3)")(
       "default-unreachable-toleration-seconds", po::value<int64_t>(),
@@ -185,7 +189,7 @@ po::options_description described() {
       "lease-bound-statefulsets", po::bool_switch(),
       "new pods of StatefulSets never run twice; set it on all nodes")(
       "scrub-interval-seconds", po::value<int64_t>(),
-      "between two passes over this node's disk to look for damage (default: 86400; 0: never)")(
+      "seconds between two checks of this node's disk for damage (default: 86400; 0: never)")(
       "history-seconds", po::value<int64_t>(),
       "how long the cluster keeps the history of changes. A watch or a paged list that goes on "
       "from an older resourceVersion gets 410 Expired and has to list again. More needs more "
@@ -193,11 +197,11 @@ po::options_description described() {
       "on every node. Give every node the same value: the leader's counts (default: 300)")(
       "event-ttl-seconds", po::value<int64_t>(),
       "how long an Event is kept after it was last written. Give every node the same value: the "
-      "leader's counts (default: 3600)")("no-guard", po::bool_switch(),
-                                         "run without the parent that restarts this program")(
+      "leader's counts (default: 3600)")(
+      "no-guard", po::bool_switch(),
+      "run without shoal-guard, the parent process that restarts shoald")(
       "feature-level-max", po::value<uint32_t>(),
-      "rehearsals of an upgrade: run as a program that knows no later feature level than this; "
-      "see docs/operations.md")(
+      "highest feature level to support, for rehearsing an upgrade; see docs/operations.md")(
       "disk-soft", text(),
       "with less free space than this (2GiB, 5%) creating objects is refused (default: 1GiB, of a "
       "small disk 15%)")("disk-critical", text(),
@@ -207,7 +211,7 @@ po::options_description described() {
       "size of the log that is kept for members which were away; those that need more are sent the "
       "whole state (default: 512MiB, of a small disk 6%)")(
       "disk-faults", po::bool_switch(),
-      "tests: DATA/log-fault and DATA/apply-fault say what goes wrong")(
+      "tests: inject the faults that DATA/log-fault and DATA/apply-fault describe")(
       "api-only", po::bool_switch(),
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),
@@ -371,7 +375,7 @@ Status check(const Options& o) {
     return wrong("zone", "'" + o.zone + "' is not a label's value (letters, digits, -, _ and .)");
   if (o.init && o.join.port) return wrong("join", "cannot be given together with --init");
   if (o.witness && (o.init || o.simulated_nodes > 0))
-    return wrong("witness", "joins two nodes that are there: no --init, --dev, --simulated-nodes");
+    return wrong("witness", "cannot be given together with --init, --dev or --simulated-nodes");
   if (o.edge && (o.init || o.witness))
     return wrong("edge", "cannot be given together with --init, --dev or --witness");
   if (o.simulated_nodes > 10000) return wrong("simulated-nodes", "at most 10000");

@@ -49,7 +49,7 @@ uint64_t RunningSum::value() const {
 
 Status OutputFile::create(std::string path) {
   path_ = std::move(path);
-  if (std::filesystem::exists(path_)) return {Code::conflict, path_ + " is there already"};
+  if (std::filesystem::exists(path_)) return {Code::conflict, path_ + " already exists"};
   fd_ = ::open((path_ + ".part").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   return fd_ < 0 ? system_status(path_ + ".part", errno) : Status();
 }

@@ -17,7 +17,7 @@ Status must_be_free(const std::string& data_dir) {
   for (const char* part : {"/log", "/state"})
     if (fs::exists(data_dir + part))
       return {Code::conflict,
-              data_dir + part + " is there already: move it away, then restore again"};
+              data_dir + part + " already exists: move it away, then restore again"};
   return {};
 }
 

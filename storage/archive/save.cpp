@@ -62,7 +62,7 @@ Result<Summary> save(store::SnapshotSource& source, const std::string& cluster, 
 Result<Summary> save_directory(const std::string& data_dir, WallTime taken,
                                const std::string& path) {
   SHOAL_ASSIGN(const auto version, log::read_version(data_dir));
-  if (!version) return Status(Code::not_found, data_dir + " is no data directory of shoal");
+  if (!version) return Status(Code::not_found, data_dir + " is not a data directory of shoal");
   SHOAL_TRY(log::claim_directory(data_dir, version->cluster));
   SHOAL_ASSIGN(auto engine, engine::open_rocks(data_dir + "/state", engine::Durability::state));
   store::StateStore state(std::move(engine));

@@ -111,9 +111,9 @@ Result<Summary> read_file(const std::string& path,
   }
   const auto sum = file.sum();
   SHOAL_ASSIGN(const auto expected, read_number<uint64_t>(file));
-  if (sum != expected) return damaged(path, "its checksum does not hold");
+  if (sum != expected) return damaged(path, "its checksum does not match");
   SHOAL_ASSIGN(const bool end, file.at_end());
-  if (!end) return damaged(path, "something follows its end");
+  if (!end) return damaged(path, "there is data after its end");
   tally.summary.bytes = file.bytes();
   return tally.summary;
 }

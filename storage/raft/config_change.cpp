@@ -106,7 +106,7 @@ Result<Membership> change_membership(const Membership& before, const ConfChange&
   if (change.changes.size() > conf_changes_max) return {Code::invalid, "too many changes"};
   Membership target = before;
   for (const MemberChange& step : change.changes) {
-    if (!step.id) return {Code::invalid, "member id 0 names nobody"};
+    if (!step.id) return {Code::invalid, "member id 0 is invalid"};
     SHOAL_TRY(change_one(target, step));
   }
   const bool can_lead = std::any_of(target.voters.begin(), target.voters.end(),

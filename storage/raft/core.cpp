@@ -18,7 +18,7 @@ Core::Core(const Config& given, const Start& start, const LogReader& reader)
       history(start.membership_index, start.membership),
       term(start.hard_state.term),
       vote(start.hard_state.vote) {
-  SHOAL_CHECK(config.id.value != 0, "member id 0 names nobody");
+  SHOAL_CHECK(config.id.value != 0, "member id 0 is invalid");
   SHOAL_CHECK(config.election_ticks > config.heartbeat_ticks && config.heartbeat_ticks > 0,
               "an election time-out must leave room for heartbeats");
   log.hold_from(start.held_at);

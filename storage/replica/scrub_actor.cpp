@@ -9,9 +9,10 @@ ScrubActor::ScrubActor(Context& context, std::shared_ptr<const ScrubSetup> setup
   if (!setup_->metrics) return;
   auto& r = *setup_->metrics;
   bytes_ = &r.counter("shoal_scrub_bytes_total", "Bytes of the disk read to look for damage");
-  damaged_ = &r.counter("shoal_scrub_damage_total", "How often damage was found by that");
+  damaged_ = &r.counter("shoal_scrub_damage_total",
+                        "Number of times that the check of the disk found damage");
   last_pass_ = &r.gauge("shoal_scrub_last_pass_timestamp_seconds",
-                        "When all of the disk had been read without finding any, Unix time");
+                        "Unix time of the last complete check of the disk that found no damage");
 }
 
 Status ScrubActor::start() {

@@ -13,7 +13,7 @@ Option cluster_name_option() {
   return {"name", "NAME", "the local cluster", "shoal"};
 }
 Option output_option() {
-  return {"output,o", "FORMAT", "json, or a table when it is left out"};
+  return {"output,o", "FORMAT", "output format: json (default: a table)"};
 }
 
 Result<ClientLinkOptions> node_at(const Arguments& arguments) {
@@ -21,7 +21,7 @@ Result<ClientLinkOptions> node_at(const Arguments& arguments) {
   const auto colon = at.rfind(':');
   if (colon == std::string::npos || arguments.get("node").empty())
     return Status(Code::bad_request,
-                  "--data-dir also takes --node NAME and --at HOST:PORT, its --listen-peer");
+                  "--data-dir needs --node NAME and --at HOST:PORT (the node's --listen-peer)");
   SHOAL_ASSIGN(auto options, client_of(arguments.get("data-dir")));
   options.node = arguments.get("node");
   options.host = at.substr(0, colon);

@@ -20,7 +20,7 @@ constexpr auto refresh_every = std::chrono::minutes(1);
 
 Status run_enter(const Arguments& arguments) {
   SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
-  if (arguments.rest().empty()) return Status(Code::bad_request, "say what to run, after --");
+  if (arguments.rest().empty()) return Status(Code::bad_request, "specify a program after --");
   std::string network = record.plan.network_namespace;
   if (arguments.has("node")) {
     const local::NodeRecord* node = record.find(arguments.get("node"));
@@ -66,8 +66,8 @@ Command enter_command() {
   return {"enter",
           "[--name X] [--node N] -- PROGRAM ...",
           "Runs a program inside the network of a local cluster",
-          "Pod addresses can be reached there, from the switch between the nodes or from a node.\n"
-          "Without root all is one network, and the program simply runs.\n\n"
+          "The program can reach pods. It runs on the switch between the nodes, or on one node.\n"
+          "Without root, the cluster uses the network of this machine, and so does the program.\n\n"
           "  shoal enter -- curl -s http://10.244.1.2:8080/\n",
           {cluster_name_option(), {"node", "N", "from this node"}},
           run_enter};

@@ -43,7 +43,7 @@ Status run_kill(const Arguments& arguments) {
 
 Status run_start(const Arguments& arguments) {
   SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
-  if (!arguments.has("node")) return Status(Code::bad_request, "say which node: --node N");
+  if (!arguments.has("node")) return Status(Code::bad_request, "specify the node with --node N");
   return local::start_killed(record, arguments.get("node"));
 }
 
@@ -52,8 +52,8 @@ Status run_start(const Arguments& arguments) {
 Command start_command() {
   return {"start",
           "[--name X] --node N",
-          "Starts a node again that was killed",
-          "It has the disk it had. The command does not wait until the node is ready.\n\n"
+          "Restarts a node that was killed",
+          "The node keeps its data. The command does not wait until the node is ready.\n\n"
           "  shoal kill --node n2 && shoal start --node n2\n",
           {cluster_name_option(), {"node", "N", "start this node"}},
           run_start};

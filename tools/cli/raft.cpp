@@ -65,7 +65,7 @@ Status run_raft_remove(const Arguments& arguments) {
   SHOAL_ASSIGN(auto link, link_to_node(arguments, link_timeout));
   SHOAL_TRY(
       link->ask(PeerFrame::remove_member, Bytes::copy(name), membership_write_timeout).status());
-  print(name + " is no member any more; `kubectl delete node " + name + "` ends its pods\n");
+  print(name + " is no longer a member; `kubectl delete node " + name + "` ends its pods\n");
   return {};
 }
 
@@ -75,8 +75,8 @@ Status run_raft(const Arguments& arguments) {
   if (words.size() == 2 && words[0] == "remove") return run_raft_remove(arguments);
   if (words != std::vector<std::string>{"status"})
     return Status(Code::bad_request,
-                  "say what about the log: `shoal raft status`, `shoal raft skip INDEX`, "
-                  "`shoal raft remove NODE`");
+                  "specify a subcommand: `shoal raft status`, `shoal raft skip INDEX`, `shoal raft "
+                  "remove NODE`");
   auto answers = ask_raft(arguments);
   SHOAL_TRY(answers.status());
   auto view = view_raft(*answers);
@@ -87,38 +87,37 @@ Status run_raft(const Arguments& arguments) {
 }  // namespace
 
 Command raft_command() {
-  return {"raft",
-          "(status | skip INDEX | remove NODE) [--name X] [-o json] [--data-dir DIR --node N --at "
-          "HOST:PORT]",
-          "Shows the log and the group that replicates it; skips an entry, removes a member",
-          "status: every node answers for itself and from its own memory, so that this also works "
-          "while\n"
-          "nobody leads: role, term and vote; the first and last entry of its log, what it knows\n"
-          "to be committed and has applied; who votes; and from the leader, how far each peer is.\n"
-          "LAST beyond COMMITTED is what waits for a majority; APPLIED behind COMMITTED is what\n"
-          "reads on that node do not show yet. Two nodes may say that they lead for a moment: the\n"
-          "higher term is right.\n\n"
-          "With --data-dir the node that uses that directory is asked over its peer port, as the\n"
-          "user who may read it. Exit code 1 when no leader hears a majority; of a node that is\n"
-          "asked alone, when it hears no leader.\n\n"
-          "skip: a node that three times died of applying one entry holds before it, and is\n"
-          "rebuilt by itself from a node that has applied it. Where all that can be reached are\n"
-          "held, this leaves the entry out, for ever and on every node: what it was to write is\n"
-          "lost, and clients were told nothing of it. Refused while anybody who is reached has\n"
-          "applied it, or still may.\n\n"
-          "remove: a node that is gone for good is no member any more, and its name is free. It\n"
-          "must have been stopped, and a majority must be there. One that only lost its disk\n"
-          "need not be removed: it comes back under its name by itself.\n\n"
-          "  shoal raft status\n"
-          "  shoal raft status --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
-          "  shoal raft skip 57\n"
-          "  shoal raft remove n3\n",
-          {cluster_name_option(),
-           output_option(),
-           {"data-dir", "DIR", "ask the node whose data this is"},
-           {"node", "N", "its name"},
-           {"at", "HOST:PORT", "where it listens for peers"}},
-          run_raft};
+  return {
+      "raft",
+      "(status | skip INDEX | remove NODE) [--name X] [-o json] [--data-dir DIR --node N --at "
+      "HOST:PORT]",
+      "Shows the state of Raft, skips a log entry, or removes a member",
+      "status shows the role, term, vote and log indexes of each node, the voters, and the\n"
+      "progress of each follower. Each node answers from its own memory, so the command also\n"
+      "works without a leader. Entries between COMMITTED and LAST wait for a majority. Entries\n"
+      "between APPLIED and COMMITTED are not yet visible on that node. If two nodes report that\n"
+      "they lead, the one with the higher term is the leader.\n\n"
+      "With --data-dir, the command asks only the node that uses this directory, through its\n"
+      "peer port. You need permission to read the directory. The exit code is 1 if no leader\n"
+      "reaches a majority, or, with --data-dir, if the node does not reach a leader.\n\n"
+      "skip removes the effect of a log entry that crashes every node. A node that crashes three\n"
+      "times on one entry stops before it, and gets the state from a node that has applied it.\n"
+      "If there is no such node, use skip. The writes of the entry are lost; they were never\n"
+      "acknowledged. The command is refused if a reachable node has applied the entry or still\n"
+      "can.\n\n"
+      "remove ends the membership of a node that will not return, and frees its name. The node\n"
+      "must be stopped, and a majority must be running. You need not remove a node that has only\n"
+      "lost its data: it rejoins automatically.\n\n"
+      "  shoal raft status\n"
+      "  shoal raft status --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
+      "  shoal raft skip 57\n"
+      "  shoal raft remove n3\n",
+      {cluster_name_option(),
+       output_option(),
+       {"data-dir", "DIR", "data directory of the node to ask"},
+       {"node", "N", "its name"},
+       {"at", "HOST:PORT", "peer address of the node"}},
+      run_raft};
 }
 
 }  // namespace shoal::cli

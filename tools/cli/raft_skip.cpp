@@ -42,7 +42,7 @@ Status run_raft_skip(const Arguments& arguments) {
                          : answer.status();
     std::this_thread::sleep_for(ask_again);
   }
-  print(fmt::format("entry {} is skipped: what it was to write is lost, all else goes on\n",
+  print(fmt::format("entry {} is skipped: its writes are lost, and later entries are applied\n",
                     index.value));
   return {};
 }

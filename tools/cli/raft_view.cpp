@@ -209,13 +209,13 @@ void judge_without_leader(const std::vector<NodeReport>& answers, size_t asked, 
                                follower->leader, follower->term);
   } else if (alone) {
     view.verdict =
-        fmt::format("{} hears no leader: it takes no writes. {}", answers[0].node, what_to_do);
+        fmt::format("{} hears no leader and cannot accept writes. {}", answers[0].node, what_to_do);
   } else if (follower && is_followed(answers, *follower)) {
     view.led = true;
-    view.verdict = fmt::format("{} leads term {}, as most voters say, and does not answer itself",
+    view.verdict = fmt::format("{} leads term {} according to most voters, but does not answer",
                                follower->leader, follower->term);
   } else {
-    view.verdict = fmt::format("nobody leads, {} of {} nodes answer: nothing is written. {}",
+    view.verdict = fmt::format("there is no leader, and {} of {} nodes answer: writes fail. {}",
                                answers.size(), asked, what_to_do);
   }
 }
@@ -233,7 +233,7 @@ RaftView view_raft(const std::vector<RaftAnswer>& answers) {
     if (!said) continue;
     if (said->held)
       held += fmt::format(
-          "{} is held before entry {}, which killed it again and again: see `shoal raft --help`\n",
+          "{} is held before entry {}, which crashed it repeatedly: see `shoal raft --help`\n",
           said->node, said->held);
     // If two nodes report that they are the leader, the one with the higher term is right.
     if (said->role == "Leader" && (!leader || said->term > leader->term)) leader = said;
@@ -248,8 +248,8 @@ RaftView view_raft(const std::vector<RaftAnswer>& answers) {
     view.verdict = fmt::format("{} leads term {} and hears {} of {} voters", leader->node,
                                leader->term, heard(*leader, leader->voters), leader->voters.size());
   } else if (leader) {
-    view.verdict = fmt::format(
-        "{} says that it leads, and hears too few voters: nothing is written", leader->node);
+    view.verdict = fmt::format("{} reports that it leads, but hears too few voters: writes fail",
+                               leader->node);
   } else {
     judge_without_leader(all, answers.size(), view);
   }

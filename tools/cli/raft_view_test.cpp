@@ -42,7 +42,7 @@ TEST(RaftView, a_leader_that_hears_a_majority_is_named) {
 TEST(RaftView, a_leader_alone_writes_nothing) {
   auto view = view_raft({said("n1", "Leader", 3, peer("n2", false) + "," + peer("n3", false))});
   EXPECT_FALSE(view.led);
-  EXPECT_EQ(view.verdict, "n1 says that it leads, and hears too few voters: nothing is written");
+  EXPECT_EQ(view.verdict, "n1 reports that it leads, but hears too few voters: writes fail");
 }
 
 TEST(RaftView, of_two_that_say_they_lead_the_higher_term_is_right) {
@@ -63,13 +63,13 @@ TEST(RaftView, a_follower_that_is_asked_alone_says_whom_it_follows) {
   EXPECT_EQ(view.verdict, "n2 follows n1, the leader of term 3");
   view = view_raft({said("n2", "PreCandidate", 3)});
   EXPECT_FALSE(view.led) << "and of the others it knows nothing";
-  EXPECT_EQ(view.verdict.find("n2 hears no leader: it takes no writes. Start"), 0u);
+  EXPECT_EQ(view.verdict.find("n2 hears no leader and cannot accept writes. Start"), 0u);
 }
 
 TEST(RaftView, a_leader_that_does_not_answer_leads_when_a_majority_with_it_says_so) {
   auto view = view_raft({silent("n1"), follower("n2", 3, "n1"), follower("n3", 3, "n1")});
   EXPECT_TRUE(view.led);
-  EXPECT_EQ(view.verdict, "n1 leads term 3, as most voters say, and does not answer itself");
+  EXPECT_EQ(view.verdict, "n1 leads term 3 according to most voters, but does not answer");
   view = view_raft({silent("n1"), follower("n2", 3, "n1"), silent("n3")});
   EXPECT_TRUE(view.led) << "two of three";
   view = view_raft({silent("n1"), said("n2", "PreCandidate", 3), follower("n3", 2, "n9")});
@@ -80,7 +80,7 @@ TEST(RaftView, a_held_replica_is_named) {
   auto held = said("n1", "Leader", 3, peer("n2", true));
   held.item.insert(held.item.find(R"("log")"), R"("heldAt":57,)");
   auto view = view_raft({held, said("n2", "Follower", 3)});
-  EXPECT_NE(view.text.find("n1 is held before entry 57, which killed it again and again"),
+  EXPECT_NE(view.text.find("n1 is held before entry 57, which crashed it repeatedly"),
             std::string::npos)
       << view.text;
   EXPECT_EQ(view.text.find("n2 is held"), std::string::npos);

@@ -27,14 +27,15 @@ Status run_recover(const Arguments& arguments) {
     SHOAL_ASSIGN(auto survivor, cluster::inspect(data_dir));
     survivors.push_back(std::move(survivor));
   }
-  if (survivors.empty())
-    return Status(Code::bad_request, "name the data directories that are left");
+  if (survivors.empty()) return Status(Code::bad_request, "specify the remaining data directories");
   SHOAL_ASSIGN(auto plan, cluster::plan_recovery(survivors));
   const auto& chosen = survivors[plan.chosen];
   if (!arguments.has("yes")) {
     if (arguments.json()) print(result_json(plan, nullptr) + "\n");
     if (!arguments.json())
-      print(plan.text + "\nNothing was changed. The same command with --yes does it.\n");
+      print(plan.text +
+            "\n"
+            "Nothing was changed. To recover, repeat the command with --yes.\n");
     return {};
   }
   if (!arguments.json()) print(plan.text + "\n");
@@ -44,11 +45,11 @@ Status run_recover(const Arguments& arguments) {
     print(result_json(plan, &done) + "\n");
     return {};
   }
-  print(
-      fmt::format("Done: life {} of the cluster, revision {}. Start {} as before; it leads alone.\n"
-                  "The old log and state are in {}: remove them when all is well.\n",
-                  done.epoch.value, done.revision.value, done.node.empty() ? "the node" : done.node,
-                  done.kept_at));
+  print(fmt::format(
+      "Done: epoch {} of the cluster, revision {}. Start {} as before; it leads alone.\n"
+      "The old log and state are in {}: remove them when all is well.\n",
+      done.epoch.value, done.revision.value, done.node.empty() ? "the node" : done.node,
+      done.kept_at));
   return {};
 }
 
@@ -58,14 +59,14 @@ Command recover_command() {
   return {
       "recover",
       "[--yes] [-o json] DATA-DIR [DATA-DIR ...]",
-      "Begins a new life of a cluster from one disk, when most voters are lost for good",
-      "Only for that: while a majority can still be started, start it, and nothing is lost.\n\n"
-      "Stop shoald on what is left and name every data directory that can be read; copies of\n"
-      "disks from other machines count. Without --yes it only reads, and says which log is the\n"
-      "newest, exactly what is lost, and who must join anew. With --yes that node's disk\n"
-      "becomes a cluster of one: it keeps every entry of its log, its certificates and keys.\n"
-      "All other members are refused from then on, whatever they hold; each comes back with an\n"
-      "empty data directory and a join token. The old log and state are kept beside.\n\n"
+      "Recovers a cluster from one disk after a majority of the voters was lost permanently",
+      "If you can still start a majority of the voters, do that instead: it loses nothing.\n\n"
+      "Stop shoald on the remaining nodes, and specify every data directory that is readable,\n"
+      "including copies from other machines. Without --yes, the command changes nothing. It\n"
+      "reports which log is the newest, which writes may be lost, and which nodes must rejoin.\n"
+      "With --yes, the node with the newest log becomes the only member of the cluster. It keeps\n"
+      "its log entries, certificates and keys, and a backup of its old log and state. All other\n"
+      "nodes are refused until they rejoin with an empty data directory and a join token.\n\n"
       "  shoal recover /var/lib/shoal\n"
       "  shoal recover --yes /var/lib/shoal /mnt/disk-of-n2/shoal\n",
       {output_option(), {"yes", "", "do it"}},

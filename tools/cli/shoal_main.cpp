@@ -21,7 +21,7 @@ const std::vector<Command>& commands() {
 
 std::string overview() {
   std::string text =
-      "shoal: local clusters, and what goes on inside a cluster. For objects, use kubectl.\n\n";
+      "shoal runs local clusters, and inspects and repairs clusters. For objects, use kubectl.\n\n";
   for (const auto& command : commands()) {
     if (!command.hidden) text += fmt::format("  {:<10} {}\n", command.name, command.summary);
   }

@@ -14,8 +14,14 @@ namespace {
 
 std::string summary_text(const archive::Summary& of) {
   return fmt::format(
-      "cluster      {}\nlife         {}\nindex        {}\nrevision     {}\nobjects      {} ({} "
-      "versions)\nrecords      {}\nbytes        {}\nstate hash   {:016x}\n",
+      "cluster      {}\n"
+      "epoch        {}\n"
+      "index        {}\n"
+      "revision     {}\n"
+      "objects      {} ({} versions)\n"
+      "records      {}\n"
+      "bytes        {}\n"
+      "state hash   {:016x}\n",
       of.head.cluster, of.cluster_epoch.value, of.head.state.applied.value, of.revision.value,
       of.objects, of.versions, of.records, of.bytes, of.state_hash);
 }
@@ -39,8 +45,8 @@ Status run_restore(const Arguments& arguments, const std::string& file) {
   show(arguments, restored.from);
   if (!arguments.json())
     print(
-        fmt::format("Restored into {} as life {}. Start shoald there with --init; all other nodes "
-                    "join anew.\n",
+        fmt::format("Restored into {} as epoch {}. Start shoald there with --init; all other nodes "
+                    "must rejoin.\n",
                     data_dir, restored.begun.epoch.value));
   return {};
 }
@@ -48,7 +54,7 @@ Status run_restore(const Arguments& arguments, const std::string& file) {
 // Checks the command's arguments.
 Status check_words(const Arguments& arguments) {
   const auto& words = arguments.words();
-  if (words.size() != 2) return {Code::bad_request, "say save, verify or restore, and the file"};
+  if (words.size() != 2) return {Code::bad_request, "specify save, verify or restore, and a file"};
   if (words[0] == "verify" || words[0] == "save") return {};
   if (words[0] != "restore")
     return {Code::bad_request, fmt::format("'{}' is not save, verify or restore", words[0])};
@@ -87,30 +93,29 @@ Status run_snapshot(const Arguments& arguments) {
 }  // namespace
 
 Command snapshot_command() {
-  return {"snapshot",
-          "(save | verify | restore) FILE [--name X | --data-dir DIR [--node N --at HOST:PORT]] "
-          "[-o json]",
-          "Saves the replicated state as one file, checks one, makes a data directory of one",
-          "save: of a node that runs, and goes on meanwhile: its state at one index, as it has\n"
-          "applied it. With --data-dir alone it is one that is stopped, with all it knew to be\n"
-          "committed. The file holds Secrets: it is readable by its owner only.\n"
-          "verify: reads every byte of the file and says what is in it; damage is told with its\n"
-          "place. restore: into a directory that holds no log and no state yet; the cluster goes\n"
-          "on from there in a new life with this node as its only voter, and old members are\n"
-          "refused until they join anew. Where identity/ and VERSION of a node are kept, so are\n"
-          "the cluster's certificates and keys.\n\n"
-          "  shoal snapshot save backup.shoal\n"
-          "  shoal snapshot save backup.shoal --data-dir /var/lib/shoal --node n1 --at "
-          "10.0.0.1:7443\n"
-          "  shoal snapshot save backup.shoal --data-dir /mnt/disk-of-n1\n"
-          "  shoal snapshot verify backup.shoal\n"
-          "  shoal snapshot restore backup.shoal --data-dir /var/lib/shoal\n",
-          {cluster_name_option(),
-           output_option(),
-           {"data-dir", "DIR", "a node's, or the one to make"},
-           {"node", "N", "its name"},
-           {"at", "HOST:PORT", "where it listens for peers, when it runs"}},
-          run_snapshot};
+  return {
+      "snapshot",
+      "(save | verify | restore) FILE [--name X | --data-dir DIR [--node N --at HOST:PORT]] "
+      "[-o json]",
+      "Saves, verifies or restores a backup of the replicated state",
+      "save writes the state of a node to a file while the node keeps running. With only\n"
+      "--data-dir, it reads the committed state of a stopped node. The file contains Secrets, so\n"
+      "only its owner can read it.\n\n"
+      "verify reads the whole file, and reports its contents or the position of any damage.\n\n"
+      "restore fills a data directory that has no log and no state. The node becomes the only\n"
+      "voter of a new cluster epoch, and old members are refused until they rejoin. To keep the\n"
+      "cluster's certificates and keys, leave identity/ and VERSION in the directory.\n\n"
+      "  shoal snapshot save backup.shoal\n"
+      "  shoal snapshot save backup.shoal --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
+      "  shoal snapshot save backup.shoal --data-dir /mnt/disk-of-n1\n"
+      "  shoal snapshot verify backup.shoal\n"
+      "  shoal snapshot restore backup.shoal --data-dir /var/lib/shoal\n",
+      {cluster_name_option(),
+       output_option(),
+       {"data-dir", "DIR", "data directory to save from or to restore into"},
+       {"node", "N", "its name"},
+       {"at", "HOST:PORT", "peer address of the node, if it is running"}},
+      run_snapshot};
 }
 
 }  // namespace shoal::cli

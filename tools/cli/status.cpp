@@ -12,7 +12,7 @@ Status run_status(const Arguments& arguments) {
   print(arguments.json() ? cluster_json(record, roles) + "\n" : cluster_table(record, roles));
   for (const auto& [node, role] : roles)
     if (role == "Leader") return {};
-  return Status(Code::unavailable, "no node answers that it leads");
+  return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
 }  // namespace

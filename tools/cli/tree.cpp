@@ -64,7 +64,7 @@ Command tree_command() {
   return {"tree",
           "[--name X] [-o json]",
           "Shows every actor of the cluster under its parent",
-          "With restarts, messages waiting, and age. A path can be given to `shoal kill`.\n",
+          "The table lists restarts, waiting messages and age. `shoal kill` accepts the paths.\n",
           {cluster_name_option(), output_option()},
           run_tree};
 }

@@ -87,21 +87,22 @@ Command up_command() {
           {cluster_name_option(),
            {"nodes", "N", "how many nodes", "3"},
            {"runtime", "R", "what runs pods: cri (containerd), process or simulated", "process"},
-           {"simulated-nodes", "M", "simulated nodes besides, in all", "0"},
+           {"simulated-nodes", "M", "total number of additional simulated nodes", "0"},
            {"edge-nodes", "K", "how many of the nodes never get a replica", "0"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
-           {"programs", "FOLDER", "where shoald and shoal-guard are; beside shoal if left out"},
+           {"programs", "FOLDER", "directory of shoald and shoal-guard (default: that of shoal)"},
            {"json", "", "print the cluster as one JSON object at the end"}},
           run_up};
 }
 
 Command down_command() {
-  return {"down",
-          "[--name X | --all]",
-          "Removes a local cluster without a trace",
-          "Processes, namespaces, cgroups, mounts and state. Removing what is not there is fine.\n",
-          {cluster_name_option(), {"all", "", "every local cluster"}},
-          run_down};
+  return {
+      "down",
+      "[--name X | --all]",
+      "Removes a local cluster without a trace",
+      "Removes processes, namespaces, cgroups, mounts and data. A missing cluster is no error.\n",
+      {cluster_name_option(), {"all", "", "every local cluster"}},
+      run_down};
 }
 
 Command list_command() {

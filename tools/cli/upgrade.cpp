@@ -68,33 +68,33 @@ Status run_upgrade(const Arguments& arguments) {
   if (words.size() == 1 && words[0] == "status") return status(arguments);
   if (words.size() == 1 && words[0] == "hold") return hold(arguments);
   if (words.size() == 1 && words[0] == "finalize") return finalize(arguments);
-  return {Code::bad_request, "say status, hold or finalize"};
+  return {Code::bad_request, "specify status, hold or finalize"};
 }
 
 }  // namespace
 
 Command upgrade_command() {
-  return {"upgrade",
-          "(status | hold | finalize) [--name X | --data-dir DIR --node N --at HOST:PORT] "
-          "[-o json]",
-          "Shows and steers the cluster's feature level during an upgrade",
-          "Each program knows a range of feature levels; the cluster uses one, and nothing that a\n"
-          "later one brings is written while it does. So nodes are upgraded one after another:\n"
-          "stop shoald, start the newer one, wait until it is ready, go on with the next.\n\n"
-          "The level rises by itself once the program of every member knows the next one, also of\n"
-          "those that are down. From then on the older program is refused: by its exit code 78\n"
-          "and a message that names both levels, before it opens anything.\n\n"
-          "To be able to go back, `hold` before the first node is upgraded: the level stays where\n"
-          "it is, and older programs may be started again, until `finalize`.\n\n"
-          "  shoal upgrade status       the level, what every member knows, and who is waited for\n"
-          "  shoal upgrade hold\n"
-          "  shoal upgrade finalize     and shows the level that is reached\n",
-          {cluster_name_option(),
-           output_option(),
-           {"data-dir", "DIR", "ask the node whose data this is"},
-           {"node", "N", "its name"},
-           {"at", "HOST:PORT", "where it listens for peers"}},
-          run_upgrade};
+  return {
+      "upgrade",
+      "(status | hold | finalize) [--name X | --data-dir DIR --node N --at HOST:PORT] "
+      "[-o json]",
+      "Shows and controls the cluster's feature level during an upgrade",
+      "Each version of shoald supports a range of feature levels. The cluster writes only the\n"
+      "formats of its current level, so you can upgrade one node at a time: stop shoald, start\n"
+      "the new version, and wait until the node is ready.\n\n"
+      "The level rises automatically when all members, including stopped ones, support the next\n"
+      "one. After that, the old version refuses to start and exits with code 78.\n\n"
+      "To be able to roll back, run `hold` before you upgrade the first node. The level then\n"
+      "stays the same until you run `finalize`.\n\n"
+      "  shoal upgrade status       shows the current level and the levels of each member\n"
+      "  shoal upgrade hold\n"
+      "  shoal upgrade finalize     lets the level rise, and shows the result\n",
+      {cluster_name_option(),
+       output_option(),
+       {"data-dir", "DIR", "data directory of the node to ask"},
+       {"node", "N", "its name"},
+       {"at", "HOST:PORT", "peer address of the node"}},
+      run_upgrade};
 }
 
 }  // namespace shoal::cli

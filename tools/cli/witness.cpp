@@ -38,20 +38,19 @@ Command witness_command() {
       "witness",
       "--name N --data-dir DIR [--join HOST:PORT --token-file FILE] [-- FLAGS OF SHOALD]",
       "Runs the third voter of a cluster of two nodes, on any small machine",
-      "Of two nodes neither can be lost: what is left could not tell a death from a broken\n"
-      "cable. A witness votes and keeps the newest entries of the log, sealed as they are; it\n"
-      "has no state, no secrets, no API and no pods, and it never leads. With it either node\n"
-      "may be lost, and writes go on. It is used while exactly two nodes have replicas; beside\n"
-      "three or more it idles. It joins like a node, and needs no flags of that any more once\n"
-      "it is a member. Runs in the foreground: it is `shoald --witness`.\n\n"
+      "A cluster of two nodes cannot tell a dead node from a broken link, so it needs a third\n"
+      "vote to survive the loss of either node. A witness votes and keeps the newest log entries.\n"
+      "It has no state, keys for Secrets, API or pods, and never becomes the leader. It is used\n"
+      "only while exactly two nodes have replicas. --join and --token-file are needed only for\n"
+      "the first start. The command runs `shoald --witness` in the foreground.\n\n"
       "  shoal witness --name w --data-dir /var/lib/shoal --join 10.0.0.1:7443 \\\n"
       "      --token-file join-token --listen-peer 10.0.0.9:7443\n",
-      {{"name", "N", "its name in the cluster"},
-       {"data-dir", "DIR", "where it keeps its key and log"},
+      {{"name", "N", "name of the witness"},
+       {"data-dir", "DIR", "directory for the key and the log"},
        {"join", "HOST:PORT", "any node's --listen-peer"},
        {"token-file", "FILE", "with a join token"},
-       {"listen-peer", "HOST:PORT", "where it listens (default: 0.0.0.0:7443)"},
-       {"advertise", "HOST", "where the nodes reach it"}},
+       {"listen-peer", "HOST:PORT", "peer address to listen on (default: 0.0.0.0:7443)"},
+       {"advertise", "HOST", "address at which the nodes reach the witness"}},
       run_witness};
 }
 

@@ -57,7 +57,7 @@ Result<std::vector<T>> list(ApiCall call, const std::string& resource, T (*read)
   dom::parser parser;
   dom::array items;
   if (parser.parse(answer.body)["items"].get(items) != simdjson::SUCCESS) {
-    return Status(Code::internal, fmt::format("the answer is no list of {}", resource));
+    return Status(Code::internal, fmt::format("the answer is not a list of {}", resource));
   }
   std::vector<T> found;
   for (auto item : items) found.push_back(read(item));

@@ -204,8 +204,9 @@ Result<ClusterRecord> new_record(const UpOptions& options) {
   if (!record.plan.network_namespace.empty() && network_exists(record.plan.network_namespace)) {
     return Status(
         Code::already_exists,
-        fmt::format("the network namespace {} is there already, of a cluster that is not in {}",
-                    record.plan.network_namespace, clusters_folder()));
+        fmt::format(
+            "the network namespace {} already exists and belongs to a cluster that is not in {}",
+            record.plan.network_namespace, clusters_folder()));
   }
   record.runtime = options.runtime;
   record.simulated_nodes = options.simulated_nodes;

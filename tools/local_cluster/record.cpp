@@ -114,7 +114,7 @@ Result<ClusterRecord> load_record(const std::string& name) {
   auto text = read_whole_file(cluster_folder(name) + "/cluster.json");
   if (!text.ok()) {
     return Status(Code::not_found, fmt::format("there is no local cluster '{}'; `shoal list` shows "
-                                               "those there are, `shoal up` makes one",
+                                               "the existing ones, and `shoal up` creates one",
                                                name));
   }
   try {
@@ -179,9 +179,10 @@ Result<int> free_index(int nodes) {
     for (const auto& node : plan.nodes) free = free && can_listen(node.forward_port);
     if (free) return index;
   }
-  return Status(Code::unavailable, fmt::format("{} local clusters are up, which is the most; "
-                                               "`shoal down --name` removes one",
-                                               clusters_max));
+  return Status(
+      Code::unavailable,
+      fmt::format("{} local clusters are up, which is the limit; `shoal down --name` removes one",
+                  clusters_max));
 }
 
 Status write_private_file(const std::string& path, const std::string& text) {

@@ -47,7 +47,7 @@ Result<Found> read_disk(const std::string& data_dir) {
   if (applied.next() < found.log->first_index())
     return Status(Code::bad_request, data_dir + ": its state is lost, and its log begins at " +
                                          std::to_string(found.log->first_index().value) +
-                                         ": name only the data directories of others");
+                                         ": specify only the data directories of other nodes");
   return found;
 }
 
@@ -140,7 +140,8 @@ Result<std::string> cluster_of(const std::string& data_dir) {
   // A witness has the CA's certificate but not its key (see cluster::enter_cluster).
   const auto identity = data_dir + "/identity";
   if (fs::exists(identity + "/ca.crt") && !fs::exists(identity + "/ca.key"))
-    return Status(Code::invalid, data_dir + " is a witness's: it has no state to begin from");
+    return Status(Code::invalid,
+                  data_dir + " belongs to a witness, which has no state to recover from");
   SHOAL_TRY(log::claim_directory(data_dir, version->cluster));
   SHOAL_TRY(log::check_directory(data_dir, {}));
   return version->cluster;

@@ -35,7 +35,7 @@ Status check(const std::vector<Survivor>& survivors) {
                                   survivors.front().data_dir + " to " + survivors.front().cluster};
     if (each.epoch != survivors.front().epoch)
       return {Code::conflict, each.data_dir + " and " + survivors.front().data_dir +
-                                  " are of different lives of the cluster: leave the older out"};
+                                  " belong to different cluster epochs: omit the older one"};
     if (!seen.insert(each.member).second) return {Code::invalid, each.data_dir + " is named twice"};
   }
   return {};
@@ -96,11 +96,13 @@ Result<RecoveryPlan> plan_recovery(const std::vector<Survivor>& survivors) {
   for (MemberId voter : group.voters)
     if (!seen.contains(voter)) unseen.push_back(name_of(best->members, voter));
 
-  plan.text = fmt::format("cluster {}, life {}; the disks that can be read:\n", best->cluster,
+  plan.text = fmt::format("cluster {}, epoch {}; the disks that can be read:\n", best->cluster,
                           best->epoch.value);
   for (const auto& each : survivors) plan.text += line_of(each);
-  plan.text += fmt::format("\nThe new life begins from {}.\n",
-                           best->node.empty() ? best->data_dir : best->node);
+  plan.text += fmt::format(
+      "\n"
+      "The new epoch begins from {}.\n",
+      best->node.empty() ? best->data_dir : best->node);
   plan.text += loss_text(*best, unseen, plan.nothing_lost);
   std::string ended;
   for (const auto& name : plan.ended) ended += (ended.empty() ? "" : ", ") + name;

@@ -222,7 +222,7 @@ Result<Restored> restore_snapshot(const std::string& file, const std::string& da
   for (const char* part : {"/log", "/state"})
     if (fs::exists(data_dir + part))
       return Status(Code::conflict,
-                    data_dir + part + " is there already: move it away, then restore again");
+                    data_dir + part + " already exists: move it away, then restore again");
   SHOAL_ASSIGN(const auto from, archive::verify(file));
   SHOAL_ASSIGN(auto begun, make_life(file, data_dir, member, now, ""));
   return Restored{from, begun};

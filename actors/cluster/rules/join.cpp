@@ -61,7 +61,7 @@ std::string print_token(const JoinToken& token) {
 }
 
 Result<JoinToken> parse_token(std::string_view text) {
-  const Status malformed(Code::bad_request, "this is no join token of shoal");
+  const Status malformed(Code::bad_request, "this is not a join token of shoal");
   constexpr std::string_view blanks = " \t\r\n";
   size_t first = text.find_first_not_of(blanks);
   if (first == text.npos || text.size() > join_token_max) return malformed;
@@ -151,7 +151,7 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
   auto before = known.find(member.name);
   if (before == known.end()) {
     if (known.size() >= members_max)
-      return Status(Code::too_many_requests, "the cluster has as many members as it can");
+      return Status(Code::too_many_requests, "the cluster has the maximum number of members");
     return member;
   }
   if (before->second.pin != pin)
@@ -164,9 +164,9 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
 Status judge_cluster_epoch(const store::Snapshot& snapshot, const JoinRequest& request) {
   const auto now = snapshot.cluster_epoch();
   if (request.epoch >= now) return {};
-  return {Code::gone, "life " + std::to_string(request.epoch.value) +
+  return {Code::gone, "epoch " + std::to_string(request.epoch.value) +
                           " of the cluster has ended, and with it the membership of " +
-                          request.member.name + ": life " + std::to_string(now.value) +
+                          request.member.name + ": epoch " + std::to_string(now.value) +
                           " goes on without it; to return, it needs an empty data directory and a "
                           "join token"};
 }

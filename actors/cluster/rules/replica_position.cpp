@@ -71,11 +71,11 @@ Status may_skip(LogIndex index, const std::vector<ReplicaPosition>& reachable) {
   const auto held = who_is_held(reachable);
   if (const auto* one = first_that_applied(index, reachable))
     return {Code::conflict, one->node + " has applied " + entry(index) + ": nothing is skipped" +
-                                (held.empty() ? "" : "; who is held is rebuilt from what it has")};
+                                (held.empty() ? "" : "; held nodes are rebuilt from its state")};
   if (!find_if_there(reachable, [&](const ReplicaPosition& one) { return one.held_at == index; }))
     return {Code::invalid,
-            "nobody is held before " + entry(index) +
-                (held.empty() ? ": only an entry that kills is skipped" : "; " + held)};
+            "no node is held before " + entry(index) +
+                (held.empty() ? ": only an entry that crashes nodes can be skipped" : "; " + held)};
   for (const auto& one : reachable)
     if (!one.witness && one.held_at != index)
       return {Code::conflict, one.node + " has applied entry " + std::to_string(one.applied.value) +

@@ -25,13 +25,13 @@ std::string to_sentence(const LevelStatus& status) {
     return fmt::format("level {} is the newest that any member's program knows", status.level);
   if (!status.waits_for.empty())
     return fmt::format(
-        "level {} waits for {}: start the newer shoald there, or remove who is gone for good",
+        "level {} waits for {}: start the newer shoald there, or remove nodes that will not return",
         status.next(), fmt::join(status.waits_for, ", "));
   if (status.held)
     return fmt::format("level {} is held back; `shoal upgrade finalize` lets it rise",
                        status.next());
   if (status.strangers)
-    return fmt::format("level {} waits until all who vote are members", status.next());
+    return fmt::format("level {} waits until all voters are registered as members", status.next());
   return fmt::format("every member knows level {}: it rises", status.next());
 }
 

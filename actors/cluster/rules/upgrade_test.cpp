@@ -58,7 +58,7 @@ TEST(Upgrade, reasons_to_keep_the_level) {
     const char* said;
   };
   constexpr const char* waits_end =
-      ": start the newer shoald there, or remove who is gone for good";
+      ": start the newer shoald there, or remove nodes that will not return";
   const Row rows[] = {
       {"n1:1 n2:1 n3:1", "level 1 is the newest that any member's program knows"},
       {"n1:0 n2:0", "level 1 is the newest that any member's program knows"},
@@ -114,7 +114,7 @@ TEST(Upgrade, a_voter_without_a_member_record_prevents_a_rise) {
   Cluster cluster("n1:2 n2:2");
   cluster.group.push_back(MemberId{9});
   EXPECT_FALSE(cluster.rises());
-  EXPECT_EQ(cluster.look(), "level 2 waits until all who vote are members");
+  EXPECT_EQ(cluster.look(), "level 2 waits until all voters are registered as members");
 }
 
 }  // namespace

@@ -484,7 +484,7 @@ rocksdb::Status open_or_create(const rocksdb::DBOptions& options, const std::str
 
 Result<std::unique_ptr<Engine>> read_rocks(const std::string& directory, Durability durability) {
   if (is_locked(directory))
-    return Status(Code::unavailable, directory + ": somebody holds its lock");
+    return Status(Code::unavailable, directory + ": another process holds its lock");
   const auto sizes = sizes_at(directory);
   auto options = db_options(durability, sizes);
   options.create_if_missing = options.create_missing_column_families = false;
