@@ -39,7 +39,7 @@ def compile_suite(folder, jobs):
     flags = ["-p", str(jobs)] if jobs else []
     for name, command in {
         "ginkgo": ["go", "build", *flags, "-o", folder / "ginkgo.part", GINKGO],
-        "e2e.test": ["go", "test", "-c", *flags, "-ldflags", linker_flags(kubernetes_version()),
+        "e2e.test": ["go", "test", "-c", "-vet=off", *flags, "-ldflags", linker_flags(kubernetes_version()),
                      "-o", folder / "e2e.test.part", SUITE],
     }.items():
         subprocess.run(command, cwd=HERE, env=environment, check=True)
