@@ -26,3 +26,4 @@ shoal_module(controller_table PURE
                    token_secret_controller
                    volume_protection
              TEST_LINKS controllers_testing)
+set_tests_properties(controller_table_test PROPERTIES TIMEOUT 2400 COST 150)
