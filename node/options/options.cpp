@@ -154,6 +154,21 @@ void add_api_flags(po::options_description& flags) {
       "same value");
 }
 
+void add_disk_flags(po::options_description& flags) {
+  auto text = [] { return po::value<std::string>(); };
+  flags.add_options()(
+      "disk-soft", text(),
+      "with less free space than this (2GiB, 5%) creating objects is refused (default: 1GiB, of a "
+      "small disk 15%)")("disk-critical", text(),
+                         "with less free space than this the node is not ready and does not lead "
+                         "(default: 128MiB, of a small disk 5%)")(
+      "log-kept", text(),
+      "size of the log that is kept for members which were away; those that need more are sent the "
+      "whole state (default: 512MiB, of a small disk 6%)")(
+      "disk-faults", po::bool_switch(),
+      "tests: inject the faults that DATA/log-fault and DATA/apply-fault describe");
+}
+
 po::options_description described() {
   po::options_description flags("Flags");
   auto text = [] { return po::value<std::string>(); };
@@ -202,20 +217,11 @@ po::options_description described() {
       "run without shoal-guard, the parent process that restarts shoald")(
       "feature-level-max", po::value<uint32_t>(),
       "highest feature level to support, for rehearsing an upgrade; see docs/operations.md")(
-      "disk-soft", text(),
-      "with less free space than this (2GiB, 5%) creating objects is refused (default: 1GiB, of a "
-      "small disk 15%)")("disk-critical", text(),
-                         "with less free space than this the node is not ready and does not lead "
-                         "(default: 128MiB, of a small disk 5%)")(
-      "log-kept", text(),
-      "size of the log that is kept for members which were away; those that need more are sent the "
-      "whole state (default: 512MiB, of a small disk 6%)")(
-      "disk-faults", po::bool_switch(),
-      "tests: inject the faults that DATA/log-fault and DATA/apply-fault describe")(
       "api-only", po::bool_switch(),
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),
                                                  "error, warn, info or debug (default: info)");
+  add_disk_flags(flags);
   add_container_flags(flags);
   add_token_flags(flags);
   add_front_proxy_flags(flags);
@@ -321,6 +327,7 @@ Status set_runtime(const po::variables_map& given, RuntimeChoice& runtime) {
 
 Status set_containers(const po::variables_map& given, RuntimeChoice runtime, ContainerOptions& o) {
   po::options_description flags;
+  add_disk_flags(flags);
   add_container_flags(flags);
   for (const auto& flag : flags.options())
     if (given.count(flag->long_name()) && runtime != RuntimeChoice::cri)
