@@ -32,7 +32,8 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             *ip,
                             *pods,
                             parse_ipv4(options.cluster_dns).value(),
-                            {options.listen_api.port, options.listen_peer.port}};
+                            {options.listen_api.port, options.listen_peer.port,
+                             options.listen_http.port, options.listen_https.port}};
 }
 
 network::Address listen_address(const Endpoint& endpoint) {

@@ -29,6 +29,13 @@ spec:
       - {path: /a/, pathType: Prefix, backend: {service: {name: short}}}
       - {path: /a/b, pathType: Prefix, backend: {service: {name: long}}}
       - {path: /a/b, pathType: Exact, backend: {service: {name: exact}}}
+---
+kind: Ingress
+metadata: {name: thief, namespace: other}
+spec:
+  rules:
+  - host: x.example.com
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: thief}}}]}
 )"),
             "");
   const auto routes = IngressRoutes::derive(stage.world().model().view());

@@ -39,6 +39,12 @@ class IngressReader {
 
  private:
   IngressRoutes::Host* own_host(const std::string& name) {
+    const auto wildcard = routes_.hosts.find(wildcard_of(name));
+    if (!routes_.hosts.contains(name) && wildcard != routes_.hosts.end() &&
+        wildcard->second.namespace_ != namespace_) {
+      problems_.push_back("The host " + name + " matches a wildcard of another namespace");
+      return nullptr;
+    }
     auto& host = routes_.hosts[name];
     if (host.namespace_.empty()) host.namespace_ = namespace_;
     if (name.empty() || host.namespace_ == namespace_) return &host;

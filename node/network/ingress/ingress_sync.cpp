@@ -55,6 +55,7 @@ class IngressSync final : public node::Sync {
     Revision secret;
     WallTime at;
     std::shared_ptr<const http::TlsContext> context;
+    std::string namespace_;
   };
 
   std::vector<Router::Port> ports_of(const std::string& id) const {
@@ -73,13 +74,15 @@ class IngressSync final : public node::Sync {
       if (!host.tls_secret) continue;
       const auto secret = view.get<core::Secret>(host.namespace_, *host.tls_secret);
       auto& loaded = loaded_[name];
+      if (loaded.namespace_ != host.namespace_) loaded = {};
       if (loaded.secret != secret.revision || std::chrono::abs(now - loaded.at) > reissue_after) {
         const auto context = load(name, secret.value.get());
         // A broken update of a Secret does not replace a certificate that works.
         loaded = {secret.revision, now,
                   context.ok() ? *context
                   : secret     ? loaded.context
-                               : nullptr};
+                               : nullptr,
+                  host.namespace_};
         if (!context.ok())
           node::log_event(node::Severity::error,
                           "event=ingress_certificate_failed host=" + node::quoted_text(name) +

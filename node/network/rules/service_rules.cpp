@@ -27,7 +27,7 @@ Items fixed_items(const LocalNode& node) {
               {fmt::format("ip saddr != {} meta mark set meta mark | {}", pods, masquerade_bit)});
   std::vector<std::string> rules;
   for (const auto port : node.own_ports)
-    rules.push_back(fmt::format("ip daddr @nodes tcp dport {} return", port));
+    if (port != 0) rules.push_back(fmt::format("ip daddr @nodes tcp dport {} return", port));
   rules.insert(rules.end(),
                {fmt::format("ip daddr {} {} drop", print_ipv4(node.dns_ip), remote),
                 fmt::format("{} vmap @firewalls", destination),
