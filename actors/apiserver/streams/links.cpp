@@ -117,6 +117,7 @@ std::string Links::rewrite_page(std::string_view html) const {
     const auto offset = static_cast<size_t>(link.data() - lower.data());
     out += html.substr(copied, offset - copied);
     out += rewrite_url(html.substr(offset, link.size()));
+    if (out.size() > 2 * rewritten_page_bytes_max) return std::string(html);
     copied = offset + link.size();
   }
   return out.append(html.substr(copied));

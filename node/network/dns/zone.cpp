@@ -9,6 +9,7 @@ namespace {
 const std::string domain = "cluster.local";
 const std::string server_name = "ns.dns." + domain;
 constexpr size_t aliases_max = 8, name_servers_max = 3;
+constexpr size_t service_records_max = 100'000;  // further SRV records are omitted
 
 std::string reversed(const std::string& name) {
   return {name.rbegin(), name.rend()};
@@ -32,6 +33,7 @@ void add_host(const std::string& name, uint32_t ip, std::set<Record>& out) {
 
 void add_port(const std::string& service, const network::Slice::Port& port, const std::string& host,
               std::set<Record>& out) {
+  if (out.size() >= service_records_max) return;
   const auto value = encode_16(0) + encode_16(100) + encode_16(port.number) + encode_name(host);
   out.insert({service, Type::srv, value});
   if (!port.name.empty())

@@ -6,6 +6,7 @@ namespace shoal::network {
 namespace {
 
 constexpr size_t attempts_max = 3;
+constexpr size_t forwarded_bytes_max = 128 << 20;
 constexpr Duration connect_timeout = std::chrono::milliseconds(1500);  // allows for one lost SYN
 
 void refuse(http::Exchange& client, int status, const std::string& why) {
@@ -93,6 +94,11 @@ void Router::handle(const http::Request& request, bool secure,
   if (!endpoints) return refuse(*client, 404, "No Ingress has this host and path");
   if (endpoints->empty())
     return refuse(*client, 503, "The Service has no ready endpoints for this port");
+  if (const size_t size = request.body.size()) {
+    const bool full = (*body_bytes_ += size) > forwarded_bytes_max;
+    client->on_close([bytes = body_bytes_, size] { *bytes -= size; });
+    if (full) return refuse(*client, 503, "Too many requests");
+  }
   // An endpoint that gave no answer may still have carried out the request.
   if (request.method != "GET" && request.method != "HEAD") endpoints->resize(1);
   forward(backend_request(request, secure), std::move(*endpoints), std::move(client));

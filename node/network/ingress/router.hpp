@@ -1,6 +1,7 @@
 #pragma once
 // Router forwards the requests of Ingresses to endpoints, in turn. Thread safe.
 
+#include <atomic>
 #include <mutex>
 
 #include "actors/apiserver/http/tls_channel.hpp"
@@ -40,6 +41,8 @@ class Router {
                std::shared_ptr<http::Exchange> client);
 
   const uint16_t https_port_;
+  // The size of the bodies of unfinished requests. A request may outlive the router.
+  const std::shared_ptr<std::atomic<size_t>> body_bytes_ = std::make_shared<std::atomic<size_t>>();
   std::mutex mutex_;
   std::shared_ptr<const controllers::IngressRoutes> routes_;
   Certificates certificates_;

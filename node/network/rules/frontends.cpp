@@ -6,6 +6,17 @@ namespace shoal::network {
 namespace {
 
 constexpr int32_t default_affinity_s = 3 * 60 * 60;
+// Each port, address and endpoint of a Service multiplies its rules.
+constexpr size_t combinations_max = 200'000;
+
+size_t combinations_of(const IndexedService& entry) {
+  const auto& spec = entry.service->spec;
+  size_t targets = 1 + spec.loadBalancerSourceRanges.size();
+  for (const auto& [key, slice] : entry.slices) targets += slice.endpoints.size();
+  const size_t addresses =
+      2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
+  return spec.ports.size() * addresses * targets;
+}
 
 // The endpoints of one port of a Service.
 class Candidates {
@@ -95,7 +106,7 @@ std::vector<Address> backends_of(const IndexedService& entry, const core::Servic
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
-  if (!cluster_ip ||
+  if (!cluster_ip || combinations_of(entry) > combinations_max ||
       entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name"))
     return {};
   std::vector<Frontend> out;

@@ -38,6 +38,18 @@ TEST_F(NetworkRules, enforce_network_policies) {
   check("testdata/network_policies.txt");
 }
 
+TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
+  std::string ports = "{port: 1}", ips = "192.0.2.1";
+  for (int i = 2; i <= 500; ++i) {
+    ports += ", {port: " + std::to_string(i) + "}";
+    ips += ", " + print_ipv4(0x0b000000 + i);
+  }
+  ASSERT_EQ(stage_.run("given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, " +
+                       ("ports: [" + ports + "], externalIPs: [" + ips + "]}")),
+            "");
+  EXPECT_EQ(script().size(), 0u);
+}
+
 TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
   stage_.run(
       "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: "

@@ -11,6 +11,9 @@
 namespace shoal::network {
 namespace {
 
+// Further rules of a policy are omitted, so that it allows less traffic, never more.
+constexpr size_t policy_rules_max = 1000, policy_bytes_max = 4 << 20;
+
 using Peers = std::vector<networking::NetworkPolicyPeer>;
 using Ports = std::vector<networking::NetworkPolicyPort>;
 using PodsByIp = std::map<uint32_t, std::shared_ptr<const core::Pod>>;
@@ -162,17 +165,20 @@ class PolicyItems {
     std::string chain = direction.name + "-policy-";
     for (const unsigned char c : policy.metadata.uid) chain += std::isalnum(c) ? char(c) : '-';
     std::vector<std::string> rules;
-    size_t number = 0;
+    size_t number = 0, bytes = 0;
     auto add = [&](const Peers& peers, const Ports& ports) {
+      if (number >= policy_rules_max || bytes > policy_bytes_max) return;
       const auto pods = peer_pods(policy.metadata.namespace_, peers);
       const bool any =
           peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
-      const auto verdict = add_ports(chain + "-ports-" + std::to_string(number++), ports, [&] {
-        return &direction == &ingress ? selected : any ? pods_in("") : pods;
-      });
+      const auto verdict =
+          add_ports(chain + "-ports-" + std::to_string(number++), ports, bytes, [&] {
+            return &direction == &ingress ? selected : any ? pods_in("") : pods;
+          });
       if (peers.empty()) rules.push_back(verdict);
       std::string list;
       for (const auto& [ip, pod] : pods) append(list, print_ipv4(ip));
+      bytes += list.size();
       if (!list.empty()) rules.push_back(direction.peer + " { " + list + " } " + verdict);
       for (const auto& peer : peers)
         if (auto match = peer.ipBlock ? match_block(*peer.ipBlock, direction.peer) : std::nullopt)
@@ -186,13 +192,16 @@ class PolicyItems {
     return chain;
   }
 
-  // Returns a verdict that accepts packets to these ports.
-  std::string add_ports(const std::string& chain, const Ports& ports,
+  // Returns a verdict that accepts packets to these ports. Adds the size of its rules to `bytes`.
+  std::string add_ports(const std::string& chain, const Ports& ports, size_t& bytes,
                         const std::function<PodsByIp()>& servers) {
     if (ports.empty()) return "accept";
     std::vector<std::string> rules;
-    for (const auto& port : ports)
-      if (const auto match = match_port(port, servers)) rules.push_back(*match + "accept");
+    for (const auto& port : ports) {
+      if (bytes > policy_bytes_max) break;
+      if (const auto match = match_port(port, servers))
+        bytes += rules.emplace_back(*match + "accept").size();
+    }
     items_.chain(chain, std::move(rules));
     return "jump " + chain;
   }
