@@ -327,7 +327,6 @@ Status set_runtime(const po::variables_map& given, RuntimeChoice& runtime) {
 
 Status set_containers(const po::variables_map& given, RuntimeChoice runtime, ContainerOptions& o) {
   po::options_description flags;
-  add_disk_flags(flags);
   add_container_flags(flags);
   for (const auto& flag : flags.options())
     if (given.count(flag->long_name()) && runtime != RuntimeChoice::cri)
