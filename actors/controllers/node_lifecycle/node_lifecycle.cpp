@@ -5,6 +5,7 @@
 #include "actors/controllers/lease_expiry.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
+#include "actors/controllers/ownership.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -48,11 +49,21 @@ struct Look {
     if (!plan.look_again || wait < *plan.look_again) plan.look_again = wait;
   }
 
+  // Whether the pod's object may be removed although its node has not confirmed that it stopped.
+  bool may_force(const core::Pod& pod) const {
+    if (readiness != Readiness::lost) return false;
+    const auto* owner = controller_of(pod.metadata);
+    if (!owner || owner->kind != "StatefulSet" || core::is_lease_bound(pod)) return true;
+    return std::any_of(taints.begin(), taints.end(), [](const core::Taint& taint) {
+      return taint.key == "node.kubernetes.io/out-of-service";
+    });
+  }
+
   // Returns when the pod must be deleted, or, on a lost node, when its object must be removed.
   std::optional<WallTime> leaves_at(const core::Pod& pod) const {
     bool going = !pod.metadata.deletionTimestamp.is_zero();
     if (!going) return must_leave_at(pod.spec.tolerations, timed);
-    if (readiness != Readiness::lost) return {};
+    if (!may_force(pod)) return {};
     const auto grace = pod.metadata.deletionGracePeriodSeconds.value_or(0);
     if (grace == 0) return {};
     const auto asked = wall_of(pod.metadata.deletionTimestamp) - std::chrono::seconds(grace);
@@ -61,7 +72,7 @@ struct Look {
 
   void evict(const core::Pod& pod) {
     auto operation = objects::remove_of(pod);
-    if (readiness == Readiness::lost) operation.grace_s = 0;
+    if (may_force(pod)) operation.grace_s = 0;
     plan.units.push_back(objects::unit_of(
         std::move(operation), "evict " + pod.metadata.name + " from " + node.metadata.name));
   }

@@ -8,6 +8,8 @@
 //   is deleted at once, because the node's reports are refused anyway; its controller can then
 //   replace it.
 // - A lease-bound pod on a dead node is deleted only after its lease has expired.
+// - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
+//   returns or gets the taint node.kubernetes.io/out-of-service.
 //
 // Pods of deleted nodes are handled by pod_garbage. Pure.
 
