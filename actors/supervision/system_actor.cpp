@@ -241,8 +241,12 @@ std::shared_ptr<CellHandle> RealSystem::spawn(const ActorSpec& spec, const std::
   world.running_page = options_.running_page;
   world.on_crash = &options_.on_crash;
   world.alive = &alive_;
-  const bool dedicated = dedicated_ && path == options_.dedicated_path;
-  return spawn_cell(dedicated ? dedicated_->system : *caf_, std::move(world));
+  if (!dedicated_ || path != options_.dedicated_path) return spawn_cell(*caf_, std::move(world));
+  auto cell = spawn_cell(dedicated_->system, std::move(world));
+  // Spawning leaves a reference to the system's logger in the calling thread. The destructor of the
+  // dedicated system would wait for that reference forever.
+  CAF_SET_LOGGER_SYS(caf_.get());
+  return cell;
 }
 
 void RealSystem::supervisor_started(const std::string& path) {

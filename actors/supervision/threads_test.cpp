@@ -67,6 +67,16 @@ TEST(Threads, a_dedicated_actor_answers_while_all_other_threads_are_busy) {
   released.set_value();
 }
 
+TEST(Threads, a_system_ends_if_its_dedicated_actor_was_started_last) {
+  auto urgent = make_ref<EchoActor>();
+  auto options = real();
+  options.dedicated_path = "n1/urgent";
+  auto system = System::create(options);
+  system->run({}, {worker<EchoActor>("urgent", urgent)});
+  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
+  system.reset();  // must not hang
+}
+
 TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again) {
   auto echo = make_ref<EchoActor>();
   auto system = System::create(real());
