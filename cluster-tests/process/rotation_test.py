@@ -17,7 +17,10 @@ SECRETS = "/api/v1/namespaces/default/secrets"
 
 class RotationTest(group.Group):
     def rotate(self, at, *words):
-        done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
+        def attempt():  # a node that has just started refuses until it has published its key
+            done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
+            return "has published its public key yet" not in done.stderr and done
+        done = group.await_true("a node has published its key", attempt)
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
