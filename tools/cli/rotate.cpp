@@ -102,9 +102,9 @@ Command rotate_command() {
           {cluster_name_option(),
            output_option(),
            {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"},
-           {"data-dir", "DIR", "ask the node whose data this is"},
+           {"data-dir", "DIR", "data directory of the node to ask"},
            {"node", "N", "its name"},
-           {"at", "HOST:PORT", "where it listens for peers"}},
+           {"at", "HOST:PORT", "peer address of the node"}},
           run_rotate};
 }
 
