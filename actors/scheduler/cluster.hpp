@@ -26,7 +26,7 @@ struct PlacedPod {
   PodCount count() const { return {1, leaving ? 0 : 1}; }
 };
 
-// What preemption needs to know about a PodDisruptionBudget.
+// The parts of a PodDisruptionBudget that preemption uses.
 struct Budget {
   schema::LabelSelector pods;
   int32_t disruptions_allowed = 0;

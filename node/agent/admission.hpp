@@ -27,7 +27,7 @@ class Admission {
  private:
   std::optional<Rejection> check(const core::Pod& pod, const scheduler::PodClass& cls) const;
 
-  // What an admitted pod occupies.
+  // The resources of an admitted pod.
   struct Taken {
     Uid uid;
     scheduler::Resources requests;

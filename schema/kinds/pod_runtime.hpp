@@ -1,5 +1,5 @@
 #pragma once
-// What runs the pods of a node. It determines which fields of a pod take effect (pod_fields.hpp).
+// The runtime of a node. It determines which fields of a pod take effect (pod_fields.hpp).
 
 namespace shoal {
 

@@ -44,7 +44,7 @@ class Exchange {
   // Call this before an upgrade. Afterwards, `callback` gets the bytes of the client, in order and
   // one call at a time. It must not block. An exchange that cannot be upgraded has no input.
   virtual void on_input(std::function<void(std::string_view)> /*callback*/) {}
-  // While input is held, nothing more is read from the client. What was read is still delivered.
+  // While input is held, nothing more is read from the client. Earlier input is still delivered.
   virtual void hold_input(bool /*held*/) {}
 };
 

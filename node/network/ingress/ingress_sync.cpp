@@ -123,7 +123,7 @@ class IngressSync final : public node::Sync {
 
   const IngressSetup setup_;
   ServiceIndex index_;
-  // What the router has: the routes, and the last change of any Secret.
+  // The router's inputs: the routes, and the last change of any Secret.
   std::pair<std::shared_ptr<const IngressRoutes>, Revision> installed_;
   std::map<std::string, Loaded> loaded_;
   Router router_;

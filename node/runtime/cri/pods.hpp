@@ -44,7 +44,7 @@ class Pods {
   static std::string own_id(const std::string& id) { return id.substr(id.rfind('/') + 1); }
 
  private:
-  // What list() found last time, by id. It saves one call for each sandbox and container.
+  // The last result of list(), by id. It saves one call for each sandbox and container.
   struct Listed {
     std::map<std::string, std::string> addresses;
     std::map<std::pair<std::string, State>, ContainerStatus> containers;

@@ -9,7 +9,7 @@
 
 namespace shoal::aggregator {
 
-// What a server has reported about one API version.
+// A server's report about one API version.
 struct Discovered {
   json::Array resources;     // in the form of apidiscovery.k8s.io/v2
   bool has_openapi = false;  // it serves /openapi/v3/apis/GROUP/VERSION
