@@ -15,7 +15,7 @@ REMAINS = """
 ctr -n k8s.io containers ls -q
 ls /run/netns {data}/pods | grep -v ':$'
 grep -E '{data}/|/run/containerd/|/run/netns/cni' /proc/mounts
-find /sys/fs/cgroup -path '*/{cgroup}/pods/*' -type d -prune
+find /sys/fs/cgroup -path '*/{cgroup}/pods/*' -type d ! -name burstable ! -name besteffort ! -name lease-bound -prune
 ls {data}/pod-addresses/shoal | grep '^[0-9]'
 ip -o link | grep ': veth'
 iptables -t nat -S | grep CNI-DN-

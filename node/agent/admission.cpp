@@ -105,6 +105,7 @@ std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
 
 Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) const {
   if (!node_.present) return {};
+  if (auto no = refusal_under(pressures_, pod)) return no;
   if (auto no = check_resources(cls.requests, node_)) return no;
   if (auto no = refused_by("NodeAffinity", scheduler::node_affinity(cls, node_))) return no;
   if (auto no = refused_by("NodePorts", scheduler::node_ports(cls, node_))) return no;

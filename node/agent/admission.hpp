@@ -8,6 +8,7 @@
 #include <string>
 
 #include "actors/scheduler/node_state.hpp"
+#include "node/agent/eviction/victims.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -16,6 +17,7 @@ namespace shoal::agent {
 class Admission {
  public:
   void see_node(const core::Node& node);
+  void see_pressures(Pressures pressures) { pressures_ = std::move(pressures); }
   // The pod as it is now; `runs`: the runtime holds it already. A pod that was admitted, or that
   // has started before, keeps its place until it has finished; any other is held against what those
   // leave free.
@@ -36,6 +38,7 @@ class Admission {
   void count(const Taken& taken, int32_t sign);
 
   scheduler::NodeState node_;
+  Pressures pressures_;
   std::map<std::string, Taken> taken_;  // by id
 };
 

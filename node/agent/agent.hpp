@@ -5,6 +5,7 @@
 //
 //   <node>/agent                    AgentActor: finds this node's pods, writes their status
 //   <node>/registrar                RegistrarActor: maintains the Node object and its Lease
+//   <node>/resources                ResourcesActor: measures a real node, and evicts pods
 //   <node>/pods/<namespace>/<name>  PodActor: manages the containers, probes and volumes of a pod
 //
 // Those of a simulated node are below <host>/simulated/<node>/. Killing any of them does not affect
@@ -59,7 +60,7 @@ struct NodeFacts {
   api::Quantity ephemeral_storage = api::Quantity::bytes(0);
   int64_t pods = 110;
   // Reserved for the system. Allocatable resources are the capacity minus these.
-  api::Quantity reserved_cpu, reserved_memory;
+  api::Quantity reserved_cpu, reserved_memory, reserved_storage;
   uint32_t user = 0;  // whom containers run as that name nobody
   std::string machine_id, system_uuid, boot_id, kernel_version, os_image;
   std::string architecture = "amd64";                       // as named by Go
@@ -88,6 +89,7 @@ Prober make_prober(size_t threads = 4);
 // have no network.
 Prober always_answering();
 
+struct Machine;
 struct PodMeasures;
 
 struct AgentSetup {
@@ -120,12 +122,15 @@ struct AgentSetup {
   // Runs file operations for volumes. Null: no volumes are written, and mounts have no source
   // (simulated runtime).
   std::shared_ptr<Executor> files;
+  // Null for simulated nodes, which are never under pressure. With it come two more executors:
+  // counting files can take minutes, and must delay neither volumes nor quick measurements.
+  std::shared_ptr<const Machine> machine;
+  std::shared_ptr<Executor> measuring, counting_files;
 
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.
   std::string pods_dir;
-  std::string cgroup_parent;        // "/shoal/n1/pods"; empty: no cgroups
-  std::string lease_cgroup_parent;  // replaces cgroup_parent for lease-bound pods
+  std::string cgroup_parent;  // "/shoal/n1/pods"; empty: no cgroups
   // Whether processes of this lease-bound pod may start. `unavailable` means that it has no lease
   // now; other errors are for the user. Any thread. Null: there are no processes to fence.
   std::function<Status(const Uid&)> check_lease;

@@ -210,6 +210,7 @@ void AgentActor::relist() {
 
 void AgentActor::bring_pods(const objects::View& view) {
   see_own_node(view);
+  if (const auto report = parts_->resources->report()) admission_.see_pressures(report->pressures);
   std::set<std::string> here;
   std::vector<objects::Typed<core::Pod>> changed;
   const std::string prefix = objects::prefix_of(pods(), "");
@@ -360,13 +361,15 @@ void AgentActor::on(const std::shared_ptr<const PodGone>& m) {
   auto entry = parts_->table->find(m->id);
   if (!entry || entry->uid != m->uid) return;
   if (!stopping_.insert(m->id).second) return;
-  auto reply = reply_here<Done>(runtime_timeout, [this, id = m->id](const Result<Done>&) {
-    stopping_.erase(id);
-    admission_.forget(id);  // the pod's actor may have noticed the deletion first
-    parts_->table->erase(id);
-    seen_.erase(id);
-    look_soon();
-  });
+  auto reply =
+      reply_here<Done>(runtime_timeout, [this, id = m->id, uid = m->uid](const Result<Done>&) {
+        stopping_.erase(id);
+        admission_.forget(id);  // the pod's actor may have noticed the deletion first
+        parts_->table->erase(id);
+        parts_->resources->forget(uid);
+        seen_.erase(id);
+        look_soon();
+      });
   parts_->pods.send_unbounded(StopChild{m->id, reply});
 }
 

@@ -2,6 +2,7 @@
 
 #include "node/agent/agent_actor.hpp"
 #include "node/agent/registrar_actor.hpp"
+#include "node/agent/resources_actor.hpp"
 #include "node/runtime/simulated/simulated_runtime.hpp"
 
 namespace shoal::agent {
@@ -33,6 +34,8 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   // If a pod crashes its actor repeatedly, only that actor is degraded.
   children.push_back(
       supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, parts->pods));
+  if (parts->setup->machine)
+    children.push_back(worker<ResourcesActor>("resources", make_ref<ResourcesActor>(), shared));
   children.push_back(worker<RegistrarActor>("registrar", parts->registrar, shared));
   children.push_back(worker<AgentActor>("agent", agent, shared));
   return children;
@@ -58,7 +61,8 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->files = nullptr;
   setup->pods_dir = "/nonexistent/" + setup->node;
   setup->cgroup_parent.clear();
-  setup->lease_cgroup_parent.clear();
+  setup->machine = nullptr;
+  setup->facts.reserved_cpu = setup->facts.reserved_memory = setup->facts.reserved_storage = {};
   setup->check_lease = nullptr;
   setup->pod_cidr = std::move(pod_cidr);
   setup->publish_pod_cidr = true;

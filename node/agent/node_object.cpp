@@ -8,6 +8,27 @@
 namespace shoal::agent {
 namespace {
 
+using namespace std::string_literals;
+
+struct PressureCondition {
+  const char* type;
+  std::pair<const char*, const char*> yes, no;  // the ends of the reason and of the message
+};
+constexpr PressureCondition pressure_conditions[] = {
+    {"MemoryPressure",
+     {"InsufficientMemory", "insufficient memory available"},
+     {"SufficientMemory", "sufficient memory available"}},
+    {"DiskPressure", {"DiskPressure", "disk pressure"}, {"NoDiskPressure", "no disk pressure"}},
+    {"PIDPressure",
+     {"InsufficientPID", "insufficient PID available"},
+     {"SufficientPID", "sufficient PID available"}}};
+
+bool has_condition(const core::NodeStatus& status, std::string_view type) {
+  return std::ranges::any_of(status.conditions, [&](const auto& each) {
+    return each.type == type && each.status == "True";
+  });
+}
+
 api::Time time_of(WallTime t) {
   return api::Time::from_unix_ns(to_unix_ns(t));
 }
@@ -54,6 +75,7 @@ void set_resources(const NodeFacts& facts, core::NodeStatus& status) {
   status.allocatable = status.capacity;
   status.allocatable["cpu"] -= facts.reserved_cpu;
   status.allocatable["memory"] -= facts.reserved_memory;
+  status.allocatable["ephemeral-storage"] -= facts.reserved_storage;
 }
 
 core::Node new_node(const AgentSetup& setup) {
@@ -89,16 +111,17 @@ bool correct_labels(const AgentSetup& setup, core::Node& node) {
 }
 
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,
-                             const core::NodeStatus& stored, bool ready, WallTime now) {
+                             const core::NodeStatus& stored, const NodeReport& report, bool ready,
+                             WallTime now) {
   const auto& facts = setup.facts;
   core::NodeStatus status = stored;
   set_resources(facts, status);
-  set_condition(status, "MemoryPressure", false, "KubeletHasSufficientMemory",
-                "kubelet has sufficient memory available", now);
-  set_condition(status, "DiskPressure", false, "KubeletHasNoDiskPressure",
-                "kubelet has no disk pressure", now);
-  set_condition(status, "PIDPressure", false, "KubeletHasSufficientPID",
-                "kubelet has sufficient PID available", now);
+  for (const auto& [type, yes, no] : pressure_conditions) {
+    const bool holds = report.pressures.contains(type);
+    const auto& [reason, message] = holds ? yes : no;
+    set_condition(status, type, holds, "KubeletHas"s + reason, "kubelet has "s + message, now);
+  }
+  status.images = report.images;
   const auto problem =
       runtime.problem.empty() ? "the node's runtime is being adopted" : runtime.problem;
   set_condition(status, "Ready", ready, ready ? "KubeletReady" : "KubeletNotReady",
@@ -117,6 +140,38 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
   info.operatingSystem = "linux";
   info.architecture = facts.architecture;
   return status;
+}
+
+NodeReport report_in(const core::NodeStatus& status) {
+  NodeReport report{.images = status.images};
+  for (const auto& each : pressure_conditions)
+    if (has_condition(status, each.type)) report.pressures.insert(each.type);
+  return report;
+}
+
+std::vector<core::ContainerImage> node_images(runtime::ImageList list) {
+  constexpr size_t images_max = 50, names_max = 5;
+  std::ranges::sort(list.images, [](const auto& a, const auto& b) {
+    return std::tie(b.bytes, a.names) < std::tie(a.bytes, b.names);
+  });
+  std::vector<core::ContainerImage> images;
+  for (auto& [names, bytes] : list.images) {
+    if (names.empty() || images.size() == images_max) continue;
+    names.resize(std::min(names.size(), names_max));
+    images.push_back({std::move(names), int64_t(bytes)});
+  }
+  return images;
+}
+
+std::vector<std::string> node_events(const core::NodeStatus& before,
+                                     const core::NodeStatus& after) {
+  std::vector<std::string> reasons;
+  for (const auto& [type, yes, no] : pressure_conditions)
+    if (const bool holds = has_condition(after, type); holds != has_condition(before, type))
+      reasons.push_back("NodeHas"s + (holds ? yes : no).first);
+  if (has_condition(after, "Ready") && !has_condition(before, "Ready"))
+    reasons.push_back("NodeReady");
+  return reasons;
 }
 
 coordination::Lease node_lease(const AgentSetup& setup, const coordination::Lease* stored,

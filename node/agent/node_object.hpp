@@ -2,6 +2,7 @@
 // Computes the Node object and the Lease of this node. Pure.
 
 #include "node/agent/agent.hpp"
+#include "node/agent/resource_state.hpp"
 #include "schema/kinds/coordination.hpp"
 #include "schema/kinds/node.hpp"
 
@@ -20,7 +21,13 @@ bool correct_labels(const AgentSetup& setup, core::Node& node);
 void set_resources(const NodeFacts& facts, core::NodeStatus& status);
 // Returns the new status. It is equal to `stored` if nothing has to be written.
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,
-                             const core::NodeStatus& stored, bool ready, WallTime now);
+                             const core::NodeStatus& stored, const NodeReport& report, bool ready,
+                             WallTime now);
+NodeReport report_in(const core::NodeStatus& status);
+// Returns the 50 largest images with up to 5 names each, in a stable order.
+std::vector<core::ContainerImage> node_images(runtime::ImageList list);
+// Returns the reasons of the Events for a change of the conditions.
+std::vector<std::string> node_events(const core::NodeStatus& before, const core::NodeStatus& after);
 coordination::Lease node_lease(const AgentSetup& setup, const coordination::Lease* stored,
                                const Uid& node_uid, WallTime now);
 

@@ -10,6 +10,7 @@
 #include "node/agent/address_pool.hpp"
 #include "node/agent/agent.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
+#include "node/agent/resource_state.hpp"
 
 namespace shoal::agent {
 
@@ -47,7 +48,7 @@ struct PodGone {
 struct AgentReady {  // containers that should not run here were killed, with this epoch
   NodeEpoch epoch;
 };
-struct NodeChanged {};  // the Node object has changed
+struct NodeChanged {};  // the Node object or the NodeReport has changed
 using RegistrarMail = std::variant<AgentReady, NodeChanged>;
 using RegistrarRef = Ref<RegistrarMail>;
 
@@ -127,6 +128,7 @@ struct NodeParts {
   SupervisorRef pods = make_supervisor_ref();
   std::shared_ptr<PodTable> table;
   std::shared_ptr<HostPorts> host_ports = std::make_shared<HostPorts>();
+  std::shared_ptr<ResourceState> resources = std::make_shared<ResourceState>();
   std::string runtime_name;
   bool runs_images = false;  // runtime::Capabilities::images
 };

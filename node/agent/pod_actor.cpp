@@ -76,6 +76,7 @@ void PodActor::on(const PodShown& m) {
   for (const auto& each : memory_.containers) busy = busy || each.starting;
   // The runtime's list may be older than its last answer. If so, ignore it.
   if (!known_ || busy || last_act_ >= m.asked) return;
+  sandbox_limits_.reset();  // systemd resets them when it reloads its configuration
   if (m.shown)
     shown_ = *m.shown;
   else
@@ -114,7 +115,8 @@ Places PodActor::places() const {
           .cluster_domain = setup().cluster_domain,
           .node_user = setup().facts.user,
           .cluster_dns = setup().cluster_dns,
-          .node_resolver = setup().node_resolver};
+          .node_resolver = setup().node_resolver,
+          .node_memory_bytes = setup().facts.memory.value()};
 }
 
 Sources PodActor::sources(const objects::View& view) const {
@@ -139,7 +141,7 @@ Sources PodActor::sources(const objects::View& view) const {
   s.pod_ip = shown_ ? shown_->ip : "";
   s.node_cpu = facts.cpu - facts.reserved_cpu;
   s.node_memory = facts.memory - facts.reserved_memory;
-  s.node_storage = facts.ephemeral_storage;
+  s.node_storage = facts.ephemeral_storage - facts.reserved_storage;
   return s;
 }
 
@@ -169,13 +171,13 @@ void PodActor::look() {
   }
   if (pod) note_ephemeral(memory_, *pod);
   refresh(memory_, shown(), context().wall(), context().now());
+  if (pod) keep_resources(pod);
   config_errors_.clear();
   volumes_error_.clear();
   if (pod) write_volumes(*pod, view);
   PodActions actions = decide(input(pod.value.get()));
   carry_out(actions, pod.value.get(), view);
   keep_host_ports(pod.value.get());
-  if (pod) measure_volumes(*pod);
   if (pod) report(input(pod.value.get()), *pod);
   Duration again = actions.look_again.value_or(Duration::max());
   if (!config_errors_.empty() || !volumes_error_.empty()) again = std::min<Duration>(again, 5s);
@@ -193,7 +195,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
     return;
   }
   bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
-  if (volumes_ == Volumes::writing || ended) return;
+  if (volumes_ == Volumes::writing || ended || memory_.eviction) return;
   if (const auto left = tokens_.until_renewal(context().wall())) {
     if (*left > Duration::zero()) look_in(*left);
     if (*left == Duration::zero()) volumes_stale_ = true;
@@ -250,31 +252,6 @@ void PodActor::keep_host_ports(const core::Pod* pod) {
   look_in(5s);
 }
 
-void PodActor::measure_volumes(const core::Pod& pod) {
-  const auto& volumes = pod.spec.volumes;
-  bool limited = std::any_of(volumes.begin(), volumes.end(), [](const core::Volume& volume) {
-    return volume.emptyDir && volume.emptyDir->sizeLimit;
-  });
-  if (!limited || !setup().files || !shown_ || memory_.eviction || measuring_) return;
-  MonoTime due = measured_ == MonoTime() ? context().now() : measured_ + measure_gap;
-  if (due > context().now()) return look_in(due - context().now());
-  measuring_ = true;
-  auto done = here<std::optional<Rejection>>(
-      [this](const std::optional<Rejection>& overfull) {
-        measuring_ = false;
-        measured_ = context().now();
-        memory_.eviction = overfull;
-        if (overfull) record_event(true, "Evicted", overfull->message);
-        look();
-      },
-      "measured");
-  setup().files->post(
-      [done, spec = pod.spec, folder = pod_folder(setup().pods_dir, name_->uid) + "/volumes/"] {
-        done(overfull_volume(
-            spec, [&](const std::string& volume) { return bytes_below(folder + volume); }));
-      });
-}
-
 void PodActor::report(const PodInput& in, const core::Pod& pod) {
   if (reporting_) return;
   core::PodStatus status = status_of(in);
@@ -302,6 +279,7 @@ void PodActor::send_report(bool remove, core::PodStatus status, std::string base
   report->reply = reply_here<Done>(report_timeout, [this](Result<Done> result) {
     reporting_ = false;
     report_after_ = context().now() + status_write_gap;
+    memory_.report_failed = !result.ok() && result.status().code() != Code::conflict;
     if (result.ok()) return look();
     // The write failed because the object has changed or there is no leader. The next check uses
     // the current state.

@@ -55,7 +55,6 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   Result<std::string> token(const core::Pod& pod, const objects::View& view,
                             const core::ServiceAccountTokenProjection& wanted);
   void keep_host_ports(const core::Pod* pod);
-  void measure_volumes(const core::Pod& pod);
   void happened();  // the runtime has completed an operation
 
   // pod_work_actor.cpp: carrying out actions
@@ -89,6 +88,11 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void record_problem(const char* reason, const std::string& message, const std::string& field = {},
                       bool warning = true);
   void report_problems(const core::Pod& pod, const core::PodStatus& status);
+
+  // pod_resources_actor.cpp
+  void keep_resources(const PodPtr& pod);
+  void limit_sandbox(const core::Pod& pod);
+  void check_storage(const PodPtr& pod);
 
   // pod_probes_actor.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
@@ -127,6 +131,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::vector<std::pair<std::string, std::string>> config_errors_;
   enum class Volumes : uint8_t { missing, writing, ready } volumes_ = Volumes::missing;
   bool volumes_stale_ = false;
+  std::optional<runtime::Resources> sandbox_limits_;  // as last sent to the runtime
+  bool released_ = false;                             // the storage of the ended pod
   bool measuring_ = false;
   MonoTime measured_{};
   std::string volumes_error_;

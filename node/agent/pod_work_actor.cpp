@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
@@ -62,7 +63,6 @@ void PodActor::run_sandbox(const core::Pod& pod) {
   memory_.sandbox_starting = true;
   Places where = places();
   if (!parts_->runs_images) where.pod_ip = parts_->table->claim_address(name_->uid);
-  if (core::is_lease_bound(pod)) where.cgroup_parent = setup().lease_cgroup_parent;
   auto answer = here<Result<std::string>>(
       [this](const Result<std::string>& address) {
         if (!address.ok()) return sandbox_failed(address.status());
@@ -136,8 +136,11 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
     config_errors_.emplace_back(start.name, spec.status().message());
     return;
   }
-  if (const auto before = before_resize(pod); before && !input(&pod).allocation.covers(pod))
-    spec->resources = resources_of(pod, *find_container(*before, start.name));
+  if (const auto before = before_resize(pod); before && !input(&pod).allocation.covers(pod)) {
+    const core::Container& admitted = *find_container(*before, start.name);
+    spec->resources = resources_of(admitted);
+    spec->resources.oom_score_adj = oom_score_of(*before, admitted, setup().facts.memory.value());
+  }
   memory->starting = true;
   send_start(std::move(*spec), *container, field_of(pod, start.name));
 }
@@ -245,7 +248,7 @@ void PodActor::send_stop(const runtime::ContainerKey& key, Duration grace) {
 
 void PodActor::resize_container(const StartContainer& resize, const core::Pod& pod) {
   find_memory(memory_, resize.name)->resizing = true;
-  const runtime::Resources resources = resources_of(pod, *find_container(pod, resize.name));
+  const runtime::Resources resources = resources_of(*find_container(pod, resize.name));
   auto resized = [this, resize, resources](const Status& status) {
     find_memory(memory_, resize.name)->resize_error = status.message();
     if (status.ok() && shown_)

@@ -97,13 +97,18 @@ void RegistrarActor::look() {
   // happened yet, and the stored condition is kept. It is not Ready if the node was declared dead.
   const auto runtime = setup().runtime->capabilities();
   bool ready = runtime.problem.empty() && (ready_ ? ready_ == epoch : is_ready(*stored));
-  next.status = node_status(setup(), runtime, stored->status, ready, context().wall());
-  const bool turns_ready = ready && !is_ready(*stored);
-  auto told = [this, after, turns_ready, uid = stored->metadata.uid](bool written) {
-    if (written && turns_ready && setup().record_event)
-      setup().record_event(
-          "", setup().node, uid,
-          {false, "NodeReady", "Node " + setup().node + " status is now: NodeReady", {}});
+  const auto measured = parts_->resources->report();
+  const NodeReport report = measured          ? *measured
+                            : setup().machine ? report_in(stored->status)
+                                              : NodeReport{.images = stored->status.images};
+  next.status = node_status(setup(), runtime, stored->status, report, ready, context().wall());
+  auto told = [this, after, events = node_events(stored->status, next.status),
+               uid = stored->metadata.uid](bool written) {
+    if (written && setup().record_event)
+      for (const std::string& reason : events)
+        setup().record_event(
+            "", setup().node, uid,
+            {false, reason, "Node " + setup().node + " status is now: " + reason, {}});
     after(written);
   };
   if (next.status != stored->status)

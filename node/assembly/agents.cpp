@@ -7,7 +7,9 @@
 
 #include "actors/controllers/ingress/node_label.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
+#include "node/agent/machine/machine.hpp"
 #include "node/agent/pod_measures.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
@@ -63,6 +65,8 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
         std::move(events));
   if (geteuid() != 0)
     return Status(Code::invalid, "--runtime cri needs root; --runtime process works without it");
+  // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
+  shim::write_file("/proc/self/oom_score_adj", "-999");
   const ContainerOptions& containers = options.containers;
   return runtime::open_cri_runtime(
       {.socket = containers.socket,
@@ -73,15 +77,50 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
        .addresses_dir = options.data_dir + "/pod-addresses",
        .pod_cidr = setup.pod_cidr,
        .pull_timeout = containers.pull_timeout,
-       .images = {containers.image_gc_threshold_percent, containers.image_gc_age}},
+       .images = {containers.image_gc_threshold_percent, containers.image_gc_age},
+       .cgroup_driver = containers.cgroup_driver},
       std::move(events));
+}
+
+// The cgroup of all pods may use what is not reserved. The scheduler also leaves room for the hard
+// thresholds, so that pods are evicted before the kernel has to kill them.
+Status manage_resources(const Options& options, agent::AgentSetup& setup) {
+  using api::Quantity;
+  agent::Machine machine{options.resources, setup.pods_dir, setup.cgroup_parent,
+                         options.containers.cgroup_driver};
+  const agent::Reserved& reserved = options.resources.reserved;
+  agent::NodeFacts& facts = setup.facts;
+  const auto kept_free = [&](int64_t bytes, agent::Signal signal, const Quantity& capacity) {
+    return Quantity::bytes(bytes) +
+           Quantity::bytes(machine.policy.hard[signal].of(capacity.value()));
+  };
+  facts.reserved_cpu = Quantity::milli(reserved.cpu_milli);
+  facts.reserved_memory = kept_free(reserved.memory_bytes, agent::Signal::memory, facts.memory);
+  facts.reserved_storage =
+      kept_free(reserved.storage_bytes, agent::Signal::node_bytes, facts.ephemeral_storage);
+  const int64_t pids = agent::pid_capacity();
+  for (const auto& [name, kept, capacity] :
+       {std::tuple("cpu", facts.reserved_cpu, facts.cpu),
+        {"memory", facts.reserved_memory, facts.memory},
+        {"ephemeral-storage", facts.reserved_storage, facts.ephemeral_storage},
+        {"pid", Quantity::of(reserved.pids), Quantity::of(pids)}})
+    if (kept.sign() > 0 && kept >= capacity)
+      return {Code::invalid, "--system-reserved and --eviction-hard leave no " + std::string(name) +
+                                 " for pods; this node has " + capacity.to_string()};
+  machine.pods_limits = agent::cgroup_limits(facts.cpu - facts.reserved_cpu, {},
+                                             facts.memory - Quantity::bytes(reserved.memory_bytes));
+  machine.pods_limits.pids_limit = pids - reserved.pids;
+  setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
+  setup.measuring = replica::make_thread_executor("shoal-measure");
+  setup.counting_files = replica::make_thread_executor("shoal-count");
+  return {};
 }
 
 // Makes the agent respect leases, and returns the actor that renews them.
 ActorSpec fence_pods(agent::AgentSetup& setup) {
-  if (!setup.cgroup_parent.empty())
-    setup.lease_cgroup_parent = setup.cgroup_parent + "/lease-bound";
-  auto leases = std::make_shared<PodLeases>(setup.lease_cgroup_parent);
+  const auto cgroup =
+      setup.cgroup_parent.empty() ? "" : setup.cgroup_parent + agent::lease_bound_cgroup;
+  auto leases = std::make_shared<PodLeases>(cgroup_folder(setup.machine->driver, cgroup));
   setup.check_lease = [leases](const Uid& pod) { return leases->check(pod); };
   return worker<LeaseActor>("leases", make_ref<LeaseActor>(),
                             LeaseSetup{setup.node, setup.view, setup.catch_up, leases});
@@ -113,6 +152,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     // Relative to the root of each cgroup hierarchy. Without root, cgroups cannot be created, so
     // pods have no limits.
     if (geteuid() == 0) setup->cgroup_parent = "/" + options.cgroup_root + "/pods";
+    SHOAL_TRY(manage_resources(options, *setup));
     agents->leases_ = fence_pods(*setup);
     agents->own_ = {setup, agent};
   }

@@ -24,6 +24,7 @@ Status choose_folder(guard::LeaseTable& table, const std::string& cgroup_parent)
   const std::string root = shim::host_cgroups().pids;
   if (cgroup_parent.empty() || root.empty() || access(root.c_str(), W_OK) != 0)
     return cannot_fence("shoald needs root and a writable pids cgroup");
+  if (cgroup_parent.ends_with(".slice")) return cannot_fence("it needs --cgroup-driver cgroupfs");
   const std::string folder = root + cgroup_parent, before(table.folder());
   if (folder == before) return {};
   if (!before.empty() && rmdir(before.c_str()) != 0 && errno != ENOENT)

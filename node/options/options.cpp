@@ -4,16 +4,15 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/program_options.hpp>
 #include <cctype>
 #include <charconv>
 #include <fstream>
 #include <sstream>
 
+#include "node/options/flags.hpp"
+
 namespace shoal::node {
 namespace {
-
-namespace po = boost::program_options;
 
 constexpr std::string_view usage =
     R"(shoald runs one node of a shoal cluster. Every node is the same program: any of them
@@ -33,21 +32,6 @@ The first node writes DATA/admin.kubeconfig and DATA/join-token, readable by the
 // A client needs some time between a list and the watch that goes on from it.
 constexpr int64_t retention_seconds_min = 10;
 constexpr uint64_t log_kept_min = 8u << 20;
-
-void add_container_flags(po::options_description& flags) {
-  auto text = [] { return po::value<std::string>(); };
-  auto number = [] { return po::value<int32_t>(); };
-  flags.add_options()("cri-socket", text(),
-                      "socket of containerd (default: /run/containerd/containerd.sock)")(
-      "cni-config-dir", text(),
-      "folder in which containerd looks for the pod network; shoald writes 90-shoal.conflist there "
-      "(default: /etc/cni/net.d)")("image-pull-seconds", number(),
-                                   "how long one pull of an image may take (default: 600)")(
-      "image-gc-threshold", number(),
-      "disk usage in percent above which unused images are removed; 100: never (default: 85)")(
-      "image-gc-seconds", number(),
-      "how long an image must be unused before it may be removed (default: 120)");
-}
 
 void add_token_flags(po::options_description& flags) {
   auto text = [] { return po::value<std::string>(); };
@@ -222,7 +206,7 @@ po::options_description described() {
       "disappear with their contents after 2 s")("log-level", text(),
                                                  "error, warn, info or debug (default: info)");
   add_disk_flags(flags);
-  add_container_flags(flags);
+  add_pod_flags(flags);
   add_token_flags(flags);
   add_front_proxy_flags(flags);
   add_audit_flags(flags);
@@ -238,27 +222,8 @@ std::string host_name() {
   return name;
 }
 
-Status wrong(const std::string& flag, const std::string& why) {
-  return {Code::invalid, "--" + flag + ": " + why + "; see shoald --help"};
-}
-
-void set_text(const po::variables_map& given, const char* flag, std::string& target) {
-  if (given.count(flag)) target = given[flag].as<std::string>();
-}
-
 void set_number(const po::variables_map& given, const char* flag, uint32_t& target) {
   if (given.count(flag)) target = given[flag].as<uint32_t>();
-}
-
-// Each value may contain several texts, separated by commas if `split` is set.
-void set_texts(const po::variables_map& given, const char* flag, bool split,
-               std::vector<std::string>& target) {
-  if (!given.count(flag)) return;
-  for (const auto& value : given[flag].as<std::vector<std::string>>()) {
-    std::stringstream parts(value);
-    for (std::string part; std::getline(parts, part, split ? ',' : '\0');)
-      if (!part.empty()) target.push_back(part);
-  }
 }
 
 Status set_endpoint(const po::variables_map& given, const char* flag, Endpoint& target) {
@@ -266,16 +231,6 @@ Status set_endpoint(const po::variables_map& given, const char* flag, Endpoint& 
   auto endpoint = parse_endpoint(given[flag].as<std::string>());
   if (!endpoint.ok()) return wrong(flag, endpoint.status().message());
   target = *endpoint;
-  return {};
-}
-
-Status set_seconds(const po::variables_map& given, const char* flag, Duration& target,
-                   int64_t lowest = 0) {
-  if (!given.count(flag)) return {};
-  int64_t seconds = given[flag].as<int64_t>();
-  if (seconds < lowest || seconds > 86400)
-    return wrong(flag, "must be between " + std::to_string(lowest) + " and 86400");
-  target = std::chrono::seconds(seconds);
   return {};
 }
 
@@ -308,42 +263,6 @@ Status set_service_range(const po::variables_map& given, std::optional<Ipv4Range
   if (target->bits < bits_min || target->bits > bits_max)
     return wrong(flag, "the length of the prefix must be between " + std::to_string(bits_min) +
                            " and " + std::to_string(bits_max));
-  return {};
-}
-
-Status set_runtime(const po::variables_map& given, RuntimeChoice& runtime) {
-  if (!given.count("runtime")) return {};
-  const auto& name = given["runtime"].as<std::string>();
-  if (name == "process")
-    runtime = RuntimeChoice::process;
-  else if (name == "simulated")
-    runtime = RuntimeChoice::simulated;
-  else if (name == "cri")
-    runtime = RuntimeChoice::cri;
-  else
-    return wrong("runtime", "'" + name + "' is not one of cri, process, simulated");
-  return {};
-}
-
-Status set_containers(const po::variables_map& given, RuntimeChoice runtime, ContainerOptions& o) {
-  po::options_description flags;
-  add_container_flags(flags);
-  for (const auto& flag : flags.options())
-    if (given.count(flag->long_name()) && runtime != RuntimeChoice::cri)
-      return wrong(flag->long_name(), "needs --runtime cri");
-  for (auto [flag, path] :
-       {std::pair("cri-socket", &o.socket), {"cni-config-dir", &o.cni_config_dir}}) {
-    if (given.count(flag)) *path = given[flag].as<std::string>();
-    if (!path->starts_with('/')) return wrong(flag, "must be an absolute path");
-  }
-  for (auto [flag, time] :
-       {std::pair("image-pull-seconds", &o.pull_timeout), {"image-gc-seconds", &o.image_gc_age}}) {
-    if (given.count(flag)) *time = std::chrono::seconds(given[flag].as<int32_t>());
-    if (*time <= Duration::zero()) return wrong(flag, "must be at least 1");
-  }
-  if (given.count("image-gc-threshold"))
-    o.image_gc_threshold_percent = uint32_t(given["image-gc-threshold"].as<int32_t>());
-  if (o.image_gc_threshold_percent > 100) return wrong("image-gc-threshold", "must be 0 to 100");
   return {};
 }
 
@@ -503,8 +422,6 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_endpoint(given, "listen-api", o.listen_api));
   SHOAL_TRY(set_endpoint(given, "listen-peer", o.listen_peer));
   SHOAL_TRY(set_endpoint(given, "join", o.join));
-  SHOAL_TRY(set_runtime(given, o.runtime));
-  SHOAL_TRY(set_containers(given, o.runtime, o.containers));
   SHOAL_TRY(set_service_range(given, o.service_range));
   SHOAL_TRY(set_levels(given, o.levels));
   SHOAL_TRY(set_limit(given, "disk-soft", o.disk_limits.soft));
@@ -529,6 +446,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
   if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
   SHOAL_TRY(set_network_and_volumes(given, o));
+  SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);
   SHOAL_TRY(check(o));
   return o;

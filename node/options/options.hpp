@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "node/agent/eviction/policy/policy.hpp"
+#include "node/runtime/cgroup_driver.hpp"
 #include "schema/vocab/ipv4.hpp"
 #include "schema/vocab/result.hpp"
 #include "schema/vocab/time.hpp"
@@ -32,6 +34,7 @@ struct ContainerOptions {
   Duration pull_timeout = std::chrono::minutes(10);
   uint32_t image_gc_threshold_percent = 85;
   Duration image_gc_age = std::chrono::minutes(2);
+  runtime::CgroupDriver cgroup_driver = runtime::CgroupDriver::cgroupfs;
 };
 
 // A front proxy authenticates users, and names them in headers (--requestheader-*).
@@ -56,6 +59,7 @@ struct Options {
   std::string identity_dir;
   RuntimeChoice runtime = RuntimeChoice::process;
   ContainerOptions containers;
+  agent::ResourcePolicy resources;
   std::string pod_cidr;                    // this node's range of pod addresses
   std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
   std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy

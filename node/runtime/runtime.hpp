@@ -40,6 +40,16 @@ struct ContainerStats {
   uint64_t cpu_usage_ns = 0;
   uint64_t memory_working_set_bytes = 0;
   uint64_t pids = 0;
+  uint64_t layer_bytes = 0, layer_inodes = 0;  // of the container's writable layer
+};
+
+struct ImageList {
+  struct Entry {
+    std::vector<std::string> names;  // digests, then tags
+    uint64_t bytes = 0;
+  };
+  std::vector<Entry> images;
+  std::string folder;  // contains images and writable layers; empty if the runtime has none
 };
 
 // The features that this runtime supports on this machine.
@@ -67,6 +77,8 @@ class Runtime {
 
   // Creates the namespaces, address and cgroup of a pod. Returns the pod's address.
   virtual void run_sandbox(SandboxSpec spec, Answer<std::string> answer) = 0;
+  // Sets the CPU and memory of the pod's cgroup. Takes effect before later calls for the pod.
+  virtual void limit_sandbox(const Uid&, Resources, Done done) { done({}); }
   // Kills every container of the pod at once, then removes its namespaces, cgroups and records.
   virtual void remove_sandbox(const Uid& uid, Done done) = 0;
 
@@ -76,6 +88,9 @@ class Runtime {
   // is malformed), invalid (the pull failed).
   virtual void ensure_image(ImageRequest request, std::function<void()> pulling,
                             Answer<Image> answer);
+  virtual void list_images(Answer<ImageList> answer) { answer(ImageList()); }
+  // Removes all unused images that have reached the minimum age, however full the disk is.
+  virtual void remove_unused_images(Done done) { done({}); }
 
   // Returns ContainerStatus::id. Code::bad_request means that the container could not be created.
   virtual void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) = 0;

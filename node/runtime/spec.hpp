@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -69,7 +70,6 @@ struct SandboxSpec {
   bool share_processes = false;  // the containers have one PID namespace
   bool privileged = false;       // at least one container is privileged
   std::string handler;           // of the pod's RuntimeClass; empty: the default handler
-  int64_t cpu_shares = 0;        // weight of the pod among the pods of the node; see Resources
 };
 
 // Makes a folder or file of the host available in the container at container_path, an absolute
@@ -92,6 +92,7 @@ struct Resources {
   int64_t pids_limit = 0;
   // Cannot be lowered below that of the node's process without privileges.
   int32_t oom_score_adj = 0;
+  bool operator==(const Resources&) const = default;
 };
 
 struct ContainerSpec {
@@ -157,6 +158,9 @@ struct ImageRequest {
   std::string image;
   PullPolicy policy = PullPolicy::if_not_present;
   std::vector<RegistryLogin> logins;  // tried in order; empty: pull anonymously
+  // The runtime chooses the registry for a name without one. If the pull fails, this function
+  // returns further logins for the full name that the runtime has used. Any thread; may be null.
+  std::function<std::vector<RegistryLogin>(const std::string&)> logins_for_full_name;
 };
 
 // An interactive session with a container or a pod.

@@ -162,7 +162,7 @@ constexpr PodField fields[] = {
     {"PodSpec.priorityClassName", Support::applied, "Admission.answers_as_recorded"},
     {"PodSpec.readinessGates", Support::applied, "PodLife.goes_as_the_stories_say"},
     {"PodSpec.resourceClaims", Support::warned, "not supported yet"},
-    {"PodSpec.resources", Support::warned, "only the scheduler counts them"},
+    {"PodSpec.resources", Support::applied, "Pressure.test_cgroups"},
     {"PodSpec.restartPolicy", Support::applied, "PodLife.goes_as_the_stories_say"},
     {"PodSpec.runtimeClassName", Support::warned, "every node has one runtime"},
     {"PodSpec.schedulerName", Support::applied, "Stories.come_out_as_they_are_written"},

@@ -58,6 +58,12 @@ std::vector<std::string> shoald_flags(const ClusterPlan& plan, const NodePlan& n
     flags.insert(flags.end(), {"--simulated-nodes", std::to_string(share)});
   }
   if (options.runtime == "cri") flags.push_back("--cni-config-dir=" + cni_config_folder(node));
+  // The nodes share the disk of a workstation, which may be nearly full for other reasons.
+  if (options.runtime != "simulated")
+    flags.insert(
+        flags.end(),
+        {"--eviction-hard",
+         "nodefs.available<0,nodefs.inodesFree<0,imagefs.available<0,imagefs.inodesFree<0"});
   const NodePlan& first = plan.nodes.front();
   if (node.number == first.number) {
     flags.push_back("--init");

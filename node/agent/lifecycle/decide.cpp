@@ -11,9 +11,6 @@ namespace {
 // missing object are noticed immediately.
 constexpr Duration retry_after = 5s;
 
-// The node needs back what an evicted pod takes.
-constexpr Duration eviction_grace = 1s;
-
 class Decision {
  public:
   explicit Decision(const PodInput& input) : in_(input), all_(facts_of(input)) {}
@@ -39,7 +36,7 @@ class Decision {
                        [](const ContainerFacts& c) { return c.memory->starting; });
   }
   Duration pod_grace() const {
-    if (in_.memory->eviction) return eviction_grace;
+    if (in_.memory->eviction) return in_.memory->eviction->grace;
     const auto& pod = *in_.pod;
     if (pod.metadata.deletionGracePeriodSeconds)
       return std::chrono::seconds(*pod.metadata.deletionGracePeriodSeconds);
@@ -71,8 +68,10 @@ class Decision {
       if (c.started()) probe(c, ProbeKind::readiness);
     }
     if (any || busy()) return;
+    // A full disk can prevent the report until the evicted pod has released its files.
+    const bool urgent = in_.memory->eviction && in_.memory->report_failed;
     if (in_.shown)
-      out_.remove_sandbox = deleting || reported;
+      out_.remove_sandbox = deleting || reported || urgent;
     else
       out_.delete_object = deleting && !waits_for_finalizers();
   }

@@ -19,11 +19,18 @@ enum class ProbeKind : uint8_t { startup, readiness, liveness };
 inline constexpr size_t probe_kinds = 3;
 inline constexpr size_t probe_message_bytes_max = 256;
 
-// Why the node does not take a pod that was bound to it, or does not keep it.
+// Why the node does not take a pod that was bound to it.
 struct Rejection {
   std::string reason;  // OutOfcpu, NodePorts, Evicted
   std::string message;
   bool operator==(const Rejection&) const = default;
+};
+
+// Why the node ends a pod that it has admitted.
+struct Eviction {
+  std::string message;
+  Duration grace = 1s;
+  bool node_pressure = false;  // otherwise, the pod has exceeded a limit of its own
 };
 
 struct ProbeMemory {
@@ -72,8 +79,9 @@ struct ContainerMemory {
 };
 
 struct PodMemory {
-  MonoTime active_since{};            // activeDeadlineSeconds is measured from here
-  std::optional<Rejection> eviction;  // the pod ends, and has failed then
+  MonoTime active_since{};           // activeDeadlineSeconds is measured from here
+  std::optional<Eviction> eviction;  // the pod ends, and has failed then
+  bool report_failed = false;        // the last status could not be written
   bool sandbox_starting = false;
   bool sandbox_removing = false;
   uint32_t sandbox_failures = 0;

@@ -7,7 +7,7 @@ namespace shoal::agent {
 Resize resize_of(const PodInput& input, const ContainerFacts& c) {
   if (!c.runs() || !c.current->resources || !input.allocation.covers(*input.pod))
     return Resize::none;
-  const runtime::Resources &has = *c.current->resources, wants = resources_of(*input.pod, *c.spec);
+  const runtime::Resources &has = *c.current->resources, wants = resources_of(*c.spec);
   const bool cpu = has.cpu_shares != wants.cpu_shares || has.cpu_quota_us != wants.cpu_quota_us;
   const bool memory = has.memory_limit_bytes != wants.memory_limit_bytes;
   for (const auto& policy : c.spec->resizePolicy)

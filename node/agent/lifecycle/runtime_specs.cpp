@@ -6,13 +6,12 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/environment.hpp"
+#include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/security.hpp"
 
 namespace shoal::agent {
 namespace {
-
-constexpr int64_t cpu_shares_max = 262'144;
 
 // The pod's sandbox has a domain only where a headless service could name it.
 std::string domain_of(const core::Pod& pod, const Places& places) {
@@ -35,7 +34,6 @@ void add_containers(const core::Pod& pod, runtime::SandboxSpec& spec) {
       const auto& security = container.securityContext;
       spec.privileged = spec.privileged || (security && security->privileged == true);
       if (list == &pod.spec.initContainers && container.restartPolicy != "Always") continue;
-      spec.cpu_shares += resources_of(pod, container).cpu_shares;
       for (const auto& port : container.ports)
         if (port.hostPort != 0 && !pod.spec.hostNetwork)
           spec.ports.push_back(
@@ -45,23 +43,10 @@ void add_containers(const core::Pod& pod, runtime::SandboxSpec& spec) {
 
 }  // namespace
 
-// Converts cpu to the units of cgroups: 1024 shares and one period of quota for each core.
-runtime::Resources resources_of(const core::Pod& pod, const core::Container& container) {
-  runtime::Resources out;
-  const auto& limits = container.resources.limits;
-  const auto& requests = container.resources.requests;
-  const auto* cpu_limit = limits.get("cpu");
-  const auto* cpu_request = requests.get("cpu");
-  if (!cpu_request) cpu_request = cpu_limit;
-  int64_t milli = cpu_request ? cpu_request->milli_value() : 0;
-  out.cpu_shares = std::clamp<int64_t>(milli * 1024 / 1000, 2, cpu_shares_max);
-  if (cpu_limit && cpu_limit->sign() > 0)
-    out.cpu_quota_us = std::max<int64_t>(cpu_limit->milli_value() * out.cpu_period_us / 1000, 1000);
-  if (const auto* memory = limits.get("memory")) out.memory_limit_bytes = memory->value();
-  out.oom_score_adj = pod.status.qosClass == "Guaranteed"   ? 0
-                      : pod.status.qosClass == "BestEffort" ? 1000
-                                                            : 500;
-  return out;
+runtime::Resources resources_of(const core::Container& container) {
+  const auto &limits = container.resources.limits, &requests = container.resources.requests;
+  return cgroup_limits(amount_in(requests.contains("cpu") ? requests : limits, "cpu"),
+                       amount_in(limits, "cpu"), amount_in(limits, "memory"));
 }
 
 std::string pod_folder(const std::string& pods_dir, const Uid& uid) {
@@ -81,7 +66,7 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
   // A host name is limited to 63 characters, but the name of a pod is not.
   std::string name = pod.spec.hostname.empty() ? pod.metadata.name : pod.spec.hostname;
   spec.hostname = pod.spec.hostnameOverride.value_or(name.substr(0, 63)).substr(0, 64);
-  spec.cgroup_parent = places.cgroup_parent;
+  spec.cgroup_parent = cgroup_parent_of(pod, places.cgroup_parent);
   spec.host_network = pod.spec.hostNetwork;
   spec.host_pid = pod.spec.hostPID;
   spec.host_ipc = pod.spec.hostIPC;
@@ -118,7 +103,8 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   spec.working_dir = container.workingDir;
   const std::string folder = pod_folder(places.pods_dir, pod.metadata.uid);
   SHOAL_ASSIGN(spec.mounts, mounts_of(container, volumes, folder, spec.env));
-  spec.resources = resources_of(pod, container);
+  spec.resources = resources_of(container);
+  spec.resources.oom_score_adj = oom_score_of(pod, container, places.node_memory_bytes);
   spec.log_path = log_path(places.pods_dir, pod.metadata.uid, container.name, attempt);
   if (!container.terminationMessagePath.empty())
     spec.termination_message_path = container.terminationMessagePath;

@@ -7,20 +7,21 @@ namespace shoal::agent {
 
 struct Places {
   std::string pods_dir;
-  std::string cgroup_parent;
+  std::string cgroup_parent;  // of all pods
   std::string node_ip;
   std::string pod_ip;  // the address chosen for the pod; empty: it uses the node's address
   std::string cluster_domain = "cluster.local";
   uint32_t node_user = 0;        // whom the node's programs run as
   std::string cluster_dns = {};  // empty: pods use node_resolver
   runtime::Resolver node_resolver = {};
+  int64_t node_memory_bytes = 0;
 };
 
 std::string pod_folder(const std::string& pods_dir, const Uid& uid);
 std::string log_path(const std::string& pods_dir, const Uid& uid, const std::string& container,
                      uint32_t attempt);
 
-runtime::Resources resources_of(const core::Pod& pod, const core::Container& container);
+runtime::Resources resources_of(const core::Container& container);
 runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places);
 // The error says why the configuration cannot be created yet (CreateContainerConfigError in
 // Kubernetes).

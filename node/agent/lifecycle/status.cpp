@@ -107,6 +107,8 @@ void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& al
   conditions.set("Ready", judge_ready(*input.pod, conditions, containers));
   conditions.set("ContainersReady", containers);
   conditions.set("PodScheduled", {});
+  if (const auto& eviction = input.memory->eviction; eviction && eviction->node_pressure)
+    conditions.set("DisruptionTarget", {true, "TerminationByKubelet", eviction->message});
   const auto& pending = input.allocation.pending;
   conditions.set_or_remove(
       "PodResizePending",

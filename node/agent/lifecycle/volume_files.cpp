@@ -200,19 +200,6 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
   return plans;
 }
 
-std::optional<Rejection> overfull_volume(const core::PodSpec& spec,
-                                         const std::function<uint64_t(const std::string&)>& used) {
-  for (const auto& volume : spec.volumes) {
-    if (!volume.emptyDir || !volume.emptyDir->sizeLimit) continue;
-    const auto& limit = *volume.emptyDir->sizeLimit;
-    if (limit.value() <= 0 || used(volume.name) <= static_cast<uint64_t>(limit.value())) continue;
-    return Rejection{"Evicted",
-                     fmt::format("Usage of EmptyDir volume \"{}\" exceeds the limit \"{}\". ",
-                                 volume.name, limit.to_string())};
-  }
-  return {};
-}
-
 std::string volume_path(const VolumePlan& plan, const std::string& pod_dir) {
   if (!plan.host_path.empty()) return plan.host_path;
   return pod_dir + "/volumes/" + plan.name;

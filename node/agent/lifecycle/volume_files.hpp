@@ -40,11 +40,6 @@ inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files
 // for.
 Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources& sources);
 
-// The first empty volume that holds more than its sizeLimit, as Kubernetes says it. `used` answers
-// the bytes in a volume by its name.
-std::optional<Rejection> overfull_volume(const core::PodSpec& spec,
-                                         const std::function<uint64_t(const std::string&)>& used);
-
 // Returns the path of a volume: <pod_dir>/volumes/<name>, or a path of the host.
 std::string volume_path(const VolumePlan& plan, const std::string& pod_dir);
 

@@ -1,6 +1,7 @@
 #include "node/agent/volumes/volume_writer.hpp"
 
 #include <fcntl.h>
+#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -197,17 +198,19 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
   return {};
 }
 
-uint64_t bytes_below(const std::string& folder) {
-  constexpr uint64_t block_bytes = 512;
-  uint64_t bytes = 0;
+void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool logs) {
+  unmount_below(pod_dir + "/subpaths");
   std::error_code error;
-  for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end;
-       at.increment(error)) {
-    struct stat facts {};
-    if (lstat(at->path().c_str(), &facts) == 0)
-      bytes += static_cast<uint64_t>(facts.st_blocks) * block_bytes;
+  for (const auto& volume : spec.volumes) {
+    if (!volume.emptyDir) continue;
+    const std::string path = pod_dir + "/volumes/" + volume.name;
+    while (umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) continue;
+    if (unmount_below(path)) fs::remove_all(path, error);
   }
-  return bytes;
+  if (!logs) return;
+  // pods_with_files() needs the folder itself.
+  for (const auto& container : fs::directory_iterator(pod_dir + "/logs", error))
+    fs::remove_all(container.path(), error);
 }
 
 std::set<Uid> pods_with_files(const std::string& pods_dir) {

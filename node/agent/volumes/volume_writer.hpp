@@ -17,8 +17,8 @@ namespace shoal::agent {
 // failed (try again), and invalid if a host path has the wrong type.
 Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
 
-// Returns the disk space that the files in a folder use. Symbolic links are not followed.
-uint64_t bytes_below(const std::string& folder);
+// Deletes the emptyDir volumes of a pod that will never run again, and optionally its logs.
+void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool logs);
 
 // Returns the pods that have volumes or logs below `pods_dir`.
 std::set<Uid> pods_with_files(const std::string& pods_dir);

@@ -114,7 +114,6 @@ Status Pods::stop_container(const ContainerKey& key, Duration grace) const {
 
 Status Pods::resize_container(const ContainerKey& key, const Resources& resources) {
   SHOAL_ASSIGN(const std::string id, find(key));
-  SHOAL_TRY(set_cpu_weight(key, resources.cpu_shares));
   const auto resized =
       client_.call("UpdateContainerResources", resize_request(id, resources), change_timeout);
   std::lock_guard lock(listed_mutex_);

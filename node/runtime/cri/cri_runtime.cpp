@@ -37,6 +37,10 @@ class CriRuntime final : public Runtime {
     run(changes_, spec.uid, answer, [=, this] { return pods_.run_sandbox(spec); });
   }
 
+  void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
+    run(changes_, uid, done, [=, this] { return pods_.limit_sandbox(uid, limits); });
+  }
+
   void remove_sandbox(const Uid& uid, Done done) override {
     run(changes_, uid, done, [=, this] { return pods_.remove_sandbox(uid); });
   }
@@ -51,6 +55,15 @@ class CriRuntime final : public Runtime {
         return images_.pull(request, [&] { return !pods_.has_sandbox(request.pod_uid); });
       });
     });
+  }
+
+  void list_images(Answer<ImageList> answer) override {
+    run(queries_, "images", answer, [this] { return images_.list(); });
+  }
+
+  void remove_unused_images(Done done) override {
+    const cri::ImagePolicy all{.threshold_percent = 0, .age_min = options_.images.age_min};
+    run(changes_, "images", done, [=, this] { return images_.collect_garbage(all); });
   }
 
   void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
@@ -138,7 +151,7 @@ class CriRuntime final : public Runtime {
     const MonoTime now = system_clock().mono();
     if (now - collected_ < options_.images.age_min) return;
     collected_ = now;
-    pulls_.post("garbage collection", [this] { (void)images_.collect_garbage(); });
+    pulls_.post("garbage collection", [this] { (void)images_.collect_garbage(options_.images); });
   }
 
   // The threads of a member use only members above it, which are destroyed later.
@@ -161,11 +174,9 @@ Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink 
     return Status(Code::invalid, "the folder for pods must be an absolute path");
   if (!shim::make_folders(options.pods_dir, 0700))
     return Status(Code::internal, shim::with_errno("cannot create " + options.pods_dir));
-  // The runtime uses the first file in alphabetical order, so another network plugin can take over.
-  const std::string name = "90-shoal.conflist";
   const std::string network = cri::cni_config(options.pod_cidr, options.addresses_dir);
-  if (shim::read_file(options.cni_config_dir + "/" + name) != network)
-    SHOAL_TRY(cri::write_driver_file(options.cni_config_dir, name, network, 0600));
+  if (shim::read_file(options.cni_config_dir + "/" + cni_config_name) != network)
+    SHOAL_TRY(cri::write_driver_file(options.cni_config_dir, cni_config_name, network, 0600));
   return std::unique_ptr<Runtime>(
       std::make_unique<CriRuntime>(std::move(options), std::move(events)));
 }

@@ -7,10 +7,14 @@
 #include <memory>
 #include <string>
 
+#include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
 #include "node/runtime/runtime.hpp"
 
 namespace shoal::runtime {
+
+// The runtime uses the first file in alphabetical order, so another network plugin can take over.
+inline constexpr const char* cni_config_name = "90-shoal.conflist";
 
 // All paths are absolute.
 struct CriOptions {
@@ -23,6 +27,7 @@ struct CriOptions {
   std::string pod_cidr;
   Duration pull_timeout = 600s;
   cri::ImagePolicy images;
+  CgroupDriver cgroup_driver = CgroupDriver::cgroupfs;
 };
 
 // Succeeds even if containerd is not running; calls then fail with Code::unavailable. Destroying

@@ -52,10 +52,22 @@ Result<ImageDisk> Images::measure() {
   return disk;
 }
 
-Status Images::collect_garbage() {
+Result<ImageList> Images::list() const {
+  SHOAL_ASSIGN(const auto file_systems, client_.call("ImageFsInfo", {}));
+  SHOAL_ASSIGN(const auto images, client_.call("ListImages", {}));
+  ImageList all{.folder = read_image_folder(file_systems)};
+  for (const StoredImage& stored : read_images(images)) {
+    std::vector<std::string> names = stored.digests;
+    names.insert(names.end(), stored.tags.begin(), stored.tags.end());
+    all.images.push_back({std::move(names), stored.image.bytes});
+  }
+  return all;
+}
+
+Status Images::collect_garbage(const ImagePolicy& policy) {
   SHOAL_ASSIGN(const ImageDisk disk, measure());
   std::unique_lock lock(mutex_);
-  const auto ids = images_to_remove(disk, options_.images, system_clock().mono(), last_used_);
+  const auto ids = images_to_remove(disk, policy, system_clock().mono(), last_used_);
   lock.unlock();
   for (const std::string& id : ids) SHOAL_TRY(client_.remove("RemoveImage", image_request(id)));
   return {};

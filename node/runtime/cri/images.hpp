@@ -15,7 +15,8 @@ class Images {
   // Returns the errors of Runtime::ensure_image.
   Result<Image> pull(const ImageRequest& request, const std::function<bool()>& cancelled);
   // Removes unused images if their file system is fuller than the policy allows.
-  Status collect_garbage();
+  Status collect_garbage(const ImagePolicy& policy);
+  Result<ImageList> list() const;
 
  private:
   Result<ImageDisk> measure();

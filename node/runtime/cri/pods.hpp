@@ -16,6 +16,7 @@ class Pods {
 
   // sandboxes.cpp
   Result<std::string> run_sandbox(const SandboxSpec& spec);
+  Status limit_sandbox(const Uid& uid, const Resources& limits) const;
   Status remove_sandbox(const Uid& uid);
   bool has_sandbox(const Uid& uid) const;  // does not ask the runtime
   Result<std::vector<SandboxStatus>> list();
@@ -58,7 +59,6 @@ class Pods {
   Status add_containers(Sandbox& sandbox, const std::vector<ListedContainer>& all, Listed& next);
   Result<std::string> find(const ContainerKey& key) const;
   Result<std::string> create_container(const Uid& uid, ContainerSpec spec, std::string target_id);
-  Status set_cpu_weight(const ContainerKey& resized, int64_t cpu_shares) const;
   Status add_own_mounts(const Uid& uid, ContainerSpec& spec) const;
   std::string folder(const Uid& uid) const { return options_.pods_dir + "/" + uid + "/cri"; }
   std::string stored_config(const Uid& uid) const;

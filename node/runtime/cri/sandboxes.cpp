@@ -2,7 +2,9 @@
 // "config", which CreateContainer needs again, and the file "hosts". The latter is written last;
 // without it, the creation of the sandbox was interrupted.
 
+#include <spawn.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -15,17 +17,25 @@
 namespace shoal::runtime::cri {
 namespace {
 
-Status make_pod_cgroup(const std::string& cgroup, int64_t cpu_shares) {
-  const Resources weight{.cpu_shares =
-                             std::min<int64_t>(cpu_shares, 1 << 18)};  // the kernel's limit
+Status make_pod_cgroup(const std::string& cgroup, const Resources& limits) {
+  static const shim::CgroupLayout layout = shim::host_cgroups();
   std::string error;
-  if (cgroup.empty() || shim::make_cgroup(shim::host_cgroups(), cgroup, weight, error)) return {};
+  if (cgroup.empty() || shim::make_cgroup(layout, cgroup, limits, error)) return {};
   return {Code::internal, error};
+}
+
+// systemd starts the slice of a pod with its first container, but keeps it after the last one.
+void stop_slice(const std::string& slice) {
+  const char* command[] = {"systemctl", "stop", "--no-block", "--", slice.c_str(), nullptr};
+  pid_t child = 0;
+  if (posix_spawnp(&child, command[0], nullptr, nullptr, const_cast<char**>(command), environ) == 0)
+    waitpid(child, nullptr, 0);
 }
 
 // runc creates the pod's cgroup in every hierarchy, but removes only those of the containers.
 void remove_pod_cgroup(const std::string& cgroup) {
   if (cgroup.empty()) return;
+  if (cgroup.ends_with(".slice")) stop_slice(cgroup.substr(cgroup.rfind('/') + 1));
   shim::remove_dying_cgroup(shim::host_cgroups(), cgroup);
   std::error_code error;
   for (const auto& hierarchy : std::filesystem::directory_iterator("/sys/fs/cgroup", error))
@@ -86,9 +96,10 @@ Result<std::string> Pods::run_sandbox(const SandboxSpec& spec) {
 }
 
 Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
-  const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid);
+  const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
+                                     options_.cgroup_driver);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
-  SHOAL_TRY(make_pod_cgroup(cgroup_of(config), spec.cpu_shares));
+  SHOAL_TRY(make_pod_cgroup(cgroup_of(config), {}));
   const Message request = run_sandbox_request(config, spec.handler);
   SHOAL_ASSIGN(const auto created, client_.call("RunPodSandbox", request, change_timeout));
   SandboxSpec addressed = spec;
@@ -98,15 +109,8 @@ Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   return addressed.ip;
 }
 
-// The weight of a pod is the sum of those of its containers.
-Status Pods::set_cpu_weight(const ContainerKey& resized, int64_t cpu_shares) const {
-  SHOAL_ASSIGN(const auto all, containers(resized.pod_uid));
-  for (const ListedContainer& other : all) {
-    if (other.key == resized || other.state != State::running) continue;
-    SHOAL_ASSIGN(const ContainerStatus status, inspect(other.key, other.id));
-    cpu_shares += status.resources.value_or(Resources()).cpu_shares;
-  }
-  return make_pod_cgroup(cgroup_of(stored_config(resized.pod_uid)), cpu_shares);
+Status Pods::limit_sandbox(const Uid& uid, const Resources& limits) const {
+  return make_pod_cgroup(cgroup_of(stored_config(uid)), limits);
 }
 
 Status Pods::remove_sandbox(const Uid& uid) {

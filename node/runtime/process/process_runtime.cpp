@@ -42,6 +42,10 @@ class ProcessRuntime final : public Runtime {
     post([=, this] { driver_.run_sandbox(spec, answer); }, answer);
   }
 
+  void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
+    post([=, this] { done(write_limits(uid, limits)); }, done);
+  }
+
   void remove_sandbox(const Uid& uid, Done done) override {
     post([=, this] { driver_.remove_sandbox(uid, done); }, done);
   }
@@ -125,28 +129,21 @@ class ProcessRuntime final : public Runtime {
   }
 
   static ContainerStats stats_of(const shim::CgroupLayout& layout, const std::string& cgroup) {
-    bool v2 = layout.version == shim::CgroupVersion::v2;
-    auto number = [](const std::string& file) {
-      return uint64_t(strtoull(shim::read_file(file).c_str(), nullptr, 10));
-    };
-    ContainerStats stats;
-    std::string leaf = cgroup.substr(cgroup.rfind('/') + 1);
-    stats.name = leaf.substr(0, leaf.rfind('.'));
-    stats.cpu_usage_ns =
-        v2 ? uint64_t(shim::keyed_number(shim::read_file(layout.cpu + cgroup + "/cpu.stat"),
-                                         "usage_usec")) *
-                 1000
-           : number(layout.cpuacct + cgroup + "/cpuacct.usage");
-    std::string memory = layout.memory + cgroup;
-    uint64_t used = number(memory + (v2 ? "/memory.current" : "/memory.usage_in_bytes"));
-    // The working set as defined by Kubernetes: memory that cannot be released immediately.
-    auto inactive = uint64_t(shim::keyed_number(shim::read_file(memory + "/memory.stat"),
-                                                v2 ? "inactive_file" : "total_inactive_file"));
-    stats.memory_working_set_bytes = used > inactive ? used - inactive : 0;
-    stats.pids = number(layout.pids + cgroup + "/pids.current");
-    return stats;
+    const std::string leaf = cgroup.substr(cgroup.rfind('/') + 1);
+    const shim::CgroupUsage usage = shim::cgroup_usage(layout, cgroup);
+    return {leaf.substr(0, leaf.rfind('.')), usage.cpu_ns, usage.working_set_bytes, usage.pids};
   }
 
+  Status write_limits(const Uid& uid, const Resources& limits) const {
+    SandboxSpec spec;
+    if (!read_sandbox_spec(driver_.folder(uid), spec) || spec.cgroup_parent.empty()) return {};
+    const std::string cgroup = shim::pod_cgroup(spec.cgroup_parent, uid);
+    std::string error;
+    return shim::make_cgroup(layout_, cgroup, limits, error) ? Status()
+                                                             : Status(Code::internal, error);
+  }
+
+  const shim::CgroupLayout layout_ = shim::host_cgroups();
   const std::string isolation_;
   ProcessDriver driver_;
 };

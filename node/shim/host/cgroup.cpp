@@ -64,6 +64,21 @@ bool was_oom_killed(const CgroupLayout& layout, const std::string& cgroup) {
   return !file.empty() && oom_kills(read_file(file)) > 0;
 }
 
+CgroupUsage cgroup_usage(const CgroupLayout& layout, const std::string& cgroup) {
+  const bool v2 = layout.version == CgroupVersion::v2;
+  auto number = [&](const std::string& root, const char* file, const char* key = nullptr) {
+    const std::string text = read_file(root + cgroup + "/" + file);
+    return uint64_t(key ? keyed_number(text, key) : atoll(text.c_str()));
+  };
+  const auto used = number(layout.memory, v2 ? "memory.current" : "memory.usage_in_bytes");
+  const auto inactive =
+      number(layout.memory, "memory.stat", v2 ? "inactive_file" : "total_inactive_file");
+  return {.cpu_ns = v2 ? number(layout.cpu, "cpu.stat", "usage_usec") * 1000
+                       : number(layout.cpuacct, "cpuacct.usage"),
+          .working_set_bytes = used > inactive ? used - inactive : 0,
+          .pids = number(layout.pids, "pids.current")};
+}
+
 int kill_cgroup(const CgroupLayout& layout, const std::string& cgroup) {
   int killed = 0;
   for (const std::string& root : layout.roots()) {

@@ -17,6 +17,13 @@ bool make_cgroup(const CgroupLayout& layout, const std::string& cgroup,
                  const runtime::Resources& limits, std::string& error);
 void enter_cgroup(const CgroupLayout& layout, const std::string& cgroup, pid_t pid);
 bool was_oom_killed(const CgroupLayout& layout, const std::string& cgroup);
+struct CgroupUsage {
+  uint64_t cpu_ns = 0;
+  uint64_t working_set_bytes = 0;  // as in Kubernetes: memory that cannot be released immediately
+  uint64_t pids = 0;
+};
+// Includes all sub-groups. A missing cgroup uses nothing.
+CgroupUsage cgroup_usage(const CgroupLayout& layout, const std::string& cgroup);
 // Sends SIGKILL to all processes in the cgroup. Returns their number.
 int kill_cgroup(const CgroupLayout& layout, const std::string& cgroup);
 // Removes the cgroup and its empty sub-groups. The kernel may need a moment after the last process

@@ -129,13 +129,14 @@ Message mount_message(const Mount& mount) {
 }  // namespace
 
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder) {
+                           const std::string& log_folder, CgroupDriver driver) {
   Message metadata, dns, on_linux, config;
   metadata.text(1, spec.name).text(2, spec.uid).text(3, spec.pod_namespace);
   dns.texts(1, spec.resolver.servers)
       .texts(2, spec.resolver.searches)
       .texts(3, spec.resolver.options);
-  on_linux.text(1, spec.cgroup_parent.empty() ? "" : spec.cgroup_parent + "/" + spec.uid)
+  const auto cgroup = spec.cgroup_parent.empty() ? "" : spec.cgroup_parent + "/" + spec.uid;
+  on_linux.text(1, cgroup_folder(driver, cgroup))
       .message(2, sandbox_security(spec))
       .map(3, spec.sysctls);
   config.message(1, metadata).text(3, log_folder).message(4, dns);

@@ -2,6 +2,7 @@
 // Encodes requests of CRI. Message names and field numbers are those of the package runtime.v1 in
 // k8s.io/cri-api. Pure.
 
+#include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/message.hpp"
 
 namespace shoal::runtime::cri {
@@ -14,7 +15,7 @@ inline constexpr const char* message_from_log_annotation = "shoal.dev/message-fr
 
 // Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/<uid>.
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder);
+                           const std::string& log_folder, CgroupDriver driver = {});
 std::string cgroup_of(std::string_view sandbox_config);
 Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler);
 

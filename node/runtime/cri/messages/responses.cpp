@@ -42,6 +42,7 @@ Exit exit_of(Fields status) {
 StoredImage stored_image(Fields fields) {
   StoredImage stored{.pinned = fields.number(8) != 0};
   for (const Fields& digest : fields.repeated(3)) stored.digests.emplace_back(digest.bytes());
+  for (const Fields& tag : fields.repeated(2)) stored.tags.emplace_back(tag.bytes());
   Image& image = stored.image;
   image.id = fields.text(1);
   image.digest = stored.digests.empty() ? image.id : stored.digests.front();
@@ -133,7 +134,9 @@ std::vector<ContainerStats> read_stats(std::string_view list) {
     if (cpu.bytes().empty()) continue;
     all.push_back({.name = attributes.message(2).text(1),
                    .cpu_usage_ns = uint64_t(cpu.message(2).number(1)),
-                   .memory_working_set_bytes = uint64_t(memory.message(2).number(1))});
+                   .memory_working_set_bytes = uint64_t(memory.message(2).number(1)),
+                   .layer_bytes = uint64_t(each.message(4).message(3).number(1)),
+                   .layer_inodes = uint64_t(each.message(4).message(4).number(1))});
   }
   return all;
 }

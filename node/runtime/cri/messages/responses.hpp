@@ -41,6 +41,7 @@ struct StoredImage {
   Image image;
   std::vector<std::string> digests;
   bool pinned = false;
+  std::vector<std::string> tags = {};
 };
 std::optional<Image> read_image(std::string_view image_status);
 std::vector<StoredImage> read_images(std::string_view list);

@@ -10,7 +10,7 @@ std::vector<std::string> images_to_remove(const ImageDisk& disk, const ImagePoli
   std::multimap<MonoTime, const Image*> unused;
   std::set<std::string> present;
   auto in_use = [&](const std::string& name) { return disk.in_use.contains(name); };
-  for (const auto& [image, digests, pinned] : disk.images) {
+  for (const auto& [image, digests, pinned, tags] : disk.images) {
     present.insert(image.id);
     MonoTime& used = last_used.try_emplace(image.id, now).first->second;
     if (pinned || in_use(image.id) || std::any_of(digests.begin(), digests.end(), in_use))

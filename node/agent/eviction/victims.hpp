@@ -1,0 +1,37 @@
+#pragma once
+// Decides which pods a node evicts or refuses, with the order and messages of the kubelet. Pure.
+
+#include <memory>
+
+#include "node/agent/eviction/pressure.hpp"
+#include "node/agent/lifecycle/memory.hpp"
+
+namespace shoal::agent {
+
+struct DiskUsage {
+  int64_t bytes = 0, inodes = 0;
+};
+struct ContainerUsage {
+  int64_t memory_bytes = 0;
+  DiskUsage layer, logs;
+};
+struct PodUsage {
+  std::shared_ptr<const core::Pod> pod;
+  int64_t memory_bytes = 0, pids = 0;  // of the pod's cgroup
+  std::map<std::string, ContainerUsage> containers;
+  std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
+};
+
+// Static pods and pods with a system priority are neither evicted nor refused under pressure.
+bool is_critical(const core::Pod& pod);
+std::optional<Rejection> refusal_under(const Pressures& pressures, const core::Pod& pod);
+
+// Returns the pod to evict first, or null if all are critical.
+const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods);
+Eviction eviction_for(const Shortage& shortage, const PodUsage& victim);
+
+// Both concern the sizeLimit of emptyDir volumes and limits of ephemeral-storage.
+bool has_storage_limit(const core::Pod& pod);
+std::optional<Eviction> exceeded_storage_limit(const PodUsage& usage);
+
+}  // namespace shoal::agent

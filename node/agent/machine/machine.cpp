@@ -1,0 +1,143 @@
+#include "node/agent/machine/machine.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "node/agent/lifecycle/qos.hpp"
+#include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/shim/host/files.hpp"
+
+namespace shoal::agent {
+namespace {
+
+int64_t number_after(const std::string& text, std::string_view label) {
+  const size_t at = text.find(label);
+  return at == text.npos ? 0 : std::atoll(text.c_str() + at + label.size());
+}
+
+// Returns the device. File systems that allocate inodes on demand report none.
+dev_t add_disk(const std::string& folder, Signal bytes, Signal inodes, Levels& levels) {
+  struct statvfs disk;
+  struct stat file;
+  if (statvfs(folder.c_str(), &disk) != 0 || stat(folder.c_str(), &file) != 0) return 0;
+  if (disk.f_blocks > 0)
+    levels.of[bytes] = {int64_t(disk.f_bavail * disk.f_frsize),
+                        int64_t(disk.f_blocks * disk.f_frsize)};
+  if (disk.f_files > 0) levels.of[inodes] = {int64_t(disk.f_favail), int64_t(disk.f_files)};
+  return file.st_dev;
+}
+
+// A pod can change its files during the walk, so no path is resolved twice. The walk follows no
+// symbolic links and stays on one file system. Hard links count once.
+struct DiskWalk {
+  static constexpr int depth_max = 256;
+  DiskUsage usage;
+  std::optional<dev_t> device;
+  std::set<ino_t> linked;
+
+  void add(int parent, const char* name, int depth) {
+    struct stat file;
+    if (fstatat(parent, name, &file, AT_SYMLINK_NOFOLLOW) != 0) return;
+    if (!device) device = file.st_dev;
+    const bool is_folder = S_ISDIR(file.st_mode);
+    if (is_folder ? file.st_dev != device : file.st_nlink > 1 && !linked.insert(file.st_ino).second)
+      return;
+    usage.bytes += file.st_blocks * 512;
+    ++usage.inodes;
+    if (!is_folder || depth == depth_max) return;
+    shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    DIR* folder = fd ? fdopendir(fd.get()) : nullptr;
+    if (!folder) return;
+    fd.release();
+    while (const dirent* entry = readdir(folder))
+      if (std::strcmp(entry->d_name, ".") != 0 && std::strcmp(entry->d_name, "..") != 0)
+        add(dirfd(folder), entry->d_name, depth + 1);
+    closedir(folder);
+  }
+};
+
+DiskUsage usage_below(const std::string& folder) {
+  DiskWalk walk;
+  walk.add(AT_FDCWD, folder.c_str(), 0);
+  return walk.usage;
+}
+
+}  // namespace
+
+int64_t pid_capacity() {
+  return std::min(std::atoll(shim::read_file("/proc/sys/kernel/pid_max").c_str()),
+                  std::atoll(shim::read_file("/proc/sys/kernel/threads-max").c_str()));
+}
+
+Levels Machine::levels(const std::string& image_folder) const {
+  Levels all;
+  shim::CgroupUsage pods;
+  if (!pods_cgroup.empty()) pods = cgroup_usage(layout, cgroup_folder(driver, pods_cgroup));
+  const auto add = [&](Signal signal, Level level, int64_t limit, uint64_t used) {
+    if (limit > 0) level.available = std::min(level.available, limit - int64_t(used));
+    if (level.capacity > 0)
+      all.of[signal] = {std::max<int64_t>(level.available, 0), level.capacity};
+  };
+  const std::string memory = shim::read_file("/proc/meminfo");
+  add(Signal::memory,
+      {number_after(memory, "MemAvailable:") << 10, number_after(memory, "MemTotal:") << 10},
+      pods_limits.memory_limit_bytes, pods.working_set_bytes);
+  const int64_t pids = pid_capacity(),
+                threads = number_after(shim::read_file("/proc/loadavg"), "/");
+  add(Signal::pids, {pids - threads, pids}, pods_limits.pids_limit, pods.pids);
+  const dev_t node = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, all);
+  const dev_t images = add_disk(image_folder, Signal::image_bytes, Signal::image_inodes, all);
+  all.separate_image_disk = node != images;
+  return all;
+}
+
+Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const {
+  if (pods_cgroup.empty() || pods.empty()) return {};
+  std::map<std::string, api::Quantity> requests = {{pods_cgroup, {}}};
+  for (const auto& pod : pods)
+    requests[cgroup_parent_of(*pod, pods_cgroup)] += pod_request(pod->spec, "cpu");
+  std::string error;
+  for (const auto& [cgroup, cpu] : requests)
+    make_cgroup(layout, cgroup_folder(driver, cgroup),
+                cgroup == pods_cgroup ? pods_limits : cgroup_limits(cpu, {}, {}), error);
+  return error.empty() ? Status() : Status(Code::internal, error);
+}
+
+void Machine::measure_cgroup(PodUsage& usage) const {
+  if (pods_cgroup.empty()) return;
+  const auto cgroup =
+      shim::pod_cgroup(cgroup_parent_of(*usage.pod, pods_cgroup), usage.pod->metadata.uid);
+  const shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
+  usage.memory_bytes = std::max(usage.memory_bytes, int64_t(used.working_set_bytes));
+  usage.pids = int64_t(used.pids);
+}
+
+void Machine::measure_files(PodUsage& usage) const {
+  const core::PodSpec& spec = usage.pod->spec;
+  const std::string folder = pod_folder(pods_dir, usage.pod->metadata.uid);
+  for (const auto& volume : spec.volumes)
+    if (volume.emptyDir)
+      usage.volumes[volume.name] = usage_below(folder + "/volumes/" + volume.name);
+  const auto add_logs = [&](const auto& containers) {
+    for (const auto& each : containers)
+      usage.containers[each.name].logs = usage_below(folder + "/logs/" + each.name);
+  };
+  add_logs(spec.initContainers), add_logs(spec.containers), add_logs(spec.ephemeralContainers);
+}
+
+void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats) {
+  if (!stats.ok()) return;
+  for (const runtime::ContainerStats& each : *stats) {
+    ContainerUsage& container = usage.containers[each.name];
+    container.memory_bytes += int64_t(each.memory_working_set_bytes);
+    container.layer = {int64_t(each.layer_bytes), int64_t(each.layer_inodes)};
+    usage.memory_bytes += int64_t(each.memory_working_set_bytes);
+  }
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,34 @@
+#pragma once
+// Machine measures the resources of a real node and of its pods, and configures the cgroups above
+// the pods. All functions block on the file system. Thread safe.
+
+#include "node/agent/eviction/victims.hpp"
+#include "node/runtime/cgroup_driver.hpp"
+#include "node/runtime/runtime.hpp"
+#include "node/shim/host/cgroup.hpp"
+
+namespace shoal::agent {
+
+int64_t pid_capacity();  // the number of processes and threads that the kernel allows
+
+struct Machine {
+  ResourcePolicy policy;
+  std::string pods_dir;
+  std::string pods_cgroup;  // "/shoal/pods"; empty: no cgroups
+  runtime::CgroupDriver driver = {};
+  runtime::Resources pods_limits = {};  // of that cgroup: the capacity minus what is reserved
+  shim::CgroupLayout layout = shim::host_cgroups();
+
+  // Memory and PIDs are the smaller of what the machine and the cgroup of all pods have left.
+  Levels levels(const std::string& image_folder) const;
+  // Applies pods_limits, and gives each QoS class the CPU weight of its pods.
+  Status configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const;
+
+  void measure_cgroup(PodUsage& usage) const;
+  void measure_files(PodUsage& usage) const;  // visits every file in logs and emptyDir volumes
+};
+
+// Adds the figures of the runtime, if it has any.
+void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats);
+
+}  // namespace shoal::agent

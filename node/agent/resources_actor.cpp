@@ -1,0 +1,153 @@
+#include "node/agent/resources_actor.hpp"
+
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/machine/machine.hpp"
+#include "node/agent/node_object.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration measure_node_every = 1s;
+constexpr Duration list_images_every = 10s;
+constexpr Duration image_call_timeout = 30s;
+constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
+constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
+
+}  // namespace
+
+Status ResourcesActor::start() {
+  if (const auto before = parts_->resources->report())
+    report_ = *before;
+  else if (const auto node = setup().view().get<core::Node>("", setup().node))
+    report_ = report_in(node->status);
+  for (const auto& condition : report_.pressures) history_.resume(condition, context().now());
+  publish();
+  list_images();
+  on(MeasureNode{});
+  return {};
+}
+
+ResourcesActor::Pods ResourcesActor::active_pods() const {
+  Pods pods;
+  for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
+    if (pod && !is_terminal(pod->status.phase) && parts_->table->find_uid(pod->metadata.uid))
+      pods.push_back(std::move(pod.value));
+  return pods;
+}
+
+void ResourcesActor::list_images() {
+  using runtime::ImageList;
+  auto answer = reply_here<ImageList>(image_call_timeout, [this](Result<ImageList> list) {
+    (void)context().later(
+        list_images_every, [this] { list_images(); }, "list images");
+    if (!list.ok()) return;
+    image_folder_ = list->folder;
+    report_.images = node_images(std::move(*list));
+    publish();
+  });
+  setup().runtime->list_images(
+      [answer](Result<ImageList> list) { answer.answer(std::move(list)); });
+}
+
+void ResourcesActor::publish() {
+  if (const auto before = parts_->resources->report(); before && *before == report_) return;
+  parts_->resources->set_report(report_);
+  (void)parts_->registrar.send(NodeChanged{});
+}
+
+void ResourcesActor::on(const MeasureNode&) {
+  // Only a measurement that begins after the victim is gone can justify another eviction.
+  if (victim_) {
+    const auto state = parts_->resources->evicted(victim_->uid);
+    if (!state || state->released || context().now() > victim_->deadline)
+      victim_.reset(), shortage_.reset();
+  }
+  setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
+                           pods = active_pods(), folder = image_folder_] {
+    back.post([this, levels = machine->levels(folder),
+               cgroups = machine->configure_cgroups(pods)] { measured(levels, cgroups); },
+              "measured");
+  });
+}
+
+void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
+  send_later(measure_node_every, MeasureNode{});
+  if (!cgroups.ok() && cgroups.message() != cgroup_error_)
+    warn("FailedNodeAllocatableEnforcement", cgroups.message());
+  cgroup_error_ = cgroups.message();
+  const bool was_short = shortage_.has_value();
+  shortage_ = history_.observe(setup().machine->policy, levels, context().now());
+  report_.pressures = history_.conditions();
+  publish();
+  if (!shortage_) return void(images_removed_ = false);
+  const Signal signal = shortage_->signal;
+  if (!was_short)
+    warn("EvictionThresholdMet", std::string("Attempting to reclaim ") + resource_of(signal));
+  // A hard threshold ends the grace period that a soft one has granted.
+  if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
+  if (!victim_ && reclaiming_.insert(signal).second) reclaim(signal);
+}
+
+// Unused images go first. The next measurement shows whether that was enough.
+void ResourcesActor::reclaim(Signal signal) {
+  const bool images_help =
+      signal >= Signal::image_bytes || (is_disk(signal) && !shortage_->separate_image_disk);
+  if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
+  auto done = reply_here<Done>(image_call_timeout,
+                               [this, signal](const Result<Done>&) { reclaiming_.erase(signal); });
+  setup().runtime->remove_unused_images([done](const Status&) { done.answer(Done{}); });
+}
+
+void ResourcesActor::collect_stats(Signal signal) {
+  using Stats = std::vector<runtime::ContainerStats>;
+  Pods pods = active_pods();
+  std::erase_if(pods, [](const auto& pod) { return is_critical(*pod); });
+  if (pods.empty()) reclaiming_.erase(signal);
+  const auto all = std::make_shared<std::vector<PodUsage>>();
+  for (const auto& pod : pods) {
+    auto answer = reply_here<Stats>(pod_stats_timeout,
+                                    [=, this, count = pods.size()](const Result<Stats>& stats) {
+                                      add_stats(all->emplace_back(PodUsage{pod}), stats);
+                                      if (all->size() == count)
+                                        measure_pods(signal, std::move(*all));
+                                    });
+    setup().runtime->stats(pod->metadata.uid,
+                           [answer](Result<Stats> stats) { answer.answer(std::move(stats)); });
+  }
+}
+
+void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
+  Executor& executor = is_disk(signal) ? *setup().counting_files : *setup().measuring;
+  executor.post([=, this, back = context().reentry(), machine = setup().machine]() mutable {
+    for (PodUsage& pod : pods)
+      is_disk(signal) ? machine->measure_files(pod) : machine->measure_cgroup(pod);
+    back.post([this, signal, pods] { evict_one(signal, pods); }, "evict");
+  });
+}
+
+void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
+  reclaiming_.erase(signal);
+  if (victim_ || !shortage_ || shortage_->signal != signal) return;
+  std::erase_if(pods, [&](const PodUsage& each) {
+    const auto before = parts_->resources->evicted(each.pod->metadata.uid);
+    return before && (before->released || before->eviction.grace <= shortage_->grace_max);
+  });
+  const PodUsage* chosen = choose_victim(*shortage_, pods);
+  const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
+  if (!actor) return;
+  const Eviction eviction = eviction_for(*shortage_, *chosen);
+  victim_ = {chosen->pod->metadata.uid, context().now() + eviction.grace + release_timeout,
+             eviction.grace};
+  images_removed_ = false;
+  parts_->resources->evict(victim_->uid, eviction);
+  (void)actor.send(PodLook{});
+}
+
+void ResourcesActor::warn(const char* reason, std::string message) {
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  if (node && setup().record_event)
+    setup().record_event("", setup().node, node->metadata.uid,
+                         {true, reason, std::move(message), {}});
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,46 @@
+#pragma once
+// What the files of this module share. Not for other modules.
+
+#include <boost/program_options.hpp>
+#include <sstream>
+
+#include "node/options/options.hpp"
+
+namespace shoal::node {
+
+namespace po = boost::program_options;
+
+inline Status wrong(const std::string& flag, const std::string& why) {
+  return {Code::invalid, "--" + flag + ": " + why + "; see shoald --help"};
+}
+
+inline void set_text(const po::variables_map& given, const char* flag, std::string& target) {
+  if (given.count(flag)) target = given[flag].as<std::string>();
+}
+
+// Each value may contain several texts, separated by commas if `split` is set.
+inline void set_texts(const po::variables_map& given, const char* flag, bool split,
+                      std::vector<std::string>& target) {
+  if (!given.count(flag)) return;
+  for (const auto& value : given[flag].as<std::vector<std::string>>()) {
+    std::stringstream parts(value);
+    for (std::string part; std::getline(parts, part, split ? ',' : '\0');)
+      if (!part.empty()) target.push_back(part);
+  }
+}
+
+inline Status set_seconds(const po::variables_map& given, const char* flag, Duration& target,
+                          int64_t lowest = 0) {
+  if (!given.count(flag)) return {};
+  int64_t seconds = given[flag].as<int64_t>();
+  if (seconds < lowest || seconds > 86400)
+    return wrong(flag, "must be between " + std::to_string(lowest) + " and 86400");
+  target = std::chrono::seconds(seconds);
+  return {};
+}
+
+// pod_flags.cpp: the runtime, cgroups and eviction. Options::dev must be set before.
+void add_pod_flags(po::options_description& flags);
+Status set_pod_options(const po::variables_map& given, Options& options);
+
+}  // namespace shoal::node
