@@ -6,6 +6,7 @@
 //   <node>/agent                    AgentActor: finds this node's pods, writes their status
 //   <node>/registrar                RegistrarActor: maintains the Node object and its Lease
 //   <node>/resources                ResourcesActor: measures a real node, and evicts pods
+//   <node>/static-pods              StaticPodsActor: runs the manifests of a folder
 //   <node>/pods/<namespace>/<name>  PodActor: manages the containers, probes and volumes of a pod
 //
 // Those of a simulated node are below <host>/simulated/<node>/. Killing any of them does not affect
@@ -89,6 +90,7 @@ Prober make_prober(size_t threads = 4);
 // have no network.
 Prober always_answering();
 
+class StaticPods;
 struct Machine;
 struct PodMeasures;
 
@@ -126,6 +128,7 @@ struct AgentSetup {
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
+  std::shared_ptr<StaticPods> static_pods;  // null for simulated nodes
 
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.

@@ -119,7 +119,7 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   auto table = parts_->table->all();
   found_.clear();
   for (auto& each : all) {
-    if (!bound.contains(each.uid)) {
+    if (!bound.contains(each.uid) && !may_be_static(each.uid)) {
       orphans_.insert(each.uid);
       continue;
     }
@@ -175,7 +175,7 @@ void AgentActor::remove_stale_folders() {
       return true;
     });
     for (const Uid& uid : *stale)
-      if (!parts_->table->find_uid(uid))
+      if (!parts_->table->find_uid(uid) && !may_be_static(uid))
         setup().files->post(
             [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
   });
@@ -224,11 +224,13 @@ void AgentActor::bring_pods(const objects::View& view) {
   });
   // Deleted pods make room before new ones are admitted.
   for (const auto& [id, entry] : parts_->table->all())
-    if (!here.contains(id)) {
+    if (!here.contains(id) && !is_static_uid(entry.uid)) {
       seen_.erase(id);
       admission_.forget(id);
       (void)entry.ref.send(PodLook{});
     }
+  for (const auto& id : std::set(mirrors_))
+    if (!here.contains(id)) mirrors_.erase(id), seen_.erase(id), admission_.forget(id);
   // Pods that were admitted before keep their place. Among the others, older pods come first.
   std::stable_sort(changed.begin(), changed.end(), [](const auto& a, const auto& b) {
     auto rank = [](const core::Pod& pod) {
@@ -271,7 +273,7 @@ bool AgentActor::is_seen(const store::Object& object) const {
 }
 
 void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
-  PodName name{pod.metadata.namespace_, pod.metadata.name, pod.metadata.uid};
+  const PodName name = PodName::of(pod);
   const std::string id = name.id();
   auto& seen = seen_[id];
   if (stopping_.contains(id)) {
@@ -281,11 +283,13 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   bool first = seen.uid != name.uid;
   seen.uid = name.uid;
   seen.revision = revision;
+  if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
   auto shown = found_.find(name.uid);
   auto rejection = admission_.see(pod, shown != found_.end());
   auto entry = parts_->table->find(id);
   if (!entry || (entry->uid == name.uid && first))
-    start_pod(id, name, shown == found_.end() ? nullptr : shown->second, std::move(rejection));
+    start_pod_actor(parts_, name, shown == found_.end() ? nullptr : shown->second,
+                    std::move(rejection));
   seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.
   const References refs = is_terminal(pod.status.phase) ? References() : references_of(pod.spec);
@@ -298,18 +302,17 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   if (auto at = parts_->table->find(id)) (void)at->ref.send(PodLook{!first});
 }
 
-// If the pod already has an actor, the supervisor refuses the id and nothing changes.
-void AgentActor::start_pod(const std::string& id, PodName name, Shown shown,
-                           std::optional<Rejection> rejection) {
-  auto entry = parts_->table->find(id);
-  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
-  // Before its actor starts, which reads it there.
-  parts_->table->put(
-      id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
-  auto spec = worker<PodActor>(id, ref, parts_, std::make_shared<const PodName>(std::move(name)),
-                               std::move(shown));
-  spec.shutdown(Shutdown::kill());
-  parts_->pods.send_unbounded(StartChild{std::move(spec), {}});
+// A mirror pod only reserves the resources of its static pod.
+void AgentActor::see_mirror(const core::Pod& pod, const std::string& id) {
+  mirrors_.insert(id);
+  (void)admission_.see(pod, true);
+  (void)parts_->static_pods.send(StaticPodsChanged{});
+  if (auto earlier = parts_->table->find(id)) (void)earlier->ref.send(PodLook{});
+}
+
+bool AgentActor::may_be_static(const Uid& uid) const {
+  return setup().static_pods && is_static_uid(uid) &&
+         (!setup().static_pods->loaded() || parts_->table->find_uid(uid));
 }
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {

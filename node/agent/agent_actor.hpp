@@ -55,8 +55,8 @@ class AgentActor final
   void bring_pods(const objects::View& view);
   bool is_seen(const store::Object& object) const;
   void see_pod(const core::Pod& pod, Revision revision);
-  void start_pod(const std::string& id, PodName name, Shown shown,
-                 std::optional<Rejection> rejection);
+  void see_mirror(const core::Pod& pod, const std::string& id);
+  bool may_be_static(const Uid& uid) const;
   void see_own_node(const objects::View& view);
   void see_references(const store::Snapshot& snapshot);
   void look_at_node(const store::Snapshot& snapshot);
@@ -85,6 +85,7 @@ class AgentActor final
   std::map<std::string, Revision> references_;
   Revision node_seen_;
   Admission admission_;
+  std::set<std::string> mirrors_;   // mirror pods, which have no actors
   std::set<std::string> stopping_;  // pods whose actors are being stopped
   std::deque<std::shared_ptr<const PodStatusReport>> waiting_;
   size_t inflight_ = 0;

@@ -3,6 +3,7 @@
 #include "node/agent/agent_actor.hpp"
 #include "node/agent/registrar_actor.hpp"
 #include "node/agent/resources_actor.hpp"
+#include "node/agent/static_pods_actor.hpp"
 #include "node/runtime/simulated/simulated_runtime.hpp"
 
 namespace shoal::agent {
@@ -29,6 +30,7 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   parts->setup = std::move(setup);
   parts->agent = agent;
   parts->registrar = make_ref<RegistrarActor>();
+  if (parts->setup->static_pods) parts->static_pods = make_ref<StaticPodsActor>();
   std::shared_ptr<const NodeParts> shared = parts;
   std::vector<ActorSpec> children;
   // If a pod crashes its actor repeatedly, only that actor is degraded.
@@ -38,7 +40,24 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
     children.push_back(worker<ResourcesActor>("resources", make_ref<ResourcesActor>(), shared));
   children.push_back(worker<RegistrarActor>("registrar", parts->registrar, shared));
   children.push_back(worker<AgentActor>("agent", agent, shared));
+  if (parts->static_pods)
+    children.push_back(worker<StaticPodsActor>("static-pods", parts->static_pods, shared));
   return children;
+}
+
+void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
+                     std::shared_ptr<const runtime::SandboxStatus> shown,
+                     std::optional<Rejection> rejection) {
+  const std::string id = name.id();
+  auto entry = parts->table->find(id);
+  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
+  // Before its actor starts, which reads it there.
+  parts->table->put(
+      id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
+  auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),
+                               std::move(shown));
+  spec.shutdown(Shutdown::kill());
+  parts->pods.send_unbounded(StartChild{std::move(spec), {}});
 }
 
 ActorSpec simulated_node(std::shared_ptr<const AgentSetup> setup, AgentRef agent) {
@@ -62,6 +81,7 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->pods_dir = "/nonexistent/" + setup->node;
   setup->cgroup_parent.clear();
   setup->machine = nullptr;
+  setup->static_pods = nullptr;
   setup->facts.reserved_cpu = setup->facts.reserved_memory = setup->facts.reserved_storage = {};
   setup->check_lease = nullptr;
   setup->pod_cidr = std::move(pod_cidr);

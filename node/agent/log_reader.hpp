@@ -35,6 +35,7 @@ struct ReadLog {
 
 // The container and attempt that are meant, and the path of the log.
 struct LogPlace {
+  Uid pod;  // in the API; the runtime has another uid for a static pod
   runtime::ContainerKey key;
   std::string path;
 };

@@ -76,14 +76,16 @@ Result<LogPlace> find_log(const AgentSetup& setup, const objects::View& view, co
         fmt::format("previous terminated container \"{}\" in pod \"{}\" not found", name, ask.pod));
   if (ask.options.previous) --attempt;
   LogPlace place;
-  place.key = {pod->metadata.uid, name, attempt};
-  place.path = log_path(setup.pods_dir, pod->metadata.uid, name, attempt);
+  place.pod = pod->metadata.uid;
+  const Uid uid = setup.static_pods ? setup.static_pods->runtime_uid(place.pod) : place.pod;
+  place.key = {uid, name, attempt};
+  place.path = log_path(setup.pods_dir, uid, name, attempt);
   return place;
 }
 
 bool may_grow(const objects::View& view, const ReadLog& ask, const LogPlace& place) {
   auto pod = view.get<core::Pod>(ask.namespace_, ask.pod);
-  if (!pod || pod->metadata.uid != place.key.pod_uid || ask.options.previous) return false;
+  if (!pod || pod->metadata.uid != place.pod || ask.options.previous) return false;
   const auto* status = find_status(*pod, place.key.name);
   return status && status->state.running &&
          status->restartCount == static_cast<int32_t>(place.key.attempt);

@@ -52,6 +52,8 @@ struct NodeChanged {};  // the Node object or the NodeReport has changed
 using RegistrarMail = std::variant<AgentReady, NodeChanged>;
 using RegistrarRef = Ref<RegistrarMail>;
 
+struct StaticPodsChanged {};  // to StaticPodsActor: a static pod or a mirror pod has changed
+
 // PodTable contains the actor of each pod, and the epoch with which the agent has taken over the
 // node. It survives restarts of the agent and the registrar, so other actors can continue. Thread
 // safe.
@@ -125,6 +127,7 @@ struct NodeParts {
   std::shared_ptr<const AgentSetup> setup;
   AgentRef agent;
   RegistrarRef registrar;
+  Ref<std::variant<StaticPodsChanged>> static_pods;  // only with AgentSetup::static_pods
   SupervisorRef pods = make_supervisor_ref();
   std::shared_ptr<PodTable> table;
   std::shared_ptr<HostPorts> host_ports = std::make_shared<HostPorts>();

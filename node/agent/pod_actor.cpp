@@ -102,6 +102,7 @@ void PodActor::look_in(Duration delay) {
 }
 
 PodActor::PodPtr PodActor::own_pod(const objects::View& view) const {
+  if (is_static_uid(name_->uid)) return {setup().static_pods->find(name_->uid)};
   auto pod = view.get<core::Pod>(name_->namespace_, name_->name);
   if (!pod || pod->metadata.uid != name_->uid || pod->spec.nodeName != setup().node) return {};
   return pod;
@@ -267,7 +268,19 @@ void PodActor::report(const PodInput& in, const core::Pod& pod) {
   send_report(false, std::move(status), pod.metadata.resourceVersion);
 }
 
+void PodActor::report_locally(bool remove, core::PodStatus status) {
+  if (remove)
+    setup().static_pods->erase(name_->uid);
+  else
+    setup().static_pods->set_status(name_->uid, std::move(status));
+  (void)parts_->static_pods.send(StaticPodsChanged{});
+  reported_ = true;
+  report_after_ = context().now() + status_write_gap;
+  look_in(Duration::zero());
+}
+
 void PodActor::send_report(bool remove, core::PodStatus status, std::string based_on) {
+  if (is_static_uid(name_->uid)) return report_locally(remove, std::move(status));
   if (reporting_ && !remove) return;
   reporting_ = true;
   reported_ = true;

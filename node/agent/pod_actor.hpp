@@ -10,6 +10,8 @@
 #include "node/agent/lifecycle/pod_tokens.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/node_parts.hpp"
+#include "node/agent/static_pods/manifest.hpp"
+#include "node/agent/static_pods/static_pods.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::agent {
@@ -17,7 +19,11 @@ namespace shoal::agent {
 struct PodName {
   std::string namespace_, name;
   Uid uid;
-  std::string id() const { return namespace_ + "/" + name; }
+  static PodName of(const core::Pod& pod) {
+    return {pod.metadata.namespace_, pod.metadata.name, pod.metadata.uid};
+  }
+  // A static pod can have the same name as a pod of the API. No namespace contains a dot.
+  std::string id() const { return namespace_ + (is_static_uid(uid) ? ".static/" : "/") + name; }
 };
 
 // The first status report may be delayed this long, so that a pod that starts quickly needs only
@@ -50,6 +56,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   Sources sources(const objects::View& view) const;
   Places places() const;
   void report(const PodInput& in, const core::Pod& pod);
+  void report_locally(bool remove, core::PodStatus status);
   void send_report(bool remove, core::PodStatus status, std::string based_on = "");
   void write_volumes(const core::Pod& pod, const objects::View& view);
   Result<std::string> token(const core::Pod& pod, const objects::View& view,
@@ -146,6 +153,11 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::map<std::string, std::pair<std::string, MonoTime>> recorded_;
   std::optional<TimerId> timer_;
 };
+
+// Enters the pod in the table and starts its actor, unless it has one already.
+void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
+                     std::shared_ptr<const runtime::SandboxStatus> shown,
+                     std::optional<Rejection> rejection);
 
 // Finds named ports in the container's ports. Returns 0 if there is no such port.
 uint16_t port_number(const core::Container& container, const api::IntOrString& port);

@@ -19,8 +19,9 @@ std::string PodActor::field_of(const core::Pod& pod, const std::string& containe
 
 void PodActor::record_event(bool warning, const char* reason, std::string message,
                             std::string field) {
+  const Uid uid = setup().static_pods ? setup().static_pods->api_uid(name_->uid) : name_->uid;
   if (setup().record_event)
-    setup().record_event(name_->namespace_, name_->name, name_->uid,
+    setup().record_event(name_->namespace_, name_->name, uid,
                          {warning, reason, std::move(message), std::move(field)});
 }
 

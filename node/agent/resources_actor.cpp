@@ -3,6 +3,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/node_object.hpp"
+#include "node/agent/static_pods/static_pods.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -28,7 +29,7 @@ Status ResourcesActor::start() {
 }
 
 ResourcesActor::Pods ResourcesActor::active_pods() const {
-  Pods pods;
+  Pods pods = setup().static_pods ? setup().static_pods->all() : Pods();
   for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
     if (pod && !is_terminal(pod->status.phase) && parts_->table->find_uid(pod->metadata.uid))
       pods.push_back(std::move(pod.value));

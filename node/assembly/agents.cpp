@@ -11,6 +11,7 @@
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/agent/static_pods/static_pods.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/process/process_runtime.hpp"
@@ -153,6 +154,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     // pods have no limits.
     if (geteuid() == 0) setup->cgroup_parent = "/" + options.cgroup_root + "/pods";
     SHOAL_TRY(manage_resources(options, *setup));
+    setup->static_pods = std::make_shared<agent::StaticPods>(options.pod_manifest_path);
     agents->leases_ = fence_pods(*setup);
     agents->own_ = {setup, agent};
   }
@@ -209,6 +211,15 @@ void Agents::notify_simulated(const std::vector<store::Change>& changes) const {
 
 void Agents::notify_all_simulated(Revision revision) const {
   for (const auto& node : simulated_) (void)node.agent.send(agent::Changed{revision});
+}
+
+Uid Agents::runtime_uid(const Uid& in_api) const {
+  return own_.setup->static_pods ? own_.setup->static_pods->runtime_uid(in_api) : in_api;
+}
+
+std::function<Uid(const Uid&)> Agents::api_uids() const {
+  return
+      [pods = own_.setup->static_pods](const Uid& uid) { return pods ? pods->api_uid(uid) : uid; };
 }
 
 const agent::AgentRef* Agents::find(const std::string& node) const {

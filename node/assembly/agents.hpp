@@ -41,6 +41,9 @@ class Agents {
   void changed(const store::Resources& of, Revision revision) const;
   // Returns the runtime of a node that this process represents, or null.
   std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
+  // Convert the uids of pods, which differ for a static pod and its mirror pod.
+  Uid runtime_uid(const Uid& in_api) const;
+  std::function<Uid(const Uid&)> api_uids() const;
   // Notifies the simulated nodes whose pods or Node objects have changed. They write no volumes, so
   // they need no other changes: a pod that lacks a ConfigMap or Secret retries every few seconds.
   void notify_simulated(const std::vector<store::Change>& changes) const;

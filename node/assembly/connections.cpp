@@ -8,13 +8,13 @@
 namespace shoal::node {
 namespace {
 
-runtime::StreamRequest stream_request(const api::PodSession& session) {
+runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {
   using Type = api::PodSession::Type;
   using Verb = runtime::StreamRequest::Verb;
   return {.verb = session.type == Type::exec     ? Verb::exec
                   : session.type == Type::attach ? Verb::attach
                                                  : Verb::port_forward,
-          .container = {session.pod_uid, session.container, session.attempt},
+          .container = {uid, session.container, session.attempt},
           .command = session.command,
           .in = session.input,
           .out = session.output,
@@ -34,8 +34,9 @@ void Node::connect(const api::Call& call, const api::Connection& connection,
   if (!runtime)
     return pass_on(session.node, streams::request_for_node(*call.request, session),
                    "error dialing backend", std::move(exchange));
-  runtime->stream_url(stream_request(session), [proxy = proxy_, request = call.request, session,
-                                                exchange](const Result<std::string>& url) {
+  const auto stream = stream_request(session, agents_->runtime_uid(session.pod_uid));
+  runtime->stream_url(stream, [proxy = proxy_, request = call.request, session,
+                               exchange](const Result<std::string>& url) {
     if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
     streams::connect_to_runtime(*proxy, *url, *request, session, exchange);
   });

@@ -142,7 +142,8 @@ Status Node::join_links() {
   setup.usage = [this](const Bytes& question, Reply<Bytes> reply) {
     if (!has_agents_) return reply.answer(Status(Code::unavailable, "this node is starting"));
     const auto machine = options_.runtime == RuntimeChoice::simulated ? "" : options_.name;
-    answer_usage(agents_->runtimes(), machine, clock_, question, std::move(reply));
+    answer_usage(agents_->runtimes(), agents_->api_uids(), machine, clock_, question,
+                 std::move(reply));
   };
   setup.rebuild = [data_dir = options_.data_dir](const std::string& why) {
     rebuild(data_dir, why);

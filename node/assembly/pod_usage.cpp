@@ -12,6 +12,7 @@ namespace {
 struct Sampling {
   usage::Namespaces namespaces;
   Reply<Bytes> reply;
+  std::function<Uid(const Uid&)> api_uid;
   std::mutex mutex;
   usage::Samples samples;
 
@@ -23,7 +24,7 @@ struct Sampling {
   // A container that was restarted can be listed once for each attempt.
   void add(const Uid& uid, MonoTime now, const std::vector<runtime::ContainerStats>& containers) {
     std::lock_guard lock(mutex);
-    auto& pod = samples[uid];
+    auto& pod = samples[api_uid(uid)];
     pod.read = now;
     for (const auto& stats : containers) {
       pod.containers[stats.name].cpu_ns += stats.cpu_usage_ns;
@@ -55,12 +56,13 @@ std::string proc_text(const char* path) {
 }  // namespace
 
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
-                  const std::string& machine, const Clock& clock, const Bytes& question,
-                  Reply<Bytes> reply) {
+                  std::function<Uid(const Uid&)> api_uid, const std::string& machine,
+                  const Clock& clock, const Bytes& question, Reply<Bytes> reply) {
   auto namespaces = usage::decode_namespaces(question);
   if (!namespaces.ok()) return reply.answer(namespaces.status());
   const auto sampling = std::make_shared<Sampling>();
   sampling->namespaces = std::move(*namespaces);
+  sampling->api_uid = std::move(api_uid);
   sampling->reply = std::move(reply);
   if (!machine.empty() && sampling->namespaces.empty())
     if (const auto counters =

@@ -16,8 +16,8 @@ namespace shoal::node {
 // The clock must outlive the runtimes. Unless `machine` is empty, a question about all namespaces
 // also gets a sample of this machine, under that node name.
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
-                  const std::string& machine, const Clock& clock, const Bytes& question,
-                  Reply<Bytes> reply);
+                  std::function<Uid(const Uid&)> api_uid, const std::string& machine,
+                  const Clock& clock, const Bytes& question, Reply<Bytes> reply);
 
 // Asks all nodes. The pods of nodes that do not answer in time are omitted.
 void collect_samples(cluster::Cluster& cluster, const usage::Namespaces& namespaces,

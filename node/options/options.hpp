@@ -60,6 +60,7 @@ struct Options {
   RuntimeChoice runtime = RuntimeChoice::process;
   ContainerOptions containers;
   agent::ResourcePolicy resources;
+  std::string pod_manifest_path;           // folder of static pods; empty: none
   std::string pod_cidr;                    // this node's range of pod addresses
   std::optional<Ipv4Range> service_range;  // of ClusterIPs, for a new cluster; default 10.96.0.0/16
   std::string cgroup_root = "shoal";       // parent of the pods' cgroups, in each cgroup hierarchy

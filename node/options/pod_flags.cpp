@@ -22,10 +22,12 @@ void add_container_flags(po::options_description& flags) {
       "cgroupfs, or systemd if containerd has SystemdCgroup = true (default: cgroupfs)");
 }
 
-void add_resource_flags(po::options_description& flags) {
+void add_real_node_flags(po::options_description& flags) {
   auto texts = [] { return po::value<std::vector<std::string>>(); };
   auto seconds = [] { return po::value<int64_t>(); };
   auto add = flags.add_options();
+  add("pod-manifest-path", po::value<std::string>(),
+      "folder with manifests of pods that this node always runs (default: none)");
   add("system-reserved", texts(),
       "resources that pods may not use, such as cpu=500m,memory=1Gi,ephemeral-storage=5Gi,pid=1000 "
       "(default: none)");
@@ -107,18 +109,21 @@ Status set_resource_policy(const po::variables_map& given, agent::ResourcePolicy
 
 void add_pod_flags(po::options_description& flags) {
   add_container_flags(flags);
-  add_resource_flags(flags);
+  add_real_node_flags(flags);
 }
 
 Status set_pod_options(const po::variables_map& given, Options& o) {
   SHOAL_TRY(set_runtime(given, o.runtime));
   SHOAL_TRY(set_containers(given, o.runtime, o.containers));
   po::options_description flags;
-  add_resource_flags(flags);
+  add_real_node_flags(flags);
   for (const auto& flag : flags.options())
     if (given.count(flag->long_name()) &&
         (o.runtime == RuntimeChoice::simulated || o.api_only || o.witness))
       return wrong(flag->long_name(), "has no effect on a node that runs no real pods");
+  set_text(given, "pod-manifest-path", o.pod_manifest_path);
+  if (given.count("pod-manifest-path") && !o.pod_manifest_path.starts_with('/'))
+    return wrong("pod-manifest-path", "must be an absolute path");
   // The disk of a workstation is often nearly full, and evictions would not change that.
   if (o.dev)
     std::erase_if(o.resources.hard, [](auto& each) { return each.first != agent::Signal::memory; });

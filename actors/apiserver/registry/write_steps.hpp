@@ -1,5 +1,5 @@
 #pragma once
-// Steps that the functions of write.hpp share. Not for other callers.
+// Steps that the functions of write.hpp share. Static pods also use the defaults and validation.
 
 #include "actors/apiserver/registry/write.hpp"
 #include "schema/kinds/behaviour.hpp"

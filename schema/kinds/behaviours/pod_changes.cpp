@@ -7,6 +7,7 @@
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/kinds/pod_checks.hpp"
 #include "schema/kinds/volume.hpp"
 
 namespace shoal {
@@ -109,6 +110,15 @@ void keep_nodes(core::PodSpec& spec, const core::PodSpec& old) {
   if (!old.affinity && *spec.affinity == core::Affinity()) spec.affinity.reset();
 }
 
+void validate_mirror(const core::Pod& next, const core::Pod& old, Faults& faults) {
+  const auto* now = next.metadata.annotations.get(mirror_annotation);
+  const auto* then = old.metadata.annotations.get(mirror_annotation);
+  if (now && then ? *now == *then : now == then) return;
+  faults.push_back(schema::forbidden(key_path("metadata.annotations", mirror_annotation),
+                                     then ? "may not remove or update mirror pod annotation"
+                                          : "may not add mirror pod annotation"));
+}
+
 }  // namespace
 
 void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
@@ -116,6 +126,7 @@ void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults
   const std::string& qos = next.as<core::Pod>().status.qosClass;
   if (qos != old.as<core::Pod>().status.qosClass)
     faults.push_back(schema::invalid("status.qosClass", schema::quoted(qos), "field is immutable"));
+  validate_mirror(next.as<core::Pod>(), old.as<core::Pod>(), faults);
   const auto same_count = [&](size_t now, size_t then, const char* field) {
     if (now != then)
       faults.push_back(schema::forbidden(field, "pod updates may not add or remove containers"));

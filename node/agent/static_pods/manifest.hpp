@@ -1,0 +1,25 @@
+#pragma once
+// Converts a manifest to a static pod, and decides how its mirror pod must change. Pure.
+
+#include <optional>
+
+#include "actors/objects/plan.hpp"
+#include "schema/kinds/pod.hpp"
+
+namespace shoal::agent {
+
+// Returns the pod with defaults and the status Pending. Its name ends with that of the node, and
+// its uid is a hash of the content. Accepts any bytes; the error says what is wrong.
+Result<core::Pod> parse_static_pod(std::string_view manifest, const NodeName& node);
+bool is_static_uid(const Uid& uid);
+
+bool is_mirror_pod(const core::Pod& pod);
+// Whether `stored` shows this version of the static pod, and is not being deleted.
+bool mirrors(const core::Pod& stored, const core::Pod& pod);
+
+// Returns the next write, if any. The static pod and the stored pod have the same name; either may
+// be null. Errors: already_exists (the name belongs to another pod).
+Result<std::optional<objects::Operation>> plan_mirror(const core::Pod* pod, const core::Pod* stored,
+                                                      const meta::ObjectMeta& node);
+
+}  // namespace shoal::agent
