@@ -11,13 +11,12 @@
 #include "node/assembly/fsync.hpp"
 #include "node/assembly/node.hpp"
 #include "node/assembly/witness.hpp"
+#include "node/guard/decide.hpp"
 #include "node/logging/logging.hpp"
 #include "node/options/options.hpp"
 #include "node/watchdog/watchdog.hpp"
 
 namespace {
-
-constexpr int exit_usage = 78;  // an invalid configuration; the guard does not restart shoald
 
 int fail(const shoal::Status& status) {
   std::fprintf(stderr, "shoald: %s\n", status.message().c_str());
@@ -30,7 +29,7 @@ int fail(const shoal::Status& status) {
     case shoal::Code::timeout:
       return 1;
     default:
-      return exit_usage;
+      return shoal::guard::do_not_restart;
   }
 }
 
@@ -75,7 +74,8 @@ int run(int argc, char** argv) {
 
   using namespace shoal::node;
   if (options.unsafe_no_fsync) {
-    if (auto skipped = skip_fsync(); !skipped.ok()) log_event(Severity::warning,
+    if (auto skipped = skip_fsync(); !skipped.ok())
+      log_event(Severity::warning,
                 "event=fsync_not_skipped reason=" + quoted_text(skipped.message()));
   }
   if (options.witness) {

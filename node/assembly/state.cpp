@@ -6,6 +6,7 @@
 
 #include "node/assembly/damage.hpp"
 #include "node/assembly/parts.hpp"
+#include "node/guard/decide.hpp"
 #include "node/logging/logging.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/engine/fault/fault_file.hpp"
@@ -17,8 +18,6 @@
 
 namespace shoal::node {
 namespace {
-
-constexpr int exit_unknown_level = 78;  // EX_CONFIG: restarting the same program would not help
 
 // Whether nothing was ever written to the log, not even by an interrupted start.
 bool is_empty(const log::LogStore& log) {
@@ -88,7 +87,7 @@ Status watch_apply(replica::DiskParts& parts, const StateOptions& options) {
 
 void stop_unknown_level(const Status& why) {
   log_event(Severity::error, "event=unknown_feature_level reason=" + quoted_text(why.message()));
-  std::_Exit(exit_unknown_level);
+  std::_Exit(guard::do_not_restart);
 }
 
 Status State::open_databases(const StateOptions& options, replica::DiskParts& parts) {
