@@ -93,7 +93,7 @@ Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const O
                "kubernetes",
                "kubernetes.default",
                "kubernetes.default.svc",
-               "kubernetes.default.svc.cluster.local"};
+               internal_server_name};
   const auto services = options.service_range.value_or(api::default_service_range);
   names.ips = {"127.0.0.1", print_ipv4(services.base + 1)};  // that of the Service kubernetes
   for (const auto& address : {options.advertise, options.listen_api.host}) {

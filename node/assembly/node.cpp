@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "actors/apiserver/auth/external_tokens.hpp"
+#include "actors/apiserver/http/tls_channel.hpp"
 #include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/cluster/cluster_epoch.hpp"
@@ -209,11 +210,19 @@ Status Node::renew_certificates() {
 }
 
 // Starts the API server with its first certificate.
-Status Node::install_certificate(const tls::KeyPair& certificate) {
+Status Node::install_certificate(const tls::KeyPair& certificate, Renewed::Source source) {
   SHOAL_ASSIGN(auto clients, trusted_clients(trusted_pem(), options_));
   client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
-  if (server_) return server_->set_certificate(certificate, clients.pem);
   http::ServerOptions serve;
+  if (!options_.tls_cert_file.empty()) {
+    auto& context = source == Renewed::Source::file ? file_tls_ : issued_tls_;
+    SHOAL_ASSIGN(context, http::TlsContext::server(certificate, clients.pem));
+    if (server_ || !file_tls_.load()) return {};
+    serve.tls = http::TlsContext::by_server_name([this](std::string_view name) {
+      return (name == internal_server_name ? issued_tls_ : file_tls_).load();
+    });
+  }
+  if (server_) return server_->set_certificate(certificate, clients.pem);
   serve.address = options_.listen_api.host;
   serve.port = options_.listen_api.port;
   serve.certificate = certificate;
@@ -223,8 +232,8 @@ Status Node::install_certificate(const tls::KeyPair& certificate) {
   return {};
 }
 
-Renewed Node::api_certificate() {
-  const bool issued = options_.tls_cert_file.empty();
+Renewed Node::api_certificate(Renewed::Source source) {
+  const bool issued = source == Renewed::Source::authority;
   return {"the API server",
           [this, issued](WallTime now) -> Result<tls::KeyPair> {
             if (!issued)
@@ -232,8 +241,8 @@ Renewed Node::api_certificate() {
             SHOAL_ASSIGN(const auto signer, authority());
             return server_certificate(signer, options_, now);
           },
-          [this](const tls::KeyPair& pair) { return install_certificate(pair); },
-          issued ? Renewed::Source::authority : Renewed::Source::file};
+          [this, source](const tls::KeyPair& pair) { return install_certificate(pair, source); },
+          source};
 }
 
 Status Node::serve_api() {
@@ -249,7 +258,9 @@ Status Node::serve_api() {
         inner_client_ = std::make_shared<const tls::KeyPair>(pair);
         return Status();
       });
-  certificates.push_back(api_certificate());
+  certificates.push_back(api_certificate(Renewed::Source::authority));
+  if (!options_.tls_cert_file.empty())
+    certificates.push_back(api_certificate(Renewed::Source::file));
   const bool founder = !identity_.first_membership.voters.empty();
   if (options_.init || founder)
     certificates.emplace_back(

@@ -62,8 +62,8 @@ class Node {
   Status make_agents();
   Status make_syncs();
   Status serve_api();
-  Renewed api_certificate();
-  Status install_certificate(const tls::KeyPair& certificate);
+  Renewed api_certificate(Renewed::Source source);
+  Status install_certificate(const tls::KeyPair& certificate, Renewed::Source source);
   Status renew_certificates();
 
   // The keys that can be rotated (cluster_keys.cpp).
@@ -110,6 +110,7 @@ class Node {
   cluster::Member self_;
   std::mutex certificates_mutex_;
   std::vector<Renewed> certificates_;
+  std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
   // Presented to the API servers of other nodes.
   std::atomic<std::shared_ptr<const tls::KeyPair>> inner_client_;
   std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;

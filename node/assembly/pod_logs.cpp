@@ -99,7 +99,7 @@ void Node::pass_on(const std::string& node, http::ClientRequest request, const s
   options.host = endpoint->host;
   options.port = endpoint->port;
   options.ca_pem = trusted_pem();
-  options.server_name = "localhost";
+  options.server_name = internal_server_name;
   options.certificate = *inner_client_.load();
   proxy_->forward(std::move(options), std::move(request), std::move(exchange), refuse);
 }

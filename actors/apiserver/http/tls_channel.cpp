@@ -76,7 +76,11 @@ int choose_context(SSL* ssl, int* alert, void* chooser) {
   const char* name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
   const auto chosen = (*static_cast<TlsContext::Chooser*>(chooser))(name ? name : "");
   // The connection takes its own reference to the SSL_CTX.
-  if (chosen && SSL_set_SSL_CTX(ssl, chosen->impl().context.get())) return SSL_TLSEXT_ERR_OK;
+  if (chosen && SSL_set_SSL_CTX(ssl, chosen->impl().context.get())) {
+    // OpenSSL does not take this setting from the new context.
+    SSL_set_verify(ssl, SSL_CTX_get_verify_mode(SSL_get_SSL_CTX(ssl)), judge_later);
+    return SSL_TLSEXT_ERR_OK;
+  }
   *alert = SSL_AD_UNRECOGNIZED_NAME;
   return SSL_TLSEXT_ERR_ALERT_FATAL;
 }
