@@ -76,6 +76,14 @@ class Kills(ContainerTest):
             self.cluster.on_node(f"mkdir -p {stale} && mount -t tmpfs secret {stale}")
         until("the folder of an unknown pod removed", lambda: not stale.exists())
 
+    def test_shoald_stops_with_its_guard_and_is_started_again(self):
+        with self.undisturbed():
+            shoald, guard = self.program("shoald", self.data())
+            os.kill(shoald, signal.SIGTERM)
+            until("the end of the guard", lambda: not process_runs(guard))
+            self.meanwhile()
+            self.cluster.start_node("n1")
+
     def test_shoald_while_pods_start(self):
         names = [f"starts-{i}" for i in range(6)]
         for name in names:

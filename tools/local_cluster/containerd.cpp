@@ -1,10 +1,13 @@
 #include "tools/local_cluster/containerd.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sched.h>
 #include <sys/mount.h>
 #include <unistd.h>
 
 #include <filesystem>
+#include <fstream>
 
 #include "tools/local_cluster/record.hpp"
 
@@ -21,6 +24,11 @@ std::string cni_plugin_folder() {
 std::string registry_address(const ClusterPlan& plan) {
   const std::string& address = plan.switch_address;
   return fmt::format("{}:{}", address.substr(0, address.find('/')), registry_port);
+}
+
+// Identifies the process that restarts containerd.
+std::string keeper_file(const NodePlan& node) {
+  return node.folder + "/containerd.keeper";
 }
 
 // restrict_oom_score_adj is needed where root lacks CAP_SYS_RESOURCE, as on many CI machines.
@@ -92,7 +100,22 @@ Status start_containerd(const ClusterPlan& plan, const NodePlan& node) {
   start.command = {"sh", "-c", "while :; do containerd --config \"$0\"; sleep 1; done", config};
   start.environment = {"NO_PROXY=*"};
   start.log_file = node.folder + "/containerd.log";
-  return launch(start).status();
+  SHOAL_ASSIGN(const ProcessId keeper, launch(start));
+  return write_private_file(keeper_file(node),
+                            fmt::format("{} {}", keeper.pid, keeper.start_ticks));
+}
+
+Result<bool> join_containerd(const NodePlan& node) {
+  ProcessId keeper;
+  if (!(std::ifstream(keeper_file(node)) >> keeper.pid >> keeper.start_ticks) || !is_alive(keeper))
+    return false;
+  std::error_code error;
+  const auto folder = std::filesystem::current_path(error);
+  const int mounts = open(fmt::format("/proc/{}/ns/mnt", keeper.pid).c_str(), O_RDONLY | O_CLOEXEC);
+  if (setns(mounts, CLONE_NEWNS) != 0) return errno_status("entering the mounts of containerd");
+  close(mounts);
+  std::filesystem::current_path(folder, error);
+  return true;
 }
 
 std::string cni_config_folder(const NodePlan& node) {

@@ -17,6 +17,8 @@ std::string registry_marker(const ClusterPlan& plan);  // a variable in its envi
 
 // Call this in the namespaces and the cgroup of the node. containerd is restarted if it dies.
 Status start_containerd(const ClusterPlan& plan, const NodePlan& node);
+// If the node's containerd has outlived its guard, enters its mount namespace and returns true.
+Result<bool> join_containerd(const NodePlan& node);
 std::string cni_config_folder(const NodePlan& node);
 
 }  // namespace shoal::local

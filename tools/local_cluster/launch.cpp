@@ -86,9 +86,11 @@ Result<ProcessId> launch_node(const ClusterPlan& plan, const NodePlan& node,
   start.environment = {node_marker(node)};
   start.log_file = node_log(node);
   if (plan.as_root) {
-    start.prepare = [&] {
+    start.prepare = [&]() -> Status {
       SHOAL_TRY(enter_cgroup(node.cgroup));
       SHOAL_TRY(enter_network(node.network_namespace));
+      SHOAL_ASSIGN(const bool joined, join_containerd(node));
+      if (joined) return {};
       SHOAL_TRY(prepare_node_view());
       return options.runtime == "cri" ? start_containerd(plan, node) : Status();
     };
