@@ -1,7 +1,10 @@
 """Pulls from a registry that needs a password, hangs or serves corrupt layers; garbage collection."""
 import base64
 import json
+import os
+import re
 import runpy
+import signal
 import threading
 from types import SimpleNamespace
 
@@ -67,6 +70,19 @@ class Images(ContainerTest):
         secrets = [{"name": "missing"}, {"name": "login"}]
         self.assertEqual("inside\n", self.cluster.output(self.pod_of("known", "private", imagePullSecrets=secrets)))
         self.cluster.wait_event("known", "FailedToRetrieveImagePullSecret", "(missing)")
+
+    def test_credentials_for_a_name_without_a_registry(self):
+        config = self.cluster.folder / "nodes/n1/containerd.toml"
+        config.write_text(config.read_text().replace(':5000"]', f':5000", "http://{REGISTRY}"]'))
+        os.kill(self.containerd()[0], signal.SIGKILL)
+        self.publish("private/short", "short\n")
+        app = {"image": "private/short:1"}
+        self.cluster.create(pod("short-anonymous", None, app))
+        host = re.search(r'"([^"]+)/private/short:1"', self.waiting("short-anonymous", "ImagePullBackOff"))[1]
+        logins = {f"https://index.{host}/v1/": {"auth": LOGIN}}
+        self.cluster.create({"kind": "Secret", "metadata": {"name": "default-registry"}, "type": "kubernetes.io/dockerconfigjson",
+                             "stringData": {".dockerconfigjson": json.dumps({"auths": logins})}})
+        self.assertEqual("short\n", self.cluster.output(pod("short", None, app, imagePullSecrets=[{"name": "default-registry"}])))
 
     def test_bad_images(self):
         layer = self.layout.blob(self.publish("corrupt", "corrupt")["layers"][0]["digest"])

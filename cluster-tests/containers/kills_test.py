@@ -4,7 +4,7 @@ import os
 import signal
 
 from suite import ContainerTest, main
-from api import pids_of, process_runs
+from api import process_runs
 from containers import PODS, pod, until
 
 # The counter writes only while the file "go" exists, and records how far it is.
@@ -32,18 +32,6 @@ class Kills(ContainerTest):
             yield
         finally:
             os.kill(parent, signal.SIGCONT)
-
-    def program(self, name, argument):
-        """Returns the PID of a program of this cluster and that of its parent."""
-        for pid in pids_of(str(argument)):
-            with open(f"/proc/{pid}/stat") as file:
-                fields = file.read().split()
-            if fields[1] == f"({name})":
-                return pid, int(fields[3])
-        self.fail(f"{name} is not running")
-
-    def containerd(self):
-        return self.program("containerd", self.cluster.folder / "nodes/n1/containerd.toml")
 
     @contextlib.contextmanager
     def undisturbed(self):

@@ -8,6 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "process"))
+from api import pids_of
 from containers import ContainerCluster, until
 
 # Each command prints one line for each thing that belongs to a pod.
@@ -40,6 +41,18 @@ class ContainerTest(unittest.TestCase):
     def tearDownClass(cls):
         cls.cluster.delete_pods()
         until("nothing left of the pods", cls.remains, lambda text: not text)
+
+    def program(self, name, argument):
+        """Returns the PID of a program of this cluster and that of its parent."""
+        for pid in pids_of(str(argument)):
+            with open(f"/proc/{pid}/stat") as file:
+                fields = file.read().split()
+            if fields[1] == f"({name})":
+                return pid, int(fields[3])
+        self.fail(f"{name} is not running")
+
+    def containerd(self):
+        return self.program("containerd", self.cluster.folder / "nodes/n1/containerd.toml")
 
     def waiting(self, name, reason):
         """Waits until the first container is waiting for this reason, and returns the message."""

@@ -281,6 +281,9 @@ TEST(Logins, are_sent_only_to_their_registry) {
     EXPECT_FALSE(login_applies("r.test/team", image)) << image;
   EXPECT_FALSE(login_applies("*.test", "a.b.test/app"));
   EXPECT_FALSE(login_applies("", "app"));
+  EXPECT_TRUE(login_applies("https://index.r.test/v1/", "r.test/library/app"));
+  EXPECT_FALSE(login_applies("index.r.test/team", "r.test/team/app"));
+  EXPECT_FALSE(login_applies("r.test", "index.r.test/app"));
   EXPECT_FALSE(login_applies("\"", "app"));
 }
 

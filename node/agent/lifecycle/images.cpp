@@ -4,7 +4,6 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <map>
 
 #include "node/agent/lifecycle/containers.hpp"
 #include "schema/json/parse.hpp"
@@ -73,6 +72,36 @@ json::Value logins_in(const core::Secret& secret) {
   return logins ? *logins : json::Value();
 }
 
+struct ScopedLogin {
+  Repository scope;
+  runtime::RegistryLogin login;
+  bool fallback = false;  // applies only if no other login does
+};
+using Keyring = std::vector<ScopedLogin>;
+
+// `docker login` stores the login for its default registry HOST as https://index.HOST/v1/.
+void add_login(Keyring& keyring, const std::string& key, const runtime::RegistryLogin& login) {
+  constexpr std::string_view index = "index.";
+  const Repository scope = repository_of_login(key);
+  keyring.push_back({scope, login});
+  if (scope.host.starts_with(index) && scope.port.empty() && scope.path == "/")
+    keyring.push_back({{scope.host.substr(index.size()), "", "/"}, login, true});
+}
+
+// As in Kubernetes, exact hosts come before wildcards, and longer paths before shorter ones.
+std::vector<runtime::RegistryLogin> logins_for(Keyring keyring, const std::string& name) {
+  const Repository image = repository_of_image(name);
+  std::erase_if(keyring, [&](const ScopedLogin& each) { return !covers(each.scope, image); });
+  std::ranges::stable_sort(keyring, std::greater(), [](const ScopedLogin& each) {
+    return std::tuple(!each.fallback, each.scope.host, each.scope.path);
+  });
+  std::vector<runtime::RegistryLogin> logins;
+  for (const ScopedLogin& each : keyring)
+    if (each.fallback == keyring.front().fallback && logins.size() < registry_logins_max)
+      logins.push_back(each.login);
+  return logins;
+}
+
 }  // namespace
 
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
@@ -80,7 +109,7 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   runtime::ImageRequest request{pod.metadata.uid, container.name, container.image};
   if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
   if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
-  std::multimap<size_t, runtime::RegistryLogin, std::greater<>> by_path_size;
+  Keyring keyring;
   for (const auto& reference : pod.spec.imagePullSecrets) {
     if (reference.name.empty()) continue;
     const auto secret = sources.secret(reference.name);
@@ -89,13 +118,14 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
       unusable.push_back(reference.name);
       continue;
     }
-    const Repository image = repository_of_image(container.image);
-    for (const auto& [key, entry] : logins.members())
-      if (const Repository scope = repository_of_login(key); covers(scope, image))
-        by_path_size.emplace(scope.path.size(), login_of(entry));
+    for (const auto& [key, entry] : logins.members()) add_login(keyring, key, login_of(entry));
   }
-  for (auto& [size, login] : by_path_size)
-    if (request.logins.size() < registry_logins_max) request.logins.push_back(std::move(login));
+  if (!repository_of_image(container.image).host.empty())
+    request.logins = logins_for(keyring, container.image);
+  else if (!keyring.empty())
+    request.logins_for_full_name = [keyring](const std::string& name) {
+      return logins_for(keyring, name);
+    };
   return request;
 }
 

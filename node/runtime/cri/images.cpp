@@ -19,14 +19,17 @@ Result<Image> Images::pull(const ImageRequest& request, const std::function<bool
   std::vector<RegistryLogin> logins = request.logins;
   if (logins.empty()) logins.emplace_back();
   Status failure;
-  for (const RegistryLogin& login : logins) {
-    const auto pulled = client_.call("PullImage", pull_request(request.image, login),
+  for (size_t i = 0; i < logins.size(); ++i) {
+    const auto pulled = client_.call("PullImage", pull_request(request.image, logins[i]),
                                      options_.pull_timeout, cancelled);
     auto image = pulled.ok() ? find(read_id(*pulled)) : pulled.status();
     if (image.ok()) image->pulled = true;
     failure = image.status();
     if (failure.ok() || failure.code() == Code::unavailable) return image;
     if (failure.code() == Code::timeout) break;
+    if (i == 0 && request.logins_for_full_name)
+      for (auto& login : request.logins_for_full_name(read_pulled_name(failure.message())))
+        logins.push_back(std::move(login));
   }
   const bool malformed = failure.message().starts_with("failed to parse image reference");
   return Status(malformed ? Code::bad_request : Code::invalid, failure.message());

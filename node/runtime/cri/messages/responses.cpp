@@ -152,6 +152,14 @@ std::vector<StoredImage> read_images(std::string_view list) {
   return all;
 }
 
+// Only the beginning is containerd's own text. A registry can influence the rest.
+std::string read_pulled_name(std::string_view error) {
+  constexpr std::string_view before = "failed to pull and unpack image \"";
+  const size_t end = error.find('"', before.size());
+  if (!error.starts_with(before) || end == error.npos) return {};
+  return std::string(error.substr(before.size(), end - before.size()));
+}
+
 std::string read_image_folder(std::string_view image_fs_info) {
   const Fields file_system = Fields(image_fs_info).message(1).message(2);
   return file_system.text(1);

@@ -45,6 +45,8 @@ struct StoredImage {
 };
 std::optional<Image> read_image(std::string_view image_status);
 std::vector<StoredImage> read_images(std::string_view list);
+// Returns the full name of the image from the error of a pull; empty if it is not there.
+std::string read_pulled_name(std::string_view error);
 std::string read_image_folder(std::string_view image_fs_info);
 std::string read_sandbox_image(std::string_view verbose_status);  // empty if it is not reported
 
