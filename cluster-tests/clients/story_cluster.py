@@ -35,7 +35,7 @@ class Cluster:
         return subprocess.call([SHOAL, command, "--name", self.name, *words])
 
     def up(self):
-        return self.call("up", "--nodes", "3")
+        return self.call("up", "--nodes", "3", "--runtime", "process")
 
     def down(self):
         return self.call("down")

@@ -110,7 +110,7 @@ class KillEveryActor(unittest.TestCase):
         self.name = f"k{os.getpid() % 100000}"
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         self.addCleanup(self.down)
-        up = json.loads(self.shoal("up", "--nodes", "3", "--json"))
+        up = json.loads(self.shoal("up", "--nodes", "3", "--runtime", "process", "--json"))
         self.nodes = {node["name"]: node for node in up["nodes"]}
         # The leader is the victim: its Raft actor is the one that costs most.
         self.victim = next(node["name"] for node in up["nodes"] if node["leader"])

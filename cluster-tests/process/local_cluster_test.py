@@ -15,6 +15,7 @@ import time
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
+STANDIN = ("--programs", HERE / "standin", "--runtime", "process")
 SHOAL = ""
 NOBODY = 65534
 PATIENCE_S = 120
@@ -86,7 +87,7 @@ class LocalCluster(unittest.TestCase):
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         if self.as_nobody:
             os.chown(self.folder, NOBODY, NOBODY)
-        self.up = json.loads(self.shoal("up", "--nodes", "3", "--json", "--timeout", "20", "--programs", HERE / "standin").stdout)
+        self.up = json.loads(self.shoal("up", "--nodes", "3", "--json", "--timeout", "20", *STANDIN).stdout)
 
     def tearDown(self):
         self.shoal("down")
@@ -113,13 +114,13 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual(0o600, os.stat(self.up["kubeconfig"]).st_mode & 0o777)
 
     def test_a_second_cluster_of_the_same_name_is_refused(self):
-        again = self.shoal("up", "--programs", HERE / "standin", check=False)
+        again = self.shoal("up", *STANDIN, check=False)
         self.assertEqual(1, again.returncode)
         self.assertIn("is up", again.stderr)
 
     def test_a_cluster_of_another_name_stands_beside_it(self):
         second = self.name + "b"
-        words = ["up", "--name", second, "--nodes", "1", "--json", "--timeout", "20", "--programs", HERE / "standin"]
+        words = ["up", "--name", second, "--nodes", "1", "--json", "--timeout", "20", *STANDIN]
         up = json.loads(shoal(*map(str, words), state=self.folder, as_nobody=self.as_nobody).stdout)
         self.assertTrue(connects(port_of(up["nodes"][0])))
         shoal("down", "--name", second, state=self.folder, as_nobody=self.as_nobody)
@@ -147,7 +148,7 @@ class LocalCluster(unittest.TestCase):
     def test_what_a_killed_run_has_left_goes_with_the_next_command(self):
         shutil.rmtree(pathlib.Path(self.folder, self.name))
         os.kill(self.up["nodes"][0]["guard_pid"], signal.SIGKILL)
-        words = ["--nodes", "1", "--json", "--timeout", "20", "--programs", HERE / "standin"]
+        words = ["--nodes", "1", "--json", "--timeout", "20", *STANDIN]
         again = json.loads(self.shoal("up", *words).stdout)
         self.assertTrue(connects(port_of(again["nodes"][0])))
         for node in self.up["nodes"]:

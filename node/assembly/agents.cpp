@@ -64,8 +64,6 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
     return runtime::open_process_runtime(
         {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir, options.volumes_path()}},
         std::move(events));
-  if (geteuid() != 0)
-    return Status(Code::invalid, "--runtime cri needs root; --runtime process works without it");
   // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
   shim::write_file("/proc/self/oom_score_adj", "-999");
   const ContainerOptions& containers = options.containers;
@@ -128,6 +126,22 @@ ActorSpec fence_pods(agent::AgentSetup& setup) {
 }
 
 }  // namespace
+
+Status check_runtime(const Options& options) {
+  if (options.runtime != RuntimeChoice::cri) return {};
+  const std::string instead = ", or pass --runtime process to run programs of this host as pods";
+  if (geteuid() != 0) return {Code::invalid, "containers need root. Run shoald as root" + instead};
+  // A node that has run containers waits for containerd, because the cluster may need its replica.
+  const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
+  const ContainerOptions& containers = options.containers;
+  if (options.runtime_given || exists(containers.socket) ||
+      exists(containers.cni_config_dir + "/" + runtime::cni_config_name))
+    return {};
+  return {Code::invalid, "containerd is not running: " + containers.socket +
+                             " does not exist. Install and start it (on Debian: apt-get install "
+                             "containerd containernetworking-plugins), set --cri-socket" +
+                             instead};
+}
 
 Agents::~Agents() = default;
 

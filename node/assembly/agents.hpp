@@ -27,6 +27,9 @@ struct AgentsSetup {
   std::string pod_cidr;  // of the real node
 };
 
+// Changes nothing. The error says what this machine lacks for the runtime, and what to do.
+Status check_runtime(const Options& options);
+
 class Agents {
  public:
   // The error says what the process runtime needs on this machine, and what to do.

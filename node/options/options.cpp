@@ -175,8 +175,10 @@ po::options_description described() {
       "witness", po::bool_switch(),
       "run as the third voter of a cluster of two nodes, without state, API and pods")(
       "edge", po::bool_switch(), "never keep a replica (default: the first nine nodes keep one)")(
-      "runtime", text(), "cri (containerd), process (programs of this host; default) or simulated")(
-      "pod-cidr", text(), "range of this node's pods (default: chosen from 10.244.0.0/16)")(
+      "runtime", text(),
+      "cri (containerd; default), process (programs of this host; default with --dev) or "
+      "simulated")("pod-cidr", text(),
+                   "range of this node's pods (default: chosen from 10.244.0.0/16)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
       "simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate")(
       "dev", po::bool_switch(),

@@ -57,7 +57,8 @@ struct Options {
   std::string zone;  // nodes that can fail together, such as a rack or a site; empty: not known
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;
-  RuntimeChoice runtime = RuntimeChoice::process;
+  RuntimeChoice runtime = RuntimeChoice::cri;
+  bool runtime_given = false;  // by --runtime
   ContainerOptions containers;
   agent::ResourcePolicy resources;
   std::string pod_manifest_path;           // folder of static pods; empty: none

@@ -26,6 +26,28 @@ TEST(Options, a_member_that_looks_for_the_others_needs_no_token) {
   EXPECT_EQ(run->options.join.port, 7443);
 }
 
+TEST(Options, containers_are_the_default) {
+  EXPECT_EQ(parse({"--name", "a"})->options.runtime, RuntimeChoice::cri);
+  EXPECT_EQ(parse({"--dev"})->options.runtime, RuntimeChoice::process);
+  EXPECT_NE(parse({"--name", "a", "--witness"})->options.runtime, RuntimeChoice::cri);
+}
+
+TEST(Options, thresholds_replace_only_their_own_default) {
+  auto hard = parse({"--name=a", "--eviction-hard=pid.available<5,nodefs.available<0",
+                     "--eviction-hard=pid.available<2.5%"})
+                  ->options.resources.hard;
+  EXPECT_EQ(hard[agent::Signal::pids].of(1000), 25);
+  EXPECT_EQ(hard[agent::Signal::node_bytes].of(1000), 0);
+  EXPECT_EQ(hard[agent::Signal::memory].of(1000), 100 << 20);
+  for (std::string bad : {"<", "%", "cpu<1", "pid.available", "pid.available<", "pid.available<%",
+                          "pid.available<-1", "pid.available<Mi", "pid.available<100%"})
+    EXPECT_TRUE(refused({"--name=a", "--eviction-soft=" + bad}).starts_with("--eviction-soft: '"))
+        << bad;
+  for (auto* bad : {"--system-reserved=gpu=1", "--cgroup-driver=x", "--pod-manifest-path=pods"})
+    EXPECT_NE(refused({"--name=a", bad}), "accepted") << bad;
+  EXPECT_NE(refused({"--name=a", "--api-only", "--system-reserved=cpu=1"}), "accepted");
+}
+
 TEST(Options, errors_say_what_to_do) {
   EXPECT_EQ(refused({"--name", "A_b"}),
             "--name: 'A_b' is not a DNS label (a-z, 0-9, -, at most 63); see shoald --help");

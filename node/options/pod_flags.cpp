@@ -113,6 +113,9 @@ void add_pod_flags(po::options_description& flags) {
 }
 
 Status set_pod_options(const po::variables_map& given, Options& o) {
+  if (o.dev) o.runtime = RuntimeChoice::process;
+  if (o.api_only || o.witness) o.runtime = RuntimeChoice::simulated;
+  o.runtime_given = given.count("runtime") > 0;
   SHOAL_TRY(set_runtime(given, o.runtime));
   SHOAL_TRY(set_containers(given, o.runtime, o.containers));
   po::options_description flags;

@@ -6,9 +6,16 @@
 
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/local_cluster/containerd.hpp"
 
 namespace shoal::cli {
 namespace {
+
+std::string default_runtime() {
+  const Status containers = local::check_container_programs();
+  if (!containers.ok()) say("pods will be programs of this machine: " + containers.message());
+  return containers.ok() ? "cri" : "process";
+}
 
 Result<local::UpOptions> read_options(const Arguments& arguments) {
   local::UpOptions options;
@@ -20,6 +27,7 @@ Result<local::UpOptions> read_options(const Arguments& arguments) {
   SHOAL_ASSIGN(options.simulated_nodes, arguments.number("simulated-nodes"));
   SHOAL_ASSIGN(options.ready_timeout_s, arguments.number("timeout"));
   options.runtime = arguments.get("runtime");
+  if (options.runtime.empty()) options.runtime = default_runtime();
   options.programs = arguments.get("programs");
   options.flags = arguments.rest();
   const std::vector<std::string> runtimes = {"cri", "process", "simulated"};
@@ -81,12 +89,12 @@ Command up_command() {
           "otherwise nodes are process groups with an address in 127.0.0.0/8 each. Clusters of\n"
           "different names run side by side. The kubeconfig's context NAME leads to a live node,\n"
           "NAME-n1, NAME-n2, ... to one node.\n\n"
-          "  shoal up --nodes 3\n"
-          "  shoal up --runtime cri     # containers; `tools/images --help` explains the images\n"
+          "  shoal up --nodes 3           # containers; `tools/images --help` explains the images\n"
+          "  shoal up --runtime process   # pods are programs of this machine\n"
           "  shoal up --name big --nodes 1 --runtime simulated --simulated-nodes 100\n",
           {cluster_name_option(),
            {"nodes", "N", "how many nodes", "3"},
-           {"runtime", "R", "what runs pods: cri (containerd), process or simulated", "process"},
+           {"runtime", "R", "cri (default, if root has containerd), process or simulated"},
            {"simulated-nodes", "M", "total number of additional simulated nodes", "0"},
            {"edge-nodes", "K", "how many of the nodes never get a replica", "0"},
            {"timeout", "SECONDS", "how long a node may take to be ready", "60"},
