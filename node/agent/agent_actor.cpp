@@ -62,7 +62,8 @@ void AgentActor::look_soon() {
       looked_ == MonoTime() ? Duration::zero() : std::max(look_gap - since, Duration::zero()),
       [this] {
         look_due_ = false;
-        looked_ = context().now();
+        const Duration credit = look_gap * (setup().advance ? 0 : look_burst);
+        looked_ = std::clamp(looked_ + look_gap, context().now() - credit, context().now());
         look();
       },
       "look");

@@ -1,0 +1,2 @@
+# The baseline of bench/node.
+shoal_program(shoal-cri-baseline SOURCES baseline_main.cpp LINKS cri_runtime)
