@@ -96,7 +96,7 @@ class Kills(ContainerTest):
 
     def test_actors(self):
         with self.undisturbed():
-            for path in ("pods/default/counter", "pods/default/go", "agent"):
+            for path in ("pods/default/counter", "pods/default/go", "agent", "resources", "static-pods"):
                 self.cluster.shoal("kill", f"n1/{path}")
             self.meanwhile()
 

@@ -30,12 +30,7 @@ PROTOCOLS = {"WebSocket": "true", "SPDY": "false"}
 class Streams(ContainerTest):
     @classmethod
     def setUpClass(cls):
-        def roles():
-            items = cls.cluster.api.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]
-            return sorted((item["status"].get("role", ""), item["metadata"]["name"]) for item in items)
-
-        found = until("three voters", roles, lambda all: [role for role, _ in all] == ["Follower", "Follower", "Leader"])
-        cls.entry, cls.host, cls.leader = (name for _, name in found)
+        cls.entry, cls.host, cls.leader = cls.cluster.three_voters()
         probe = {"exec": {"command": ["wget", "--spider", "127.0.0.1/big"]}, "periodSeconds": 2, "timeoutSeconds": 60}
         cls.cluster.create(pod("far", SERVER, {"startupProbe": {**probe, "failureThreshold": 99}}, nodeName=cls.host))
         cls.cluster.wait_ready("far")
@@ -160,6 +155,15 @@ class Streams(ContainerTest):
             path = f"{DEFAULT}/services/{name}/proxy/hostname"
             until(name, lambda: self.cluster.api.get(path), lambda text: text == "web\n")
 
+    def test_logs_of_the_previous_run_and_of_a_period(self):
+        script = "test -e /v/ran || { touch /v/ran; echo first; exit 1; }; seq 3; exec cat"
+        self.cluster.create(pod("logs", script, {"volumeMounts": [{"name": "v", "mountPath": "/v"}], "stdin": True},
+                                volumes=[{"name": "v", "emptyDir": {}}], nodeName=self.host))
+        until("the second run", lambda: self.cluster.logs("logs"), lambda text: text == "1\n2\n3\n")
+        until("the lines too old", lambda: self.run_kubectl("logs", "logs", "--since=2s"), lambda text: not text)
+        self.assertEqual(b"first\n", self.run_kubectl("logs", "logs", "-f", "--previous", "--since=1h", "--tail=5"))
+        self.assertEqual(b"2\n3\n", self.run_kubectl("logs", "logs", "--since=1h", "--tail=2"))
+
     def test_top(self):
         self.assertRegex(self.run_kubectl("top", "pod", "far"), rb"\nfar +\d+m +\d+Mi")
         self.assertEqual(len(re.findall(rb"\nn\d +[1-9]\d*m +\d+% +[1-9]\d+Mi", self.run_kubectl("top", "node"))), 3)
@@ -167,12 +171,21 @@ class Streams(ContainerTest):
     def test_when_the_leader_dies_a_session_continues_and_when_containerd_dies_it_fails(self):
         """Runs last, because tests are ordered by name."""
         sessions = [self.start("exec", "-i", "far", "--", "cat", protocol=protocol) for protocol in PROTOCOLS]
+        self.cluster.create(pod("attached", "exec cat", {"stdin": True}, nodeName=self.host))
+        self.cluster.wait_ready("attached")
+        sessions.append(self.start("attach", "-qi", "attached"))
+        log, forward = self.start("logs", "-f", "attached"), self.start("port-forward", "--address=127.0.0.1", "far", ":80")
+        link = http.client.HTTPConnection(forward.stdout.readline().split()[2].decode(), timeout=WAIT_S)
         for session in sessions:
             self.assert_echoes(session)
+        self.assertEqual(log.stdout.readline(), b"echo\n")
         self.cluster.shoal("kill", "--node", self.leader)
         self.assertEqual(self.run_kubectl("exec", "far", "--", "echo", "new"), b"new\n")
         for session in sessions:
             self.assert_echoes(session)
+        self.assertEqual(log.stdout.readline(), b"echo\n")
+        link.request("GET", "/big")
+        self.assertEqual(len(link.getresponse().read()), 8_000_000)
         for pid in pids_of(str(self.cluster.folder / f"nodes/{self.host}/containerd.toml")):
             if os.readlink(f"/proc/{pid}/exe").endswith("/containerd"):
                 os.kill(pid, signal.SIGKILL)

@@ -43,6 +43,10 @@ foreach(story fairness front_proxy hostile_clients)
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 600)
 endforeach()
+add_test(NAME node_flags
+         COMMAND ${Python3_EXECUTABLE} -B node_flags_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(node_flags PROPERTIES TIMEOUT 600)
 add_test(NAME witness
          COMMAND ${Python3_EXECUTABLE} -B witness_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

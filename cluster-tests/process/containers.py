@@ -129,6 +129,15 @@ class ContainerCluster:
         self.api.close()
         self.nodes = {each["name"]: each for each in json.loads(self.shoal("status", "-o", "json"))["nodes"]}
 
+    def three_voters(self):
+        """Waits until three nodes vote. Returns their names, that of the leader last."""
+        def roles():
+            items = self.api.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]
+            return sorted((item["status"].get("role", ""), item["metadata"]["name"]) for item in items)
+
+        found = until("three voters", roles, lambda all: [role for role, _ in all] == ["Follower", "Follower", "Leader"])
+        return [name for _, name in found]
+
     def create(self, manifest):
         """Creates a Pod, ConfigMap, Secret or Service in the namespace "default"."""
         return self.api.call("POST", f"{DEFAULT}/{manifest['kind'].lower()}s", manifest)

@@ -115,8 +115,9 @@ void add_api_flags(po::options_description& flags) {
   flags.add_options()(
       "tls-cert-file", text(),
       "certificate of the API server, followed by intermediate ones (default: issued by the "
-      "cluster's authority). A new certificate in this file is used within 10 s")(
-      "tls-private-key-file", text(), "the private key of --tls-cert-file")(
+      "cluster's authority). A new certificate in this file is used within 10 s. Other nodes "
+      "always get an issued one")("tls-private-key-file", text(),
+                                  "the private key of --tls-cert-file")(
       "client-ca-file", text(),
       "also accept client certificates that the authorities in this file signed: the common name "
       "is the user, the organizations are the groups")(

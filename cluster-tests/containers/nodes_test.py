@@ -1,0 +1,74 @@
+"""Three nodes with static pods: one is drained, one is killed, and then the cluster loses its majority."""
+import json
+import tempfile
+from pathlib import Path
+
+from suite import ContainerTest, main
+import failover
+from containers import PODS, pod, until
+
+
+class Nodes(ContainerTest):
+    folder = None  # of the manifests; all nodes read it
+
+    @classmethod
+    def tearDownClass(cls):
+        """Two nodes are dead now."""
+
+    def write(self, version):
+        """The pod notes its starts and its graceful ends in a file that is named after it."""
+        note = f"{version} >> /v/$HOSTNAME"
+        manifest = pod("static", f"trap 'echo end {note}; exit' TERM; echo {version}; echo start {note}; sleep 999 & wait",
+                       {"volumeMounts": [{"name": "v", "mountPath": "/v"}]}, terminationGracePeriodSeconds=60,
+                       volumes=[{"name": "v", "hostPath": {"path": str(self.folder)}}])
+        (self.folder / "pod.json").write_text(json.dumps(manifest))
+
+    def wait_notes(self, *lines):
+        notes = self.folder / "static-n1"
+        until("the notes", lambda: notes.exists() and notes.read_text().splitlines(), lambda seen: seen == list(lines))
+
+    def test_static_pods(self):
+        cluster = self.cluster
+        self.write("a")
+        first = cluster.wait_ready("static-n1")
+        self.assertEqual("Node", first["metadata"]["ownerReferences"][0]["kind"])
+        self.assertEqual("static-n1\n", cluster.kubectl("exec", "static-n1", "--", "hostname", node="n2"))
+        until("metrics", lambda: cluster.api.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/static-n1"))
+
+        cluster.shoal("kill", "n1/pods/default.static/static-n1")
+        cluster.shoal("kill", "--process", "n1")
+        until("the deletion", lambda: cluster.api.call("DELETE", PODS + "/static-n1"))
+        until("a new mirror pod", lambda: cluster.wait_ready("static-n1")["metadata"]["uid"] != first["metadata"]["uid"])
+        (self.folder / "pod.json").write_text("{")
+        cluster.wait_event("n1", "InvalidStaticPod", "pod.json: yaml")
+        self.assertEqual("a\n", cluster.kubectl("logs", "static-n1", node="n2"))
+        self.wait_notes("start a")
+
+        self.write("b")
+        until("the new version", lambda: cluster.logs("static-n1"), lambda text: text == "b\n")
+        (self.folder / "pod.json").unlink()
+        self.wait_notes("start a", "end a", "start b", "end b")
+        until("no mirror pods", lambda: not cluster.api.get(PODS)["items"])
+        until("nothing left of the pod", self.remains, lambda text: not text)
+        (self.folder / "static-n1").unlink()
+
+    def test_the_loss_of_one_node_after_another(self):
+        cluster = self.cluster
+        failover.deploy(cluster)
+        cluster.three_voters()
+        cluster.kubectl("drain", "n2", node="n3")
+        self.assertEqual("", cluster.on_node("ctr -n k8s.io tasks ls -q", "n2"))
+        until("a replacement", lambda: failover.serving_nodes(cluster.api), lambda nodes: len(nodes) == 3 and "n2" not in nodes)
+        failover.kill(cluster, "n3", "n1")
+        self.assertEqual(["n1"] * 3, failover.serving_nodes(cluster.api))
+
+        cluster.shoal("kill", "--node", "n2")
+        cluster.shoal("kill", "--process", "n1")
+        self.write("alone")
+        self.wait_notes("start alone")
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as folder:
+        Nodes.folder = Path(folder)
+        main("nodes", ["--pod-manifest-path", folder], nodes=3)

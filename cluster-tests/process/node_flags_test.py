@@ -1,0 +1,39 @@
+"""Nodes without containerd, and nodes whose API has a certificate of another CA.
+
+    node_flags_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
+"""
+import os
+import subprocess
+
+import api
+import group
+import shoald_node
+
+PODS = "/api/v1/namespaces/default/pods"
+
+
+class NodeFlagsTest(group.Group):
+    def test_without_containerd_the_first_start_says_what_to_do(self):
+        new = f"{self.folder}/new"
+        done = subprocess.run([shoald_node.SHOALD, "--init", "--name=new", f"--data-dir={new}", f"--cri-socket={new}/socket",
+                               f"--cni-config-dir={new}"], capture_output=True, text=True, timeout=group.PATIENCE_S)
+        self.assertEqual(shoald_node.USAGE, done.returncode)
+        self.assertIn("or pass --runtime process", done.stderr)
+        self.assertFalse(os.path.exists(new))
+
+    def test_logs_come_from_a_node_with_a_certificate_of_another_ca(self):
+        certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=other", "-out", certificate,
+                        "-keyout", key], check=True, capture_output=True)
+        cluster_only = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
+        self.client.tls.load_verify_locations(certificate)
+        self.grow(2, "--tls-cert-file", certificate, "--tls-private-key-file", key)
+        with self.assertRaises(api.Unsure, msg="clients get the certificate of the file"):
+            api.Api("https://" + self.link("n2").host, cluster_only).get(PODS)
+        pod = {"metadata": {"name": "far"}, "spec": {"nodeName": "n2", "containers": [{"name": "app", "image": "any"}]}}
+        self.await_true("the pod", lambda: self.client.call("POST", PODS, pod))
+        self.await_true("its log", lambda: self.client.get(PODS + "/far/log") is not None)
+
+
+if __name__ == "__main__":
+    group.main()
