@@ -16,6 +16,7 @@ constexpr size_t write_bytes = 64 * 1024;  // output prepared at a time
 constexpr int turns_max = 4;               // system calls before other connections are served
 constexpr size_t linger_bytes_max = 16u << 20;
 constexpr Duration linger_max = std::chrono::seconds(2);
+constexpr Duration first_request_grace = std::chrono::seconds(1);
 constexpr std::string_view h2_preface = "PRI * HTTP/2.0\r\n";
 
 class SocketConnection final : public Connection,
@@ -33,6 +34,7 @@ class SocketConnection final : public Connection,
 
   void start() override;
   void tick(MonoTime now) override;
+  std::optional<MonoTime> idle_since(MonoTime now) const override;
   void shut_down() override;
   void close() override;
 
@@ -58,7 +60,9 @@ class SocketConnection final : public Connection,
   std::string output_;                  // data for the socket
   size_t sent_ = 0;                     // number of bytes of output_ that were sent
   MonoTime began_;                      // start of the handshake, later of a delayed write
-  bool waiting_ = false;                // for input
+  const MonoTime accepted_ = began_;
+  MonoTime last_output_ = began_;
+  bool waiting_ = false;  // for input
   bool writing_ = false;
   bool flush_due_ = false;
   bool ending_ = false;  // close the connection after sending the output
@@ -187,6 +191,7 @@ bool SocketConnection::write_some() {
     return false;
   }
   sent_ += size;
+  last_output_ = context_->loop->now();
   if (sent_ == output_.size()) return true;
   write_rest();
   return false;
@@ -254,6 +259,12 @@ void SocketConnection::tick(MonoTime now) {
   }
   protocol_->tick(now);
   if (protocol_->done()) wake();
+}
+
+std::optional<MonoTime> SocketConnection::idle_since(MonoTime now) const {
+  if (writing_ || now - accepted_ < first_request_grace || (protocol_ && protocol_->answering()))
+    return std::nullopt;
+  return last_output_;
 }
 
 void SocketConnection::shut_down() {

@@ -31,6 +31,7 @@ class H1Protocol final : public Protocol, public StreamHost {
     return input_.size() < input_bytes_max() && !(stream_ && stream_->input_held());
   }
   bool upgraded() const override { return upgraded_; }
+  bool answering() const override { return stream_ != nullptr; }
   bool done() const override { return done_; }
   void disconnected() override;
   void on_ready(Stream&) override { context_->wake(); }

@@ -45,6 +45,11 @@ class H2Protocol final : public Protocol, public StreamHost {
   void tick(MonoTime now) override;
   void shut_down() override;
   bool wants_input() const override { return true; }
+  bool answering() const override {
+    for (const auto& [id, stream] : streams_)
+      if (stream.exchange && !stream.refused) return true;
+    return false;
+  }
   bool done() const override;
   void disconnected() override;
   void on_ready(Stream& stream) override;

@@ -48,6 +48,8 @@ class Protocol {
   virtual bool wants_input() const = 0;
   // Whether the connection has switched to another protocol (status 101).
   virtual bool upgraded() const { return false; }
+  // Whether a request is being answered. An incomplete request does not count.
+  virtual bool answering() const = 0;
   // The connection should be closed after the output has been sent.
   virtual bool done() const = 0;
   // Call this when the socket is closed. Ends all streams.

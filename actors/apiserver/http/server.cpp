@@ -42,9 +42,11 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void stop(Duration drain);
 
  private:
+  bool full() const { return open_ >= options_.limits.connections_max; }
   void accept();
   void adopt(Shard& shard, tcp::socket socket);
   void tick(Shard& shard);
+  void make_room(Shard& shard);
   Duration tick_every() const;
   std::shared_ptr<ConnectionContext> new_context(const Shard& shard, const tcp::endpoint& peer);
   void on_closed(Shard& shard, Connection* connection);
@@ -109,7 +111,7 @@ void Server::Impl::run() {
 }
 
 void Server::Impl::accept() {
-  if (accepting_ || stopping_ || open_ >= options_.limits.connections_max) return;
+  if (accepting_ || stopping_ || full()) return;
   accepting_ = true;
   Shard& shard = *shards_[next_shard_++ % shards_.size()];
   acceptor_->async_accept(shard.loop->context(), [self = shared_from_this(), &shard](
@@ -167,6 +169,23 @@ void Server::Impl::adopt(Shard& shard, tcp::socket socket) {
                       });
   shard.connections.emplace(connection.get(), connection);
   connection->start();
+  make_room(shard);
+}
+
+// A full server closes the connection that has been idle for the longest time, so that idle clients
+// cannot keep new ones out.
+void Server::Impl::make_room(Shard& shard) {
+  if (!full()) return;
+  const MonoTime now = shard.loop->now();
+  MonoTime oldest = MonoTime::max();
+  Connection* chosen = nullptr;
+  for (const auto& [connection, owner] : shard.connections) {
+    if (const auto since = connection->idle_since(now); since && *since < oldest) {
+      oldest = *since;
+      chosen = connection;
+    }
+  }
+  if (chosen) chosen->close();
 }
 
 void Server::Impl::on_closed(Shard& shard, Connection* connection) {
@@ -192,6 +211,7 @@ void Server::Impl::tick(Shard& shard) {
   MonoTime now = shard.loop->now();
   auto connections = shard.connections;  // a copy, because tick() may close a connection
   for (const auto& [key, connection] : connections) connection->tick(now);
+  make_room(shard);
   shard.timer.expires_after(tick_every());
   shard.timer.async_wait([weak = weak_from_this(), &shard](error_code error) {
     auto self = weak.lock();

@@ -359,5 +359,25 @@ TEST(Server, stopping_lets_an_open_request_end) {
   EXPECT_EQ(stopped.wait_for(4s), std::future_status::ready);
 }
 
+TEST(Server, closes_idle_connections_for_new_clients) {
+  std::promise<std::shared_ptr<Exchange>> watch;
+  TestServer test(
+      [&](Request&& request, std::shared_ptr<Exchange> exchange) {
+        request.path == "/watch" ? watch.set_value(exchange) : echo(std::move(request), exchange);
+      },
+      {.connections_max = 3, .header_timeout = 180s}, true);
+  RawPeer busy(test.server->port());
+  busy.send("GET /watch HTTP/1.1\r\nhost: a\r\n\r\n");
+  const auto exchange = watch.get_future().get();
+  RawPeer idle(test.server->port()), slow(test.server->port());
+  idle.send("GET / HTTP/1.1\r\nhost: a\r\n\r\n");
+  slow.send("GET / HT");
+  Client client({.port = test.server->port(), .tls = false});
+  EXPECT_TRUE(get(client, "/new").ok());
+  EXPECT_TRUE(idle.read_to_close().ends_with("<closed>"));
+  EXPECT_EQ(slow.read_to_close(), "<closed>");
+  EXPECT_FALSE(exchange->closed());
+}
+
 }  // namespace
 }  // namespace shoal::http
