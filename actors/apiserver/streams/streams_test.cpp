@@ -99,5 +99,12 @@ TEST(Links, a_damaged_page_loses_no_byte) {
   }
 }
 
+TEST(Links, a_page_that_would_grow_too_much_is_not_changed) {
+  std::string html;
+  for (int i = 0; i < 10'000; ++i) html += "<a href=/>";
+  const Links links{"/" + std::string(1000, 'p'), {}};
+  EXPECT_EQ(links.rewrite_page(html).size(), html.size());
+}
+
 }  // namespace
 }  // namespace shoal::streams
