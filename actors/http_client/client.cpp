@@ -82,7 +82,8 @@ class Client::Impl::Exchanging final : public Call,
         request_(std::move(request)),
         events_(std::move(events)),
         timer_(loop_->context()),
-        connect_timer_(loop_->context()) {}
+        connect_timer_(loop_->context()),
+        probe_timer_(loop_->context()) {}
 
   void cancel() override {
     loop_->post([self = shared_from_this()] {
@@ -116,6 +117,8 @@ class Client::Impl::Exchanging final : public Call,
  private:
   void new_parser();
   void end_after(Duration timeout);
+  void probe_after(Duration pause);
+  void probe(Duration next_pause);
   void upgrade();
   void on_sent();
   void attempt(bool fresh);
@@ -129,6 +132,8 @@ class Client::Impl::Exchanging final : public Call,
   StreamEvents events_;
   asio::steady_timer timer_;
   asio::steady_timer connect_timer_;
+  asio::steady_timer probe_timer_;
+  std::shared_ptr<ClientConnection> probe_;
   std::shared_ptr<ClientConnection> connection_;
   std::unique_ptr<H1Parser> parser_;
   std::string input_;
@@ -145,6 +150,7 @@ void Client::Impl::Exchanging::start() {
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
   end_after(request_.timeout);
+  if (request_.silence_max > Duration()) probe_after(request_.silence_max);
   connection_ = client_->take_idle();
   attempt(connection_ == nullptr);
 }
@@ -154,6 +160,29 @@ void Client::Impl::Exchanging::end_after(Duration timeout) {
   timer_.async_wait([self = shared_from_this()](auto error) {
     if (!error) self->end(Status(Code::timeout, "no complete response in time"));
   });
+}
+
+void Client::Impl::Exchanging::probe_after(Duration pause) {
+  probe_timer_.expires_after(pause);
+  probe_timer_.async_wait([self = shared_from_this(), pause](auto error) {
+    if (!error && self->client_ && !self->parser_->started()) self->probe(2 * pause);
+  });
+}
+
+void Client::Impl::Exchanging::probe(Duration next_pause) {
+  const auto self = shared_from_this();
+  const auto alive = [self, next_pause](auto...) {
+    self->probe_after(next_pause);
+    if (const auto probe = std::exchange(self->probe_, nullptr)) probe->close();
+  };
+  probe_timer_.expires_after(request_.silence_max);
+  probe_timer_.async_wait([self](auto error) {
+    if (!error && self->probe_ && !self->parser_->started())
+      self->end(Status(Code::unavailable, "the machine of the server does not respond"));
+  });
+  probe_ = make_client_connection(loop_, nullptr);
+  probe_->set_events({alive, nullptr, alive});
+  probe_->open(client_->options_.host, client_->options_.port);
 }
 
 void Client::Impl::Exchanging::upgrade() {
@@ -250,6 +279,8 @@ void Client::Impl::Exchanging::end(Status status) {
   auto self = shared_from_this();
   timer_.cancel();
   connect_timer_.cancel();
+  probe_timer_.cancel();
+  if (const auto probe = std::exchange(probe_, nullptr)) probe->close();
   auto connection = std::exchange(connection_, nullptr);
   if (connection) connection->hold(false);
   bool reusable = status.ok() && connection && connection->is_open() && input_.empty() &&

@@ -47,6 +47,10 @@ struct ClientRequest {
   size_t response_max = response_bytes_max;
   // Whether a POST may be sent again if the server closes an idle connection at the same moment.
   bool repeatable = false;
+  // Tells a slow server from a machine that is gone. While the response has not begun, the client
+  // tries a second connection at growing intervals. If that is neither accepted nor refused within
+  // this time, the request fails with Code::unavailable. Zero: no such checks.
+  Duration silence_max{};
 };
 
 // A request in flight. Destroying the object does not cancel the request.
