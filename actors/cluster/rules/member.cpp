@@ -143,8 +143,9 @@ std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, cons
            });
   };
   if (!preferred.empty()) return free(preferred) ? std::optional(preferred) : std::nullopt;
-  for (int block = 0; block < 256; ++block) {
-    auto range = "10.244." + std::to_string(block) + ".0/24";
+  for (size_t block = 0; block < members_max; ++block) {
+    auto range =
+        "10." + std::to_string(244 + block / 256) + "." + std::to_string(block % 256) + ".0/24";
     if (free(range)) return range;
   }
   return std::nullopt;

@@ -77,7 +77,7 @@ size_t count_replicas(const Members& members);
 const Member* find_member(const Members& members, MemberId id);
 const Member* find_pin(const Members& members, const KeyPin& pin);
 
-// Returns a free range of 256 addresses in 10.244.0.0/16: the requested one if it is free,
+// Returns a free range of 256 addresses in 10.244.0.0/14: the requested one if it is free,
 // otherwise the first. Returns nothing if all are in use.
 std::optional<std::string> choose_pod_cidr(const store::Snapshot& snapshot, const NodeName& node,
                                            const std::string& preferred);
