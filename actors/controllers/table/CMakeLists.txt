@@ -13,6 +13,7 @@ shoal_module(controller_table PURE
                    garbage_collector
                    ingress_controller
                    job_controller
+                   load_balancer_controller
                    namespace_controller
                    node_lifecycle
                    persistent_volume

@@ -15,6 +15,7 @@
 #include "actors/controllers/ingress/ingress.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/job/orphan_pods.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 #include "actors/controllers/namespace/namespace_controller.hpp"
 #include "actors/controllers/node_lifecycle/node_lifecycle.hpp"
@@ -74,6 +75,7 @@ std::span<const ControllerRow> all_controllers() {
       row<GarbageCollector>(),
       row<IngressController>(),
       row<JobController>(),
+      row<LoadBalancerController>(),
       row<LocalPathProvisioner>(),
       row<NamespaceController>(),
       row<NodeLifecycleController>(),

@@ -1,0 +1,35 @@
+#pragma once
+// Assigns addresses to Services of type LoadBalancer, from the pool in the ConfigMap
+// kube-system/shoal-load-balancers. An IPAddress object records each assignment. Its name is the
+// address, so two Services cannot get the same one. Pure.
+
+#include <map>
+
+#include "actors/controllers/controller.hpp"
+#include "schema/kinds/networking.hpp"
+#include "schema/kinds/service.hpp"
+
+namespace shoal::controllers {
+
+// Get it with View::derived().
+struct LoadBalancerAddresses {
+  static constexpr std::string_view sources[] = {"networking.k8s.io/ipaddresses/"};
+  static LoadBalancerAddresses derive(const objects::View& view);
+  std::map<std::string, uint32_t> by_service;  // by namespace/name
+};
+
+struct LoadBalancerController {
+  static constexpr std::string_view name = "load-balancer";
+  static std::vector<const schema::Kind*> primaries();
+  struct Observed {
+    objects::Typed<core::Service> service;
+    objects::Typed<networking::IPAddress> assigned;
+    // The address that the Service should have; empty: none. After an error, nothing changes.
+    Result<std::string> wanted = std::string();
+  };
+  static Observed observe(const objects::View& view, const ObjectName& object);
+  static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  static std::vector<Watch> watches();
+};
+
+}  // namespace shoal::controllers
