@@ -26,6 +26,8 @@ class Sync {
   // With `verify`, it also checks that earlier results are still in place. An error is logged, and
   // the run is repeated with backoff.
   virtual Status run(const objects::View& view, bool verify) = 0;
+  // While this is true after a run, the next run follows after 50 ms, even without a change.
+  virtual bool in_progress() const { return false; }
 };
 
 struct SyncSpec {

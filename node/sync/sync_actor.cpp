@@ -20,7 +20,7 @@ class SyncActor final : public Actor<SyncActor, SourcesChanged> {
   void wait_for_leader();
   void verify_regularly();
   void run_if_due();
-  void finish(const Status& status, Duration took);
+  void finish(const Status& status, Duration took, bool again);
 
   SyncWorker& worker_;
   bool busy_ = true;  // waiting for the leader, for the end of a run, or for a retry
@@ -82,14 +82,15 @@ void SyncActor::run_if_due() {
                         back = context().reentry(), began = context().now()] {
     try {
       Status status = worker.sync->run(worker.setup.view(), verify);
-      back.post([this, status, began] { finish(status, context().now() - began); }, "finished");
+      const bool again = worker.sync->in_progress();
+      back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
     } catch (const std::exception& error) {
       back.post([this, why = std::string(error.what())] { context().die(why); }, "crashed");
     }
   });
 }
 
-void SyncActor::finish(const Status& status, Duration took) {
+void SyncActor::finish(const Status& status, Duration took, bool again) {
   worker_.durations->observe(took);
   if (std::exchange(last_error_, status.message()) != status.message()) {
     const std::string part = " part=" + worker_.spec.name;
@@ -103,8 +104,10 @@ void SyncActor::finish(const Status& status, Duration took) {
     worker_.failures->add();
     verify_ = true;
   }
+  if (again) worker_.changed = true;
+  const Duration pause_min = std::max(backoff_, again ? backoff_min : Duration());
   // The pause limits a slow Sync to about half of a core while its sources change all the time.
-  context().later(std::max(backoff_, std::min(took - backoff_min, pause_max)), [this] {
+  context().later(std::max(pause_min, std::min(took - backoff_min, pause_max)), [this] {
     busy_ = false;
     run_if_due();
   });

@@ -1,0 +1,33 @@
+#pragma once
+// Writer lets a Sync write objects and Events. It does not wait for outcomes: a later view shows
+// whether a write has succeeded. Writes pass admission, except for webhooks. Not thread safe.
+
+#include "actors/controllers/event_aggregator.hpp"
+#include "schema/vocab/result.hpp"
+#include "storage/log/transaction.hpp"
+
+namespace shoal::node {
+
+struct WriterSetup {
+  std::string node;
+  std::function<void(log::Transaction)> propose;
+  const Clock* clock = nullptr;  // must outlive the Writer
+};
+
+class Writer {
+ public:
+  // Writes as the service account of the controller `name`.
+  Writer(std::string name, WriterSetup setup);
+
+  // Returns the first refusal of admission.
+  Status write(const objects::View& view, const objects::Plan& plan);
+  void report(const objects::View& view, const controllers::About& about,
+              const objects::Report& report);
+
+ private:
+  const std::string name_;
+  const WriterSetup setup_;
+  controllers::EventAggregator events_;
+};
+
+}  // namespace shoal::node
