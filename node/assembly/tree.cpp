@@ -130,6 +130,7 @@ Status Node::make_control_plane() {
   };
   setup.api_port = options_.listen_api.port;
   setup.root_certificate = [this] { return trusted_pem(); };
+  setup.serves_dns = options_.manage_network;
   setup.service_range = options_.service_range;
   setup.disabled_plugins = disabled_plugins(options_);
   setup.not_ready_toleration = options_.not_ready_toleration;

@@ -48,6 +48,7 @@ struct ControlPlaneSetup {
   Duration unreachable_toleration = std::chrono::seconds(3);
   controllers::CompleteEntries extension_authentication;  // see ApiServers
   bool lease_bound_statefulsets = false;
+  bool serves_dns = false;  // see ApiServers
   webhook::Webhooks webhooks;
   CollectSamples collect_samples = [](const auto&, auto reply) { reply.answer(usage::Samples()); };
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any

@@ -45,6 +45,7 @@ controllers::ApiServers ControlPlane::api_servers() const {
   for (const auto& [name, member] : setup_.members())
     if (!member.dead && !member.witness) servers.addresses.push_back(member.host);
   servers.port = setup_.api_port;
+  servers.serves_dns = setup_.serves_dns;
   servers.root_certificate = setup_.root_certificate();
   if (setup_.service_range) servers.service_range = *setup_.service_range;
   servers.extension_authentication = setup_.extension_authentication;

@@ -28,6 +28,7 @@ class Bootstrap {
     if (!servers_.root_certificate.empty()) add_certificate();
     if (servers_.extension_authentication) add_extension_authentication();
     add_service();
+    if (servers_.serves_dns) add_dns_service();
     if (!servers_.addresses.empty()) {
       put(slice());
       put(endpoints());
@@ -98,6 +99,28 @@ class Bootstrap {
     service.spec.type = "ClusterIP";
     plan_.units.push_back(
         objects::unit_of(objects::create_of(std::move(service)), "the service of the API"));
+  }
+
+  // It has no endpoints: each node sends the queries to its own name server.
+  void add_dns_service() {
+    if (view_.get<core::Service>("kube-system", "kube-dns")) return;
+    core::Service service;
+    service.metadata.namespace_ = "kube-system";
+    service.metadata.name = "kube-dns";
+    service.metadata.labels = {{"k8s-app", "kube-dns"}};
+    for (const auto& [name, protocol] : {std::pair("dns", "UDP"), std::pair("dns-tcp", "TCP")}) {
+      auto& port = service.spec.ports.emplace_back();
+      port.name = name;
+      port.protocol = protocol;
+      port.port = 53;
+    }
+    // By convention, it has the tenth address.
+    const auto range = api::cluster_service_range(view_, servers_.service_range);
+    if (range.has_host(range.base + 10)) service.spec.clusterIP = print_ipv4(range.base + 10);
+    for (const auto& other : view_.list<core::Service>(""))
+      if (other->spec.clusterIP == service.spec.clusterIP) service.spec.clusterIP.clear();
+    plan_.units.push_back(
+        objects::unit_of(objects::create_of(std::move(service)), "the service of DNS"));
   }
 
   std::vector<std::string> sorted_addresses() const {

@@ -27,6 +27,7 @@ struct ApiServers {
   std::string root_certificate;                          // PEM; if empty, it is not published
   // Tells aggregated API servers whom to trust. If empty, the ConfigMap is not written.
   CompleteEntries extension_authentication = {};
+  bool serves_dns = false;  // nodes are name servers, so the cluster gets the Service `kube-dns`
 };
 
 objects::Plan plan_bootstrap(const objects::View& view, const ApiServers& servers);
