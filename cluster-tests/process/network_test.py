@@ -71,13 +71,15 @@ def ask(link, address):
         return DROPPED
 
 
-class Network(unittest.TestCase):
+class WithPods(unittest.TestCase):
+    NODES, FLAGS = 2, []
+
     @classmethod
     def setUpClass(cls):
         config = cls.enterClassContext(tempfile.NamedTemporaryFile("w"))
         print(f"nameserver {DNS}\nnameserver 127.0.0.54\nnameserver {UPSTREAM}", file=config, flush=True)
-        cls.cluster = cluster = PodCluster(SHOAL, "net", 2, [
-            "--resolv-conf", config.name, "--default-unreachable-toleration-seconds", "600",
+        cls.cluster = cluster = PodCluster(SHOAL, "net", cls.NODES, [
+            *cls.FLAGS, "--resolv-conf", config.name, "--default-unreachable-toleration-seconds", "600",
             "--default-not-ready-toleration-seconds", "600"])
         cls.addClassCleanup(cluster.down)
         cls.ips = cluster.ips
@@ -105,8 +107,8 @@ class Network(unittest.TestCase):
         wanted = (result[0], self.ips.get(result[1], ""))
         until(f"{place} to {host}:{port} gives {wanted}", lambda: self.call(place, host, port) == wanted)
 
-    def servers(self, place, ip):
-        return {self.call(place, ip)[0] for _ in range(30)}
+    def servers(self, place, ip, port=80, tries=30):
+        return {self.call(place, ip, port)[0] for _ in range(tries)}
 
     def service(self, name, selector, **spec):
         return self.cluster.create(f"{CORE}/services", name, {"selector": selector, "ports": PORTS, **spec})["spec"]
@@ -122,6 +124,8 @@ class Network(unittest.TestCase):
             until(f"{question} is {records}", lambda: set(records) == set(
                 self.dig("+short", transport, *question.split(), place=place).splitlines()))
 
+
+class Network(WithPods):
     def test_only_traffic_that_leaves_the_cluster_is_masqueraded(self):
         self.expect("a", "b", 8080, ("b", "a"))
         self.expect("a", "n2", 8080, ("n2", "a"))
@@ -197,6 +201,35 @@ class Network(unittest.TestCase):
         other, = {"a", "b"} - self.servers("c", ip)
         self.change("sticky", selector={"name": other})
         self.expect("c", ip, 80, (other, "c"))
+
+    def test_session_affinity_survives_a_restart(self):
+        def table():
+            return self.cluster.run("n2", "/usr/sbin/nft", "--handle", "list", "table", "ip", "shoal", check=False)
+
+        ip = self.service("loyal", {"name": "a"}, sessionAffinity="ClientIP")["clusterIP"]
+        self.expect("c", ip, 80, ("a", "c"))
+        handle = until("the table", table).splitlines()[0]
+        self.cluster.shoal("kill", "n2/machine/services")
+        until("the table is replaced", lambda: table().splitlines()[:1] not in ([], [handle]))
+        self.assertRegex(table(), rf"set clients-{ip}-tcp[^}}]* {self.ips['c']} timeout 2h5")
+
+    def test_objects_over_the_limits_get_events(self):
+        ports = [{"name": f"p{port}", "port": port} for port in range(1, 1000)]
+        self.service("huge", None, ports=ports, externalIPs=[f"192.0.2.{n}" for n in range(1, 250)])
+        self.cluster.wait_for_event("huge", "LimitExceeded: The Service gets no traffic")
+        self.policy("c", ingress=[{}] * 1001)
+        self.cluster.wait_for_event("c", "LimitExceeded: The policy is too large")
+
+    def test_the_service_kube_dns(self):
+        self.resolves("kube-dns.kube-system.svc.cluster.local", "10.96.0.10")
+        for place in ("a", "n2"):
+            for transport in ("+notcp", "+tcp"):
+                until(f"{place} gets an answer", lambda: "10.96.0.1\n" == self.cluster.run(
+                    place, "dig", "@10.96.0.10", "+short", transport, f"kubernetes.{DOMAIN}", check=False))
+        self.cluster.run("switch", "ip", "route", "add", "10.96.0.10", "via", self.ips["n1"])
+        with self.open("switch") as link:
+            link.settimeout(0.3)
+            self.assertRaises(TimeoutError, link.connect, ("10.96.0.10", 53))
 
     def test_a_udp_flow_follows_the_endpoints(self):
         ip = self.service("flow", {"name": "none"})["clusterIP"]
@@ -275,6 +308,23 @@ class Network(unittest.TestCase):
         honest.sendto(b"honest", (self.ips["b"], 9000))
         self.assertEqual(server.recv(10), b"honest")
 
+    def test_a_reused_address_does_not_inherit_permissions(self):
+        self.cluster.start_pod("old", "n1", {"name": "old"})
+        self.policy("a", ingress=[{"from": [{"podSelector": {"matchLabels": {"name": "old"}}}]}])
+        self.expect("c", "a", 8080, DROPPED)
+        self.expect("old", "a", 8080, ("a", "old"))
+        # A new interface stands for a new pod whose address is not in its status yet.
+        ip = self.ips["old"]
+        self.cluster.run("old", "sh", "-ec", f"""
+            ip link del eth0
+            ip link add eth0 up type veth peer name vethnew netns {os.path.basename(self.cluster.networks['n1'])}
+            ip address add {ip} dev eth0
+            ip route add default via {self.ips['n1']} dev eth0 onlink""")
+        self.cluster.run("n1", "sh", "-ec", f"ip link set vethnew up; ip route add {ip} dev vethnew")
+        self.assertEqual(self.servers("old", "a", 8080, tries=5), {"dropped"})
+        self.doCleanups()
+        self.expect("old", "a", 8080, ("a", "old"))
+
     def test_egress_policy(self):
         change = self.policy("a", policyTypes=["Egress"])
         for address in [("b", 8080), ("n1", 9), (DNS, 53)]:
@@ -300,6 +350,64 @@ class Network(unittest.TestCase):
         self.resolves(f"kept.{DOMAIN}", ip, place="c")
         self.change("kept", selector={"name": "b"})
         self.expect("c", ip, 80, ("b", "c"))
+
+
+class Overlay(WithPods):
+    NODES, FLAGS = 3, ["--vxlan"]
+
+    def test_pods_need_no_support_from_the_network(self):
+        self.cluster.run("n2", "/usr/sbin/nft", """table ip cloud { chain c { type filter hook prerouting priority -400;
+            iifname eth0 ip saddr 10.244.0.0/16 drop; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }""")
+        self.expect("a", "b", 8080, ("b", "a"))
+        self.expect("a", "n2", 8080, ("n2", "n1"))
+        spec = self.service("far", {"name": "b"}, type="NodePort")
+        for place, *address in [("n1", spec["clusterIP"], 80), ("switch", "n1", spec["ports"][0]["nodePort"])]:
+            until(f"{place} reaches b", lambda: self.call(place, *address) == ("b", "10.244.1.0"))
+        serve(self.cluster.networks["b"], ("", 8090), lambda *_: bytes(1 << 20))
+        with self.open("a") as link:
+            link.settimeout(60)
+            link.connect((self.ips["b"], 8090))
+            self.assertLessEqual(link.getsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG), 1410)
+            link.send(b"?")
+            self.assertEqual(len(link.makefile("rb").read()), 1 << 20)
+        self.cluster.run("n2", "ip", "link", "del", "shoal-vxlan")
+        self.expect("a", "b", 8080, ("b", "a"))
+
+    def test_only_nodes_can_send_into_the_tunnel(self):
+        self.expect("a", "b", 8080, ("b", "a"))
+        server = self.enterContext(self.open("b", socket.SOCK_DGRAM))
+        server.bind(("", 9000))
+        server.settimeout(30)
+        a, b, n2 = (socket.inet_aton(self.ips[name]) for name in ("a", "b", "n2"))
+        frame = bytes.fromhex("08000000 00007300 0273") + n2 + bytes.fromhex("020000000001 0800")
+        header = bytes.fromhex("45000022 00000000 4011")
+        checksum = (-int.from_bytes(header + a + b, "big") % 0xffff).to_bytes(2, "big")
+        packet = frame + header + checksum + a + b + bytes.fromhex("0001 2328 000e 0000")
+        for place in ("switch", "a", "c", "n1"):
+            with self.open(place, socket.SOCK_DGRAM) as link:
+                link.sendto(packet + place.ljust(6).encode(), (self.ips["n2"], 4789))
+        self.assertEqual(server.recv(10).strip(), b"n1")
+
+    def test_the_address_of_a_load_balancer_moves_between_nodes(self):
+        pool = [self.ips["switch"] + str(n) for n in range(80, 100)]
+        self.cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {
+            "metadata": {"name": "shoal-load-balancers"}, "data": {"addresses": f"{pool[0]}-{pool[-1]}"}})
+        self.service("local", {"name": "a"}, type="LoadBalancer", externalTrafficPolicy="Local", loadBalancerIP=pool[0])
+        self.expect("switch", pool[0], 80, ("a", "switch"))
+        self.change("local", selector={"name": "b"})
+        self.expect("switch", pool[0], 80, ("b", "switch"))
+        self.assertEqual(self.call("switch", pool[0], 8080), DROPPED, "ports of the node are not exposed")
+        self.service("any", {"name": "a"}, type="LoadBalancer")
+        for ip in pool[1:]:
+            self.change("any", loadBalancerIP=ip)
+            until(f"{ip} answers", lambda: self.call("switch", ip)[0] == "a")
+            if self.call("switch", ip) == ("a", "10.244.3.0"):
+                break
+        else:
+            self.fail("n3 announces no address")
+        self.cluster.shoal("kill", "--node", "n3")
+        self.cluster.run("n3", "ip", "link", "set", "eth0", "down")
+        until("another node has the address", lambda: self.call("switch", ip)[0] == "a")
 
 
 if __name__ == "__main__":

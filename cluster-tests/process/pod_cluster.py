@@ -80,6 +80,11 @@ class PodCluster:
     def patch(self, path, change):
         return self.api.call("PATCH", path, change, "application/merge-patch+json")
 
+    def wait_for_event(self, name, text):
+        until(f"{name} has the Event '{text}'", lambda: any(
+            event["involvedObject"]["name"] == name and text in f"{event['reason']}: {event['message']}"
+            for event in self.api.get(f"{CORE}/events")["items"]))
+
     def start_pod(self, name, node, labels, ports=(), **spec):
         """Starts a pod that does nothing. Tests open their own sockets in its namespace."""
         word = f"{self.name}-{name}"

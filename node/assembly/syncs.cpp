@@ -33,7 +33,8 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
                             *pods,
                             parse_ipv4(options.cluster_dns).value(),
                             {options.listen_api.port, options.listen_peer.port,
-                             options.listen_http.port, options.listen_https.port}};
+                             options.listen_http.port, options.listen_https.port},
+                            options.vxlan};
 }
 
 network::Address listen_address(const Endpoint& endpoint) {
@@ -44,9 +45,12 @@ network::Address listen_address(const Endpoint& endpoint) {
 
 Status Node::make_syncs() {
   std::vector<SyncSpec> specs;
+  const WriterSetup writer{options_.name,
+                           [send = propose()](log::Transaction each) { send(std::move(each), {}); },
+                           &clock_};
   if (options_.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
-    specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf});
+    specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer});
   }
   if (options_.serves_ingress()) {
     const auto issue = [this](const std::string& host) -> Result<tls::KeyPair> {

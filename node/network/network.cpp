@@ -5,9 +5,12 @@
 #include <sstream>
 
 #include "actors/cluster/rules/member.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
 #include "node/network/dns/server/server.hpp"
 #include "node/network/health_ports.hpp"
+#include "node/network/kernel/arp.hpp"
 #include "node/network/kernel/kernel.hpp"
+#include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "schema/kinds/networking.hpp"
@@ -43,34 +46,47 @@ struct CurrentRanges : ClusterRanges {
   }
 };
 
+// All nodes see that a Service is too large, but only one reports it.
+void report_limit(const NetworkSetup& setup, node::Writer& writer, const objects::View& view,
+                  const core::Service& service, const std::string& message) {
+  if (view.snapshot().shard_host("load-balancer-0") != setup.node.name) return;
+  const auto& metadata = service.metadata;
+  writer.report(view, {"v1", "Service", metadata.namespace_, metadata.name, metadata.uid},
+                {true, "LimitExceeded", message});
+}
+
 class RouteSync final : public node::Sync {
  public:
-  explicit RouteSync(uint32_t node_ip) : node_ip_(node_ip) {}
+  explicit RouteSync(LocalNode node) : node_(std::move(node)) {}
 
   Status run(const objects::View& view, bool) override {
     const auto ranges = view.derived<CurrentRanges>();
+    SHOAL_ASSIGN(const uint32_t tunnel, set_vxlan_device(node_));
     std::vector<Route> routes;
     for (const auto& node : ranges->nodes)
-      if (node.pods && node.ip != node_ip_) routes.push_back({*node.pods, node.ip});
+      if (node.pods && node.ip != node_.ip) routes.push_back({*node.pods, node.ip, tunnel});
     // Without a route, programs of the node get an error before nftables sees their packets.
     for (const auto& range : ranges->services) routes.push_back({range});
     SHOAL_TRY(enable_forwarding());
-    return set_routes(routes, node_ip_);
+    return set_routes(routes, node_.ip);
   }
 
  private:
-  const uint32_t node_ip_;
+  const LocalNode node_;
 };
 
 class ServiceSync final : public node::Sync {
  public:
   explicit ServiceSync(const NetworkSetup& setup)
-      : window_(*setup.window), rules_(setup.node), health_ports_(setup.node.ip) {}
+      : setup_(setup), rules_(setup.node), health_ports_(setup.node.ip) {}
 
   Status run(const objects::View& view, bool verify) override {
     if (auto ranges = view.derived<CurrentRanges>(); std::exchange(ranges_, ranges) != ranges)
       rules_.set_ranges(*ranges);
-    rules_.update(view, window_);
+    for (const auto& service : rules_.update(view, *setup_.window))
+      report_limit(setup_, writer_, view, *service,
+                   "The Service gets no traffic, because it has too many combinations of ports, "
+                   "addresses and endpoints. Split it into several Services");
     SHOAL_TRY(apply_table(rules_.table(), verify));
     health_ports_.update(rules_.health_checks());
     auto& changed = rules_.changed_udp();
@@ -84,7 +100,8 @@ class ServiceSync final : public node::Sync {
   }
 
  private:
-  const store::WatchWindow& window_;
+  const NetworkSetup setup_;
+  node::Writer writer_{"network", setup_.writer};
   ServiceRules rules_;
   HealthPorts health_ports_;
   std::shared_ptr<const CurrentRanges> ranges_;
@@ -94,21 +111,72 @@ class PolicySync final : public node::Sync {
  public:
   static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/"};
 
-  explicit PolicySync(LocalNode node) : node_(std::move(node)) {}
+  explicit PolicySync(const NetworkSetup& setup)
+      : node_(setup.node), writer_("network", setup.writer) {}
 
   Status run(const objects::View& view, bool verify) override {
     Revision last;
     for (const auto prefix : sources)
       last = std::max(last, view.snapshot().last_change(store::Resources::place_of(prefix)));
-    if (std::exchange(last_change_, last) != last)
-      table_.put("policies", policy_items(view, node_));
+    if (last_change_ != last) SHOAL_TRY(update(view));
+    last_change_ = last;
     return apply_table(table_, verify);
   }
 
  private:
+  Status update(const objects::View& view) {
+    auto rules = policy_rules(view, node_);
+    std::map<uint32_t, uint32_t> routed;
+    if (!rules.items.all.empty()) {
+      SHOAL_ASSIGN(routed, host_routes());
+    }
+    table_.put("policies", std::move(rules.items));
+    table_.put("interfaces", interfaces_.update(view, node_, routed));
+    const auto reported = std::exchange(too_large_, {});
+    for (const auto& [namespace_, name] : rules.too_large) {
+      const auto policy = view.get<networking::NetworkPolicy>(namespace_, name);
+      too_large_.insert(policy.revision);
+      if (reported.contains(policy.revision)) continue;
+      writer_.report(
+          view, {"networking.k8s.io/v1", "NetworkPolicy", namespace_, name, policy->metadata.uid},
+          {true, "LimitExceeded",
+           "The policy is too large, so its last rules allow no traffic on node " + node_.name +
+               ". Split it into several policies"});
+    }
+    return {};
+  }
+
   const LocalNode node_;
+  node::Writer writer_;
   Table table_{"shoal-policies"};
+  PodInterfaces interfaces_;
   std::optional<Revision> last_change_;
+  std::set<Revision> too_large_;
+};
+
+class AnnouncementSync final : public node::Sync {
+ public:
+  explicit AnnouncementSync(NetworkSetup setup) : setup_(std::move(setup)) {}
+
+  Status run(const objects::View& view, bool verify) override {
+    if (view.derived<controllers::LoadBalancerAddresses>()->by_service.empty()) {
+      responder_.reset();
+      return {};
+    }
+    if (!responder_) {
+      SHOAL_ASSIGN(responder_, ArpResponder::start(setup_.node.ip));
+    }
+    index_.update(view, *setup_.window);
+    const Status status =
+        responder_->announce(announced_by(setup_.node.name, view, index_), verify);
+    if (!status.ok()) responder_.reset();  // the interface may have been replaced
+    return status;
+  }
+
+ private:
+  const NetworkSetup setup_;
+  ServiceIndex index_;
+  std::unique_ptr<ArpResponder> responder_;
 };
 
 class DnsSync final : public node::Sync {
@@ -117,7 +185,11 @@ class DnsSync final : public node::Sync {
 
   Status run(const objects::View& view, bool verify) override {
     if (!server_) server_ = dns::make_server(setup_.node.dns_ip);
-    for (const auto& id : index_.update(view, *setup_.window)) server_->put(id, index_.find(id));
+    for (const auto& id : index_.update(view, *setup_.window))
+      if (const auto* entry = index_.find(id); !server_->put(id, entry))
+        report_limit(
+            setup_, writer_, view, *entry->service,
+            "Some SRV records are omitted, because the Service has too many ports and endpoints");
     if (verify) {
       std::ostringstream text;
       text << std::ifstream(setup_.resolv_conf).rdbuf();
@@ -130,6 +202,7 @@ class DnsSync final : public node::Sync {
 
  private:
   const NetworkSetup setup_;
+  node::Writer writer_{"network", setup_.writer};
   ServiceIndex index_;
   std::unique_ptr<dns::Server> server_;
 };
@@ -140,13 +213,17 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
   return {
       {"routes",
        {cluster::members_prefix, service_ranges_prefix},
-       [=] { return std::make_unique<RouteSync>(setup.node.ip); }},
+       [=] { return std::make_unique<RouteSync>(setup.node); }},
       {"services",
        {services_prefix, slices_prefix, cluster::members_prefix, service_ranges_prefix},
        [=] { return std::make_unique<ServiceSync>(setup); }},
       {"policies",
        {std::begin(PolicySync::sources), std::end(PolicySync::sources)},
-       [=] { return std::make_unique<PolicySync>(setup.node); }},
+       [=] { return std::make_unique<PolicySync>(setup); }},
+      {"announcements",
+       {services_prefix, slices_prefix, cluster::members_prefix,
+        controllers::LoadBalancerAddresses::sources[0]},
+       [=] { return std::make_unique<AnnouncementSync>(setup); }},
       // DNS ends with the process, so it cannot wait for a leader.
       {.name = "dns",
        .sources = {services_prefix, slices_prefix},

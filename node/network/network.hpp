@@ -4,6 +4,7 @@
 
 #include "node/network/rules/addresses.hpp"
 #include "node/sync/sync.hpp"
+#include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::network {
@@ -12,9 +13,10 @@ struct NetworkSetup {
   LocalNode node;
   const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
   std::string resolv_conf;                     // a path
+  node::WriterSetup writer;
 };
 
-// Returns the Syncs `routes`, `services`, `policies` and `dns`.
+// Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.
 std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup);
 
 }  // namespace shoal::network

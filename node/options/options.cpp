@@ -96,6 +96,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "manage-network", po::bool_switch(),
       "provide Services, NetworkPolicies, DNS and routes to the pods of other nodes. Needs root, "
       "and changes the routes and nftables of this machine; see docs/networking.md")(
+      "vxlan", po::bool_switch(), "reach other nodes' pods by VXLAN; give it to all nodes or none")(
       "cluster-dns", text(),
       "address of the name server of pods. With --manage-network, this node serves DNS there, and "
       "it must be in 169.254.0.0/16 (default: 169.254.20.10 with --manage-network, otherwise "
@@ -179,7 +180,7 @@ po::options_description described() {
       "runtime", text(),
       "cri (containerd; default), process (programs of this host; default with --dev) or "
       "simulated")("pod-cidr", text(),
-                   "range of this node's pods (default: chosen from 10.244.0.0/16)")(
+                   "range of this node's pods (default: chosen from 10.244.0.0/14)")(
       "cgroup-root", text(), "cgroup of this node below every hierarchy (default: shoal)")(
       "simulated-nodes", po::value<uint32_t>(), "number of additional nodes to simulate")(
       "dev", po::bool_switch(),
@@ -342,6 +343,8 @@ void fill_defaults(Options& o) {
 
 Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   o.manage_network = given["manage-network"].as<bool>();
+  o.vxlan = given["vxlan"].as<bool>();
+  if (o.vxlan && !o.manage_network) return wrong("vxlan", "needs --manage-network");
   if (o.manage_network) o.cluster_dns = "169.254.20.10";
   set_text(given, "cluster-dns", o.cluster_dns);
   set_text(given, "resolv-conf", o.resolv_conf);

@@ -100,6 +100,7 @@ struct Options {
   uint64_t list_cache_bytes = uint64_t{128} << 20;  // for encoded objects, see api::Encodings
   // Whether this node changes the routes and nftables of its network namespace, and serves DNS.
   bool manage_network = false;
+  bool vxlan = false;  // whether traffic to the pods of other nodes is encapsulated
   // The name server of pods. With manage_network, this node serves DNS at this address. Empty: the
   // cluster has no DNS, and pods use the name servers of resolv_conf.
   std::string cluster_dns;

@@ -76,5 +76,19 @@ TEST(ResolvConf, names_at_most_three_servers) {
             (std::vector<std::string>{"1", "::2", "3"}));
 }
 
+TEST(Zone, limits_the_records_of_a_service) {
+  auto service = std::make_shared<core::Service>();
+  service->metadata.name = service->metadata.namespace_ = "a";
+  network::IndexedService entry{service};
+  auto& slice = entry.slices["a"];
+  for (uint32_t ip = 1; ip <= 1000; ++ip) slice.endpoints.push_back({ip, true});
+  Zone zone(1);
+  EXPECT_TRUE(zone.put("a/a", &entry));
+  for (uint16_t port = 1; port <= 120; ++port) slice.ports.push_back({"", "tcp", port});
+  EXPECT_FALSE(zone.put("a/a", &entry));
+  EXPECT_LT(zone.resolve("a.a.svc.cluster.local", Type::srv)->answer.records.size(), 100'000u);
+  EXPECT_EQ(zone.resolve("a.a.svc.cluster.local", Type::a)->answer.records.size(), 1000u);
+}
+
 }  // namespace
 }  // namespace shoal::dns

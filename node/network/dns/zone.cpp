@@ -103,8 +103,11 @@ Zone::Zone(uint32_t server_ip) {
   replace("", std::move(records));
 }
 
-void Zone::put(const std::string& id, const network::IndexedService* service) {
-  replace(id, service ? records_of(*service) : std::set<Record>());
+bool Zone::put(const std::string& id, const network::IndexedService* service) {
+  auto records = service ? records_of(*service) : std::set<Record>();
+  const bool complete = records.size() < service_records_max;
+  replace(id, std::move(records));
+  return complete;
 }
 
 void Zone::replace(const std::string& owner, std::set<Record> records) {

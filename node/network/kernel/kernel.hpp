@@ -21,12 +21,17 @@ bool has_rules(const std::string& table, const std::string& chain);
 struct Route {
   Ipv4Range destination;
   uint32_t gateway = 0;  // 0: directly through the interface that has the node's address
+  uint32_t tunnel = 0;   // the index of the VXLAN device, if the gateway is reached through it
   bool operator==(const Route&) const = default;
 };
 
 // Adds the routes that are missing and deletes others that shoal has added. Never changes routes of
 // other programs. Tries all routes, and returns the first error.
 Status set_routes(std::span<const Route> wanted, uint32_t node_ip);
+// Returns the index of the interface for each address that has a route of its own.
+Result<std::map<uint32_t, uint32_t>> host_routes();
+// Creates the VXLAN device and returns its index. Without `node.vxlan`, deletes it and returns 0.
+Result<uint32_t> set_vxlan_device(const LocalNode& node);
 Status add_loopback_address(uint32_t ip);
 Status enable_forwarding();
 

@@ -1,8 +1,6 @@
 // Routes, addresses and connection tracking.
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
-#include <libmnl/libmnl.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
@@ -13,7 +11,7 @@
 #include <cstring>
 #include <fstream>
 
-#include "node/network/kernel/kernel.hpp"
+#include "node/network/kernel/netlink.hpp"
 
 namespace shoal::network {
 namespace {
@@ -23,102 +21,31 @@ constexpr uint8_t route_protocol = 115;
 // A route that an administrator has added for the same range takes precedence.
 constexpr uint32_t route_metric = 1150;
 
-// Sends one request at a time.
-class Netlink {
- public:
-  explicit Netlink(int bus) : socket_(mnl_socket_open2(bus, SOCK_CLOEXEC), mnl_socket_close) {}
-
-  template <class Header>
-  nlmsghdr* begin(uint16_t type, uint16_t flags, const Header& header) {
-    request_ = mnl_nlmsg_put_header(buffer_);
-    request_->nlmsg_type = type;
-    request_->nlmsg_flags = NLM_F_REQUEST | flags;
-    std::memcpy(mnl_nlmsg_put_extra_header(request_, sizeof header), &header, sizeof header);
-    return request_;
-  }
-
-  // Returns 0 or an errno. The request must have NLM_F_ACK or NLM_F_DUMP.
-  using Visit = std::function<void(const nlmsghdr*)>;
-  int send(Visit visit = [](const nlmsghdr*) {}) {
-    if (!socket_) return EBADF;
-    if (mnl_socket_sendto(socket_.get(), request_, request_->nlmsg_len) < 0) return errno;
-    const mnl_cb_t callback = [](const nlmsghdr* message, void* function) {
-      (*static_cast<Visit*>(function))(message);
-      return MNL_CB_OK;
-    };
-    for (;;) {
-      const ssize_t size = mnl_socket_recvfrom(socket_.get(), buffer_, sizeof buffer_);
-      const int result =
-          size < 0 ? MNL_CB_ERROR : mnl_cb_run(buffer_, size, 0, 0, callback, &visit);
-      if (result != MNL_CB_OK) return result == MNL_CB_STOP ? 0 : errno;
-    }
-  }
-
- private:
-  std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
-  alignas(nlmsghdr) char buffer_[32768] = {};
-  nlmsghdr* request_ = nullptr;
-};
-
-// The payload of a netlink attribute; empty if the attribute is missing.
-struct Payload {
-  std::string_view bytes;
-
-  static Payload of(const nlmsghdr* message, size_t header_size) {
-    return {{static_cast<const char*>(mnl_nlmsg_get_payload_offset(message, header_size)),
-             static_cast<const char*>(mnl_nlmsg_get_payload_tail(message))}};
-  }
-  Payload operator[](uint16_t type) const {
-    for (auto* at = reinterpret_cast<const nlattr*>(bytes.data());
-         mnl_attr_ok(at, int(bytes.data() + bytes.size() - reinterpret_cast<const char*>(at)));
-         at = mnl_attr_next(at))
-      if (mnl_attr_get_type(at) == type)
-        return {{static_cast<const char*>(mnl_attr_get_payload(at)), mnl_attr_get_payload_len(at)}};
-    return {};
-  }
-  uint32_t big_endian() const {
-    uint32_t value = 0;
-    for (const uint8_t byte : bytes) value = value << 8 | byte;
-    return value;
-  }
-};
-
-Status outcome(int error, const std::string& action) {
-  if (error == 0) return {};
-  return {Code::unavailable, "cannot " + action + ": " + std::strerror(error)};
-}
-
-// Returns 0 if no interface has the address.
-uint32_t interface_with(uint32_t ip) {
-  ifaddrs* all = nullptr;
-  if (getifaddrs(&all) != 0) return 0;
-  uint32_t index = 0;
-  for (const auto* at = all; at; at = at->ifa_next)
-    if (at->ifa_addr && at->ifa_addr->sa_family == AF_INET &&
-        reinterpret_cast<const sockaddr_in*>(at->ifa_addr)->sin_addr.s_addr == htonl(ip))
-      index = if_nametoindex(at->ifa_name);
-  freeifaddrs(all);
-  return index;
-}
-
 Status change_route(Netlink& netlink, bool add, const Route& route, uint32_t node_ip) {
+  if (route.tunnel && add) SHOAL_TRY(change_vxlan_peer(netlink, true, route.tunnel, route.gateway));
+  if (route.tunnel && !add) (void)change_vxlan_peer(netlink, false, route.tunnel, route.gateway);
   const rtmsg header{.rtm_family = AF_INET,
                      .rtm_dst_len = route.destination.bits,
                      .rtm_table = RT_TABLE_MAIN,
                      .rtm_protocol = route_protocol,
                      .rtm_scope = route.gateway ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK,
-                     .rtm_type = RTN_UNICAST};
+                     .rtm_type = RTN_UNICAST,
+                     .rtm_flags = route.tunnel ? RTNH_F_ONLINK : 0u};
   auto* request = add ? netlink.begin(RTM_NEWROUTE, NLM_F_ACK | NLM_F_CREATE, header)
                       : netlink.begin(RTM_DELROUTE, NLM_F_ACK, header);
   mnl_attr_put_u32(request, RTA_DST, htonl(route.destination.base));
   mnl_attr_put_u32(request, RTA_PRIORITY, route_metric);
   if (route.gateway) mnl_attr_put_u32(request, RTA_GATEWAY, htonl(route.gateway));
-  if (add && !route.gateway) mnl_attr_put_u32(request, RTA_OIF, interface_with(node_ip));
+  if (route.tunnel) mnl_attr_put_u32(request, RTA_OIF, route.tunnel);
+  if (add && !route.gateway) {
+    SHOAL_ASSIGN(const auto interface, interface_with(node_ip));
+    mnl_attr_put_u32(request, RTA_OIF, interface.index);
+  }
   const int error = netlink.send();
   if (error == ENETUNREACH)
     return {Code::unavailable, "the node at " + print_ipv4(route.gateway) +
                                    " is not on a network of this node. Its pods can only be "
-                                   "reached if your routers forward " +
+                                   "reached with --vxlan, or if your routers forward " +
                                    route.destination.to_string() + " to it"};
   return outcome(error == EEXIST ? 0 : error, std::string(add ? "add" : "delete") +
                                                   " the route to " + route.destination.to_string());
@@ -131,6 +58,42 @@ Address address_in(Payload tuple, uint16_t ip, uint16_t port) {
 
 }  // namespace
 
+Result<Interface> interface_with(uint32_t ip) {
+  ifaddrs* all = nullptr;
+  if (getifaddrs(&all) != 0) return outcome(errno, "list interfaces");
+  Interface found;
+  for (const auto* at = all; at; at = at->ifa_next)
+    if (at->ifa_addr && at->ifa_addr->sa_family == AF_INET &&
+        reinterpret_cast<const sockaddr_in*>(at->ifa_addr)->sin_addr.s_addr == htonl(ip))
+      found.index = if_nametoindex(at->ifa_name);
+  freeifaddrs(all);
+  if (!found.index)
+    return Status(Code::not_found, "no interface has the address " + print_ipv4(ip));
+  Netlink netlink(NETLINK_ROUTE);
+  netlink.begin(RTM_GETLINK, NLM_F_ACK, ifinfomsg{.ifi_index = int(found.index)});
+  const int error = netlink.send([&](const nlmsghdr* message) {
+    const auto link = Payload::of(message, sizeof(ifinfomsg));
+    found.mtu = link[IFLA_MTU].native();
+    found.mac = link[IFLA_ADDRESS].bytes;
+  });
+  SHOAL_TRY(outcome(error, "read the interface of " + print_ipv4(ip)));
+  return found;
+}
+
+Result<std::map<uint32_t, uint32_t>> host_routes() {
+  Netlink netlink(NETLINK_ROUTE);
+  std::map<uint32_t, uint32_t> interfaces;
+  netlink.begin(RTM_GETROUTE, NLM_F_DUMP, rtmsg{.rtm_family = AF_INET});
+  const int error = netlink.send([&](const nlmsghdr* message) {
+    const auto* header = static_cast<const rtmsg*>(mnl_nlmsg_get_payload(message));
+    const auto route = Payload::of(message, sizeof(rtmsg));
+    if (header->rtm_dst_len == 32 && header->rtm_table == RT_TABLE_MAIN)
+      interfaces[route[RTA_DST].big_endian()] = route[RTA_OIF].native();
+  });
+  SHOAL_TRY(outcome(error, "list routes"));
+  return interfaces;
+}
+
 Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
   Netlink netlink(NETLINK_ROUTE);
   std::vector<Route> present;
@@ -139,8 +102,9 @@ Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
     const auto* header = static_cast<const rtmsg*>(mnl_nlmsg_get_payload(message));
     if (header->rtm_protocol != route_protocol || header->rtm_table != RT_TABLE_MAIN) return;
     const auto route = Payload::of(message, sizeof(rtmsg));
-    present.push_back(
-        {{route[RTA_DST].big_endian(), header->rtm_dst_len}, route[RTA_GATEWAY].big_endian()});
+    present.push_back({{route[RTA_DST].big_endian(), header->rtm_dst_len},
+                       route[RTA_GATEWAY].big_endian(),
+                       header->rtm_flags & RTNH_F_ONLINK ? route[RTA_OIF].native() : 0});
   });
   SHOAL_TRY(outcome(error, "list routes"));
   Status first;
@@ -155,12 +119,14 @@ Status set_routes(std::span<const Route> wanted, uint32_t node_ip) {
 }
 
 Status add_loopback_address(uint32_t ip) {
-  Netlink netlink(NETLINK_ROUTE);
   // With this scope, the kernel never chooses it as the source of connections to other machines.
-  const ifaddrmsg header{.ifa_family = AF_INET,
-                         .ifa_prefixlen = 32,
-                         .ifa_scope = RT_SCOPE_HOST,
-                         .ifa_index = if_nametoindex("lo")};
+  return add_address(if_nametoindex("lo"), ip, RT_SCOPE_HOST);
+}
+
+Status add_address(uint32_t interface, uint32_t ip, uint8_t scope) {
+  Netlink netlink(NETLINK_ROUTE);
+  const ifaddrmsg header{
+      .ifa_family = AF_INET, .ifa_prefixlen = 32, .ifa_scope = scope, .ifa_index = interface};
   mnl_attr_put_u32(netlink.begin(RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, header),
                    IFA_LOCAL, htonl(ip));
   const int error = netlink.send();

@@ -8,22 +8,13 @@
 
 #include <cstring>
 
-#include "node/network/kernel/kernel.hpp"
+#include "node/network/kernel/netlink.hpp"
 
 namespace shoal::network {
 namespace {
 
 constexpr int nft_timeout_ms = 120'000;
 constexpr size_t error_bytes_max = 1024;
-
-struct OwnedFd {
-  explicit OwnedFd(long opened) : fd(static_cast<int>(opened)) {}
-  OwnedFd(const OwnedFd&) = delete;
-  ~OwnedFd() {
-    if (fd >= 0) close(fd);
-  }
-  const int fd;
-};
 
 Result<pid_t> start_nft(int input, int errors) {
   posix_spawn_file_actions_t files;
@@ -65,8 +56,10 @@ Status run_nft(const std::string& script) {
 
 Status apply_table(Table& table, bool verify) {
   if (verify && !has_rules(table.name(), Table::probe_chain)) table.reset();
-  const std::string script = table.take_script();
-  Status status = script.empty() ? Status() : run_nft(script);
+  const auto elements = table.take_elements(element_changes_max);
+  const std::string saved = save_dynamic_sets(table.name(), table.dynamic_sets_to_restore());
+  const std::string script = table.take_script() + saved;
+  Status status = script.empty() ? change_elements(table.name(), elements) : run_nft(script);
   if (!status.ok()) table.reset();
   return status;
 }

@@ -23,7 +23,11 @@ struct LocalNode {
   Ipv4Range pod_range;
   uint32_t dns_ip = 0;
   std::vector<uint16_t> own_ports;  // of the API and for peers; no Service can take them over
+  bool vxlan = false;
 };
+
+inline constexpr uint16_t vxlan_port = 4789;
+inline constexpr const char* vxlan_device = "shoal-vxlan";
 
 inline bool contains(const Ipv4Range& range, uint32_t ip) {
   return ip - range.base < range.size();

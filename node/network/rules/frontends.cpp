@@ -95,7 +95,18 @@ void add_external(const core::Service& service, Frontend frontend, std::vector<F
     if (ingress.ipMode != "Proxy") add(ingress.ip);
 }
 
+// With a selector or with slices, kube-dns is an ordinary Service for another name server.
+bool is_own_name_server(const IndexedService& entry) {
+  const auto& metadata = entry.service->metadata;
+  return metadata.namespace_ == "kube-system" && metadata.name == "kube-dns" &&
+         entry.service->spec.selector.empty() && entry.slices.empty();
+}
+
 }  // namespace
+
+bool is_too_large(const IndexedService& entry) {
+  return parse_ipv4(entry.service->spec.clusterIP) && combinations_of(entry) > combinations_max;
+}
 
 std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
                                  const LocalNode& node) {
@@ -106,7 +117,7 @@ std::vector<Address> backends_of(const IndexedService& entry, const core::Servic
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node) {
   const auto& spec = entry.service->spec;
   const auto cluster_ip = parse_ipv4(spec.clusterIP);
-  if (!cluster_ip || combinations_of(entry) > combinations_max ||
+  if (!cluster_ip || is_too_large(entry) ||
       entry.service->metadata.labels.contains("service.kubernetes.io/service-proxy-name"))
     return {};
   std::vector<Frontend> out;
@@ -117,6 +128,10 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
     frontend.protocol = protocol_name(port.protocol);
     frontend.backends = candidates.in_cluster(spec.trafficDistribution.value_or(""));
     frontend.serving = candidates.serving();
+    if (port.port == 53 && is_own_name_server(entry)) {
+      frontend.backends = frontend.serving = {{node.dns_ip, 53}};
+      frontend.local_backends.emplace();  // other machines must not use the node as a resolver
+    }
     frontend.affinity_s = affinity_of(spec);
     out.push_back(frontend);
     if (spec.internalTrafficPolicy == "Local") out.back().backends = candidates.on_this_node();

@@ -22,7 +22,11 @@ struct Frontend {
   int32_t affinity_s = 0;                                 // 0: no session affinity
 };
 
-// Empty for headless Services, for ExternalName, and for Services of another proxy.
+// Whether the rules of the Service would take too much memory.
+bool is_too_large(const IndexedService& entry);
+
+// Empty for headless Services, for ExternalName, for Services of another proxy, and for those that
+// are too large.
 std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode& node);
 
 // Returns the endpoints that get new connections to a port, regardless of traffic policies.

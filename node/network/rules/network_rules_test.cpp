@@ -11,7 +11,7 @@ class NetworkRules : public testing::Test {
   std::string script() {
     auto& model = stage_.world().model();
     services_.update(model.view(), model.store().window());
-    policies_.put("policies", policy_items(model.view(), node_));
+    policies_.put("policies", policy_rules(model.view(), node_).items);
     return services_.table().take_script() + policies_.take_script();
   }
   void check(const std::string& path) {
@@ -62,6 +62,48 @@ TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
   services_.update(view, compacted);
   EXPECT_EQ(services_.table().take_script(),
             "delete element ip shoal cluster-services { 10.96.0.5 . tcp . 1 }\n");
+}
+
+TEST_F(NetworkRules, limit_the_size_of_a_policy) {
+  for (int i = 2; i < 250; ++i)
+    stage_.run("given\nkind: Pod\nmetadata: {name: p" + std::to_string(i) +
+               "}\nspec: {nodeName: n1, containers: [{name: c, ports: [{name: web, containerPort: "
+               "80}]}]}\nstatus: {podIP: 10.244.1." +
+               std::to_string(i) + "}");
+  const auto repeated = [](const std::string& text, int count) {
+    std::string list = text;
+    while (--count) list += "," + text;
+    return list;
+  };
+  const auto too_large = [&](const std::string& rules) {
+    stage_.run(
+        "given\nkind: NetworkPolicy\nmetadata: {name: a}\n"
+        "spec: {policyTypes: [Ingress], ingress: [" +
+        rules + "]}");
+    return policy_rules(stage_.world().model().view(), node_).too_large.size();
+  };
+  EXPECT_EQ(too_large(repeated("{}", 1000)), 0u);
+  script();
+  EXPECT_EQ(too_large(repeated("{}", 1001)), 1u);
+  EXPECT_EQ(script(), "");
+  EXPECT_EQ(too_large("{ports: [" + repeated("{port: web}", 2000) + "]}"), 1u);
+  EXPECT_LT(script().size(), 5u << 20);
+}
+
+TEST_F(NetworkRules, tie_an_address_to_its_interface_until_the_sandbox_changes) {
+  stage_.run(
+      "given\nkind: NetworkPolicy\nmetadata: {name: a}\n---\n"
+      "kind: Pod\nmetadata: {name: a}\nspec: {nodeName: n1}\nstatus: {podIP: 10.244.1.2}");
+  PodInterfaces interfaces;
+  const auto allows = [&](uint32_t index) {
+    return interfaces
+        .update(stage_.world().model().view(), node_, {{*parse_ipv4("10.244.1.2"), index}})
+        .all.contains({Item::Kind::element, "interfaces", "10.244.1.2 . " + std::to_string(index)});
+  };
+  EXPECT_TRUE(allows(7));
+  EXPECT_FALSE(allows(8));
+  stage_.run("status pod default/a\n{containerStatuses: [{name: c, restartCount: 1}]}");
+  EXPECT_TRUE(allows(8));
 }
 
 }  // namespace

@@ -105,7 +105,7 @@ class PolicyItems {
   PolicyItems(const objects::View& view, const LocalNode& node)
       : view_(view), node_(node), local_(by_ip(view.by_index<core::Pod>("node", node.name))) {}
 
-  Items take() {
+  PolicyRules take() {
     const auto policies = view_.list<networking::NetworkPolicy>("");
     for (const auto* direction : {&egress, &ingress}) {
       std::vector<const networking::NetworkPolicy*> relevant;
@@ -118,7 +118,7 @@ class PolicyItems {
     items_.hook("spoofing", "type filter hook prerouting priority -300",
                 {R"(iifname "vh*" fib saddr . iif oif missing drop)",
                  R"(iifname "veth*" fib saddr . iif oif missing drop)"});
-    return std::move(items_);
+    return {std::move(items_), std::move(too_large_)};
   }
 
  private:
@@ -167,12 +167,12 @@ class PolicyItems {
     std::vector<std::string> rules;
     size_t number = 0, bytes = 0;
     auto add = [&](const Peers& peers, const Ports& ports) {
-      if (number >= policy_rules_max || bytes > policy_bytes_max) return;
+      if (++number > policy_rules_max || bytes > policy_bytes_max) return;
       const auto pods = peer_pods(policy.metadata.namespace_, peers);
       const bool any =
           peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
       const auto verdict =
-          add_ports(chain + "-ports-" + std::to_string(number++), ports, bytes, [&] {
+          add_ports(chain + "-ports-" + std::to_string(number - 1), ports, bytes, [&] {
             return &direction == &ingress ? selected : any ? pods_in("") : pods;
           });
       if (peers.empty()) rules.push_back(verdict);
@@ -188,6 +188,8 @@ class PolicyItems {
       for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
     else
       for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
+    if (number > policy_rules_max || bytes > policy_bytes_max)
+      too_large_.emplace(policy.metadata.namespace_, policy.metadata.name);
     items_.chain(chain, std::move(rules));
     return chain;
   }
@@ -241,13 +243,45 @@ class PolicyItems {
   const PodsByIp local_;
   std::map<std::string, PodsByIp> by_namespace_;
   Items items_;
+  std::set<std::pair<std::string, std::string>> too_large_;
 };
+
+// Changes whenever the pod may have got a new sandbox, because that has new containers.
+std::string sandbox_of(const core::Pod& pod) {
+  std::string id = pod.metadata.uid + " " + pod.status.podIP;
+  for (const auto* all : {&pod.status.initContainerStatuses, &pod.status.containerStatuses})
+    for (const auto& each : *all) id += " " + each.containerID + std::to_string(each.restartCount);
+  return id;
+}
 
 }  // namespace
 
-Items policy_items(const objects::View& view, const LocalNode& node) {
+PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
   if (view.snapshot().count(policies_prefix) == 0) return {};
   return PolicyItems(view, node).take();
+}
+
+Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
+                            const std::map<uint32_t, uint32_t>& routed) {
+  auto before = std::exchange(by_sandbox_, {});
+  Items items;
+  if (view.snapshot().count(policies_prefix) == 0) return items;
+  items.set("pods", "type ipv4_addr");
+  items.set("interfaces", "type ipv4_addr . iface_index");
+  const std::string from = "ip saddr @pods ip saddr . iif != @interfaces drop";
+  items.hook("input-interfaces", "type filter hook input priority 0", {from});
+  items.hook("forward-interfaces", "type filter hook forward priority 0",
+             {from, "ip daddr @pods ip daddr . oif != @interfaces drop"});
+  for (const auto& [ip, pod] : by_ip(view.by_index<core::Pod>("node", node.name))) {
+    if (!contains(node.pod_range, ip)) continue;
+    const auto sandbox = sandbox_of(*pod);
+    auto& interface = by_sandbox_[sandbox] = before[sandbox];
+    if (interface == 0 && routed.contains(ip)) interface = routed.at(ip);
+    if (interface == 0) continue;
+    items.element("pods", print_ipv4(ip));
+    items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(interface));
+  }
+  return items;
 }
 
 }  // namespace shoal::network

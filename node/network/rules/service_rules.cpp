@@ -28,6 +28,7 @@ Items fixed_items(const LocalNode& node) {
   std::vector<std::string> rules;
   for (const auto port : node.own_ports)
     if (port != 0) rules.push_back(fmt::format("ip daddr @nodes tcp dport {} return", port));
+  if (node.vxlan) rules.push_back(fmt::format("ip daddr @nodes udp dport {} return", vxlan_port));
   rules.insert(rules.end(),
                {fmt::format("ip daddr {} {} drop", print_ipv4(node.dns_ip), remote),
                 fmt::format("{} vmap @firewalls", destination),
@@ -41,7 +42,23 @@ Items fixed_items(const LocalNode& node) {
       {fmt::format("meta mark & {0} != 0 meta mark set meta mark ^ {0} masquerade fully-random",
                    masquerade_bit),
        "ct status dnat ip saddr . ip daddr @hairpins masquerade fully-random",
-       "ip saddr " + pods + " ip daddr != @nodes goto leave-cluster"});
+       // With VXLAN, the network between the nodes never sees the address of a pod.
+       "ip saddr " + pods + (node.vxlan ? "" : " ip daddr != @nodes") + " goto leave-cluster"});
+  return items;
+}
+
+// VXLAN has no authentication. Whoever can send to its port can pose as any pod.
+Items vxlan_items(const LocalNode& node) {
+  const std::string tunnel = fmt::format("udp dport {} ", vxlan_port);
+  Items items;
+  items.hook(
+      "vxlan-input", "type filter hook input priority 0",
+      {tunnel + "ip saddr != @nodes drop", tunnel + "ip daddr != " + print_ipv4(node.ip) + " drop",
+       tunnel + R"(iifname "vh*" drop)", tunnel + R"(iifname "veth*" drop)",
+       tunnel + fmt::format(R"(iifname "{}" drop)", vxlan_device)});
+  // Pods do not know that the tunnel has a smaller MTU than their own interface.
+  items.hook("vxlan-forward", "type filter hook forward priority 0",
+             {tunnel + "ip daddr @nodes drop", "tcp flags syn tcp option maxseg size set rt mtu"});
   return items;
 }
 
@@ -149,6 +166,7 @@ HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) 
 
 ServiceRules::ServiceRules(LocalNode node) : node_(std::move(node)) {
   table_.put("fixed", fixed_items(node_));
+  if (node_.vxlan) table_.put("vxlan", vxlan_items(node_));
   set_ranges({});
 }
 
@@ -167,10 +185,13 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
   table_.put("ranges", std::move(items));
 }
 
-void ServiceRules::update(const objects::View& view, const store::WatchWindow& window) {
+std::vector<std::shared_ptr<const core::Service>> ServiceRules::update(
+    const objects::View& view, const store::WatchWindow& window) {
+  std::vector<std::shared_ptr<const core::Service>> too_large;
   for (const auto& id : index_.update(view, window)) {
     const auto* entry = index_.find(id);
     const auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
+    if (entry && is_too_large(*entry)) too_large.push_back(entry->service);
     Items allocated, external;
     for (const auto& frontend : frontends)
       FrontendItems(frontend, frontend.external ? external : allocated).add(node_);
@@ -182,6 +203,7 @@ void ServiceRules::update(const objects::View& view, const store::WatchWindow& w
     if (!frontends.empty() && entry->service->spec.healthCheckNodePort != 0)
       health_checks_[id] = health_check_of(*entry, node_);
   }
+  return too_large;
 }
 
 void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& frontends) {

@@ -31,7 +31,9 @@ class ServiceRules {
   explicit ServiceRules(LocalNode node);
 
   void set_ranges(const ClusterRanges& ranges);
-  void update(const objects::View& view, const store::WatchWindow& window);
+  // Returns the changed Services that get no rules because they are too large.
+  std::vector<std::shared_ptr<const core::Service>> update(const objects::View& view,
+                                                           const store::WatchWindow& window);
 
   Table& table() { return table_; }
   // The frontends that have changed. The caller clears it after it has deleted their other flows.

@@ -109,4 +109,28 @@ std::string Table::take_script() {
   return script.text();
 }
 
+std::vector<ElementChange> Table::take_elements(size_t count_max) {
+  if (replace_) return {};
+  std::vector<ElementChange> changes;
+  for (const auto& [item, before] : before_) {
+    const auto* after = body_of(item);
+    if (after ? before == *after : !before) continue;
+    if (before) changes.push_back({false, item.name, item.head});
+    if (after)
+      changes.push_back({true, item.name, item.head, after->empty() ? "" : after->front()});
+    if (item.kind != Item::Kind::element || changes.size() > count_max) return {};
+  }
+  before_.clear();
+  return changes;
+}
+
+std::vector<std::string> Table::dynamic_sets_to_restore() const {
+  std::vector<std::string> names;
+  if (replace_)
+    for (const auto& [item, owners] : owners_)
+      if (item.kind == Item::Kind::set && item.head.find("dynamic") != std::string::npos)
+        names.push_back(item.name);
+  return names;
+}
+
 }  // namespace shoal::network

@@ -20,7 +20,7 @@ struct Item {
 };
 
 // The contribution of one owner. All texts are in the syntax of nft and are not checked, so they
-// must never contain text from API objects.
+// must never contain text from API objects. Elements must have a form that kernel/elements.cpp can encode.
 struct Items {
   void set(std::string name, std::string declaration);
   void map(std::string name, std::string declaration);
@@ -31,6 +31,11 @@ struct Items {
 
   using Body = std::vector<std::string>;  // the rules of a chain, or the value of a map's element
   std::map<Item, Body> all;
+};
+
+struct ElementChange {
+  bool add = false;  // otherwise, the element is deleted
+  std::string set, key, value;
 };
 
 class Table {
@@ -48,6 +53,11 @@ class Table {
   // script, and the first one after reset(), replaces the whole table.
   std::string take_script();
   void reset() { replace_ = true; }
+  // Like take_script(), if only elements have changed, and at most `count_max` of them. Otherwise,
+  // returns nothing and leaves the changes to take_script().
+  std::vector<ElementChange> take_elements(size_t count_max);
+  // Returns the sets that the kernel fills itself and that the next script would empty.
+  std::vector<std::string> dynamic_sets_to_restore() const;
 
  private:
   const Items::Body* body_of(const Item& item) const;

@@ -126,9 +126,9 @@ class AsioServer final : public Server {
     return {};
   }
 
-  void put(const std::string& id, const network::IndexedService* service) override {
+  bool put(const std::string& id, const network::IndexedService* service) override {
     std::lock_guard lock(mutex_);
-    zone_.put(id, service);
+    return zone_.put(id, service);
   }
 
   void set_upstreams(const std::vector<std::string>& addresses) override {

@@ -20,7 +20,7 @@ class Server {
   // Further calls have no effect.
   virtual Status listen() = 0;
   // See Zone::put().
-  virtual void put(const std::string& id, const network::IndexedService* service) = 0;
+  virtual bool put(const std::string& id, const network::IndexedService* service) = 0;
   // They are tried in this order. Invalid addresses and that of this server are ignored.
   virtual void set_upstreams(const std::vector<std::string>& addresses) = 0;
 };

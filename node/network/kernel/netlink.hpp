@@ -1,0 +1,113 @@
+#pragma once
+// What the files of this folder share to talk to the kernel. Not for other modules.
+
+#include <arpa/inet.h>
+#include <libmnl/libmnl.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <memory>
+
+#include "node/network/kernel/kernel.hpp"
+
+namespace shoal::network {
+
+struct OwnedFd {
+  explicit OwnedFd(long opened) : fd(static_cast<int>(opened)) {}
+  OwnedFd(const OwnedFd&) = delete;
+  ~OwnedFd() {
+    if (fd >= 0) close(fd);
+  }
+  const int fd;
+};
+
+// Sends one request at a time.
+class Netlink {
+ public:
+  explicit Netlink(int bus) : socket_(mnl_socket_open2(bus, SOCK_CLOEXEC), mnl_socket_close) {}
+
+  template <class Header>
+  nlmsghdr* begin(uint16_t type, uint16_t flags, const Header& header) {
+    request_ = mnl_nlmsg_put_header(buffer_);
+    request_->nlmsg_type = type;
+    request_->nlmsg_flags = NLM_F_REQUEST | flags;
+    std::memcpy(mnl_nlmsg_put_extra_header(request_, sizeof header), &header, sizeof header);
+    return request_;
+  }
+
+  // Returns 0 or an errno. The request must have NLM_F_ACK or NLM_F_DUMP.
+  using Visit = std::function<void(const nlmsghdr*)>;
+  int send(Visit visit = [](const nlmsghdr*) {}) {
+    if (!socket_) return EBADF;
+    if (mnl_socket_sendto(socket_.get(), request_, request_->nlmsg_len) < 0) return errno;
+    const mnl_cb_t callback = [](const nlmsghdr* message, void* function) {
+      (*static_cast<Visit*>(function))(message);
+      return MNL_CB_OK;
+    };
+    for (;;) {
+      const ssize_t size = mnl_socket_recvfrom(socket_.get(), buffer_, sizeof buffer_);
+      const int result =
+          size < 0 ? MNL_CB_ERROR : mnl_cb_run(buffer_, size, 0, 0, callback, &visit);
+      if (result != MNL_CB_OK) return result == MNL_CB_STOP ? 0 : errno;
+    }
+  }
+
+ private:
+  std::unique_ptr<mnl_socket, int (*)(mnl_socket*)> socket_;
+  alignas(nlmsghdr) char buffer_[32768] = {};
+  nlmsghdr* request_ = nullptr;
+};
+
+// The payload of a netlink attribute; empty if the attribute is missing.
+struct Payload {
+  std::string_view bytes;
+
+  static Payload of(const nlmsghdr* message, size_t header_size) {
+    return {{static_cast<const char*>(mnl_nlmsg_get_payload_offset(message, header_size)),
+             static_cast<const char*>(mnl_nlmsg_get_payload_tail(message))}};
+  }
+  // Calls `visit` with the type and the payload of each nested attribute.
+  void each(const auto& visit) const {
+    for (auto* at = reinterpret_cast<const nlattr*>(bytes.data());
+         mnl_attr_ok(at, int(bytes.data() + bytes.size() - reinterpret_cast<const char*>(at)));
+         at = mnl_attr_next(at))
+      visit(mnl_attr_get_type(at), Payload{{static_cast<const char*>(mnl_attr_get_payload(at)),
+                                            mnl_attr_get_payload_len(at)}});
+  }
+  Payload operator[](uint16_t type) const {
+    Payload found;
+    each([&](uint16_t its_type, Payload payload) {
+      if (its_type == type) found = payload;
+    });
+    return found;
+  }
+  uint32_t native() const { return htonl(big_endian()); }
+  uint32_t big_endian() const {
+    uint32_t value = 0;
+    for (const uint8_t byte : bytes) value = value << 8 | byte;
+    return value;
+  }
+};
+
+inline Status outcome(int error, const std::string& action) {
+  if (error == 0) return {};
+  return {Code::unavailable, "cannot " + action + ": " + std::strerror(error)};
+}
+
+struct Interface {
+  uint32_t index = 0, mtu = 0;
+  std::string mac;  // six bytes for Ethernet
+};
+Result<Interface> interface_with(uint32_t ip);
+Status add_address(uint32_t interface, uint32_t ip, uint8_t scope);
+
+// Adds or deletes what the VXLAN device must know to send to the node at `ip`.
+Status change_vxlan_peer(Netlink& netlink, bool add, uint32_t device, uint32_t ip);
+
+// Changes elements of a table in one transaction. It must fit into the buffer of a socket.
+inline constexpr size_t element_changes_max = 512;
+Status change_elements(const std::string& table, std::span<const ElementChange> changes);
+// Returns a script that adds the addresses that these sets have now, with their remaining times.
+std::string save_dynamic_sets(const std::string& table, std::span<const std::string> sets);
+
+}  // namespace shoal::network

@@ -1,0 +1,44 @@
+#include "node/network/rules/announcements.hpp"
+
+#include "actors/cluster/rules/placement.hpp"
+#include "actors/controllers/load_balancer/load_balancer.hpp"
+
+namespace shoal::network {
+namespace {
+
+struct LiveNodes {
+  static constexpr std::string_view sources[] = {cluster::members_prefix};
+  static LiveNodes derive(const objects::View& view) {
+    LiveNodes nodes;
+    for (const auto& [name, member] : cluster::members_of(view.snapshot()))
+      if (!member.dead && !member.witness) nodes.names.push_back(name);
+    return nodes;
+  }
+  std::vector<NodeName> names;
+};
+
+}  // namespace
+
+std::set<uint32_t> announced_by(const std::string& node, const objects::View& view,
+                                const ServiceIndex& services) {
+  std::set<uint32_t> own;
+  const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
+  for (const auto& [id, ip] : assigned->by_service) {
+    const auto* entry = services.find(id);
+    if (!entry) continue;
+    auto candidates = view.derived<LiveNodes>()->names;
+    if (entry->service->spec.externalTrafficPolicy == "Local") {
+      std::set<std::string> ready, draining;
+      for (const auto& [key, slice] : entry->slices)
+        for (const auto& endpoint : slice.endpoints)
+          if (endpoint.ready || endpoint.draining)
+            (endpoint.ready ? ready : draining).insert(endpoint.node);
+      const auto& serving = ready.empty() ? draining : ready;
+      std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
+    }
+    if (cluster::host_of(print_ipv4(ip), candidates) == node) own.insert(ip);
+  }
+  return own;
+}
+
+}  // namespace shoal::network

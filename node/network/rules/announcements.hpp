@@ -1,0 +1,13 @@
+#pragma once
+// Decides which node receives the traffic for each address of a load balancer. Pure.
+
+#include "node/network/rules/service_index.hpp"
+
+namespace shoal::network {
+
+// Returns the addresses of `node`. All nodes that have the same view agree. An address moves only
+// if its node dies or loses the endpoints that it needs, or if a node joins or returns.
+std::set<uint32_t> announced_by(const std::string& node, const objects::View& view,
+                                const ServiceIndex& services);
+
+}  // namespace shoal::network
