@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 
 import api
@@ -397,17 +398,23 @@ class Overlay(WithPods):
         self.change("local", selector={"name": "b"})
         self.expect("switch", pool[0], 80, ("b", "switch"))
         self.assertEqual(self.call("switch", pool[0], 8080), DROPPED, "ports of the node are not exposed")
+        self.ips["n3-tunnel"] = "10.244.3.0"
         self.service("any", {"name": "a"}, type="LoadBalancer")
         for ip in pool[1:]:
             self.change("any", loadBalancerIP=ip)
             until(f"{ip} answers", lambda: self.call("switch", ip)[0] == "a")
-            if self.call("switch", ip) == ("a", "10.244.3.0"):
+            if self.call("switch", ip) == ("a", self.ips["n3-tunnel"]):
                 break
         else:
             self.fail("n3 announces no address")
+        thief = self.service("a-thief", {"name": "b"}, externalIPs=[ip], externalTrafficPolicy="Local")
+        until("n3 has the rules", lambda: self.call("n3", thief["clusterIP"])[0] == "b")
+        self.expect("switch", ip, 80, ("a", "n3-tunnel"))
+        began = time.monotonic()
         self.cluster.shoal("kill", "--node", "n3")
         self.cluster.run("n3", "ip", "link", "set", "eth0", "down")
         until("another node has the address", lambda: self.call("switch", ip)[0] == "a")
+        print(f"the address has moved after {time.monotonic() - began:.1f} s")
 
 
 if __name__ == "__main__":

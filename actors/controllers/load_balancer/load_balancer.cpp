@@ -35,8 +35,8 @@ bool needs_address(const core::Service& service) {
 
 Result<std::vector<uint32_t>> read_pool(const core::ConfigMap& config) {
   const auto wrong = [](const std::string& why) {
-    return Status(Code::invalid, std::string("The key addresses of the ConfigMap kube-system/") +
-                                     config_name + " " + why);
+    return Status(Code::invalid,
+                  "The key addresses of the ConfigMap kube-system/" + (config_name + (" " + why)));
   };
   const auto* given = config.data.get("addresses");
   std::string text = given ? *given : "";

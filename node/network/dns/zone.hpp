@@ -20,7 +20,8 @@ class Zone {
  public:
   explicit Zone(uint32_t server_ip);
 
-  // Replaces the records of a Service ("namespace/name"). Null: it does not exist. Returns false if it has reached the limit for records.
+  // Replaces the records of a Service ("namespace/name"). Null: it does not exist.
+  // Returns false if it has reached the limit for records.
   bool put(const std::string& id, const network::IndexedService* service);
   // `name` is in lower case. Returns nothing if another server is responsible for it.
   std::optional<Resolution> resolve(const std::string& name, Type type) const;

@@ -15,7 +15,8 @@ class ArpResponder {
   // Answers on the Ethernet interface that has this address.
   static Result<std::unique_ptr<ArpResponder>> start(uint32_t node_ip);
   virtual ~ArpResponder() = default;
-  // Replaces the addresses. Broadcasts the new ones, or with `repeat` all, so that neighbours update their caches.
+  // Replaces the addresses. Broadcasts the new ones, or with `repeat` all, so that neighbours
+  // update their caches.
   virtual Status announce(std::set<uint32_t> addresses, bool repeat) = 0;
 };
 

@@ -81,7 +81,7 @@ std::optional<std::vector<Ipv4Range>> allowed_sources_of(const core::ServiceSpec
 }
 
 void add_external(const core::Service& service, Frontend frontend, std::vector<Frontend>& out) {
-  frontend.external = true;
+  frontend.origin = Frontend::external;
   auto add = [&](const std::string& text) {
     const auto ip = parse_ipv4(text);
     // Loopback and link-local addresses belong to the node.
@@ -90,6 +90,7 @@ void add_external(const core::Service& service, Frontend frontend, std::vector<F
     out.push_back(frontend);
   };
   for (const auto& ip : service.spec.externalIPs) add(ip);
+  frontend.origin = Frontend::load_balancer;
   frontend.allowed_sources = allowed_sources_of(service.spec);
   for (const auto& ingress : service.status.loadBalancer.ingress)
     if (ingress.ipMode != "Proxy") add(ingress.ip);

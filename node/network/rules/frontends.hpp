@@ -11,8 +11,9 @@ struct Frontend {
   Address address;
   std::string_view protocol;
   Address cluster_address;  // the same for all frontends of the port
-  // An external or load balancer IP. The API does not make sure that these are unique.
-  bool external = false;
+  // Where the address comes from. Only allocated ones are unique, and any user can choose an
+  // external IP, so an earlier origin takes precedence.
+  enum Origin : uint8_t { allocated, load_balancer, external, origins } origin = allocated;
   std::vector<Address> backends;  // sorted
   // With externalTrafficPolicy Local: the backends for clients that are not on this node.
   std::optional<std::vector<Address>> local_backends;

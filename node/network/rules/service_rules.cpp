@@ -74,8 +74,8 @@ class FrontendItems {
     route(cluster_scope, frontend_.backends);
     if (frontend_.local_backends)
       route(local_scope, *frontend_.local_backends);
-    else if (frontend_.address.ip == node.ip)  // keeps external IPs from taking this place
-      items_.element("local-services", key_, "continue");
+    else if (frontend_.address.ip == node.ip || frontend_.origin == Frontend::load_balancer)
+      items_.element("local-services", key_, "continue");  // keeps external IPs from this place
     if (frontend_.allowed_sources) add_firewall();
     for (const auto& backend : frontend_.serving)
       if (contains(node.pod_range, backend.ip))
@@ -192,12 +192,11 @@ std::vector<std::shared_ptr<const core::Service>> ServiceRules::update(
     const auto* entry = index_.find(id);
     const auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
     if (entry && is_too_large(*entry)) too_large.push_back(entry->service);
-    Items allocated, external;
+    Items items[Frontend::origins];
     for (const auto& frontend : frontends)
-      FrontendItems(frontend, frontend.external ? external : allocated).add(node_);
-    // The order of these names keeps an external IP from replacing a cluster IP or a node port.
-    table_.put("allocated " + id, std::move(allocated));
-    table_.put("external " + id, std::move(external));
+      FrontendItems(frontend, items[frontend.origin]).add(node_);
+    for (int origin = 0; origin < Frontend::origins; ++origin)
+      table_.put(fmt::format("{} {}", origin, id), std::move(items[origin]));
     note_udp(id, frontends);
     health_checks_.erase(id);
     if (!frontends.empty() && entry->service->spec.healthCheckNodePort != 0)

@@ -20,7 +20,8 @@ struct Item {
 };
 
 // The contribution of one owner. All texts are in the syntax of nft and are not checked, so they
-// must never contain text from API objects. Elements must have a form that kernel/elements.cpp can encode.
+// must never contain text from API objects.
+// Elements must have a form that kernel/elements.cpp can encode.
 struct Items {
   void set(std::string name, std::string declaration);
   void map(std::string name, std::string declaration);
