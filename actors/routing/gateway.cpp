@@ -1,0 +1,142 @@
+#include "actors/routing/gateway.hpp"
+
+#include <algorithm>
+
+namespace shoal::routing {
+namespace {
+
+ResourcePtr resource_in(const objects::BoxPtr& box) {
+  return box ? ResourcePtr(box, &box->as<Resource>()) : nullptr;
+}
+
+Problem check_tls(const json::Value& tls) {
+  if (text_at(tls, "mode", "Terminate") != "Terminate")
+    return {"UnsupportedValue", "Only the TLS mode Terminate is supported"};
+  if (const auto other = unknown_member(tls, {"mode", "certificateRefs"}); !other.empty())
+    return {"UnsupportedValue", "The field tls." + other + " is not supported"};
+  if (list_at(tls, "certificateRefs").size() != 1)
+    return {"UnsupportedValue", "The listener must have exactly one certificate"};
+  return {};
+}
+
+Listener read_listener(const objects::View& view, const json::Value& from,
+                       const std::string& namespace_) {
+  const auto protocol = text_at(from, "protocol");
+  Listener listener{text_at(from, "name"), text_at(from, "hostname"), integer_at(from, "port"),
+                    protocol == "HTTPS"};
+  if (protocol != "HTTP" && !listener.secure) {
+    listener.rejected = {"UnsupportedProtocol", "Only HTTP and HTTPS are supported"};
+    return listener;
+  }
+  const auto& allowed = at(from, "allowedRoutes");
+  listener.namespaces = at(allowed, "namespaces");
+  listener.allows_http_routes = list_at(allowed, "kinds").empty();
+  for (const auto& kind : list_at(allowed, "kinds")) {
+    if (text_at(kind, "group", gateway_group) == gateway_group &&
+        text_at(kind, "kind") == "HTTPRoute")
+      listener.allows_http_routes = true;
+    else
+      listener.other_kinds = {"InvalidRouteKinds", "Only HTTPRoutes are supported"};
+  }
+  if (listener.secure) listener.rejected = check_tls(at(from, "tls"));
+  if (listener.port != (listener.secure ? 443 : 80))
+    listener.rejected = {"PortUnavailable", "The port must be 80 for HTTP and 443 for HTTPS"};
+  if (listener.secure && !listener.rejected)
+    listener.certificate = resolve(view, list_at(at(from, "tls"), "certificateRefs")[0], "Secret",
+                                   "Gateway", namespace_);
+  if (auto& reason = listener.certificate.problem.reason; reason == "InvalidKind")
+    reason = "InvalidCertificateRef";
+  return listener;
+}
+
+Problem check_gateway(const json::Value& spec) {
+  if (!list_at(spec, "addresses").empty())
+    return {"UnsupportedAddress",
+            "A Gateway has the addresses of the nodes; remove spec.addresses"};
+  if (at(spec, "infrastructure").find("parametersRef"))
+    return {"InvalidParameters", "Parameters are not supported"};
+  if (text_at(at(at(spec, "allowedListeners"), "namespaces"), "from", "None") != "None")
+    return {"Invalid", "ListenerSets are not supported"};
+  const auto other = unknown_member(
+      spec, {"gatewayClassName", "listeners", "addresses", "infrastructure", "allowedListeners"});
+  if (!other.empty()) return {"Invalid", "The field spec." + other + " is not supported"};
+  return {};
+}
+
+}  // namespace
+
+ResourcePtr get_resource(const objects::View& view, std::string_view plural,
+                         std::string_view namespace_, std::string_view name) {
+  const auto kind = view.find_stored_kind(gateway_group, plural);
+  return kind ? resource_in(view.get(*kind, namespace_, name)) : nullptr;
+}
+
+std::vector<ResourcePtr> list_resources(const objects::View& view, std::string_view plural,
+                                        std::string_view namespace_) {
+  std::vector<ResourcePtr> all;
+  if (const auto kind = view.find_stored_kind(gateway_group, plural))
+    view.each(*kind, namespace_, [&](const objects::BoxPtr& box) {
+      all.push_back(resource_in(box));
+      return true;
+    });
+  std::ranges::stable_sort(all, {},
+                           [](const auto& each) { return each->metadata.creationTimestamp; });
+  return all;
+}
+
+Reference resolve(const objects::View& view, const json::Value& reference, const std::string& kind,
+                  const std::string& from_kind, const std::string& from_namespace) {
+  Reference to{text_at(reference, "namespace", from_namespace), text_at(reference, "name")};
+  if (!text_at(reference, "group").empty() || text_at(reference, "kind", kind) != kind ||
+      to.namespace_.empty() || to.name.empty())
+    return {.problem = {"InvalidKind", "The reference to " + to.name + " must name a " + kind}};
+  if (to.namespace_ == from_namespace) return to;
+  const auto is_source = [&](const json::Value& each) {
+    return text_at(each, "group") == gateway_group && text_at(each, "kind") == from_kind &&
+           text_at(each, "namespace") == from_namespace;
+  };
+  const auto is_target = [&](const json::Value& each) {
+    return text_at(each, "group").empty() && text_at(each, "kind") == kind &&
+           text_at(each, "name", to.name) == to.name;
+  };
+  for (const auto& grant : list_resources(view, "referencegrants", to.namespace_)) {
+    const auto spec = json::parse_or_null(grant->spec.text());
+    if (std::ranges::any_of(list_at(spec, "from"), is_source) &&
+        std::ranges::any_of(list_at(spec, "to"), is_target))
+      return to;
+  }
+  return {.problem = {"RefNotPermitted", "No ReferenceGrant allows the use of the " + kind + " " +
+                                             to.namespace_ + "/" + to.name}};
+}
+
+std::string unknown_member(const json::Value& object,
+                           std::initializer_list<std::string_view> known) {
+  if (object.is_object())
+    for (const auto& member : object.members())
+      if (std::ranges::count(known, member.key) == 0) return member.key;
+  return "";
+}
+
+std::optional<Problem> check_class(const Resource& gateway_class) {
+  const auto spec = json::parse_or_null(gateway_class.spec.text());
+  if (text_at(spec, "controllerName") != gateway_controller) return std::nullopt;
+  if (spec.find("parametersRef"))
+    return Problem{"InvalidParameters", "Parameters of a GatewayClass are not supported"};
+  return Problem();
+}
+
+std::optional<Gateway> read_gateway(const objects::View& view, const Resource& object) {
+  const auto spec = json::parse_or_null(object.spec.text());
+  const auto its_class =
+      get_resource(view, "gatewayclasses", "", text_at(spec, "gatewayClassName"));
+  const auto problem = its_class ? check_class(*its_class) : std::nullopt;
+  if (!problem) return std::nullopt;
+  Gateway gateway{object.metadata.namespace_, *problem ? *problem : check_gateway(spec)};
+  for (const auto& each : list_at(spec, "listeners")) {
+    auto& listener = gateway.listeners.emplace_back(read_listener(view, each, gateway.namespace_));
+    if (gateway.rejected) listener.rejected = gateway.rejected;
+  }
+  return gateway;
+}
+
+}  // namespace shoal::routing

@@ -1,0 +1,64 @@
+#pragma once
+// Reads Gateways and what they refer to. Users install the definitions of the Gateway API, so its
+// objects are JSON, and nothing here relies on their validation. Pure.
+
+#include "actors/objects/view.hpp"
+#include "schema/json/lookup.hpp"
+#include "schema/kinds/custom.hpp"
+
+namespace shoal::routing {
+
+inline constexpr const char* gateway_group = "gateway.networking.k8s.io";
+inline constexpr const char* gateway_controller = "shoal.dev/gateway";
+
+using Resource = custom::CustomResource;
+using ResourcePtr = std::shared_ptr<const Resource>;
+
+// These find nothing while the kind is not defined. Lists begin with the oldest object.
+ResourcePtr get_resource(const objects::View& view, std::string_view plural,
+                         std::string_view namespace_, std::string_view name);
+std::vector<ResourcePtr> list_resources(const objects::View& view, std::string_view plural,
+                                        std::string_view namespace_ = "");
+
+// Why a condition of the Gateway API is false.
+struct Problem {
+  std::string reason, message;
+  explicit operator bool() const { return !reason.empty(); }
+};
+
+// A reference to a Secret or a Service. One to another namespace needs a ReferenceGrant.
+struct Reference {
+  std::string namespace_, name;
+  Problem problem;  // InvalidKind or RefNotPermitted
+};
+Reference resolve(const objects::View& view, const json::Value& reference, const std::string& kind,
+                  const std::string& from_kind, const std::string& from_namespace);
+
+// Returns the name of a member that is not among the `known` ones, or an empty string.
+std::string unknown_member(const json::Value& object,
+                           std::initializer_list<std::string_view> known);
+
+struct Listener {
+  std::string name;
+  std::string host;  // a name or a wildcard; empty: any
+  int64_t port = 0;
+  bool secure = false;
+  Reference certificate;
+  json::Value namespaces;  // allowedRoutes.namespaces
+  bool allows_http_routes = false;
+  Problem rejected, other_kinds;
+
+  bool is_served() const { return !rejected && !certificate.problem; }
+};
+
+struct Gateway {
+  std::string namespace_;
+  Problem rejected;  // also applies to each listener
+  std::vector<Listener> listeners;
+};
+
+// Both return nothing if another controller is responsible.
+std::optional<Problem> check_class(const Resource& gateway_class);
+std::optional<Gateway> read_gateway(const objects::View& view, const Resource& gateway);
+
+}  // namespace shoal::routing

@@ -1,0 +1,193 @@
+#include "actors/routing/hosts.hpp"
+
+#include <algorithm>
+
+#include "schema/kinds/networking.hpp"
+
+namespace shoal::routing {
+namespace {
+
+bool is_served(const objects::View& view, const networking::Ingress& ingress) {
+  const auto* annotated = ingress.metadata.annotations.get("kubernetes.io/ingress.class");
+  const auto name = annotated ? *annotated : ingress.spec.ingressClassName.value_or("shoal");
+  const auto found = view.get<networking::IngressClass>("", name);
+  return found ? found->spec.controller == "shoal.dev/ingress" : name == "shoal";
+}
+
+Result<Host*> claim(Hosts& hosts, const std::string& name, const std::string& namespace_) {
+  if (const auto owner = hosts.owner_of(name); !owner.empty() && owner != namespace_)
+    return Status(
+        Code::conflict,
+        "The host " + name + " belongs to an older Ingress or Gateway in another namespace");
+  auto& host = hosts.all[name];
+  if (!name.empty()) host.namespace_ = namespace_;
+  return &host;
+}
+
+Tls tls_of(const meta::ObjectMeta& object, bool of_ingress, const Reference& secret) {
+  const auto* acme = object.annotations.get(acme_annotation);
+  return {secret.namespace_, secret.name, acme && *acme == "true", of_ingress, object.namespace_,
+          object.name,       object.uid};
+}
+
+class IngressReader {
+ public:
+  IngressReader(const meta::ObjectMeta& ingress, Hosts& hosts)
+      : ingress_(ingress),
+        hosts_(hosts),
+        problems_(hosts.ingresses[ingress.namespace_ + "/" + ingress.name]) {}
+
+  void add(const networking::IngressSpec& spec) {
+    Route fallback;
+    if (spec.defaultBackend) add_rule({Match::Type::fallback}, *spec.defaultBackend, fallback);
+    if (spec.rules.empty()) add_route("", fallback);
+    for (const auto& rule : spec.rules) {
+      Route route = fallback;
+      if (rule.http)
+        for (const auto& path : rule.http->paths)
+          add_rule({path.pathType == "Exact" ? Match::Type::exact : Match::Type::prefix, path.path},
+                   path.backend, route);
+      add_route(rule.host, std::move(route));
+    }
+    for (const auto& tls : spec.tls) {
+      for (const auto& name : tls.hosts) add_tls(name, tls.secretName);
+      if (tls.hosts.empty())
+        for (const auto& rule : spec.rules) add_tls(rule.host, tls.secretName);
+    }
+  }
+
+ private:
+  Host* own_host(const std::string& name) {
+    const auto host = claim(hosts_, name, ingress_.namespace_);
+    if (!host.ok()) problems_.push_back(host.status().message());
+    return host.ok() ? *host : nullptr;
+  }
+
+  void add_rule(Match match, const networking::IngressBackend& backend, Route& route) {
+    const auto& service = backend.service;
+    if (!service) return problems_.push_back("Only Services are supported as backends");
+    if (match.type == Match::Type::prefix && match.path.ends_with('/')) match.path.pop_back();
+    const Backend to{.service = ingress_.namespace_ + "/" + service->name,
+                     .port_name = service->port.name,
+                     .port = service->port.number,
+                     .status_if_missing = 503};
+    route.push_back({{std::move(match)}, {to}});
+  }
+
+  void add_route(const std::string& name, Route route) {
+    if (auto* host = own_host(name); host && !route.empty())
+      host->ingress_routes.emplace_back(ingress_.namespace_,
+                                        std::make_shared<Route>(std::move(route)));
+  }
+
+  void add_tls(const std::string& name, const std::string& secret) {
+    if (name.empty()) return problems_.push_back("TLS needs a host name");
+    if (secret.empty() && !may_issue_certificate(name))
+      problems_.push_back("The cluster issues no certificate for " + name + "; set secretName");
+    if (auto* host = own_host(name); host && !host->tls)
+      host->tls = tls_of(ingress_, true, {ingress_.namespace_, secret});
+  }
+
+  const meta::ObjectMeta& ingress_;
+  Hosts& hosts_;
+  std::vector<std::string>& problems_;
+};
+
+Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener) {
+  SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
+  (listener.secure ? host->https_listener : host->http_listener) = true;
+  const auto& secret = listener.certificate;
+  if (!listener.secure || secret.problem) return {};
+  if (!host->tls) host->tls = tls_of(gateway, false, secret);
+  if (host->tls->secret_namespace == secret.namespace_ && host->tls->secret == secret.name)
+    return {};
+  return {Code::conflict, "An older Ingress or listener has another certificate for this host"};
+}
+
+}  // namespace
+
+Hosts Hosts::derive(const objects::View& view) {
+  std::multimap<api::Time, objects::BoxPtr> by_age;
+  const auto collect = [&](const objects::BoxPtr& box) {
+    const auto& metadata = box->is<Resource>() ? box->as<Resource>().metadata
+                                               : box->as<networking::Ingress>().metadata;
+    by_age.emplace(metadata.creationTimestamp, box);
+    return true;
+  };
+  view.each(objects::View::kind_of<networking::Ingress>(), "", collect);
+  if (const auto kind = view.find_stored_kind(gateway_group, "gateways"))
+    view.each(*kind, "", collect);
+  Hosts hosts;
+  for (const auto& [created, box] : by_age) hosts.add(view, *box);
+  return hosts;
+}
+
+void Hosts::add(const objects::View& view, const schema::Box& object) {
+  if (object.is<networking::Ingress>()) {
+    const auto& ingress = object.as<networking::Ingress>();
+    if (is_served(view, ingress)) IngressReader(ingress.metadata, *this).add(ingress.spec);
+  } else if (auto gateway = read_gateway(view, object.as<Resource>())) {
+    const auto& metadata = object.as<Resource>().metadata;
+    for (auto& listener : gateway->listeners) {
+      const Status added = listener.rejected ? Status() : add_listener(*this, metadata, listener);
+      if (!added.ok()) listener.rejected = {"HostnameConflict", added.message()};
+    }
+    gateways[metadata.namespace_ + "/" + metadata.name] = std::move(*gateway);
+  }
+}
+
+std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const {
+  std::vector<const Entry*> entries;
+  for (const auto& pattern : patterns_of(name)) {
+    const auto found = all.find(pattern);
+    if (found != all.end() && (found->second.has_listener() || pattern.empty() || pattern == name ||
+                               pattern == wildcard_of(name)))
+      entries.push_back(&*found);
+  }
+  return entries;
+}
+
+std::string Hosts::owner_of(const std::string& name) const {
+  const auto entries = covering(name);
+  return entries.empty() ? "" : entries[0]->second.namespace_;
+}
+
+std::vector<std::string> patterns_of(const std::string& host) {
+  std::vector<std::string> patterns{host};
+  for (size_t dot = host.find('.'); dot != host.npos; dot = host.find('.', dot + 1))
+    patterns.push_back("*" + host.substr(dot));
+  patterns.emplace_back();
+  return patterns;
+}
+
+std::string wildcard_of(const std::string& host) {
+  return "*" + host.substr(std::min(host.find('.'), host.size()));
+}
+
+bool may_issue_certificate(const std::string& host) {
+  return host.find('.') != std::string::npos && !host.ends_with(".default") &&
+         !host.ends_with(".svc") && !host.ends_with(".cluster.local");
+}
+
+std::string contested_host(const objects::View& view, const schema::Box& before,
+                           const schema::Box& after) {
+  Hosts old, added;
+  old.add(view, before);
+  added.add(view, after);
+  std::erase_if(added.all, [&](const auto& each) {
+    return each.first.empty() || old.all.contains(each.first);
+  });
+  if (added.all.empty()) return "";
+  const auto is_foreign = [&](const std::string& owner) {
+    return !owner.empty() && owner != added.all.begin()->second.namespace_;
+  };
+  const auto hosts = view.derived<Hosts>();
+  for (const auto& [name, host] : added.all)
+    if (is_foreign(hosts->owner_of(name))) return name;
+  for (const auto& [name, host] : hosts->all)
+    if (const auto over = added.covering(name); !over.empty() && is_foreign(host.namespace_))
+      return over[0]->first;
+  return "";
+}
+
+}  // namespace shoal::routing

@@ -1,0 +1,67 @@
+#pragma once
+// Hosts combines all Ingresses and Gateways that shoal serves. Get it with View::derived(). A host
+// name belongs to the namespace of the oldest object that uses it. Pure.
+
+#include <map>
+
+#include "actors/routing/gateway.hpp"
+#include "actors/routing/route.hpp"
+
+namespace shoal::routing {
+
+// With the value "true", an Ingress or a Gateway asks for certificates from the ACME server.
+inline constexpr std::string_view acme_annotation = "kubernetes.io/tls-acme";
+
+struct Tls {
+  // While this Secret does not exist, the cluster's authority issues the certificate.
+  std::string secret_namespace, secret;
+  bool acme = false;
+  // The object that has asked for TLS. An Ingress also redirects plain requests.
+  bool of_ingress = false;
+  std::string object_namespace, object_name, object_uid;
+};
+
+struct Host {
+  std::string namespace_;  // empty for the host without a name, which all namespaces share
+  bool http_listener = false, https_listener = false;
+  std::optional<Tls> tls;
+  // By namespace, the oldest first.
+  std::vector<std::pair<std::string, std::shared_ptr<const Route>>> ingress_routes;
+
+  bool has_listener() const { return http_listener || https_listener; }
+};
+
+struct Hosts {
+  static constexpr std::string_view sources[] = {
+      "networking.k8s.io/ingresses/", "networking.k8s.io/ingressclasses/",
+      "gateway.networking.k8s.io/gateways/", "gateway.networking.k8s.io/gatewayclasses/",
+      "gateway.networking.k8s.io/referencegrants/"};
+  static Hosts derive(const objects::View& view);
+  // Adds an Ingress or a Gateway that is newer than the others.
+  void add(const objects::View& view, const schema::Box& object);
+
+  // Returns the entries that cover a name, the most specific one first. The wildcard of an Ingress
+  // stands for one label, that of a Gateway for any number.
+  using Entry = std::pair<const std::string, Host>;
+  std::vector<const Entry*> covering(const std::string& name) const;
+  std::string owner_of(const std::string& name) const;  // empty: the name is free
+
+  std::map<std::string, Host> all;  // by name or wildcard; "": any name
+  // By namespace/name. For an Ingress: its parts that have no effect, and why.
+  std::map<std::string, std::vector<std::string>> ingresses;
+  std::map<std::string, Gateway> gateways;
+};
+
+// Returns "a.b.c", "*.b.c", "*.c" and "" for "a.b.c".
+std::vector<std::string> patterns_of(const std::string& host);
+// Returns "*.example.com" for "www.example.com".
+std::string wildcard_of(const std::string& host);
+// False for names that could also stand for an API server, a node or a Service.
+bool may_issue_certificate(const std::string& host);
+
+// Returns a host that this update of an Ingress or a Gateway adds, and that overlaps with one of
+// another namespace. Empty if there is none.
+std::string contested_host(const objects::View& view, const schema::Box& before,
+                           const schema::Box& after);
+
+}  // namespace shoal::routing

@@ -1,0 +1,212 @@
+#include "actors/routing/http_route.hpp"
+
+#include <algorithm>
+
+#include "schema/kinds/core.hpp"
+#include "schema/walk/json_decode.hpp"
+#include "schema/walk/select.hpp"
+
+namespace shoal::routing {
+namespace {
+
+constexpr int64_t weight_max = 1'000'000;
+
+Status unsupported(const std::string& what) {
+  return {Code::invalid, what + " is not supported"};
+}
+
+std::string lower(std::string text) {
+  for (char& c : text) c = char(std::tolower(uint8_t(c)));
+  return text;
+}
+
+bool is_printable(std::string_view text, std::string_view forbidden = "") {
+  return text.find_first_of(forbidden) == text.npos &&
+         std::ranges::all_of(text, [](uint8_t c) { return c >= ' ' && c != 0x7f; });
+}
+
+Status add_match(const json::Value& from, Rule& rule) {
+  const auto type = text_at(at(from, "path"), "type", "PathPrefix");
+  if (type != "Exact" && type != "PathPrefix") return unsupported("the match type " + type);
+  Match match{type == "Exact" ? Match::Type::exact : Match::Type::prefix,
+              decoded_path(text_at(at(from, "path"), "value", "/")), text_at(from, "method")};
+  if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
+  for (const bool headers : {true, false}) {
+    auto& fields = headers ? match.headers : match.query;
+    for (const auto& each : list_at(from, headers ? "headers" : "queryParams")) {
+      if (text_at(each, "type", "Exact") != "Exact")
+        return unsupported("the match type " + text_at(each, "type"));
+      const auto name = headers ? lower(text_at(each, "name")) : text_at(each, "name");
+      if (std::ranges::count(fields, name, &Field::first) == 0)
+        fields.emplace_back(name, text_at(each, "value"));
+    }
+  }
+  rule.matches.push_back(std::move(match));
+  return {};
+}
+
+Status read_header_changes(const json::Value& from, HeaderChanges& changes) {
+  for (const auto& name : list_at(from, "remove"))
+    changes.remove.push_back(lower(std::string(name.text_or_empty())));
+  for (const std::string_view verb : {"set", "add"}) {
+    for (const auto& each : list_at(from, verb)) {
+      const auto name = lower(text_at(each, "name")), value = text_at(each, "value");
+      // These would let a route forge further messages on a connection that others share.
+      if (name.empty() || !is_printable(name, " :") || !is_printable(value))
+        return unsupported("a header with special characters");
+      for (const auto* framing : {"connection", "content-length", "transfer-encoding", "upgrade"})
+        if (name == framing) return unsupported("setting the header " + name);
+      if (verb == "set") changes.remove.push_back(name);
+      changes.add.emplace_back(name, value);
+    }
+  }
+  return {};
+}
+
+Status read_url_change(const json::Value& from, bool redirect, UrlChange& url) {
+  const int64_t status = integer_at(from, "statusCode", 302);
+  if (status / 100 != 3) return unsupported("the status code " + std::to_string(status));
+  url = {redirect ? int(status) : 0, text_at(from, "scheme"), text_at(from, "hostname"),
+         integer_at(from, "port")};
+  if (const auto* path = from.find("path")) {
+    const auto type = text_at(*path, "type");
+    url.only_prefix = type == "ReplacePrefixMatch";
+    if (!url.only_prefix && type != "ReplaceFullPath") return unsupported("the path type " + type);
+    url.path = text_at(*path, url.only_prefix ? "replacePrefixMatch" : "replaceFullPath");
+  }
+  if (is_printable(url.scheme + url.host + url.path.value_or(""), " ?#")) return {};
+  return unsupported("a URL with special characters");
+}
+
+// `url` is null for the filters of a backend.
+Status read_filters(const json::Value& owner, HeaderChanges& request, HeaderChanges& response,
+                    UrlChange* url) {
+  for (const auto& filter : list_at(owner, "filters")) {
+    const auto type = text_at(filter, "type");
+    if (type == "RequestHeaderModifier")
+      SHOAL_TRY(read_header_changes(at(filter, "requestHeaderModifier"), request));
+    else if (type == "ResponseHeaderModifier")
+      SHOAL_TRY(read_header_changes(at(filter, "responseHeaderModifier"), response));
+    else if (url && type == "RequestRedirect")
+      SHOAL_TRY(read_url_change(at(filter, "requestRedirect"), true, *url));
+    else if (url && type == "URLRewrite")
+      SHOAL_TRY(read_url_change(at(filter, "urlRewrite"), false, *url));
+    else
+      return unsupported("the filter " + type + (url ? "" : " of a backend"));
+  }
+  return {};
+}
+
+// Reads everything except the matches.
+Result<Rule> read_action(const objects::View& view, const json::Value& from,
+                         const std::string& namespace_, Problem& unresolved) {
+  const auto other =
+      unknown_member(from, {"name", "matches", "filters", "backendRefs", "timeouts"});
+  if (!other.empty()) return unsupported("the field " + other);
+  Rule rule;
+  SHOAL_TRY(read_filters(from, rule.request, rule.response, &rule.url));
+  for (const auto* key : {"request", "backendRequest"}) {
+    SHOAL_ASSIGN(const auto given, api::Duration::parse(text_at(at(from, "timeouts"), key, "0")));
+    const Duration limit(given.ns());
+    if (limit > 0s && (rule.timeout == 0s || limit < rule.timeout)) rule.timeout = limit;
+  }
+  for (const auto& each : list_at(from, "backendRefs")) {
+    const auto service = resolve(view, each, "Service", "HTTPRoute", namespace_);
+    if (!unresolved) unresolved = service.problem;
+    auto& backend = rule.backends.emplace_back();
+    if (!service.problem) backend.service = service.namespace_ + "/" + service.name;
+    backend.port = integer_at(each, "port", -1);
+    backend.weight = uint32_t(std::clamp<int64_t>(integer_at(each, "weight", 1), 0, weight_max));
+    SHOAL_TRY(read_filters(each, backend.request, backend.response, nullptr));
+  }
+  return rule;
+}
+
+bool allows(const objects::View& view, const Gateway& gateway, const Listener& listener,
+            const std::string& namespace_) {
+  const auto from = text_at(listener.namespaces, "from", "Same");
+  if (listener.rejected || !listener.allows_http_routes) return false;
+  if (from != "Selector")
+    return from == "All" || (from == "Same" && namespace_ == gateway.namespace_);
+  const auto& tree = at(listener.namespaces, "selector");
+  meta::LabelSelector given;
+  if (!tree.is_object() || !schema::decode_json_tree(tree, given.descriptor(), &given, {}).ok())
+    return false;
+  const auto selector = schema::label_selector_of(given);
+  const auto object = view.get<core::Namespace>("", namespace_);
+  return selector.ok() && object && selector->matches(object->metadata.labels);
+}
+
+bool covers(std::string_view pattern, std::string_view name) {
+  return pattern.empty() || pattern == name ||
+         (pattern.starts_with("*.") && name.ends_with(pattern.substr(1)));
+}
+
+std::vector<std::string> common_hosts(const Listener& listener, const json::Array& names) {
+  if (names.empty()) return {""};
+  std::vector<std::string> common;
+  for (const auto& each : names)
+    if (const auto name = each.text_or_empty();
+        covers(listener.host, name) || covers(name, listener.host))
+      common.emplace_back(name);
+  return common;
+}
+
+}  // namespace
+
+HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
+                          const std::string& namespace_) {
+  HttpRoute route;
+  for (const auto& from : list_at(spec, "rules")) {
+    auto action = read_action(view, from, namespace_, route.unresolved);
+    Status status = action.status();
+    Rule rule = action.ok() ? std::move(*action) : Rule();
+    for (const auto& match : list_at(from, "matches"))
+      if (Status added = add_match(match, rule); !added.ok()) status = added;
+    if (list_at(from, "matches").empty()) rule.matches.emplace_back();
+    route.supported_rules += status.ok();
+    if (!status.ok()) rule = {std::move(rule.matches)};
+    // The Gateway API prescribes the first words.
+    if (!status.ok() && !route.unsupported)
+      route.unsupported = {
+          "UnsupportedValue",
+          "Dropped Rule " + std::to_string(route.rules.size()) + ": " + status.message()};
+    route.rules.push_back(std::move(rule));
+  }
+  return route;
+}
+
+std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
+                               const json::Value& spec, const std::string& namespace_) {
+  std::vector<Parent> parents;
+  for (const auto& to : list_at(spec, "parentRefs")) {
+    const auto found =
+        hosts.gateways.find(text_at(to, "namespace", namespace_) + "/" + text_at(to, "name"));
+    if (found == hosts.gateways.end() || text_at(to, "kind", "Gateway") != "Gateway" ||
+        text_at(to, "group", gateway_group) != gateway_group)
+      continue;
+    Parent parent{to, &found->second};
+    bool named = false, allowed = false;
+    for (const auto& listener : found->second.listeners) {
+      if (text_at(to, "sectionName", listener.name) != listener.name ||
+          integer_at(to, "port", listener.port) != listener.port)
+        continue;
+      named = true;
+      if (!allows(view, found->second, listener, namespace_)) continue;
+      allowed = true;
+      if (auto common = common_hosts(listener, list_at(spec, "hostnames")); !common.empty())
+        parent.listeners.emplace_back(&listener, std::move(common));
+    }
+    if (!named)
+      parent.rejected = {"NoMatchingParent", "The Gateway has no listener with this name and port"};
+    else if (!allowed)
+      parent.rejected = {"NotAllowedByListeners",
+                         "No accepted listener allows HTTPRoutes of this namespace"};
+    else if (parent.listeners.empty())
+      parent.rejected = {"NoMatchingListenerHostname", "No listener has a host of this route"};
+    parents.push_back(std::move(parent));
+  }
+  return parents;
+}
+
+}  // namespace shoal::routing

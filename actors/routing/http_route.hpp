@@ -1,0 +1,29 @@
+#pragma once
+// Reads HTTPRoutes, and finds the listeners that they attach to. Pure.
+
+#include "actors/routing/hosts.hpp"
+
+namespace shoal::routing {
+
+struct HttpRoute {
+  // An unsupported match accepts no request. A rule with anything that is unsupported has no
+  // backends, so that requests cannot bypass a filter.
+  Route rules;
+  size_t supported_rules = 0;
+  Problem unsupported, unresolved;  // the first of each
+};
+HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
+                          const std::string& namespace_);
+
+// A parentRef that names a Gateway of shoal. Its pointers point into the Hosts.
+struct Parent {
+  json::Value reference;
+  const Gateway* gateway = nullptr;
+  // Each with those host names of the route that overlap with its own; "": any.
+  std::vector<std::pair<const Listener*, std::vector<std::string>>> listeners;
+  Problem rejected;
+};
+std::vector<Parent> parents_of(const objects::View& view, const Hosts& hosts,
+                               const json::Value& spec, const std::string& namespace_);
+
+}  // namespace shoal::routing

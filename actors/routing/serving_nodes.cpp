@@ -1,0 +1,33 @@
+#include "actors/routing/serving_nodes.hpp"
+
+#include <algorithm>
+
+#include "actors/routing/node_label.hpp"
+#include "schema/kinds/node.hpp"
+
+namespace shoal::routing {
+
+std::optional<std::string> serving_address(const objects::BoxPtr& box) {
+  const auto* node = box ? &box->as<core::Node>() : nullptr;
+  if (!node || !node->metadata.labels.contains(ingress_node_label)) return std::nullopt;
+  const bool ready = std::ranges::any_of(node->status.conditions, [](const auto& condition) {
+    return condition.type == "Ready" && condition.status == "True";
+  });
+  for (const auto& address : node->status.addresses)
+    if (ready && address.type == "InternalIP") return address.address;
+  return "";
+}
+
+ServingNodes ServingNodes::derive(const objects::View& view) {
+  constexpr size_t addresses_max = 32;
+  ServingNodes nodes;
+  view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
+    const auto address = serving_address(box);
+    nodes.exist |= address.has_value();
+    if (address && !address->empty()) nodes.addresses.push_back(*address);
+    return nodes.addresses.size() < addresses_max;
+  });
+  return nodes;
+}
+
+}  // namespace shoal::routing

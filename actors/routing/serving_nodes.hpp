@@ -1,0 +1,21 @@
+#pragma once
+// The nodes that serve Ingresses and Gateways. Pure.
+
+#include <optional>
+
+#include "actors/objects/view.hpp"
+
+namespace shoal::routing {
+
+// Get it with View::derived().
+struct ServingNodes {
+  static constexpr std::string_view sources[] = {"/nodes/"};
+  static ServingNodes derive(const objects::View& view);
+  bool exist = false;
+  std::vector<std::string> addresses;  // of up to 32 that are ready
+};
+
+// Returns nothing if the Node is null or does not serve, and an empty string if it is not ready.
+std::optional<std::string> serving_address(const objects::BoxPtr& node);
+
+}  // namespace shoal::routing

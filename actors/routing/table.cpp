@@ -1,0 +1,83 @@
+#include "actors/routing/table.hpp"
+
+#include <set>
+
+#include "actors/routing/http_route.hpp"
+
+namespace shoal::routing {
+
+Table Table::derive(const objects::View& view) {
+  Table table;
+  table.hosts_ = view.derived<Hosts>();
+  for (const auto& route : list_resources(view, "httproutes")) table.add(view, *route);
+  return table;
+}
+
+void Table::add(const objects::View& view, const Resource& object) {
+  const auto spec = json::parse_or_null(object.spec.text());
+  const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_);
+  if (parents.empty()) return;
+  auto read = read_http_route(view, spec, object.metadata.namespace_);
+  const auto route = std::make_shared<const Route>(std::move(read.rules));
+  std::set<const Listener*> seen;
+  for (const auto& parent : parents) {
+    for (const auto& [listener, names] : parent.listeners) {
+      if (!seen.insert(listener).second) continue;
+      attached_[listener] += read.supported_rules > 0 || !read.unsupported;
+      if (!listener->is_served()) continue;
+      for (const auto& name : names)
+        routes_[{listener->secure, listener->host, name}].emplace_back(parent.gateway->namespace_,
+                                                                       route);
+    }
+  }
+}
+
+Table::Found Table::find(const Request& request) const {
+  const auto path = decoded_path(request.target);
+  const auto entries = hosts_->covering(request.host);
+  Found best;
+  const auto consider = [&](const Routes& routes) {
+    const auto& owner = entries[0]->second.namespace_;
+    for (const auto& [namespace_, route] : routes) {
+      // A host must not lead to another namespace, which would get its cookies.
+      if (!owner.empty() && namespace_ != owner) continue;
+      for (const auto& rule : *route)
+        for (const auto& match : rule.matches)
+          if ((!best.match || match.precedes(*best.match)) && match.accepts(request, path))
+            best = {&rule, &match};
+    }
+  };
+  for (const auto* entry : entries) {
+    const auto& [name, host] = *entry;
+    const bool listens = request.secure ? host.https_listener : host.http_listener;
+    if (listens)
+      for (const auto& pattern : patterns_of(request.host))
+        if (const auto found = routes_.find({request.secure, name, pattern});
+            !best.rule && found != routes_.end())
+          consider(found->second);
+    if (!name.starts_with('*') || name == wildcard_of(request.host)) consider(host.ingress_routes);
+    if (listens || !host.ingress_routes.empty()) break;
+  }
+  return best;
+}
+
+const Hosts::Entry* Table::find_tls(const std::string& host) const {
+  for (const auto* entry : hosts_->covering(host))
+    if (entry->second.tls) return entry;
+  return nullptr;
+}
+
+bool Table::redirects_to_https(const std::string& host) const {
+  const auto* entry = find_tls(host);
+  if (!entry || !entry->second.tls->of_ingress) return false;
+  const Host& closest = hosts_->covering(host)[0]->second;
+  return closest.namespace_ == entry->second.namespace_ && !closest.http_listener;
+}
+
+int64_t Table::attached_routes(const std::string& gateway, const std::string& name) const {
+  for (const auto& listener : hosts_->gateways.at(gateway).listeners)
+    if (listener.name == name && attached_.contains(&listener)) return attached_.at(&listener);
+  return 0;
+}
+
+}  // namespace shoal::routing

@@ -1,0 +1,41 @@
+#pragma once
+// Table finds the rule for a request among all Ingresses and HTTPRoutes. Get it with
+// View::derived(). Immutable; pure.
+
+#include "actors/routing/hosts.hpp"
+
+namespace shoal::routing {
+
+class Table {
+ public:
+  static constexpr std::string_view sources[] = {
+      Hosts::sources[0], Hosts::sources[1], Hosts::sources[2],
+      Hosts::sources[3], Hosts::sources[4], "gateway.networking.k8s.io/httproutes/",
+      "/namespaces/"};
+  static Table derive(const objects::View& view);
+
+  // Points into the table. Both are null if no rule matches.
+  struct Found {
+    const Rule* rule = nullptr;
+    const Match* match = nullptr;
+  };
+  Found find(const Request& request) const;
+  // Returns the entry whose certificate applies to a host, or null.
+  const Hosts::Entry* find_tls(const std::string& host) const;
+  bool redirects_to_https(const std::string& host) const;
+
+  const Hosts& hosts() const { return *hosts_; }
+  // `gateway` is namespace/name.
+  int64_t attached_routes(const std::string& gateway, const std::string& listener) const;
+
+ private:
+  using Routes = decltype(Host::ingress_routes);
+  void add(const objects::View& view, const Resource& route);
+
+  std::shared_ptr<const Hosts> hosts_;
+  // By the listener's use of TLS, the listener's host, and the route's host.
+  std::map<std::tuple<bool, std::string, std::string>, Routes> routes_;
+  std::map<const Listener*, int64_t> attached_;
+};
+
+}  // namespace shoal::routing
