@@ -53,6 +53,8 @@ Status check_overhead(AdmissionRequest& request);
 // topology_labels.cpp
 Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
+// host_ownership.cpp
+Status check_host_ownership(AdmissionRequest& request);
 // mutating_policies.cpp
 Status apply_mutating_policies(AdmissionRequest& request);
 // validating_policies.cpp
