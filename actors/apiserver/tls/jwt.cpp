@@ -133,10 +133,16 @@ Result<std::string> jwt_algorithm(const PublicKey& key) {
 
 Result<std::string> sign_jwt(const PrivateKey& key, std::string_view claims_json) {
   SHOAL_ASSIGN(const std::string name, jwt_algorithm(key.public_key()));
-  const Algorithm& algorithm = *algorithm_of(key.public_key());
   const std::string header =
       R"({"alg":")" + name + R"(","kid":")" + key_id(key.public_key()) + "\"}";
-  std::string token = base64url(header) + "." + base64url(claims_json);
+  return sign_jws(key, header, claims_json);
+}
+
+Result<std::string> sign_jws(const PrivateKey& key, std::string_view header_json,
+                             std::string_view payload) {
+  SHOAL_TRY(jwt_algorithm(key.public_key()).status());
+  const Algorithm& algorithm = *algorithm_of(key.public_key());
+  std::string token = base64url(header_json) + "." + base64url(payload);
   SHOAL_ASSIGN(std::string signature, key.sign(token, algorithm.hash));
   if (algorithm.number_bytes) {
     SHOAL_ASSIGN(signature, to_jose(signature, algorithm.number_bytes));

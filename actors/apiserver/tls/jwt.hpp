@@ -25,6 +25,10 @@ Result<std::string> jwt_algorithm(const PublicKey& key);
 // Returns the compact serialization. `claims_json` is signed unchanged.
 Result<std::string> sign_jwt(const PrivateKey& key, std::string_view claims_json);
 
+// The same with any header. Its `alg` must be jwt_algorithm().
+Result<std::string> sign_jws(const PrivateKey& key, std::string_view header_json,
+                             std::string_view payload);
+
 struct VerificationKey {
   explicit VerificationKey(PublicKey public_key)
       : id(key_id(public_key)), key(std::move(public_key)) {}
