@@ -1,4 +1,4 @@
-"""Ingresses, with Python's HTTP client in front of the nodes and its HTTP server behind them.
+"""Ingresses and Gateways, with Python's HTTP client in front of the nodes and its HTTP server behind them.
 
     ingress_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -6,18 +6,26 @@ import contextlib
 import http.client
 import http.server
 import json
+import os
 import socket
 import ssl
 import subprocess
 import sys
+import tempfile
 import threading
+import time
 import unittest
 
+import api
 from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
+
+GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
+ACME = {"kubernetes.io/tls-acme": "true"}
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    paths = []
 
     def do_GET(self):
         if self.headers["Upgrade"]:
@@ -25,21 +33,38 @@ class Echo(http.server.BaseHTTPRequestHandler):
             self.wfile.write(self.rfile.readline().upper())
             return
         sent = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
-        body = json.dumps({"path": self.path, "body": sent, **self.headers}).encode()
+        self.paths.append(self.path)
+        time.sleep(float(self.headers["Sleep"] or 0))
+        body = json.dumps({"pod": self.server.name, "path": self.path, "body": sent, **self.headers}).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
 
     do_POST = do_GET
 
 
-class Ingress(unittest.TestCase):
+def self_signed(name):
+    """A key and its certificate."""
+    return subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "-", "-subj", "/CN=own",
+                           "-addext", f"subjectAltName={name}"], capture_output=True, text=True, check=True).stdout
+
+
+class WithBackend(unittest.TestCase):
+    NODES = 2
+
+    @classmethod
+    def start_backend(cls, name, node):
+        cls.cluster.start_pod(name, node, {"app": "web"})
+        with inside(cls.cluster.networks[name]):
+            server = http.server.ThreadingHTTPServer(("", 8080), Echo)
+        server.socket.listen(256)
+        server.name, server.handle_error = name, lambda *_: None
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cluster = PodCluster(SHOAL, "ing", 2, ["--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443"])
+        cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, [
+            "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443"])
         cls.addClassCleanup(cluster.down)
-        cluster.start_pod("web", "n2", {"app": "web"})
-        with inside(cluster.networks["web"]):
-            server = http.server.ThreadingHTTPServer(("", 8080), Echo)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        cls.start_backend("web", "n2")
         authority = cluster.api.get("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt")["data"]["ca.crt"]
         cls.trusts_cluster = ssl.create_default_context(cadata=authority)
 
@@ -62,6 +87,7 @@ class Ingress(unittest.TestCase):
                 client.sock = tls.wrap_socket(link, server_hostname=host) if tls else link
                 client.request("POST" if body else "GET", path, body, dict(headers))
                 response = client.getresponse()
+                self.last_headers = response.headers
                 return response.status, response.getheader("Location") or response.read()
             except OSError as error:
                 return 0, str(error)
@@ -69,6 +95,8 @@ class Ingress(unittest.TestCase):
     def expect(self, status, host, **options):
         until(f"{host} answers {status}", lambda: self.ask(host, **options)[0] == status)
 
+
+class Ingress(WithBackend):
     def test_every_node_forwards_requests(self):
         host = self.publish("plain")
         for node in self.cluster.nodes:
@@ -106,6 +134,7 @@ class Ingress(unittest.TestCase):
             "metadata": {"name": "dead", "labels": {"kubernetes.io/service-name": "flaky"}}, "addressType": "IPv4",
             "ports": [{"port": 9}], "endpoints": [{"addresses": [self.cluster.ips["web"]]}]})
         self.expect(502, host, body="x")
+        time.sleep(5)  # for so long, the endpoint is avoided
         self.assertEqual({self.ask(host)[0] for _ in range(6)}, {200})
 
     def test_certificates(self):
@@ -114,8 +143,7 @@ class Ingress(unittest.TestCase):
         self.assertEqual(self.ask(host, "/app?a"), (308, f"https://{host}/app?a"))
         for other in ("kubernetes.default.svc", "unknown.example", self.cluster.ips["n1"]):
             self.assertIn("UNRECOGNIZED_NAME", self.ask(other, tls=self.trusts_cluster)[1])
-        pem = subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "-", "-subj", "/CN=own",
-                              "-addext", f"subjectAltName=DNS:{host}"], capture_output=True, text=True, check=True).stdout
+        pem = self_signed(f"DNS:{host}")
         self.cluster.api.call("POST", f"{CORE}/secrets", {"metadata": {"name": "own"}, "stringData": {"tls.crt": pem, "tls.key": pem}})
         trusts_own = ssl.create_default_context(cadata=pem)
         self.expect(200, host, tls=trusts_own)
@@ -125,6 +153,167 @@ class Ingress(unittest.TestCase):
         trusts_own.set_alpn_protocols(["h2"])
         with trusts_own.wrap_socket(self.connect(443), server_hostname=host) as link:
             self.assertEqual(link.selected_alpn_protocol(), "h2")
+
+        # The next owner of the host must not get this certificate by way of a broken Secret.
+        other = "namespaces/kube-public"
+        self.cluster.api.call("POST", f"/api/v1/{other}/secrets", {"metadata": {"name": "own"}})
+        self.cluster.create(f"/apis/networking.k8s.io/v1/{other}/ingresses", "next",
+                            {"rules": [{"host": host}], "tls": [{"secretName": "own"}]})
+        self.cluster.api.call("DELETE", f"{NETWORKING}/ingresses/secure")
+        until("the certificate is gone", lambda: "UNRECOGNIZED_NAME" in self.ask(host, tls=self.trusts_cluster)[1])
+
+    def test_a_service_cannot_take_over_the_ports(self):
+        ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (80, 81)]
+        ip = self.cluster.ips["n1"]
+        self.cluster.create(f"{CORE}/services", "thief", {"selector": {"app": "web"}, "ports": ports, "externalIPs": [ip]})
+        with inside(self.cluster.networks["switch"]):
+            until("the Service works", lambda: socket.socket().connect_ex((ip, 81)) == 0)
+        self.assertEqual(self.ask("unknown.example")[0], 404)
+
+    def test_bodies_take_bounded_memory(self):
+        host = self.publish("full")
+        self.expect(200, host)
+        head = f"POST /app HTTP/1.1\r\nHost: {host}\r\nSleep: 300\r\nContent-Length: {1 << 20}\r\n\r\n"
+        with contextlib.ExitStack() as links:
+            for _ in range(128):
+                links.enter_context(self.connect(80)).sendall(head.encode() + bytes(1 << 20))
+            self.expect(503, host, body="x" * (1 << 20))
+            self.assertEqual(self.ask(host)[0], 200)
+        self.expect(200, host, body="x")
+
+    def define_gateway_api(self):
+        """Minimal definitions. GATEWAY_API_CRDS can name a file or folder with the published ones."""
+        if published := os.environ.get("GATEWAY_API_CRDS"):
+            subprocess.run(["../../tools/kubectl", "--kubeconfig", f"{self.cluster.folder}/kubeconfig", "create", "-f", published], check=True)
+        group = GATEWAYS.split("/")[2]
+        version = {"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
+                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
+        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+        for kind, plural in {"GatewayClass": "gatewayclasses", "Gateway": "gateways", "HTTPRoute": "httproutes"}.items():
+            if not published:
+                self.cluster.create(path, f"{plural}.{group}", {
+                    "group": group, "names": {"kind": kind, "plural": plural}, "versions": [version],
+                    "scope": "Cluster" if kind == "GatewayClass" else "Namespaced"},
+                    annotations={"api-approved.kubernetes.io": "unapproved"})
+            until(f"{kind} is defined", lambda: "Established" in str(self.cluster.api.get(f"{path}/{plural}.{group}")["status"]))
+
+    def create_accepted(self, collection, kind, **spec):
+        path = f"{GATEWAYS}/{collection}"
+        self.cluster.api.call("POST", path, {"apiVersion": GATEWAYS.removeprefix("/apis/"), "kind": kind,
+                                             "metadata": {"name": "main"}, "spec": spec})
+        until(f"the {kind} is accepted", lambda: "'reason': 'Accepted'" in str(self.cluster.api.get(f"{path}/main")))
+
+    def test_gateway(self):
+        def rule(path, *filters, backends=({"name": "routed", "port": 80},), **more):
+            return {"matches": [{"path": {"value": path}}], "filters": filters, "backendRefs": backends, **more}
+
+        self.publish("routed")
+        self.define_gateway_api()
+        host, pair = "gateway.example", [{"name": "Team", "value": "a"}]
+        self.create_accepted("gatewayclasses", "GatewayClass", controllerName="shoal.dev/gateway")
+        self.create_accepted("namespaces/default/gateways", "Gateway", gatewayClassName="main", listeners=[
+            {"name": "http", "protocol": "HTTP", "port": 80}, {"name": "tcp", "protocol": "TCP", "port": 22},
+            {"name": "https", "protocol": "HTTPS", "port": 443, "hostname": host, "tls": {"certificateRefs": [{"name": "none"}]}}])
+        rewrite = {"hostname": "inner.example", "path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/v2"}}
+        self.create_accepted("namespaces/default/httproutes", "HTTPRoute", parentRefs=[{"name": "main"}], hostnames=[host], rules=[
+            rule("/app", {"type": "URLRewrite", "urlRewrite": rewrite},
+                 {"type": "RequestHeaderModifier", "requestHeaderModifier": {"set": pair, "remove": ["Private"]}},
+                 {"type": "ResponseHeaderModifier", "responseHeaderModifier": {"add": pair}}),
+            rule("/old", {"type": "RequestRedirect", "requestRedirect": {"scheme": "https", "statusCode": 301}}, backends=[]),
+            rule("/split", backends=[{"name": "routed", "port": 80, "weight": 3}, {"name": "missing", "port": 80}]),
+            rule("/slow", timeouts={"request": "100ms"}),
+            rule("/", matches=[{"queryParams": pair, "headers": pair}])])
+        for node in self.cluster.nodes:
+            self.expect(200, host, node=node, tls=self.trusts_cluster)
+        seen = json.loads(self.ask(host, "/app/a?b", headers={"Team": "b", "Private": "x"})[1])
+        self.assertEqual([seen.get(key) for key in ("path", "host", "team", "private")], ["/v2/a?b", "inner.example", "a", None])
+        self.assertEqual(self.last_headers["Team"], "a")
+        self.assertEqual(self.ask(host, "/old?a"), (301, f"https://{host}/old?a"))
+        self.assertEqual([self.ask(host, f"/?Team={team}", headers={"Team": "a"})[0] for team in "ab"], [200, 404])
+        self.assertEqual(self.ask(host, "/slow", headers={"Sleep": "300"})[0], 504)
+        self.assertAlmostEqual([self.ask(host, "/split")[0] for _ in range(400)].count(500), 100, delta=50)
+
+
+class Failover(WithBackend):
+    NODES = 3
+
+    def test_no_request_fails_when_a_machine_vanishes(self):
+        self.start_backend("doomed", "n3")
+        host = self.publish("steady")
+        until("n3 gets requests", lambda: "doomed" in str(self.ask(host)))
+        self.assertEqual(self.ask(host, "/app/slow", headers={"Sleep": "1"})[0], 200)
+        self.assertEqual(Echo.paths.count("/app/slow"), 1, "a slow request is not repeated")
+        self.cluster.run("switch", "ip", "link", "set", "p3", "nomaster")
+        times = []
+        for _ in range(200):
+            began = time.monotonic()
+            self.assertEqual(self.ask(host)[0], 200)
+            times.append(time.monotonic() - began)
+        print(f"slowest request: {max(times):.3f} s; all 200 requests: {sum(times):.3f} s")
+
+
+class Acme(WithBackend):
+    """Pebble runs on n2. Its certificates are valid for 12 s, and it rejects a fifth of all nonces."""
+
+    def start(self, *command, **environment):
+        with inside(self.cluster.networks["n2"]):
+            process = subprocess.Popen(command, env=dict(os.environ, **environment), stdout=subprocess.DEVNULL)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+
+    def start_pebble(self, pem):
+        """Returns a TLS context that trusts its certificates."""
+        pair, config = (self.enterContext(tempfile.NamedTemporaryFile("w")) for _ in range(2))
+        print(pem, file=pair, flush=True)
+        print(json.dumps({"pebble": {"listenAddress": ":14000", "managementListenAddress": ":15000", "httpPort": 80,
+                                     "certificate": pair.name, "privateKey": pair.name, "certificateValidityPeriod": 12}}),
+              file=config, flush=True)
+        self.start("pebble-challtestsrv", "-defaultIPv4", self.cluster.ips["n1"], "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
+        self.start("pebble", "-strict", "-config", config.name, "-dnsserver", "127.0.0.1:8053",
+                   PEBBLE_VA_NOSLEEP="1", PEBBLE_WFE_NONCEREJECT="20")
+        ip = self.cluster.ips["n2"]
+        with inside(self.cluster.networks["n2"]):
+            until("Pebble listens", lambda: not any(socket.socket().connect_ex((ip, port)) for port in (8055, 14000, 15000)))
+            names = http.client.HTTPConnection(ip, 8055)
+            for host, node in {"www.shop.example": "n2", "elsewhere.example": "switch"}.items():
+                names.request("POST", "/add-a", json.dumps({"host": host, "addresses": [self.cluster.ips[node]]}))
+                names.getresponse().read()
+            pebble = http.client.HTTPSConnection(ip, 15000, context=ssl.create_default_context(cadata=pem))
+            pebble.request("GET", "/roots/0")
+            return ssl.create_default_context(cadata=pebble.getresponse().read().decode())
+
+    def order(self, name, *more_hosts):
+        host = self.publish(name, tls=[{"hosts": [f"{name}.example", *more_hosts], "secretName": name}])
+        self.cluster.patch(f"{NETWORKING}/ingresses/{name}", {"metadata": {"annotations": ACME}})
+        return host
+
+    def test_certificates_are_issued_and_renewed(self):
+        cluster = self.cluster
+        host = self.order("shop", "www.shop.example")
+        cluster.wait_for_event("shop", "kube-system/shoal-acme does not exist")
+        self.expect(200, host, tls=self.trusts_cluster)
+        pem = self_signed(f"IP:{cluster.ips['n2']}")
+        trusts_pebble = self.start_pebble(pem)
+        cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {"metadata": {"name": "shoal-acme"}, "data": {
+            "directory": f"https://{cluster.ips['n2']}:14000/dir", "email": "a@shop.example", "agree-to-terms": "true",
+            "ca.crt": pem[pem.index("-----BEGIN CERTIFICATE"):]}})
+        cluster.api.call("POST", f"{CORE}/secrets", {"metadata": {"name": "taken"}})
+        self.order("taken", "*.taken.example")
+        self.order("elsewhere")
+        cluster.wait_for_event("shop", "CertificateIssued")
+        first = cluster.api.get(f"{CORE}/secrets/shop")["data"]
+        for node in cluster.nodes:
+            self.expect(200, host, tls=trusts_pebble, node=node)
+        self.expect(404, "www.shop.example", tls=trusts_pebble)
+        self.assertEqual(self.ask(host, "/.well-known/acme-challenge/<script>")[0], 308)
+        cluster.wait_for_event("taken", "somebody else has created the Secret")
+        cluster.wait_for_event("taken", "without a wildcard")
+        cluster.wait_for_event("elsewhere", "connection refused. Next attempt in 3m0s")
+        self.assertRaises(api.Refused, cluster.api.get, f"{CORE}/secrets/elsewhere")
+        for node in cluster.nodes:
+            cluster.shoal("kill", f"{node}/machine/acme")
+        until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/shop")["data"]["tls.key"] != first["tls.key"])
+        self.expect(200, host, tls=trusts_pebble)
 
 
 if __name__ == "__main__":

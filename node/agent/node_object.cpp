@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/controllers/ingress/node_label.hpp"
+#include "actors/routing/node_label.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -91,11 +91,9 @@ core::Node new_node(const AgentSetup& setup) {
 
 bool correct_labels(const AgentSetup& setup, core::Node& node) {
   bool changed = false;
-  const auto is_ingress = [](auto& label) {
-    return label.first == controllers::ingress_node_label;
-  };
+  const auto is_ingress = [](auto& label) { return label.first == routing::ingress_node_label; };
   if (std::ranges::none_of(setup.facts.labels, is_ingress))
-    changed = node.metadata.labels.erase(controllers::ingress_node_label) > 0;
+    changed = node.metadata.labels.erase(routing::ingress_node_label) > 0;
   for (const auto& [key, value] : labels_of(setup)) {
     const auto* present = node.metadata.labels.get(key);
     if (present && *present == value) continue;

@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <set>
 
-#include "actors/controllers/ingress/node_label.hpp"
+#include "actors/routing/node_label.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
@@ -45,7 +45,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   if (!options.zone.empty())
     setup->facts.labels.emplace_back("topology.kubernetes.io/zone", options.zone);
   if (options.serves_ingress())
-    setup->facts.labels.emplace_back(controllers::ingress_node_label, "true");
+    setup->facts.labels.emplace_back(routing::ingress_node_label, "true");
   setup->facts.internal_ip = options.advertise;
   setup->pods_dir = options.data_dir + "/pods";
   setup->volumes_dir = options.volumes_path();
@@ -175,7 +175,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   auto host = *setup;
   host.record_event = nullptr;
   std::erase_if(host.facts.labels,
-                [](const auto& label) { return label.first == controllers::ingress_node_label; });
+                [](const auto& label) { return label.first == routing::ingress_node_label; });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {
     auto name = options.name + "-sim-" + std::to_string(n);
     auto made =

@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/server/catch_up.hpp"
 #include "node/assembly/node.hpp"
+#include "node/network/acme/issuer.hpp"
 #include "node/network/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
@@ -52,6 +53,7 @@ Status Node::make_syncs() {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer});
   }
+  if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
     const auto issue = [this](const std::string& host) -> Result<tls::KeyPair> {
       SHOAL_ASSIGN(const auto signer, authority());

@@ -1,2 +1,2 @@
-# The routes that Ingresses define, and the controller that reports their addresses. Pure.
-shoal_module(ingress_controller PURE LINKS controllers kinds objects TEST_LINKS controllers_testing)
+# The controllers that write the status of Ingresses and of the objects of the Gateway API. Pure.
+shoal_module(ingress_controller PURE LINKS controllers kinds objects routing custom_kinds TEST_LINKS controllers_testing)

@@ -1,45 +1,15 @@
 #include "actors/controllers/ingress/ingress.hpp"
 
-#include <algorithm>
-
-#include "actors/controllers/ingress/node_label.hpp"
-#include "actors/controllers/ingress/routes.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/routing/hosts.hpp"
+#include "actors/routing/serving_nodes.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::controllers {
 namespace {
 
-constexpr size_t addresses_max = 32;
-
-// Nothing if the node does not serve Ingresses; empty if it is not ready.
-std::optional<std::string> serving_address(const objects::BoxPtr& box) {
-  const auto* node = box ? &box->as<core::Node>() : nullptr;
-  if (!node || !node->metadata.labels.contains(ingress_node_label)) return std::nullopt;
-  const bool ready = std::ranges::any_of(node->status.conditions, [](const auto& condition) {
-    return condition.type == "Ready" && condition.status == "True";
-  });
-  for (const auto& address : node->status.addresses)
-    if (ready && address.type == "InternalIP") return address.address;
-  return "";
-}
-
-struct ServingNodes {
-  static constexpr std::string_view sources[] = {"/nodes/"};
-  static ServingNodes derive(const objects::View& view) {
-    ServingNodes nodes;
-    view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
-      const auto address = serving_address(box);
-      nodes.exist |= address.has_value();
-      if (address && !address->empty()) nodes.addresses.push_back(*address);
-      return nodes.addresses.size() < addresses_max;
-    });
-    return nodes;
-  }
-  bool exist = false;
-  std::vector<std::string> addresses;
-};
+using routing::serving_address;
 
 void wake_all(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
   for (const auto& each : view.list<networking::Ingress>(""))
@@ -56,13 +26,15 @@ void wake_for_node(const ObjectChange& seen, const objects::View& view,
 
 IngressController::Observed IngressController::observe(const objects::View& view,
                                                        const ObjectName& object) {
-  const auto nodes = view.derived<ServingNodes>();
+  const auto nodes = view.derived<routing::ServingNodes>();
   if (!nodes->exist) return {};
-  const auto routes = view.derived<IngressRoutes>();
-  const auto served = routes->served.find(object.path());
-  if (served == routes->served.end()) return {};
+  const auto hosts = view.derived<routing::Hosts>();
+  const auto served = hosts->ingresses.find(object.path());
+  if (served == hosts->ingresses.end()) return {};
   Observed observed{view.get<networking::Ingress>(object.namespace_, object.name), nodes->addresses,
                     served->second};
+  const auto* acme = observed.ingress->metadata.annotations.get(routing::acme_annotation);
+  if (acme && *acme == "true") return observed;  // the issuer reports about its Secrets
   for (const auto& tls : observed.ingress->spec.tls)
     if (!tls.secretName.empty() && !view.get<core::Secret>(object.namespace_, tls.secretName))
       observed.problems.push_back("The Secret " + tls.secretName + " does not exist");

@@ -2,15 +2,71 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/ingress/routes.hpp"
+#include "actors/controllers/ingress/gateway.hpp"
 #include "actors/controllers/testing/story.hpp"
+#include "actors/routing/http_route.hpp"
+#include "actors/routing/table.hpp"
+#include "schema/walk/fuzz.hpp"
 
 namespace shoal::controllers {
 namespace {
 
+// "requests [METHOD] [HEADER=VALUE] URL ..." prints what happens to each request.
+std::string requests(const objects::View& view, const std::vector<std::string>& words) {
+  const auto table = view.derived<routing::Table>();
+  std::string out, method = "GET";
+  std::vector<routing::Field> headers;
+  for (const auto& word : words) {
+    if (!word.starts_with("http")) {
+      if (const size_t equals = word.find('='); equals != word.npos)
+        headers.emplace_back(word.substr(0, equals), word.substr(equals + 1));
+      else
+        method = word;
+      continue;
+    }
+    const size_t host = word.find("//") + 2, path = word.find('/', host);
+    const routing::Request request{word.starts_with("https"), word.substr(host, path - host),
+                                   std::string_view(word).substr(path), method, headers};
+    const auto [rule, match] = table->find(request);
+    const auto* backend = rule ? rule->backend_for(0) : nullptr;
+    if (backend && !backend->service.empty())
+      out += backend->service + " " + changed_target(rule->url, *match, request.target) + "\n";
+    else if (rule && rule->url.redirect_status)
+      out += "redirect to " + redirect_location(rule->url, *match, request, 0) + "\n";
+    else
+      out += rule ? "500\n" : "404\n";
+  }
+  return out;
+}
+
+// "conditions PLURAL" prints those that say more than that all is well.
+std::string conditions(const objects::View& view, const std::vector<std::string>& words) {
+  std::string out;
+  for (const auto& object : routing::list_resources(view, words.back())) {
+    const auto print = [&](const std::string& title, const json::Value& owner) {
+      out += title + "\n";
+      for (const auto& each : list_at(owner, "conditions"))
+        if (text_at(each, "reason") != text_at(each, "type"))
+          out += "    " + text_at(each, "type") + "=" + text_at(each, "status") + " " +
+                 text_at(each, "reason") + ": " + text_at(each, "message") + "\n";
+    };
+    const auto status = json::parse_or_null(object->status.text());
+    print(object->metadata.name, status);
+    for (const auto& each : list_at(status, "listeners"))
+      print("  listener " + text_at(each, "name") +
+                ", routes: " + std::to_string(integer_at(each, "attachedRoutes")),
+            each);
+    for (const auto& each : list_at(status, "parents"))
+      print("  parent " + text_at(at(each, "parentRef"), "name"), each);
+  }
+  return out;
+}
+
 TEST(Ingress, does_what_the_stories_say) {
-  std::vector<ControllerRow> rows{row<IngressController>()};
-  EXPECT_EQ(testing::failed_stories("testdata", rows), "");
+  std::vector<ControllerRow> rows{row<IngressController>(), row<GatewayController>()};
+  EXPECT_EQ(testing::failed_stories("testdata", rows,
+                                    {{"requests", requests}, {"conditions", conditions}}),
+            "");
 }
 
 TEST(IngressRoutes, prefer_the_most_specific_host_and_path) {
@@ -38,7 +94,7 @@ spec:
     http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: thief}}}]}
 )"),
             "");
-  const auto routes = IngressRoutes::derive(stage.world().model().view());
+  const auto routes = routing::Table::derive(stage.world().model().view());
   const std::array<std::string, 3> cases[] = {{"www.example.com", "/a", "default/short"},
                                               {"www.example.com", "/a/bc", "default/short"},
                                               {"www.example.com", "/a/b", "default/exact"},
@@ -49,9 +105,29 @@ spec:
                                               {"example.com", "/", "default/any"},
                                               {"", "/", "default/any"}};
   for (const auto& [host, path, service] : cases) {
-    const auto* backend = routes.find(host, path);
-    EXPECT_EQ(backend ? backend->service : "", service) << host << path;
+    const auto* rule = routes.find({false, host, path}).rule;
+    EXPECT_EQ(rule ? rule->backends[0].service : "", service) << host << path;
   }
+}
+
+TEST(HttpRoutes, of_any_content_give_valid_targets) {
+  testing::Stage stage{std::span<const ControllerRow>()};
+  const auto view = stage.world().model().view();
+  schema::Fuzz fuzz(
+      1,
+      {R"({"rules":[{"matches":[{"path":{"value":"/a%20"}}],"backendRefs":[{}],)"
+       R"("timeouts":{"request":"1s"},"filters":[{"type":"URLRewrite","urlRewrite":{"path":)"
+       R"({"type":"ReplacePrefixMatch","replacePrefixMatch":"/b"}}}]}]})"},
+      {"\\n", "%", " ", "null,", "1,"});
+  fuzz.run(20'000, [&](const std::string& text) {
+    const auto route = routing::read_http_route(view, json::parse_or_null(text), "default");
+    for (const auto& rule : route.rules)
+      for (const auto& match : rule.matches) {
+        if (!match.accepts({}, "/a /c")) continue;
+        const auto target = changed_target(rule.url, match, "/a%20/c");
+        ASSERT_TRUE(target.starts_with('/') && target.find_first_of(" \n") == target.npos) << text;
+      }
+  });
 }
 
 }  // namespace

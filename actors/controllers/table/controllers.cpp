@@ -12,6 +12,7 @@
 #include "actors/controllers/endpoint_slice/slice_mirror.hpp"
 #include "actors/controllers/flow_schema/flow_schema.hpp"
 #include "actors/controllers/garbage_collector/garbage_collector.hpp"
+#include "actors/controllers/ingress/gateway.hpp"
 #include "actors/controllers/ingress/ingress.hpp"
 #include "actors/controllers/job/job.hpp"
 #include "actors/controllers/job/orphan_pods.hpp"
@@ -73,6 +74,7 @@ std::span<const ControllerRow> all_controllers() {
       row<EphemeralVolumeController>(),
       row<FlowSchemaController>(),
       row<GarbageCollector>(),
+      row<GatewayController>(),
       row<IngressController>(),
       row<JobController>(),
       row<LoadBalancerController>(),

@@ -2,14 +2,14 @@
 
 #include "actors/apiserver/http/server.hpp"
 #include "node/logging/logging.hpp"
+#include "node/network/acme/certificates.hpp"
+#include "node/network/acme/order.hpp"
 #include "node/network/ingress/router.hpp"
 #include "node/network/rules/frontends.hpp"
 #include "schema/kinds/core.hpp"
 
 namespace shoal::network {
 namespace {
-
-using controllers::IngressRoutes;
 
 constexpr Duration reissue_after = std::chrono::hours(1);
 // Bodies are collected in memory before they are forwarded.
@@ -20,6 +20,12 @@ constexpr http::ServerLimits ingress_limits{.header_bytes_max = 32 * 1024,
                                             .stream_buffer_bytes = 128 * 1024,
                                             .connection_body_bytes_max = 2 << 20,
                                             .idle_timeout = std::chrono::seconds(60)};
+
+std::string acme_thumbprint(const objects::View& view) {
+  const auto key = acme::read_account_key(view);
+  const auto thumbprint = key.ok() ? acme::thumbprint(*key) : key.status();
+  return thumbprint.ok() ? *thumbprint : "";
+}
 
 class RouterResponder final : public http::Responder {
  public:
@@ -40,11 +46,11 @@ class IngressSync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     for (const auto& id : index_.update(view, *setup_.window))
       router_.set_service(id, ports_of(id));
-    const auto routes = view.derived<IngressRoutes>();
+    const auto routes = view.derived<routing::Table>();
     const auto now =
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
     if (std::exchange(installed_, now) != now || verify)
-      router_.set_routes(routes, certificates(view, *routes));
+      router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
     const Status plain = listen(setup_.http, false, http_);
     SHOAL_TRY(listen(setup_.https, true, https_));
     return plain;
@@ -55,7 +61,7 @@ class IngressSync final : public node::Sync {
     Revision secret;
     WallTime at;
     std::shared_ptr<const http::TlsContext> context;
-    std::string namespace_;
+    std::string namespaces;  // of the host and of the Secret
   };
 
   std::vector<Router::Port> ports_of(const std::string& id) const {
@@ -67,14 +73,15 @@ class IngressSync final : public node::Sync {
     return ports;
   }
 
-  Router::Certificates certificates(const objects::View& view, const IngressRoutes& routes) {
+  Router::Certificates certificates(const objects::View& view, const routing::Hosts& hosts) {
     Router::Certificates out;
     const auto now = setup_.clock->wall();
-    for (const auto& [name, host] : routes.hosts) {
-      if (!host.tls_secret) continue;
-      const auto secret = view.get<core::Secret>(host.namespace_, *host.tls_secret);
+    for (const auto& [name, host] : hosts.all) {
+      if (!host.tls) continue;
+      const auto secret = view.get<core::Secret>(host.tls->secret_namespace, host.tls->secret);
+      const auto namespaces = host.tls->object_namespace + " " + host.tls->secret_namespace;
       auto& loaded = loaded_[name];
-      if (loaded.namespace_ != host.namespace_) loaded = {};
+      if (loaded.namespaces != namespaces) loaded = {};
       if (loaded.secret != secret.revision || std::chrono::abs(now - loaded.at) > reissue_after) {
         const auto context = load(name, secret.value.get());
         // A broken update of a Secret does not replace a certificate that works.
@@ -82,7 +89,7 @@ class IngressSync final : public node::Sync {
                   context.ok() ? *context
                   : secret     ? loaded.context
                                : nullptr,
-                  host.namespace_};
+                  namespaces};
         if (!context.ok())
           node::log_event(node::Severity::error,
                           "event=ingress_certificate_failed host=" + node::quoted_text(name) +
@@ -102,7 +109,7 @@ class IngressSync final : public node::Sync {
         return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
       return http::TlsContext::server({.certificate_pem = *certificate, .key_pem = *key}, "");
     }
-    if (!controllers::may_issue_certificate(host))
+    if (!routing::may_issue_certificate(host))
       return Status(Code::forbidden, "this host needs a Secret");
     SHOAL_ASSIGN(const auto issued, setup_.issue(host));
     return http::TlsContext::server(issued, "");
@@ -114,7 +121,7 @@ class IngressSync final : public node::Sync {
         .address = print_ipv4(at.ip), .port = at.port, .plain = !secure, .limits = ingress_limits};
     if (secure)
       options.tls = http::TlsContext::by_server_name([this](const std::string& host) {
-        return router_.certificate_for(http::to_lower(host)).value_or(nullptr);
+        return router_.certificate_for(http::to_lower(host));
       });
     SHOAL_ASSIGN(server,
                  http::Server::start(options, std::make_shared<RouterResponder>(router_, secure)));
@@ -124,7 +131,7 @@ class IngressSync final : public node::Sync {
   const IngressSetup setup_;
   ServiceIndex index_;
   // The router's inputs: the routes, and the last change of any Secret.
-  std::pair<std::shared_ptr<const IngressRoutes>, Revision> installed_;
+  std::pair<std::shared_ptr<const routing::Table>, Revision> installed_;
   std::map<std::string, Loaded> loaded_;
   Router router_;
   std::unique_ptr<http::Server> http_, https_;
@@ -133,9 +140,10 @@ class IngressSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec ingress_sync(IngressSetup setup) {
+  std::vector<std::string_view> sources{services_prefix, slices_prefix, "/secrets/"};
+  for (const auto prefix : routing::Table::sources) sources.push_back(prefix);
   return {.name = "ingress",
-          .sources = {IngressRoutes::sources[0], IngressRoutes::sources[1], services_prefix,
-                      slices_prefix, "/secrets/"},
+          .sources = sources,
           .make = [setup] { return std::make_unique<IngressSync>(setup); },
           .wait_for_leader = false};
 }

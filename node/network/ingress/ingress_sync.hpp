@@ -1,5 +1,5 @@
 #pragma once
-// Serves the Ingresses of the cluster on this node; see docs/networking.md.
+// Serves the Ingresses and Gateways of the cluster on this node; see docs/ingress.md.
 
 #include "actors/apiserver/tls/certificate.hpp"
 #include "node/network/rules/addresses.hpp"

@@ -2,12 +2,20 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/http/forwarding_exchange.hpp"
+
 namespace shoal::network {
 namespace {
 
 constexpr size_t attempts_max = 3;
 constexpr size_t forwarded_bytes_max = 128 << 20;
 constexpr Duration connect_timeout = std::chrono::milliseconds(1500);  // allows for one lost SYN
+// See ClientRequest::silence_max. The last attempt is patient, because its failure is final.
+constexpr Duration silence_before_retry = 300ms, silence_before_failure = 5s;
+// Longer than the cluster needs to remove the endpoints of a dead node.
+constexpr Duration avoid_for = 5s;
+constexpr size_t host_bytes_max = 254;
+constexpr std::string_view challenge_prefix = "/.well-known/acme-challenge/";
 
 void refuse(http::Exchange& client, int status, const std::string& why) {
   client.respond({status, {{"content-type", "text/plain"}}, Bytes::copy(why + "\n")});
@@ -37,14 +45,36 @@ http::ClientRequest backend_request(const http::Request& request, bool secure) {
   return out;
 }
 
-}  // namespace
-
-void Router::set_routes(std::shared_ptr<const controllers::IngressRoutes> routes,
-                        Certificates certificates) {
-  std::lock_guard lock(mutex_);
-  routes_.swap(routes);
-  certificates_.swap(certificates);
+void change_headers(const routing::HeaderChanges& changes, http::Headers& headers) {
+  for (const auto& name : changes.remove) headers.remove(name);
+  for (const auto& [name, value] : changes.add) headers.add(name, value);
 }
+
+class ChangedResponse final : public http::ForwardingExchange {
+ public:
+  ChangedResponse(std::shared_ptr<http::Exchange> client, routing::HeaderChanges changes)
+      : ForwardingExchange(std::move(client)), changes_(std::move(changes)) {}
+  void start(int status, http::Headers headers) override {
+    change_headers(changes_, headers);
+    ForwardingExchange::start(status, std::move(headers));
+  }
+
+ private:
+  const routing::HeaderChanges changes_;
+};
+
+// Returns an empty string if the request is not an ACME challenge for this cluster.
+std::string challenge_answer(const Router::Config& config, const routing::Request& request) {
+  if (!request.target.starts_with(challenge_prefix) || config.acme_thumbprint.empty()) return "";
+  const auto* entry = config.table->find_tls(request.host);
+  if (!entry || entry->first != request.host || !entry->second.tls->acme) return "";
+  const std::string token(request.target.substr(challenge_prefix.size()));
+  const bool valid =
+      std::ranges::all_of(token, [](uint8_t c) { return std::isalnum(c) || c == '-' || c == '_'; });
+  return valid ? token + "." + config.acme_thumbprint : "";
+}
+
+}  // namespace
 
 void Router::set_service(const std::string& id, std::vector<Port> ports) {
   std::lock_guard lock(mutex_);
@@ -52,46 +82,84 @@ void Router::set_service(const std::string& id, std::vector<Port> ports) {
   if (!ports.empty()) services_[id] = std::move(ports);
 }
 
-std::optional<Router::Certificates::mapped_type> Router::certificate_for(const std::string& host) {
-  std::lock_guard lock(mutex_);
-  for (const auto& name : {host, controllers::wildcard_of(host)})
-    if (const auto found = certificates_.find(name); found != certificates_.end())
-      return found->second;
-  return std::nullopt;
+Router::Certificates::mapped_type Router::certificate_for(const std::string& host) const {
+  const auto config = config_.load();
+  const auto* entry = config->table->find_tls(host);
+  return entry ? config->certificates.at(entry->first) : nullptr;
 }
 
-// Returns nothing if no rule matches.
-std::optional<std::vector<Address>> Router::choose_endpoints(const std::string& host,
-                                                             const std::string& path) {
+// Returns the endpoints to try, or nothing if the Service or its port does not exist.
+std::optional<std::vector<Address>> Router::choose_endpoints(const routing::Backend& backend) {
   std::lock_guard lock(mutex_);
-  const auto* backend = routes_->find(host, path);
-  if (!backend) return std::nullopt;
-  std::vector<Address> chosen;
-  const auto service = services_.find(backend->service);
-  if (service == services_.end()) return chosen;
+  const auto service = services_.find(backend.service);
+  if (service == services_.end()) return std::nullopt;
   for (auto& port : service->second) {
-    if (backend->port ? backend->port != port.number : backend->port_name != port.name) continue;
+    if (backend.port ? backend.port != port.number : backend.port_name != port.name) continue;
     const size_t count = port.endpoints.size(), attempts = std::min(count, attempts_max);
+    std::vector<Address> chosen;
     // Neighbours in the list are often on the same node, so further attempts skip them.
     for (size_t i = 0; i < attempts; ++i)
       chosen.push_back(port.endpoints[(port.turn + i * count / attempts) % count]);
     ++port.turn;
+    std::ranges::stable_partition(chosen, [&](const Address& endpoint) {
+      const auto found = avoided_until_.find(endpoint);
+      return found == avoided_until_.end() || found->second < system_clock().mono();
+    });
+    return chosen;
   }
-  return chosen;
+  return std::nullopt;
+}
+
+void Router::avoid(Address endpoint) {
+  std::lock_guard lock(mutex_);
+  const auto now = system_clock().mono();
+  std::erase_if(avoided_until_, [&](const auto& each) { return each.second < now; });
+  avoided_until_[endpoint] = now + avoid_for;
 }
 
 void Router::handle(const http::Request& request, bool secure,
                     std::shared_ptr<http::Exchange> client) {
   if (!request.target.starts_with('/') || has_dot_segments(request.path))
     return refuse(*client, 400, "The path must start with / and must not contain . or ..");
-  auto host = http::to_lower(request.authority.substr(0, request.authority.find(':')));
+  const size_t colon = request.authority.find(':');
+  auto host = http::to_lower(request.authority.substr(0, colon));
+  if (host.size() > host_bytes_max) return refuse(*client, 400, "The host name is too long");
   if (host.ends_with('.')) host.pop_back();
-  if (!secure && https_port_ != 0 && certificate_for(host)) {
-    const auto port = https_port_ == 443 ? "" : ":" + std::to_string(https_port_);
-    return client->respond({308, {{"location", "https://" + host + port + request.target}}});
+  const routing::Request asked{secure,
+                               host,
+                               request.target,
+                               request.method,
+                               request.headers.fields(),
+                               request.query.parameters()};
+  const auto config = config_.load();
+  if (const auto answer = challenge_answer(*config, asked); !answer.empty())
+    return client->respond({200, {{"content-type", "text/plain"}}, Bytes::copy(answer)});
+  if (!secure && https_port_ != 0 && config->table->redirects_to_https(host))
+    return client->respond(
+        {308,
+         {{"location",
+           redirect_location({.scheme = "https", .port = https_port_}, {}, asked, 0)}}});
+  const auto [rule, match] = config->table->find(asked);
+  if (!rule) return refuse(*client, 404, "No Ingress or HTTPRoute matches this request");
+  if (rule->url.redirect_status != 0) {
+    const auto port =
+        colon == host.npos ? 0 : std::strtol(&request.authority[colon + 1], nullptr, 10);
+    http::Headers headers{{"location", redirect_location(rule->url, *match, asked, port)}};
+    change_headers(rule->response, headers);
+    return client->respond({rule->url.redirect_status, std::move(headers)});
   }
-  auto endpoints = choose_endpoints(host, request.path);
-  if (!endpoints) return refuse(*client, 404, "No Ingress has this host and path");
+  auto out = backend_request(request, secure);
+  out.target = changed_target(rule->url, *match, request.target);
+  carry_out(*rule, std::move(out), std::move(client));
+}
+
+void Router::carry_out(const routing::Rule& rule, http::ClientRequest request,
+                       std::shared_ptr<http::Exchange> client) {
+  const auto* backend = rule.backend_for(Random(++requests_).next());
+  if (!backend) return refuse(*client, 500, "The route has no valid backend");
+  auto endpoints = choose_endpoints(*backend);
+  if (!endpoints)
+    return refuse(*client, backend->status_if_missing, "The route has no valid backend");
   if (endpoints->empty())
     return refuse(*client, 503, "The Service has no ready endpoints for this port");
   if (const size_t size = request.body.size()) {
@@ -99,22 +167,35 @@ void Router::handle(const http::Request& request, bool secure,
     client->on_close([bytes = body_bytes_, size] { *bytes -= size; });
     if (full) return refuse(*client, 503, "Too many requests");
   }
+  if (!rule.url.host.empty()) request.headers.set("host", rule.url.host);
+  if (rule.timeout > 0s) request.timeout = std::min(request.timeout, rule.timeout);
+  change_headers(rule.request, request.headers);
+  change_headers(backend->request, request.headers);
+  for (const auto* changes : {&backend->response, &rule.response})
+    if (!changes->remove.empty() || !changes->add.empty())
+      client = std::make_shared<ChangedResponse>(client, *changes);
   // An endpoint that gave no answer may still have carried out the request.
   if (request.method != "GET" && request.method != "HEAD") endpoints->resize(1);
-  forward(backend_request(request, secure), std::move(*endpoints), std::move(client));
+  forward(std::move(request), std::move(*endpoints), std::move(client));
 }
 
 void Router::forward(http::ClientRequest request, std::vector<Address> endpoints,
                      std::shared_ptr<http::Exchange> client) {
-  const http::ClientOptions server{.host = print_ipv4(endpoints[0].ip),
-                                   .port = endpoints[0].port,
+  const Address endpoint = endpoints[0];
+  endpoints.erase(endpoints.begin());
+  const http::ClientOptions server{.host = print_ipv4(endpoint.ip),
+                                   .port = endpoint.port,
                                    .tls = false,
                                    .connect_timeout = connect_timeout};
-  endpoints.erase(endpoints.begin());
-  proxy_.forward(server, request, client, [=, this](const Status& status) {
+  request.silence_max = endpoints.empty() ? silence_before_failure : silence_before_retry;
+  const auto deadline = system_clock().mono() + request.timeout;
+  proxy_.forward(server, request, client, [=, this](const Status& status) mutable {
+    if (client->closed()) return;
     if (status.code() == Code::too_many_requests) return refuse(*client, 503, "Too many requests");
-    if (endpoints.empty() || client->closed())
-      return refuse(*client, 502, "The Service did not answer");
+    request.timeout = deadline - system_clock().mono();
+    if (request.timeout <= 0s) return refuse(*client, 504, "The Service did not answer in time");
+    avoid(endpoint);
+    if (endpoints.empty()) return refuse(*client, 502, "The Service did not answer");
     forward(request, endpoints, client);
   });
 }

@@ -1,13 +1,14 @@
 #pragma once
-// Router forwards the requests of Ingresses to endpoints, in turn. Thread safe.
+// Router forwards the requests of Ingresses and Gateways to endpoints, in turn. Thread safe.
 
 #include <atomic>
 #include <mutex>
 
 #include "actors/apiserver/http/tls_channel.hpp"
-#include "actors/controllers/ingress/routes.hpp"
 #include "actors/http_client/proxy.hpp"
+#include "actors/routing/table.hpp"
 #include "node/network/rules/addresses.hpp"
+#include "schema/vocab/random.hpp"
 
 namespace shoal::network {
 
@@ -25,27 +26,35 @@ class Router {
   // Plain requests for hosts with TLS are redirected to `https_port`, unless it is 0.
   explicit Router(uint16_t https_port) : https_port_(https_port) {}
 
-  void set_routes(std::shared_ptr<const controllers::IngressRoutes> routes,
-                  Certificates certificates);
+  struct Config {
+    std::shared_ptr<const routing::Table> table;
+    Certificates certificates;    // for each host of the table that has TLS
+    std::string acme_thumbprint;  // empty: the cluster has no ACME account
+  };
+  // Call this before the first request.
+  void configure(Config config) { config_ = std::make_shared<const Config>(std::move(config)); }
   void set_service(const std::string& id, std::vector<Port> ports);
 
-  // Returns nothing if the host has no TLS.
-  std::optional<Certificates::mapped_type> certificate_for(const std::string& host);
-  // Does not block. Call set_routes() first.
+  // Returns null if the host has none.
+  Certificates::mapped_type certificate_for(const std::string& host) const;
+  // Does not block.
   void handle(const http::Request& request, bool secure, std::shared_ptr<http::Exchange> client);
 
  private:
-  std::optional<std::vector<Address>> choose_endpoints(const std::string& host,
-                                                       const std::string& path);
+  void carry_out(const routing::Rule& rule, http::ClientRequest request,
+                 std::shared_ptr<http::Exchange> client);
+  std::optional<std::vector<Address>> choose_endpoints(const routing::Backend& backend);
   void forward(http::ClientRequest request, std::vector<Address> endpoints,
                std::shared_ptr<http::Exchange> client);
+  void avoid(Address endpoint);
 
   const uint16_t https_port_;
   // The size of the bodies of unfinished requests. A request may outlive the router.
   const std::shared_ptr<std::atomic<size_t>> body_bytes_ = std::make_shared<std::atomic<size_t>>();
-  std::mutex mutex_;
-  std::shared_ptr<const controllers::IngressRoutes> routes_;
-  Certificates certificates_;
+  std::atomic<std::shared_ptr<const Config>> config_;
+  std::atomic<uint64_t> requests_ = 0;
+  std::mutex mutex_;  // guards the two maps
+  std::map<Address, MonoTime> avoided_until_;
   std::map<std::string, std::vector<Port>> services_;
   http::Proxy proxy_;
 };

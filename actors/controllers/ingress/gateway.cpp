@@ -1,0 +1,260 @@
+#include "actors/controllers/ingress/gateway.hpp"
+
+#include <algorithm>
+
+#include "actors/objects/operation.hpp"
+#include "actors/routing/http_route.hpp"
+#include "actors/routing/serving_nodes.hpp"
+#include "actors/routing/table.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/json/writer.hpp"
+#include "schema/kinds/core.hpp"
+#include "schema/kinds/networking.hpp"
+#include "schema/kinds/node.hpp"
+#include "schema/kinds/service.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+using json::Members;
+using json::Value;
+using objects::View;
+using routing::Problem;
+
+constexpr size_t addresses_max = 16;  // a limit of the Gateway API
+
+// The definitions may be installed at any time. These stand-ins say which keys to watch.
+schema::Kind stand_in(std::string_view name, std::string_view plural) {
+  auto kind = custom::unknown_kind(name != "GatewayClass");
+  kind.group = routing::gateway_group;
+  kind.api_version = "gateway.networking.k8s.io/v1";
+  kind.kind = name;
+  kind.plural = plural;
+  return kind;
+}
+struct StandIns {
+  schema::Kind classes = stand_in("GatewayClass", "gatewayclasses");
+  schema::Kind gateways = stand_in("Gateway", "gateways");
+  schema::Kind routes = stand_in("HTTPRoute", "httproutes");
+  schema::Kind grants = stand_in("ReferenceGrant", "referencegrants");
+};
+const StandIns& stand_ins() {
+  static const StandIns all;
+  return all;
+}
+
+// Returns the element whose member `key` has this value, after appending it if necessary.
+Value& entry_in(json::Array& list, const std::string& key, const Value& value) {
+  for (auto& each : list)
+    if (at(each, key) == value) return each;
+  return list.emplace_back(Members{{key, value}});
+}
+
+class StatusWriter {
+ public:
+  StatusWriter(const View& view, const routing::Resource& object, WallTime now)
+      : view_(view), object_(object), now_(now) {}
+
+  void of_class(Value& status) const {
+    if (const auto problem = routing::check_class(object_)) require(status, "Accepted", *problem);
+  }
+
+  void of_gateway(const std::string& id, Value& status) const {
+    const auto table = view_.derived<routing::Table>();
+    if (!table->hosts().gateways.contains(id)) return;
+    const auto& gateway = table->hosts().gateways.at(id);
+    const auto nodes = view_.derived<routing::ServingNodes>();
+    json::Array before = list_at(status, "listeners"), listeners, addresses;
+    size_t accepted = 0, served = 0;
+    for (const auto& listener : gateway.listeners) {
+      auto& entry = listeners.emplace_back(entry_in(before, "name", listener.name));
+      entry.set("attachedRoutes", table->attached_routes(id, listener.name));
+      served += of_listener(listener, !nodes->addresses.empty(), entry);
+      accepted += !listener.rejected;
+    }
+    const std::string hint = "See the conditions of the listeners";
+    if (gateway.rejected || accepted == listeners.size())
+      require(status, "Accepted", gateway.rejected);
+    else
+      set(status, "Accepted", accepted > 0, {"ListenersNotValid", hint});
+    require(status, "Programmed",
+            served ? Problem()
+                   : Problem{nodes->addresses.empty() ? "AddressNotAssigned" : "Invalid", hint});
+    for (const auto& ip : nodes->addresses)
+      if (accepted && addresses.size() < addresses_max)
+        addresses.emplace_back(Members{{"type", "IPAddress"}, {"value", ip}});
+    status.set("addresses", std::move(addresses));
+    status.set("listeners", std::move(listeners));
+  }
+
+  void of_route(Value& status) const {
+    const auto& namespace_ = object_.metadata.namespace_;
+    const auto spec = json::parse_or_null(object_.spec.text());
+    const auto hosts = view_.derived<routing::Hosts>();
+    const auto route = routing::read_http_route(view_, spec, namespace_);
+    const auto& before = list_at(status, "parents");
+    json::Array own, next;
+    for (const auto& each : before)
+      (text_at(each, "controllerName") == routing::gateway_controller ? own : next).push_back(each);
+    for (const auto& parent : routing::parents_of(view_, *hosts, spec, namespace_)) {
+      auto& entry = next.emplace_back(entry_in(own, "parentRef", parent.reference));
+      entry.set("controllerName", routing::gateway_controller);
+      const auto& rejected =
+          parent.rejected || route.supported_rules ? parent.rejected : route.unsupported;
+      require(entry, "Accepted", rejected);
+      require(entry, "ResolvedRefs",
+              route.unresolved ? route.unresolved : check_backends(route.rules));
+      flag(entry, "PartiallyInvalid", route.unsupported && !rejected, route.unsupported);
+    }
+    // Another controller may prefer another order.
+    if (!std::ranges::is_permutation(before, next)) status.set("parents", std::move(next));
+  }
+
+ private:
+  void set(Value& owner, const std::string& type, bool holds, const Problem& why) const {
+    auto conditions = list_at(owner, "conditions");
+    auto& condition = entry_in(conditions, "type", type);
+    const char* status = holds ? "True" : "False";
+    if (text_at(condition, "status") != status)
+      condition.set("lastTransitionTime", api::Time::from_unix_ns(to_unix_ns(now_)).to_string());
+    condition.set("status", status);
+    condition.set("reason", why ? why.reason : type);
+    condition.set("message", why.message);
+    condition.set("observedGeneration", object_.metadata.generation);
+    owner.set("conditions", std::move(conditions));
+  }
+  // Sets a condition that is true unless there is a problem.
+  void require(Value& owner, const std::string& type, const Problem& problem) const {
+    set(owner, type, !problem, problem);
+  }
+  // Sets a condition that is present only while it is true.
+  void flag(Value& owner, const std::string& type, bool holds, const Problem& why) const {
+    if (holds) return set(owner, type, true, why);
+    auto conditions = list_at(owner, "conditions");
+    std::erase_if(conditions, [&](const Value& each) { return text_at(each, "type") == type; });
+    owner.set("conditions", std::move(conditions));
+  }
+
+  // Returns whether the listener is programmed.
+  bool of_listener(const routing::Listener& listener, bool has_nodes, Value& status) const {
+    const auto certificate = check_certificate(listener.certificate);
+    Problem idle;
+    if (!has_nodes) idle = {"Pending", "No ready node has --listen-http or --listen-https"};
+    if (const auto& cause = listener.rejected ? listener.rejected : certificate)
+      idle = {"Invalid", cause.message};
+    require(status, "Accepted", listener.rejected);
+    require(status, "ResolvedRefs", certificate ? certificate : listener.other_kinds);
+    require(status, "Programmed", idle);
+    flag(status, "Conflicted", listener.rejected.reason == "HostnameConflict", listener.rejected);
+    const Value kind(Members{{"group", routing::gateway_group}, {"kind", "HTTPRoute"}});
+    status.set("supportedKinds", json::Array(listener.allows_http_routes ? 1 : 0, kind));
+    return !idle;
+  }
+
+  Problem check_certificate(const routing::Reference& to) const {
+    if (to.name.empty()) return to.problem;
+    const auto secret = view_.get<core::Secret>(to.namespace_, to.name);
+    if (!secret) return {"InvalidCertificateRef", "The Secret " + to.name + " does not exist"};
+    for (const auto* key : {"tls.crt", "tls.key"})
+      if (const auto* pem = secret->data.get(key); !pem || pem->find("-----BEGIN") == pem->npos)
+        return {"InvalidCertificateRef", "The Secret " + to.name + " has no PEM text in " + key};
+    return {};
+  }
+
+  Problem check_backends(const routing::Route& route) const {
+    for (const auto& rule : route) {
+      for (const auto& backend : rule.backends) {
+        const auto& id = backend.service;
+        const auto service =
+            view_.get<core::Service>(id.substr(0, id.find('/')), id.substr(id.find('/') + 1));
+        if (!service) return {"BackendNotFound", "The Service " + id + " does not exist"};
+        if (service->spec.type == "ExternalName")
+          return {"InvalidKind", "The Service " + id + " has the type ExternalName"};
+        const auto port = std::ranges::find_if(service->spec.ports, [&](const auto& each) {
+          return each.port == backend.port && each.protocol == "TCP";
+        });
+        if (port == service->spec.ports.end())
+          return {"BackendNotFound",
+                  "The Service " + id + " has no TCP port " + std::to_string(backend.port)};
+        for (const auto* other : {"kubernetes.io/h2c", "kubernetes.io/wss", "https"})
+          if (port->appProtocol == other)
+            return {"UnsupportedProtocol", "The Service " + id + " must accept plain HTTP/1.1"};
+      }
+    }
+    return {};
+  }
+
+  const View& view_;
+  const routing::Resource& object_;
+  const WallTime now_;
+};
+
+// Adds the objects whose spec contains a text. A few too many do no harm.
+void wake(const schema::Kind& kind, const std::string& text, const View& view,
+          std::vector<ObjectName>& out) {
+  for (const auto& each : routing::list_resources(view, kind.plural))
+    if (each->spec.text().find(text) != std::string::npos)
+      out.push_back({&kind, each->metadata.namespace_, each->metadata.name});
+}
+
+void wake_gateways(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
+  wake(stand_ins().gateways, "", view, out);
+}
+
+void wake_gateways_and_routes(const ObjectChange& seen, const View& view,
+                              std::vector<ObjectName>& out) {
+  wake_gateways(seen, view, out);
+  wake(stand_ins().routes, "", view, out);
+}
+
+void wake_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+  const auto& users = seen.kind->plural == "secrets" ? stand_ins().gateways : stand_ins().routes;
+  wake(users, '"' + seen.metadata().name + '"', view, out);
+}
+
+}  // namespace
+
+std::vector<const schema::Kind*> GatewayController::primaries() {
+  return {&stand_ins().classes, &stand_ins().gateways, &stand_ins().routes};
+}
+
+objects::Plan GatewayController::reconcile(const Observed& observed, const Inputs& inputs) {
+  const auto& [view, name] = observed;
+  const auto plural = name.kind->plural;
+  const auto object = routing::get_resource(view, plural, name.namespace_, name.name);
+  if (!object) return {};
+  const auto before = json::parse_or_null(object->status.text());
+  auto status = before;
+  const StatusWriter writer(view, *object, inputs.now);
+  if (plural == "gatewayclasses") writer.of_class(status);
+  if (plural == "gateways") writer.of_gateway(name.path(), status);
+  if (plural == "httproutes") writer.of_route(status);
+  if (status == before) return {};
+  auto next = *object;
+  next.status = api::Json::trusted(json::print(status));
+  const auto kind = view.find_stored_kind(routing::gateway_group, plural);
+  objects::Plan plan;
+  plan.units.push_back(objects::unit_of(
+      objects::update_status_of(*kind, schema::Box::of(std::move(next))), "report what is served"));
+  return plan;
+}
+
+std::vector<Watch> GatewayController::watches() {
+  const auto& [classes, gateways, routes, grants] = stand_ins();
+  return {{&classes, wake_gateways_and_routes},
+          {&grants, wake_gateways_and_routes},
+          {&gateways, wake_gateways},
+          {&gateways, wake_users},
+          {&routes, wake_gateways},
+          watch<core::Namespace>(wake_gateways_and_routes),
+          watch<core::Service>(wake_users),
+          watch<core::Secret>(wake_users),
+          watch<networking::Ingress>(wake_gateways),
+          watch<networking::IngressClass>(wake_gateways),
+          watch<core::Node>([](const ObjectChange& seen, const View& view, auto& out) {
+            if (routing::serving_address(seen.before) != routing::serving_address(seen.after))
+              wake_gateways(seen, view, out);
+          })};
+}
+
+}  // namespace shoal::controllers
