@@ -1,4 +1,5 @@
 """Kubernetes' conformance suite: how it is built, and how it is run."""
+import contextlib
 import fcntl
 import hashlib
 import os
@@ -33,16 +34,29 @@ def linker_flags(version):
                                for name, value in values.items())
 
 
+def go(*arguments):
+    """Runs the Go tool in the module of the suite, and returns its output."""
+    environment = dict(os.environ, CGO_ENABLED="0", GOFLAGS="-mod=readonly -trimpath -buildvcs=false")
+    return subprocess.run(["go", *arguments], cwd=HERE, env=environment, check=True, text=True,
+                          stdout=subprocess.PIPE).stdout
+
+
+@contextlib.contextmanager
+def locked(folder):
+    with (folder / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
 def compile_suite(folder, jobs):
     """Compiles into temporary files first, so that an interrupted build leaves nothing that looks complete."""
-    environment = dict(os.environ, CGO_ENABLED="0", GOFLAGS="-mod=readonly -trimpath -buildvcs=false")
     flags = ["-p", str(jobs)] if jobs else []
-    for name, command in {
-        "ginkgo": ["go", "build", *flags, "-o", folder / "ginkgo.part", GINKGO],
-        "e2e.test": ["go", "test", "-c", "-vet=off", *flags, "-ldflags", linker_flags(kubernetes_version()),
+    for name, arguments in {
+        "ginkgo": ["build", *flags, "-o", folder / "ginkgo.part", GINKGO],
+        "e2e.test": ["test", "-c", "-vet=off", *flags, "-ldflags", linker_flags(kubernetes_version()),
                      "-o", folder / "e2e.test.part", SUITE],
     }.items():
-        subprocess.run(command, cwd=HERE, env=environment, check=True)
+        go(*arguments)
         (folder / f"{name}.part").rename(folder / name)
 
 
@@ -51,8 +65,7 @@ def build_suite(jobs):
     version = hashlib.sha256((HERE / "go.mod").read_bytes()).hexdigest()[:12]
     folder = CACHE / version
     folder.mkdir(parents=True, exist_ok=True)
-    with (folder / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with locked(folder):
         if not all((folder / name).exists() for name in ("ginkgo", "e2e.test")):
             print(f"building the suite of Kubernetes {kubernetes_version()} into {folder}; "
                   "this takes about 20 minutes of CPU time, once", file=sys.stderr)
