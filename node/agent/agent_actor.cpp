@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/objects/key.hpp"
+#include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/node_object.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -35,6 +36,7 @@ store::Resources watched_resources() {
        {&pods(), &objects::View::kind_of<core::Node>(), &objects::View::kind_of<core::ConfigMap>(),
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
+  watched.add(store::Resources::of(trust_bundles_prefix));
   return watched;
 }
 
@@ -300,6 +302,7 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   for (const auto& each : refs.secrets)
     seen.references.push_back(
         objects::key_of(objects::View::kind_of<core::Secret>(), name.namespace_, each));
+  if (uses_trust_bundles(pod.spec)) seen.references.emplace_back(trust_bundles_prefix);
   if (auto at = parts_->table->find(id)) (void)at->ref.send(PodLook{!first});
 }
 
@@ -324,6 +327,8 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       const auto [at, first] = now.try_emplace(key);
       Revision& revision = at->second;
       if (const auto object = first ? snapshot.get(key) : nullptr) revision = object->revision;
+      if (key == trust_bundles_prefix)
+        revision = snapshot.last_change(store::Resources::place_of(key));
       auto before = references_.find(key);
       changed = changed || before == references_.end() || before->second != revision;
     }

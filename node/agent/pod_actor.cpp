@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/auth/tokens.hpp"
+#include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
@@ -197,6 +198,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   }
   bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
   if (volumes_ == Volumes::writing || ended || memory_.eviction) return;
+  renew_certificates(pod, view);
   if (const auto left = tokens_.until_renewal(context().wall())) {
     if (*left > Duration::zero()) look_in(*left);
     if (*left == Duration::zero()) volumes_stale_ = true;
@@ -206,6 +208,8 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
     return token(pod, view, wanted);
   };
+  given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
+  given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
   auto plans = plan_volumes(pod, given);
   if (!plans.ok()) {
     volumes_error_ = plans.status().message();

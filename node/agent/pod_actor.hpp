@@ -7,6 +7,7 @@
 #include <map>
 
 #include "actors/objects/view.hpp"
+#include "node/agent/certificates/pod_certificate.hpp"
 #include "node/agent/lifecycle/pod_tokens.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/node_parts.hpp"
@@ -87,6 +88,13 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void request_image(const core::Pod& pod, const core::Container& container,
                      const objects::View& view);
   void report_image(const ImageMemory& image, Duration took, const std::string& field);
+  // pod_certificates_actor.cpp
+  void renew_certificates(const core::Pod& pod, const objects::View& view);
+  Result<Credentials> credentials(const core::Pod& pod,
+                                  const core::PodCertificateProjection& wanted);
+  void generate_key(const std::string& name, const std::string& type);
+  void write_request(const objects::View& view, const Result<objects::Operation>& operation);
+  void end_certificate_step(const Status& status);
   // pod_events_actor.cpp: Events about the pod, with the messages of the kubelet
   static std::string field_of(const core::Pod& pod, const std::string& container);
   void record_event(bool warning, const char* reason, std::string message, std::string field = {});
@@ -144,6 +152,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   MonoTime measured_{};
   std::string volumes_error_;
   PodTokens tokens_;
+  std::map<std::string, PodCertificate> certificates_;  // by the name of the request
+  bool certificate_step_running_ = false;
   std::vector<VolumePlan> volume_plans_;  // without the content of files
   bool reporting_ = false;                // a status report is in flight
   bool reported_ = false;

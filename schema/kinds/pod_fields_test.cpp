@@ -34,8 +34,9 @@ std::set<std::string> all_tests() {
         names.insert(text.substr(open + 1, comma - open - 1) + "." + text.substr(name, end - name));
       }
     }
-  for (auto [suite, file] :
-       {std::pair("Fields.", "fields_test.py"), {"Images.", "images_test.py"}}) {
+  for (auto [suite, file] : {std::pair("Fields.", "fields_test.py"),
+                             {"Certificates.", "certificates_test.py"},
+                             {"Images.", "images_test.py"}}) {
     std::ifstream in(root / "cluster-tests/containers" / file);
     for (std::string word; in >> word;)
       if (word.starts_with("test_")) names.insert(suite + word.substr(0, word.find('(')));

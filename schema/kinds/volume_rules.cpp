@@ -2,6 +2,7 @@
 
 #include "schema/descriptor/equal.hpp"
 #include "schema/kinds/paths.hpp"
+#include "schema/kinds/signer_name.hpp"
 
 namespace shoal {
 namespace {
@@ -90,6 +91,43 @@ void validate_token(const core::ServiceAccountTokenProjection& token, const std:
   if (!token.path.empty()) validate_written_path(token.path, path + ".path", faults);
 }
 
+void validate_trust_bundle_source(const core::ClusterTrustBundleProjection& source,
+                                  const std::string& path, Faults& faults) {
+  if (source.name && source.signerName)
+    faults.push_back(schema::forbidden(path, "only one of name and signerName may be used"));
+  else if (source.name.value_or("").empty() && source.signerName.value_or("").empty())
+    faults.push_back(schema::required(path, "either name or signerName must be specified"));
+  if (source.name && source.labelSelector)
+    faults.push_back(schema::forbidden(path + ".labelSelector",
+                                       "labelSelector must be unset if name is specified"));
+  validate_signer_name(source.signerName.value_or(""), path + ".signerName", faults);
+  validate_written_path(source.path, path + ".path", faults);
+}
+
+void validate_certificate_source(const core::PodCertificateProjection& source,
+                                 const std::string& path, Faults& faults) {
+  validate_signer_name(source.signerName, path + ".signerName", faults);
+  const std::vector<std::string> types = {"RSA3072",   "RSA4096",   "ECDSAP256",
+                                          "ECDSAP384", "ECDSAP521", "ED25519"};
+  if (!source.keyType.empty() && std::ranges::count(types, source.keyType) == 0)
+    faults.push_back(
+        schema::not_supported(path + ".keyType", schema::quoted(source.keyType), types));
+  const int32_t life_s = source.maxExpirationSeconds.value_or(pod_certificate_life_min_s);
+  const int32_t allowed_s =
+      std::clamp(life_s, pod_certificate_life_min_s, pod_certificate_life_max_s(source.signerName));
+  if (life_s != allowed_s)
+    faults.push_back(schema::invalid(path + ".maxExpirationSeconds", std::to_string(life_s),
+                                     std::string("if provided, maxExpirationSeconds must be ") +
+                                         (life_s < allowed_s ? ">= " : "<= ") +
+                                         std::to_string(allowed_s)));
+  validate_written_path(source.credentialBundlePath, path + ".credentialBundlePath", faults);
+  validate_written_path(source.keyPath, path + ".keyPath", faults);
+  validate_written_path(source.certificateChainPath, path + ".certificateChainPath", faults);
+  if ((source.credentialBundlePath + source.keyPath + source.certificateChainPath).empty())
+    faults.push_back(schema::required(
+        path, "specify at least one of credentialBundlePath, keyPath, and certificateChainPath"));
+}
+
 void require(const std::string& text, const std::string& path, Faults& faults) {
   if (text.empty()) faults.push_back(schema::required(path));
 }
@@ -127,6 +165,11 @@ void validate_volume_projection(const core::VolumeProjection& projection, const 
     validate_downward_files(projection.downwardAPI->items, path + ".downwardAPI", faults);
   if (projection.serviceAccountToken)
     validate_token(*projection.serviceAccountToken, path + ".serviceAccountToken", faults);
+  if (projection.clusterTrustBundle)
+    validate_trust_bundle_source(*projection.clusterTrustBundle, path + ".clusterTrustBundle",
+                                 faults);
+  if (projection.podCertificate)
+    validate_certificate_source(*projection.podCertificate, path + ".podCertificate", faults);
 }
 
 void validate_key_to_path(const core::KeyToPath& item, const std::string& path, Faults& faults) {

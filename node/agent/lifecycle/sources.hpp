@@ -21,11 +21,19 @@ using ServiceList =
 
 struct VolumePlan;
 
+// A private key and its certificates, in PEM format.
+struct Credentials {
+  std::string key, chain;
+};
+
 struct Sources {
   // Completes the plan of a volume that refers to a claim. Null: claims are not supported.
   std::function<Status(const core::Pod&, const core::Volume&, VolumePlan&)> plan_claim;
   // Returns a token of the pod's service account. Null: there are none.
   std::function<Result<std::string>(const core::ServiceAccountTokenProjection& wanted)> token;
+  // The content of podCertificate and clusterTrustBundle sources. Required for pods that have them.
+  std::function<Result<Credentials>(const core::PodCertificateProjection& wanted)> credentials;
+  std::function<Result<std::string>(const core::ClusterTrustBundleProjection& wanted)> trust_bundle;
   // These return null if the object does not exist.
   std::function<std::shared_ptr<const core::ConfigMap>(const std::string& name)> config_map;
   std::function<std::shared_ptr<const core::Secret>(const std::string& name)> secret;

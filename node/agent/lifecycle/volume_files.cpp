@@ -54,19 +54,27 @@ class FilesOf {
     if (!secret) return optional ? Status() : missing("secret", name);
     return add(secret->data, items, optional, "references non-existent secret key: ");
   }
-  // With a user or group of their own, the pod's programs can read the token, and others cannot.
   Status token(const core::ServiceAccountTokenProjection& wanted) {
     if (!sources_.token) return {Code::unavailable, "this node issues no tokens"};
     plan_.secret = true;
     auto token = sources_.token(wanted);
     if (!token.ok())
       return {token.status().code(), "failed to fetch token: " + token.status().message()};
-    const auto& context = pod_.spec.securityContext;
-    const auto user = common_user(pod_.spec);
-    const bool is_private = user || (context && context->fsGroup);
-    SHOAL_TRY(put(wanted.path, std::move(*token),
-                  is_private ? std::optional<int32_t>(0600) : std::nullopt, user));
+    return put_private(wanted.path, std::move(*token));
+  }
+  Status certificate(const core::PodCertificateProjection& wanted) {
+    plan_.secret = true;
+    SHOAL_ASSIGN(Credentials issued, sources_.credentials(wanted));
+    for (const auto& [path, content] :
+         {std::pair(wanted.credentialBundlePath, issued.key + issued.chain),
+          {wanted.keyPath, issued.key},
+          {wanted.certificateChainPath, issued.chain}})
+      if (!path.empty()) SHOAL_TRY(put_private(path, content));
     return {};
+  }
+  Status trust_bundle(const core::ClusterTrustBundleProjection& wanted) {
+    SHOAL_ASSIGN(std::string text, sources_.trust_bundle(wanted));
+    return put_private(wanted.path, std::move(text));
   }
   Status downward(const std::vector<core::DownwardAPIVolumeFile>& items) {
     for (const auto& item : items) {
@@ -80,6 +88,14 @@ class FilesOf {
   }
 
  private:
+  // With a user or group of their own, the pod's programs can read the file, and others cannot.
+  Status put_private(const std::string& path, std::string content) {
+    const auto& context = pod_.spec.securityContext;
+    const auto user = common_user(pod_.spec);
+    const bool is_private = user || (context && context->fsGroup);
+    return put(path, std::move(content), is_private ? std::optional<int32_t>(0600) : std::nullopt,
+               user);
+  }
   Status add(const Pieces& all, const std::vector<core::KeyToPath>& items, bool optional,
              const char* complaint) {
     if (items.empty())
@@ -130,8 +146,8 @@ Status plan_projected(FilesOf& files, const core::Volume& volume) {
       SHOAL_TRY(files.secret(source.secret->name, source.secret->items,
                              source.secret->optional.value_or(false)));
     if (source.downwardAPI) SHOAL_TRY(files.downward(source.downwardAPI->items));
-    if (source.clusterTrustBundle || source.podCertificate)
-      return {Code::invalid, "this source of a projected volume is not supported"};
+    if (source.clusterTrustBundle) SHOAL_TRY(files.trust_bundle(*source.clusterTrustBundle));
+    if (source.podCertificate) SHOAL_TRY(files.certificate(*source.podCertificate));
   }
   return {};
 }

@@ -25,9 +25,6 @@ void prepare_signing_request_update(schema::Box& next, const schema::Box& old) {
 }
 
 constexpr size_t uid_length_max = 128;
-constexpr int32_t pod_certificate_life_min_s = 3600;
-constexpr int32_t pod_certificate_life_max_s = 91 * 24 * 3600;  // for signers of others
-constexpr int32_t kubernetes_life_max_s = 24 * 3600;
 
 void validate_pod_request(const certificates::PodCertificateRequestSpec& spec,
                           const std::string& path, Faults& faults) {
@@ -46,8 +43,7 @@ void validate_pod_request(const certificates::PodCertificateRequestSpec& spec,
   for (const auto& [field, uid] : uids)
     if (uid.size() > uid_length_max)
       faults.push_back(schema::too_long(path + field, uid_length_max));
-  const int32_t life_max_s =
-      is_kubernetes_signer(spec.signerName) ? kubernetes_life_max_s : pod_certificate_life_max_s;
+  const int32_t life_max_s = pod_certificate_life_max_s(spec.signerName);
   const int32_t life_s = spec.maxExpirationSeconds.value_or(0);
   if (life_s < pod_certificate_life_min_s || life_s > life_max_s)
     faults.push_back(schema::invalid(path + ".maxExpirationSeconds", std::to_string(life_s),
@@ -55,6 +51,43 @@ void validate_pod_request(const certificates::PodCertificateRequestSpec& spec,
                                          std::to_string(pod_certificate_life_min_s) + ", " +
                                          std::to_string(life_max_s) + "]"));
 }
+
+// Signers trust the spec, because admission has compared it with the pod.
+void validate_pod_request_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+  using certificates::PodCertificateRequest;
+  if (!(next.as<PodCertificateRequest>().spec == old.as<PodCertificateRequest>().spec))
+    faults.push_back(schema::forbidden("spec", "field is immutable"));
+}
+
+void keep_pod_request_spec(schema::Box& next, const schema::Box& old, WallTime) {
+  using certificates::PodCertificateRequest;
+  next.as<PodCertificateRequest>().spec = old.as<PodCertificateRequest>().spec;
+}
+
+// A signer answers once. The node checks the certificate itself.
+void validate_pod_request_answer(const schema::Box& next_box, const schema::Box& old_box,
+                                 Faults& faults) {
+  const auto& next = next_box.as<certificates::PodCertificateRequest>().status;
+  const auto& old = old_box.as<certificates::PodCertificateRequest>().status;
+  if (next == old) return;
+  if (!old.conditions.empty())
+    return faults.push_back(schema::forbidden(
+        "status", "immutable after PodCertificateRequest is issued, denied, or failed"));
+  const bool answered = next.conditions.size() == 1 && next.conditions[0].status == "True";
+  const std::string answer = answered ? next.conditions[0].type : "";
+  if (answer == "Denied" || answer == "Failed") return;
+  if (answer != "Issued")
+    return faults.push_back(schema::required(
+        "status.conditions", "exactly one of Issued, Denied and Failed must be True"));
+  if (next.certificateChain.empty()) faults.push_back(schema::required("status.certificateChain"));
+  for (const auto& [field, time] : {std::pair("status.notBefore", next.notBefore),
+                                    {"status.notAfter", next.notAfter},
+                                    {"status.beginRefreshAt", next.beginRefreshAt}})
+    if (time.is_zero()) faults.push_back(schema::required(field));
+}
+
+constexpr ObjectPart pod_request_parts[] = {
+    {"status", keep_pod_request_spec, validate_pod_request_answer}};
 
 using Conditions = std::vector<certificates::CertificateSigningRequestCondition>;
 
@@ -170,7 +203,10 @@ const Behaviour certificates::CertificateSigningRequest::behaviour{
     .prepare_update = prepare_signing_request_update,
     .parts = signing_request_parts,
     .cells = signing_request_cells};
-const Behaviour certificates::PodCertificateRequest::behaviour{.rules = pod_request_rules,
-                                                               .cells = pod_certificate_cells};
+const Behaviour certificates::PodCertificateRequest::behaviour{
+    .rules = pod_request_rules,
+    .validate_update = validate_pod_request_update,
+    .parts = pod_request_parts,
+    .cells = pod_certificate_cells};
 
 }  // namespace shoal

@@ -2,6 +2,7 @@
 // decides about a request for a certificate needs the verb `approve` for its signer. A user who
 // writes the certificate, or reports that the request has failed, needs the verb `sign`. Nobody can
 // ask for a certificate of the group system:masters, which may do everything.
+// The plugin ClusterTrustBundleAttest requires the verb `attest` to set the roots of a signer.
 
 #include <algorithm>
 
@@ -40,6 +41,12 @@ bool has_failed(const CertificateSigningRequest& request) {
                      [](const auto& condition) { return condition.type == "Failed"; });
 }
 
+Status require_signer(const AdmissionRequest& request, const std::string& signer) {
+  if (has_verb(request, "sign", signer)) return {};
+  return refuse(request,
+                "user not permitted to sign requests with signerName " + schema::quoted(signer));
+}
+
 }  // namespace
 
 Status check_approval(AdmissionRequest& request) {
@@ -51,14 +58,25 @@ Status check_approval(AdmissionRequest& request) {
 }
 
 Status check_signing(AdmissionRequest& request) {
+  if (request.context.by_client && request.subresource == "status" && request.old &&
+      request.old->is<certificates::PodCertificateRequest>())
+    return require_signer(request,
+                          request.old->as<certificates::PodCertificateRequest>().spec.signerName);
   if (!changes(request, "status")) return {};
   const auto& old = request.old->as<CertificateSigningRequest>();
   const auto& next = request.object->as<CertificateSigningRequest>();
   if (next.status.certificate == old.status.certificate && has_failed(next) == has_failed(old))
     return {};
-  if (has_verb(request, "sign", old.spec.signerName)) return {};
-  return refuse(request, "user not permitted to sign requests with signerName " +
-                             schema::quoted(old.spec.signerName));
+  return require_signer(request, old.spec.signerName);
+}
+
+Status check_attestation(AdmissionRequest& request) {
+  using certificates::ClusterTrustBundle;
+  if (!request.context.by_client || !request.object || !request.object->is<ClusterTrustBundle>())
+    return {};
+  const auto& signer = request.object->as<ClusterTrustBundle>().spec.signerName;
+  if (signer.empty() || has_verb(request, "attest", signer)) return {};
+  return refuse(request, "user not permitted to attest for signerName " + schema::quoted(signer));
 }
 
 Status check_requested_groups(AdmissionRequest& request) {

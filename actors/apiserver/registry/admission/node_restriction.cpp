@@ -6,6 +6,7 @@
 #include "actors/apiserver/authorization/node_authorizer.hpp"
 #include "actors/apiserver/authorization/node_references.hpp"
 #include "actors/apiserver/registry/admission/plugins.hpp"
+#include "schema/kinds/certificates.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/node.hpp"
 #include "schema/kinds/pod.hpp"
@@ -71,6 +72,7 @@ struct Restricted {
   std::string own_node() const;
   std::string changed_node(const core::Node& next, const core::Node& old) const;
   std::string lease() const;
+  std::string certificate_request() const;
   bool bound_here(std::string_view pod) const {
     const auto found = request.view.get<core::Pod>(request.namespace_, pod);
     return !found || found->spec.nodeName == name;  // a missing pod is reported later
@@ -158,6 +160,28 @@ std::string Restricted::own_node() const {
   return changed_node(request.object->as<core::Node>(), request.old->as<core::Node>());
 }
 
+// A node can only ask for the identities of its own pods.
+std::string Restricted::certificate_request() const {
+  const auto& spec = request.object->as<certificates::PodCertificateRequest>().spec;
+  const auto own = request.view.get<core::Node>("", name);
+  const auto pod = request.view.get<core::Pod>(request.namespace_, spec.podName);
+  const auto account =
+      request.view.get<core::ServiceAccount>(request.namespace_, spec.serviceAccountName);
+  if (!own || spec.nodeName != name || spec.nodeUID != own->metadata.uid)
+    return node + " can only request certificates with its own name and UID";
+  if (!pod || pod->metadata.uid != spec.podUID || pod->spec.nodeName != name)
+    return node + " can only request certificates for pods with spec.nodeName set to itself";
+  if (!account || account->metadata.uid != spec.serviceAccountUID ||
+      pod->spec.serviceAccountName != spec.serviceAccountName)
+    return node + " can only request certificates for the service account of the pod";
+  for (const auto& volume : pod->spec.volumes) {
+    if (!volume.projected) continue;
+    for (const auto& source : volume.projected->sources)
+      if (source.podCertificate && source.podCertificate->signerName == spec.signerName) return "";
+  }
+  return node + " can only request certificates from signers that the pod's volumes name";
+}
+
 std::string Restricted::lease() const {
   if (request.namespace_ != lease_namespace)
     return "can only access leases in the " + schema::quoted(lease_namespace) + " system namespace";
@@ -177,6 +201,8 @@ Status restrict_node(AdmissionRequest& request) {
   if (kind.group.empty() && kind.plural == "pods") why = restricted.pod();
   if (kind.group.empty() && kind.plural == "nodes") why = restricted.own_node();
   if (kind.plural == "leases") why = restricted.lease();
+  if (request.creates<certificates::PodCertificateRequest>())
+    why = restricted.certificate_request();
   if (kind.plural == "csinodes" && request.name != *name)
     why = "can only access CSINode with the same name as the requesting node";
   return why.empty() ? Status() : refuse(request, why);

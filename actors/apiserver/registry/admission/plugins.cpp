@@ -25,6 +25,7 @@ constexpr Plugin table[] = {
     {.name = "RuntimeClass", .mutate = apply_runtime_class, .validate = check_overhead},
     {.name = "CertificateApproval", .validate = check_approval},
     {.name = "CertificateSigning", .validate = check_signing},
+    {.name = "ClusterTrustBundleAttest", .validate = check_attestation},
     {.name = "CertificateSubjectRestriction", .validate = check_requested_groups},
     {.name = "DefaultIngressClass", .mutate = set_ingress_class},
     {.name = "PodTopologyLabels", .mutate = add_topology_labels},

@@ -32,6 +32,7 @@ Status restrict_node(AdmissionRequest& request);
 // certificate_signing.cpp
 Status check_approval(AdmissionRequest& request);
 Status check_signing(AdmissionRequest& request);
+Status check_attestation(AdmissionRequest& request);
 Status check_requested_groups(AdmissionRequest& request);
 // node_taints.cpp
 Status taint_new_node(AdmissionRequest& request);

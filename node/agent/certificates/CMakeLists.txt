@@ -1,0 +1,2 @@
+# The projected volume sources podCertificate and clusterTrustBundle.
+shoal_module(agent_certificates LINKS vocab kinds walk objects pkix tls agent_lifecycle EXTERNAL openssl fmt)
