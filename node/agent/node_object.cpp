@@ -66,12 +66,16 @@ void set_condition(core::NodeStatus& status, const std::string& type, bool value
 }  // namespace
 
 void set_resources(const NodeFacts& facts, core::NodeStatus& status) {
+  const auto stored = std::move(status.capacity);
   status.capacity = {{"cpu", facts.cpu},
                      {"memory", facts.memory},
                      {"ephemeral-storage", facts.ephemeral_storage},
                      {"pods", api::Quantity::of(facts.pods)},
                      {"hugepages-1Gi", api::Quantity::of(0)},
                      {"hugepages-2Mi", api::Quantity::of(0)}};
+  // Operators advertise extended resources, such as example.com/dongle, by patching the capacity.
+  for (const auto& [name, amount] : stored)
+    if (name.find('/') != std::string::npos) status.capacity[name] = amount;
   status.allocatable = status.capacity;
   status.allocatable["cpu"] -= facts.reserved_cpu;
   status.allocatable["memory"] -= facts.reserved_memory;

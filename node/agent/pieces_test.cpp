@@ -77,6 +77,14 @@ TEST(LogText, a_follower_gets_the_tail_and_then_everything) {
   EXPECT_EQ(out, "three\nfour\n");
 }
 
+TEST(NodeObject, extended_resources_stay_and_become_allocatable) {
+  core::NodeStatus status;
+  status.capacity = {{"cpu", api::Quantity::of(99)}, {"example.com/dongle", api::Quantity::of(4)}};
+  set_resources(NodeFacts(), status);
+  EXPECT_EQ(status.allocatable["example.com/dongle"].value(), 4);
+  EXPECT_EQ(status.allocatable["cpu"].value(), 1);
+}
+
 TEST(NodeObject, a_simulated_node_names_its_host_so_that_it_dies_with_it) {
   AgentSetup setup;
   setup.node = "n1";
