@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/security.hpp"
+#include "node/agent/lifecycle/status.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/yaml/yaml.hpp"
 
@@ -54,6 +55,15 @@ std::string env(const std::string& yaml) {
   for (const auto& [name, value] : *made)
     if (name != "HOSTNAME") out += name + "=" + value + ";";
   return out;
+}
+
+TEST(Resize, is_observed_only_after_the_node_has_checked_its_room) {
+  const core::Pod pod = pod_of("{metadata: {generation: 2}, spec: {containers: [{name: app}]}}");
+  const PodMemory memory;
+  PodInput input{.pod = &pod, .memory = &memory, .allocation = {.generation = 1}};
+  EXPECT_EQ(status_of(input).observedGeneration, 1);
+  input.allocation.generation = 2;
+  EXPECT_EQ(status_of(input).observedGeneration, 2);
 }
 
 TEST(Environment, values_see_what_stands_before_them) {

@@ -136,7 +136,10 @@ core::PodStatus status_of(const PodInput& input) {
   status.phase = phase.phase;
   status.reason = phase.reason;
   status.message = phase.message;
-  status.observedGeneration = pod.metadata.generation;
+  // Clients take an observed generation without a resize condition for a finished resize.
+  const int64_t checked = input.allocation.generation;  // 0: the runtime does not resize
+  status.observedGeneration =
+      checked ? std::min(checked, pod.metadata.generation) : pod.metadata.generation;
   // A pod that the node never took has no start, and no containers to tell of.
   if (phase.phase == "Failed" && !input.shown && status.startTime.is_zero()) return status;
   if (status.startTime.is_zero()) status.startTime = api::Time::from_unix_ns(to_unix_ns(input.now));
