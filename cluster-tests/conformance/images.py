@@ -26,6 +26,19 @@ def source_folder():
     return pathlib.Path(go("list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes").strip()) / "test/images"
 
 
+def use_bash(root):
+    """The shell of Debian's busybox prefers its own applets, and drops variables with names such as a-b."""
+    tool.install(shutil.which("bash"), "bin/bash", root)
+    (root / "bin/sh").unlink()
+    (root / "bin/sh").symlink_to("bash")
+
+
+def busybox(root):
+    tool.fill(root, {})
+    use_bash(root)
+    return {"Cmd": ["sh"]}
+
+
 def fill_network_tools(root):
     """The tests pass options that the applets of busybox do not have."""
     tool.fill(root, {
@@ -34,13 +47,11 @@ def fill_network_tools(root):
         "files": {"etc/passwd": "root:x:0:0::/:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
                   "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\n"
                                "group-defined-in-image:x:50000:user-defined-in-image\n"}})
-    for program in ("bash", "curl", "dig", "getent", "ip", "ss", "timeout"):
+    for program in ("curl", "dig", "getent", "ip", "ss", "timeout"):
         if not shutil.which(program):
             raise OSError(f"{program} is not installed; run tools/setup")
         tool.install(shutil.which(program), f"usr/bin/{program}", root)
-    for shell in ("bin/sh", "bin/bash"):  # the shell of busybox would prefer its own applets
-        (root / shell).unlink(missing_ok=True)
-        (root / shell).symlink_to("/usr/bin/bash")
+    use_bash(root)
 
 
 def dns_client(root):
@@ -59,7 +70,7 @@ def agnhost(root):
 
 def web_page(name):
     def fill(root):
-        tool.fill(root, {})
+        tool.fill(root, {"files": {"etc/os-release": 'NAME="Stand-in for Alpine Linux"\n'}})  # a test reads it
         for file in source_folder().glob(f"{name}/html/*"):
             shutil.copy(file, root)
         return {"Cmd": ["sh", "-c", "trap exit TERM; httpd -f & wait"]}
@@ -87,7 +98,7 @@ def from_recipe(recipe):
 # By the last part of an image's name. Each function fills a folder and returns the image's configuration.
 IMAGES = {
     "agnhost": agnhost,
-    "busybox": from_recipe(tool.RECIPES["busybox"]),
+    "busybox": busybox,
     "etcd": from_recipe({"packages": ["etcd-server"], "folders": ["usr/local/bin"],
                          "programs": {"usr/local/bin/etcd": "usr/bin/etcd"}, "config": {}}),
     "glibc-dns-testing": dns_client,
