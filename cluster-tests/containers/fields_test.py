@@ -31,6 +31,16 @@ class Fields(ContainerTest):
         self.cluster.wait_container("crashes", lambda c: c["lastState"]["terminated"]["message"] == "why\n")
         self.assertEqual("why\n", self.cluster.logs("crashes", "previous=true"))
 
+    def test_restart_rules_override_the_policy_of_the_pod(self):
+        rule = {"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}
+        once = {"restartPolicy": "Never", "restartPolicyRules": [rule], "volumeMounts": [mount("v", "/v")]}
+        self.cluster.create(pod("rules", "mkdir /v/ran && exit 42; exit 1", once, restartPolicy="Never",
+                                volumes=[{"name": "v", "emptyDir": {}}]))
+        self.cluster.create(pod("init", initContainers=[container("init", "exit 1", restartPolicy="Never")]))
+        status = self.cluster.wait("rules", lambda status: status["phase"] == "Failed")
+        self.assertEqual(1, status["containerStatuses"][0]["restartCount"])
+        self.cluster.wait("init", lambda status: status["phase"] == "Failed")
+
     def test_names(self):
         lines = self.lines(
             "names", "hostname; cat /etc/resolv.conf /etc/hosts", hostname="a", subdomain="b", setHostnameAsFQDN=True,

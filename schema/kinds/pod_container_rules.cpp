@@ -28,20 +28,6 @@ void validate_known(const std::string& name, const Volumes& volumes, const std::
     faults.push_back(schema::not_found(path + ".name", schema::quoted(name)));
 }
 
-void validate_mount(const core::VolumeMount& mount, const Volumes& volumes, const std::string& path,
-                    Faults& faults) {
-  validate_known(mount.name, volumes, path, faults);
-  const auto found = volumes.find(mount.name);
-  if (found == volumes.end() || !found->second->image) return;
-  const auto refuse = [&](const std::string& value, const char* field) {
-    if (!value.empty())
-      faults.push_back(schema::invalid(join_path(path, field), schema::quoted(value),
-                                       "not allowed in image volume sources"));
-  };
-  refuse(mount.subPath, "subPath");
-  refuse(mount.subPathExpr, "subPathExpr");
-}
-
 void validate_device(const core::VolumeDevice& device, const Volumes& volumes,
                      const std::string& path, Faults& faults) {
   const auto found = volumes.find(device.name);
@@ -58,8 +44,8 @@ void validate_volumes_of(const Containers<Container>& containers, const Volumes&
   for (size_t i = 0; i < containers.size(); ++i) {
     const std::string place = list + "[" + std::to_string(i) + "]";
     for (size_t k = 0; k < containers[i].volumeMounts.size(); ++k)
-      validate_mount(containers[i].volumeMounts[k], volumes, item_path(place, "volumeMounts", k),
-                     faults);
+      validate_known(containers[i].volumeMounts[k].name, volumes,
+                     item_path(place, "volumeMounts", k), faults);
     for (size_t k = 0; k < containers[i].volumeDevices.size(); ++k)
       validate_device(containers[i].volumeDevices[k], volumes, item_path(place, "volumeDevices", k),
                       faults);
@@ -132,6 +118,31 @@ void validate_init_container(const core::Container& container, const std::string
   refuse(container.startupProbe.has_value(), "startupProbe");
 }
 
+void validate_restart_rules(const std::vector<core::Container>& containers, const std::string& list,
+                            Faults& faults) {
+  const auto one_of = [&](const std::string& path, const std::string& value,
+                          const std::vector<std::string>& supported) {
+    if (!value.empty() && std::ranges::count(supported, value) == 0)
+      faults.push_back(schema::not_supported(path, schema::quoted(value), supported));
+  };
+  for (size_t i = 0; i < containers.size(); ++i) {
+    const auto& rules = containers[i].restartPolicyRules;
+    if (rules.empty()) continue;
+    const std::string path = list + "[" + std::to_string(i) + "]";
+    if (!containers[i].restartPolicy)
+      faults.push_back(schema::required(path + ".restartPolicy",
+                                        "must specify restartPolicy when restart rules are used"));
+    for (size_t r = 0; r < rules.size(); ++r) {
+      const std::string place = item_path(path, "restartPolicyRules", r);
+      one_of(place + ".action", rules[r].action, {"Restart", "RestartAllContainers"});
+      if (rules[r].exitCodes)
+        one_of(place + ".exitCodes.operator", rules[r].exitCodes->operator_, {"In", "NotIn"});
+      else
+        faults.push_back(schema::required(place + ".exitCodes", "must be specified"));
+    }
+  }
+}
+
 // Finds names that occur in more than one list. The schema's rules find repetitions within a list.
 void validate_names(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   std::set<std::string_view> names;
@@ -196,6 +207,8 @@ void validate_containers(const core::PodSpec& spec, const std::string& path, Fau
   std::set<std::string> taken;
   for (size_t i = 0; i < spec.containers.size(); ++i)
     validate_host_ports(spec.containers[i], main, i, taken, faults);
+  validate_restart_rules(spec.initContainers, init, faults);
+  validate_restart_rules(spec.containers, main, faults);
   validate_host_network(spec, path, faults);
   validate_names(spec, path, faults);
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/kinds/restart_rules.hpp"
+
 namespace shoal::agent {
 namespace {
 
@@ -46,12 +48,8 @@ uint32_t next_attempt(const ContainerFacts& c) {
 }
 
 bool starts_again(const PodInput& input, const ContainerFacts& c, int32_t code) {
-  if (c.sidecar) return true;
-  const std::string& policy =
-      !c.init && c.spec->restartPolicy ? *c.spec->restartPolicy : input.pod->spec.restartPolicy;
-  if (policy == "Never") return false;
-  if (c.init || policy == "OnFailure") return code != 0;
-  return true;
+  if (c.init && !c.sidecar && code == 0) return false;
+  return restarts_after(input.pod->spec, *c.spec, code);
 }
 
 void wait_after(RestartPlan& restart_plan, Duration delay, Duration passed,

@@ -8,26 +8,22 @@
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/pod_status.hpp"
+#include "schema/kinds/restart_rules.hpp"
 
 namespace shoal {
 namespace {
 
 using Statuses = std::vector<core::ContainerStatus>;
 
-bool is_sidecar(const core::PodSpec& spec, const std::string& name) {
-  return std::ranges::any_of(spec.initContainers, [&](const core::Container& container) {
-    return container.name == name && container.restartPolicy == "Always";
-  });
-}
-
 // A container that has ended for good cannot run again.
-void validate_states(const Statuses& next, const Statuses& old, const std::string& restart_policy,
-                     const core::PodSpec& spec, const std::string& list, Faults& faults) {
-  if (restart_policy == "Always") return;
+void validate_states(const Statuses& next, const Statuses& old, const core::PodSpec& spec,
+                     const std::vector<core::Container>& containers, const std::string& list,
+                     Faults& faults) {
   for (size_t i = 0; i < old.size(); ++i) {
     const auto& end = old[i].state.terminated;
-    if (!end || (end->exitCode != 0 && restart_policy == "OnFailure")) continue;
-    if (is_sidecar(spec, old[i].name)) continue;
+    if (!end) continue;
+    const auto container = std::ranges::find(containers, old[i].name, &core::Container::name);
+    if (container != containers.end() && restarts_after(spec, *container, end->exitCode)) continue;
     for (const core::ContainerStatus& status : next)
       if (status.name == old[i].name && !status.state.terminated)
         faults.push_back(schema::forbidden(item_path("status", list, i) + ".state",
@@ -98,14 +94,13 @@ void validate_pod_status_update(const schema::Box& next_box, const schema::Box& 
   if (status.qosClass != before.qosClass)
     faults.push_back(
         schema::invalid("status.qosClass", schema::quoted(status.qosClass), "field is immutable"));
-  const std::string& policy = old.spec.restartPolicy;
-  const core::PodSpec none;
-  validate_states(status.containerStatuses, before.containerStatuses, policy, none,
+  const core::PodSpec& spec = old.spec;
+  validate_states(status.containerStatuses, before.containerStatuses, spec, spec.containers,
                   "containerStatuses", faults);
-  validate_states(status.initContainerStatuses, before.initContainerStatuses, policy, old.spec,
-                  "initContainerStatuses", faults);
-  validate_states(status.ephemeralContainerStatuses, before.ephemeralContainerStatuses, "Never",
-                  none, "ephemeralContainerStatuses", faults);
+  validate_states(status.initContainerStatuses, before.initContainerStatuses, spec,
+                  spec.initContainers, "initContainerStatuses", faults);
+  validate_states(status.ephemeralContainerStatuses, before.ephemeralContainerStatuses, spec, {},
+                  "ephemeralContainerStatuses", faults);
   validate_claims(next, faults);
   validate_addresses(status.podIPs, "status.podIPs", faults);
   validate_addresses(status.hostIPs, "status.hostIPs", faults);
