@@ -59,6 +59,17 @@ class Images(ContainerTest):
         self.assertEqual("old\n", self.cluster.output(self.pod_of("cached", "moves")))
         self.assertEqual("new\n", self.cluster.output(self.pod_of("always", "moves", "Always")))
 
+    def test_an_image_as_a_volume(self):
+        for name, image in (("volume", "local.test/pause:1"), ("no-volume", "local.test/absent:1")):
+            self.cluster.create(pod(name, "head -c4 /v/passwd; touch /v/x 2>/dev/null",
+                                    {"volumeMounts": [{"name": "v", "mountPath": "/v", "subPath": "etc"}]},
+                                    restartPolicy="Never", volumes=[{"name": "v", "image": {"reference": image}}]))
+        self.assertIn('"local.test/absent:1"', self.waiting("no-volume", "ImagePullBackOff"))
+        if "://1." in self.cluster.api.get("/api/v1/nodes/n1")["status"]["nodeInfo"]["containerRuntimeVersion"]:
+            self.assertIn("need containerd 2.2", self.waiting("volume", "CreateContainerError"))
+        else:
+            self.assertEqual((1, "root"), (self.terminated("volume")["exitCode"], self.cluster.logs("volume")))
+
     def test_credentials(self):
         self.publish("private", "inside\n")
         self.cluster.create(self.pod_of("anonymous", "private"))

@@ -208,6 +208,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
     return token(pod, view, wanted);
   };
+  given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
   auto plans = plan_volumes(pod, given);

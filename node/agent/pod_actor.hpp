@@ -87,7 +87,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   // pod_images_actor.cpp
   void request_image(const core::Pod& pod, const core::Container& container,
                      const objects::View& view);
-  void report_image(const ImageMemory& image, Duration took, const std::string& field);
+  void report_image(const ImageMemory& image, const Result<runtime::Image>& answer, Duration took,
+                    const std::string& field);
   // pod_certificates_actor.cpp
   void renew_certificates(const core::Pod& pod, const objects::View& view);
   Result<Credentials> credentials(const core::Pod& pod,

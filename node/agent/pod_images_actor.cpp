@@ -11,10 +11,8 @@ namespace shoal::agent {
 void PodActor::request_image(const core::Pod& pod, const core::Container& container,
                              const objects::View& view) {
   ImageMemory& memory = find_memory(memory_, container.name)->image;
-  if (memory.name != container.image) memory = {.name = container.image};
-  memory.requested = true;
   std::vector<std::string> unusable;
-  auto request = image_request(pod, container, sources(view), unusable);
+  auto request = image_request(pod, next_image(pod, container, memory), sources(view), unusable);
   if (!unusable.empty() && parts_->runs_images)
     record_problem("FailedToRetrieveImagePullSecret",
                    fmt::format("Unable to retrieve some image pull secrets ({}); attempting to "
@@ -32,20 +30,22 @@ void PodActor::request_image(const core::Pod& pod, const core::Container& contai
         ImageMemory& current = find_memory(memory_, name)->image;
         if (current.name != image || !current.requested) return;  // the pod has changed since
         note_image(current, answer, context().now());
-        if (shown_) report_image(current, context().now() - began, field);
+        if (shown_) report_image(current, answer, context().now() - began, field);
         look();
       },
       "image");
   runtime().ensure_image(
-      std::move(request), [pulling, image] { pulling(image); }, answered);
+      std::move(request), [pulling, reference = memory.reference] { pulling(reference); },
+      answered);
 }
 
-void PodActor::report_image(const ImageMemory& image, Duration took, const std::string& field) {
+void PodActor::report_image(const ImageMemory& image, const Result<runtime::Image>& answer,
+                            Duration took, const std::string& field) {
   if (!image.error.ok()) {
     const auto problem = image_problem(image, context().now());
     if (problem.reason == "ErrImagePull")
       record_event(true, "Failed",
-                   fmt::format("Failed to pull image \"{}\": {}", image.name, problem.message),
+                   fmt::format("Failed to pull image \"{}\": {}", image.reference, problem.message),
                    field);
     else
       record_problem(problem.reason == "ErrImageNeverPull" ? "ErrImageNeverPull" : "InspectFailed",
@@ -55,13 +55,13 @@ void PodActor::report_image(const ImageMemory& image, Duration took, const std::
   const auto ms = took / 1ms;
   const auto time = ms < 1000 ? fmt::format("{}ms", ms) : fmt::format("{}s", double(ms) / 1000);
   record_event(false, "Pulled",
-               image.found->pulled
+               answer->pulled
                    ? fmt::format("Successfully pulled image \"{0}\" in {1} ({1} including "
                                  "waiting). Image size: {2} bytes.",
-                                 image.name, time, image.found->bytes)
+                                 image.reference, time, answer->bytes)
                    : fmt::format("Container image \"{}\" already present on machine and can be "
                                  "accessed by the pod",
-                                 image.name),
+                                 image.reference),
                field);
 }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/pod_actor.hpp"
@@ -136,6 +137,7 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
     config_errors_.emplace_back(start.name, spec.status().message());
     return;
   }
+  set_image_ids(image, spec->mounts);
   if (const auto before = before_resize(pod); before && !input(&pod).allocation.covers(pod)) {
     const core::Container& admitted = *find_container(*before, start.name);
     spec->resources = resources_of(admitted);

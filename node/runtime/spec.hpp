@@ -81,6 +81,7 @@ struct Mount {
   enum class Propagation : uint8_t { none, to_container, both } propagation = Propagation::none;
   // The end of host_path that lies inside a volume, such as "/logs/a"; empty: the whole volume.
   std::string sub_path = {};
+  std::string image = {};  // the ID of an image whose files are mounted instead of host_path
 };
 
 // For all fields, 0 means no limit.

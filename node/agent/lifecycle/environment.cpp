@@ -53,8 +53,8 @@ void put_service(runtime::Pairs& variables, const core::Service& service) {
   }
 }
 
-// The variables of the API's service name the API server of the pod's node. Cluster IPs are not
-// routed, and this server is alive whenever a container is started.
+// The variables of the API's service name the API server of the pod's node. It is reachable even
+// where cluster IPs are not routed, and the death of another node does not affect it.
 void put_api(runtime::Pairs& variables, core::Service service, const std::string& node_ip) {
   service.spec.clusterIP = node_ip;
   for (auto& port : service.spec.ports) port.port = port.targetPort.number();

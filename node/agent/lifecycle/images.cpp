@@ -129,11 +129,39 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   return request;
 }
 
+core::Container next_image(const core::Pod& pod, core::Container container, ImageMemory& memory) {
+  if (memory.name != container.image) memory = {.name = container.image};
+  memory.requested = true;
+  memory.volume.clear();
+  for (const auto& volume : pod.spec.volumes) {
+    if (!volume.image ||
+        !std::ranges::count(container.volumeMounts, volume.name, &core::VolumeMount::name) ||
+        std::ranges::count(memory.volume_ids, volume.name, &runtime::Pairs::value_type::first))
+      continue;
+    memory.volume = volume.name;
+    container.image = volume.image->reference;
+    container.imagePullPolicy = volume.image->pullPolicy;
+    break;
+  }
+  memory.reference = container.image;
+  return container;
+}
+
+void set_image_ids(const ImageMemory& memory, std::vector<runtime::Mount>& mounts) {
+  for (runtime::Mount& mount : mounts) {
+    const auto found =
+        std::ranges::find(memory.volume_ids, mount.image, &runtime::Pairs::value_type::first);
+    if (found != memory.volume_ids.end()) mount.image = found->second;
+  }
+}
+
 void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now) {
   memory.requested = false;
   memory.error = answer.status();
   memory.answered = now;
-  if (answer.ok()) memory.found = *answer;
+  if (answer.ok() && memory.volume.empty()) memory.found = *answer;
+  if (answer.ok() && !memory.volume.empty())
+    memory.volume_ids.emplace_back(memory.volume, answer->id);
   // Only failed pulls make the backoff grow; other errors put no load on a registry.
   memory.failures = memory.error.code() == Code::invalid ? memory.failures + 1 : 1;
 }
@@ -147,7 +175,8 @@ Duration image_wait(const ImageMemory& memory, MonoTime now) {
 }
 
 core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime now) {
-  const std::string &name = memory.name, &why = memory.error.message();
+  const std::string &name = memory.volume.empty() ? memory.name : memory.reference,
+                    &why = memory.error.message();
   const Code code = memory.error.code();
   if (code == Code::not_found)
     return {"ErrImageNeverPull",

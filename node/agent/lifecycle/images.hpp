@@ -15,6 +15,12 @@ inline constexpr size_t registry_logins_max = 16;
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
                                     const Sources& sources, std::vector<std::string>& unusable);
 
+// Notes the next request in `memory`. Returns the container with the image and the pull policy of
+// that request: those of an image volume, or finally its own.
+core::Container next_image(const core::Pod& pod, core::Container container, ImageMemory& memory);
+// Replaces the volume name in each mount of an image volume with the ID of the image.
+void set_image_ids(const ImageMemory& memory, std::vector<runtime::Mount>& mounts);
+
 // Records the answer of Runtime::ensure_image.
 void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now);
 // Returns the time until the status changes or the image may be requested again; zero if it may.

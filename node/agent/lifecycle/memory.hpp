@@ -51,6 +51,10 @@ struct ImageMemory {
   Status error;  // of the last request
   MonoTime answered{};
   uint32_t failures = 0;  // in a row
+  // The images of the container's volumes are requested before its own.
+  std::string reference = {};  // the image of the last request
+  std::string volume = {};     // the volume of the last request; empty: the container's own image
+  runtime::Pairs volume_ids = {};  // volume names and the IDs of their images
 };
 
 struct ContainerMemory {

@@ -37,7 +37,8 @@ struct Sources {
   // These return null if the object does not exist.
   std::function<std::shared_ptr<const core::ConfigMap>(const std::string& name)> config_map;
   std::function<std::shared_ptr<const core::Secret>(const std::string& name)> secret;
-  ServiceList services;  // null: none
+  ServiceList services;      // null: none
+  bool runs_images = false;  // whether the runtime does
   std::string node_ip;
   std::string pod_ip;
   api::Quantity node_cpu, node_memory, node_storage;  // allocatable

@@ -170,6 +170,11 @@ Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sourc
     plan.host_path_type = volume.hostPath->type.value_or("");
     return {};
   }
+  if (volume.image && sources.runs_images) {
+    plan.kind = VolumePlan::Kind::image;
+    plan.read_only = true;
+    return {};
+  }
   if (const auto& v = volume.configMap)
     return files(v->defaultMode).config_map(v->name, v->items, v->optional.value_or(false));
   if (const auto& v = volume.secret)
@@ -237,6 +242,7 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
     std::string at = mount.mountPath.starts_with('/') ? mount.mountPath : "/" + mount.mountPath;
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
     mounts.back().sub_path = sub;
+    if (plan->kind == VolumePlan::Kind::image) mounts.back().image = plan->name;
     using enum runtime::Mount::Propagation;
     if (mount.mountPropagation == "HostToContainer") mounts.back().propagation = to_container;
     if (mount.mountPropagation == "Bidirectional") mounts.back().propagation = both;

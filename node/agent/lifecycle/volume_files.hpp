@@ -22,7 +22,7 @@ struct VolumeFile {
 };
 
 struct VolumePlan {
-  enum class Kind : uint8_t { folder, host_path, files, persistent } kind = Kind::folder;
+  enum class Kind : uint8_t { folder, host_path, files, image, persistent } kind = Kind::folder;
   std::string name;
   std::string host_path;          // for Kind::host_path and Kind::persistent
   std::string host_path_type;     // "", Directory, DirectoryOrCreate, File, FileOrCreate, …

@@ -93,7 +93,7 @@ Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_di
   const std::string folder = pod_dir + "/subpaths/" + spec.name;
   for (size_t i = 0; i < spec.mounts.size(); ++i) {
     runtime::Mount& mount = spec.mounts[i];
-    if (mount.sub_path.empty()) continue;
+    if (mount.sub_path.empty() || !mount.image.empty()) continue;
     const std::string target = folder + "/" + std::to_string(i);
     const Fd source = open_sub_path(mount);
     if (!source || (pin && !(shim::make_folders(folder, 0700) && pin_at(source, target)))) {

@@ -183,6 +183,8 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
       case VolumePlan::Kind::folder:
         status = make_empty(plan, volume_path(plan, pod_dir));
         break;
+      case VolumePlan::Kind::image:  // the runtime mounts it
+        break;
       case VolumePlan::Kind::host_path:
         status = check_host_path(plan);
         break;

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/log_format.hpp"
@@ -24,6 +25,16 @@ std::string message_file(const std::string& container, uint32_t attempt) {
 Status failed_as(Code code, const Status& failure) {
   if (failure.ok() || failure.code() == Code::unavailable) return failure;
   return {code, failure.message()};
+}
+
+// Older runtimes ignore the fields of a mount that they do not know.
+Status check_image_volumes(const ContainerSpec& spec, const Client& client) {
+  if (std::ranges::all_of(spec.mounts, &std::string::empty, &Mount::image)) return {};
+  const auto [name, version] = client.version();
+  const std::string needed = name == "containerd" ? "2.2" : "1.33";  // CRI-O follows Kubernetes
+  if (strverscmp(version.c_str() + version.starts_with('v'), needed.c_str()) >= 0) return {};
+  return {Code::bad_request,
+          "image volumes need " + name + " " + needed + " or later; this node has " + version};
 }
 
 }  // namespace
@@ -85,6 +96,7 @@ Result<std::string> Pods::create_container(const Uid& uid, ContainerSpec spec,
 Status Pods::start_container(const Uid& uid, ContainerSpec spec, std::string& id) {
   SHOAL_TRY(check_container(spec));
   SHOAL_ASSIGN(const auto existing, containers(uid));
+  SHOAL_TRY(check_image_volumes(spec, client_));
   std::string target_id;
   for (const ListedContainer& each : existing) {
     if (each.key.name == spec.target && each.state == State::running) target_id = each.id;

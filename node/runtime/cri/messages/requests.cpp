@@ -119,6 +119,12 @@ Message container_security(const ContainerSpec& spec, const ContainerPlace& plac
 }
 
 Message mount_message(const Mount& mount) {
+  if (!mount.image.empty())
+    return Message()
+        .text(1, mount.container_path)
+        .number(3, true)
+        .message(9, Message().text(1, mount.image))
+        .text(10, mount.sub_path.empty() ? "" : mount.sub_path.substr(1));
   return Message()
       .text(1, mount.container_path)
       .text(2, mount.host_path)
