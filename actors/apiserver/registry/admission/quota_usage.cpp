@@ -1,11 +1,13 @@
 #include "actors/apiserver/registry/admission/quota_usage.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "actors/apiserver/registry/admission/pod_resources.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
+#include "schema/kinds/resource.hpp"
 #include "schema/kinds/service.hpp"
 
 namespace shoal::api {
@@ -154,10 +156,31 @@ bool selects_claim(const core::ScopedResourceSelectorRequirement& scope,
   return selects_value(scope, classes);
 }
 
+constexpr std::string_view devices_suffix = ".deviceclass.resource.k8s.io/devices";
+
+// Counts the most devices of each class that the claim could get.
+void add_device_usage(const resource::ResourceClaim& claim, Usage& usage) {
+  constexpr int64_t devices_per_claim_max = 32;
+  for (const auto& request : claim.spec.devices.requests) {
+    std::map<std::string, int64_t> most;
+    const auto consider = [&](const auto& choice) {
+      int64_t& count = most[choice.deviceClassName];
+      count =
+          std::max(count, choice.allocationMode == "All" ? devices_per_claim_max : choice.count);
+    };
+    if (request.exactly) consider(*request.exactly);
+    std::ranges::for_each(request.firstAvailable, consider);
+    for (const auto& [name, count] : most)
+      usage[name + std::string(devices_suffix)] += Quantity::of(count);
+  }
+}
+
 }  // namespace
 
 bool is_limited_by(const schema::Kind& kind, std::string_view resource) {
   if (resource == count_name(kind)) return true;
+  if (kind.group == "resource.k8s.io" && kind.plural == "resourceclaims")
+    return resource.ends_with(devices_suffix);
   if (!kind.group.empty()) return false;
   if (kind.plural == "pods") return is_pod_resource(resource);
   if (kind.plural == "services") return is_one_of(resource, service_resources);
@@ -174,6 +197,8 @@ Usage quota_usage(const schema::Kind& kind, const schema::Box& object) {
     add_service_usage(object.as<core::Service>().spec, usage);
   else if (object.is<core::PersistentVolumeClaim>())
     add_claim_usage(object.as<core::PersistentVolumeClaim>(), usage);
+  else if (object.is<resource::ResourceClaim>())
+    add_device_usage(object.as<resource::ResourceClaim>(), usage);
   else if (kind.group.empty() && is_one_of(kind.plural, counted_by_plural))
     usage[kind.plural] = Quantity::of(1);
   return usage;
