@@ -81,6 +81,12 @@ WriteContext context_of(const WriteContext& context, Body& body) {
   return own;
 }
 
+// These kinds are older than the garbage collector of Kubernetes.
+bool orphans_by_default(const schema::Kind& kind) {
+  return (kind.group == "batch" && kind.plural == "jobs") ||
+         (kind.group.empty() && kind.plural == "replicationcontrollers");
+}
+
 }  // namespace
 
 std::optional<Part> part_of(const Call& call) {
@@ -109,7 +115,7 @@ Result<PlannedWrite> WriteStep::plan_one(const objects::View& view, const WriteC
 
 void WriteStep::add_warnings(Answer& answer) const {
   add_kind_warnings(call_, answer);
-  if (keeps_pods_)
+  if (keeps_pods_ && call_.kind->plural == "jobs")
     answer.warnings.push_back(
         "child pods are preserved by default when jobs are deleted; set "
         "propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress "
@@ -152,8 +158,7 @@ Status WriteStep::read_request() {
     case Verb::remove:
     case Verb::remove_collection: {
       SHOAL_ASSIGN(remove_options_, remove_options(call_, options_.dry_run));
-      keeps_pods_ = call_.kind->group == "batch" && call_.kind->plural == "jobs" &&
-                    !remove_options_.propagation;
+      keeps_pods_ = orphans_by_default(*call_.kind) && !remove_options_.propagation;
       if (keeps_pods_) remove_options_.propagation = objects::Propagation::orphan;
       return {};
     }
