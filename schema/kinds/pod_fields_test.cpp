@@ -34,12 +34,14 @@ std::set<std::string> all_tests() {
         names.insert(text.substr(open + 1, comma - open - 1) + "." + text.substr(name, end - name));
       }
     }
-  for (auto [suite, file] : {std::pair("Fields.", "fields_test.py"),
-                             {"Certificates.", "certificates_test.py"},
-                             {"Images.", "images_test.py"}}) {
-    std::ifstream in(root / "cluster-tests/containers" / file);
-    for (std::string word; in >> word;)
-      if (word.starts_with("test_")) names.insert(suite + word.substr(0, word.find('(')));
+  for (const auto& file : std::filesystem::directory_iterator(root / "cluster-tests/containers")) {
+    if (!file.path().string().ends_with("_test.py")) continue;
+    std::ifstream in(file.path());
+    for (std::string word, suite; in >> word;) {
+      const std::string name = word.substr(0, word.find('('));
+      if (word.ends_with("Test):")) suite = name;
+      if (word.starts_with("test_")) names.insert(suite + "." + name);
+    }
   }
   return names;
 }
