@@ -81,6 +81,21 @@ void validate_host_network(const core::PodSpec& spec, const std::string& path, F
     }
 }
 
+void validate_hostname_override(const core::PodSpec& spec, const std::string& path,
+                                Faults& faults) {
+  if (!spec.hostnameOverride) return;
+  constexpr size_t hostname_bytes_max = 64;  // of Linux
+  const std::string &name = *spec.hostnameOverride, field = path + ".hostnameOverride";
+  if (spec.setHostnameAsFQDN == true)
+    faults.push_back(
+        schema::forbidden(field, "may not be specified when setHostnameAsFQDN is true"));
+  if (spec.hostNetwork)
+    faults.push_back(schema::forbidden(field, "may not be specified when hostNetwork is true"));
+  if (name.size() > hostname_bytes_max)
+    faults.push_back(schema::too_long(field, hostname_bytes_max));
+  add_invalid(faults, field, name, schema::check_dns1123_subdomain(name));
+}
+
 void validate_sleeps(const Containers<core::Container>& containers, int64_t grace,
                      const std::string& list, Faults& faults) {
   const auto check = [&](const schema::Boxed<core::LifecycleHandler>& handler,
@@ -210,6 +225,7 @@ void validate_containers(const core::PodSpec& spec, const std::string& path, Fau
   validate_restart_rules(spec.initContainers, init, faults);
   validate_restart_rules(spec.containers, main, faults);
   validate_host_network(spec, path, faults);
+  validate_hostname_override(spec, path, faults);
   validate_names(spec, path, faults);
 }
 

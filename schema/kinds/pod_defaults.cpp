@@ -90,6 +90,7 @@ void default_pod(core::Pod& pod) {
   for (core::Container& container : spec.initContainers)
     request_what_is_limited(container.resources);
   if (spec.resources) request_for_the_pod(spec);
+  if (spec.terminationGracePeriodSeconds.value_or(0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (!spec.enableServiceLinks) spec.enableServiceLinks = true;
   if (spec.hostNetwork) {
     open_host_ports(spec.containers);

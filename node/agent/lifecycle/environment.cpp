@@ -93,7 +93,9 @@ class Environment {
 
   Result<runtime::Pairs> make() {
     put_services(pod_, sources_, out_);
-    put(out_, "HOSTNAME", pod_.spec.hostname.empty() ? pod_.metadata.name : pod_.spec.hostname);
+    put(out_, "HOSTNAME",
+        pod_.spec.hostnameOverride.value_or(pod_.spec.hostname.empty() ? pod_.metadata.name
+                                                                       : pod_.spec.hostname));
     for (const auto& from : container_.envFrom) SHOAL_TRY(add_all(from));
     for (const auto& variable : container_.env) SHOAL_TRY(add(variable));
     return std::move(out_);

@@ -72,7 +72,7 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
   spec.host_ipc = pod.spec.hostIPC;
   spec.ip = pod.spec.hostNetwork || places.pod_ip.empty() ? places.node_ip : places.pod_ip;
   spec.node_ip = places.node_ip;
-  spec.domain = domain_of(pod, places);
+  if (!pod.spec.hostnameOverride) spec.domain = domain_of(pod, places);
   if (pod.spec.setHostnameAsFQDN == true && !spec.domain.empty())
     spec.hostname += "." + spec.domain;
   spec.resolver = resolver_of(pod, places);
