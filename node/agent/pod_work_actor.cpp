@@ -221,6 +221,7 @@ void PodActor::stop_container(const StopContainer& stop, const core::Pod& pod) {
   const auto* container = find_container(pod, stop.name);
   if (!memory || !container) return;
   bool first = !memory->stop_sent;
+  if (stop.why.empty() && !memory_.stopping_since) memory_.stopping_since = context().now();
   memory->stop_sent = stop.grace;
   memory->replacing = stop.why == definition_changed;
   const std::string field = field_of(pod, stop.name);

@@ -57,6 +57,22 @@ std::string env(const std::string& yaml) {
   return out;
 }
 
+TEST(Sidecars, stop_in_reverse_order_within_the_grace_period_of_the_pod) {
+  const core::Pod pod = pod_of(R"(
+metadata: {deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 30}
+spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, restartPolicy: Always}]}
+)");
+  runtime::SandboxStatus shown;
+  for (const char* name : {"first", "last"}) note_started(shown, name, 0, "", {});
+  PodMemory memory = remember(pod, &shown, {}, {});
+  memory.stopping_since = MonoTime();
+  const auto stops =
+      decide({.pod = &pod, .shown = &shown, .memory = &memory, .mono = MonoTime() + 20s}).stop;
+  ASSERT_EQ(stops.size(), 1u);
+  EXPECT_EQ(stops[0].name, "last");
+  EXPECT_EQ(stops[0].grace, 10s);
+}
+
 TEST(Resize, is_observed_only_after_the_node_has_checked_its_room) {
   const core::Pod pod = pod_of("{metadata: {generation: 2}, spec: {containers: [{name: app}]}}");
   const PodMemory memory;
@@ -269,6 +285,7 @@ TEST(Specs, a_sandbox_as_the_runtime_is_asked_for_it) {
   EXPECT_EQ(spec.sysctls, (runtime::Pairs{{"net.ipv4.tcp_syncookies", "0"}}));
   pod.spec.hostnameOverride = "front.example.org";
   EXPECT_EQ(sandbox_spec(pod, {}).hostname, "front.example.org");
+  EXPECT_EQ(sandbox_spec(pod, {}).domain, "");
 }
 
 bool login_applies(const std::string& key, const std::string& image) {

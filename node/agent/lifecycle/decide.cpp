@@ -11,6 +11,8 @@ namespace {
 // missing object are noticed immediately.
 constexpr Duration retry_after = 5s;
 
+constexpr Duration sidecar_grace_min = 2s;
+
 class Decision {
  public:
   explicit Decision(const PodInput& input) : in_(input), all_(facts_of(input)) {}
@@ -55,6 +57,14 @@ class Decision {
     out_.stop.push_back({c.spec->name, c.current->attempt, grace, std::move(why)});
   }
 
+  // A sidecar may depend on those before it. It gets what is left of the pod's grace period.
+  void stop_last_sidecar() {
+    const auto& c = *std::find_if(all_.rbegin(), all_.rend(), std::mem_fn(&ContainerFacts::runs));
+    if (c.memory->stop_sent.value_or(Duration::max()) <= pod_grace()) return;
+    const Duration passed = in_.mono - in_.memory->stopping_since.value_or(in_.mono);
+    stop(c, std::max(pod_grace() - passed, std::min(pod_grace(), sidecar_grace_min)));
+  }
+
   // Stops the containers, then the sidecars, then the sandbox, and finally deletes the object.
   void end(bool deleting, bool reported) {
     bool mains = false, any = false;
@@ -63,10 +73,11 @@ class Decision {
       any = any || c.runs();
     }
     for (const auto& c : all_) {
-      if (c.runs() && (!mains || !c.sidecar)) stop(c, pod_grace());
+      if (c.runs() && !c.sidecar) stop(c, pod_grace());
       // A program that drains may still serve; its endpoint says so only while it does.
       if (c.started()) probe(c, ProbeKind::readiness);
     }
+    if (any && !mains) stop_last_sidecar();
     if (any || busy()) return;
     // A full disk can prevent the report until the evicted pod has released its files.
     const bool urgent = in_.memory->eviction && in_.memory->report_failed;

@@ -83,9 +83,10 @@ struct ContainerMemory {
 };
 
 struct PodMemory {
-  MonoTime active_since{};           // activeDeadlineSeconds is measured from here
-  std::optional<Eviction> eviction;  // the pod ends, and has failed then
-  bool report_failed = false;        // the last status could not be written
+  MonoTime active_since{};                 // activeDeadlineSeconds is measured from here
+  std::optional<Eviction> eviction;        // the pod ends, and has failed then
+  bool report_failed = false;              // the last status could not be written
+  std::optional<MonoTime> stopping_since;  // when the grace period of the pod began
   bool sandbox_starting = false;
   bool sandbox_removing = false;
   uint32_t sandbox_failures = 0;
