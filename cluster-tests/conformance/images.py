@@ -47,7 +47,7 @@ def fill_network_tools(root):
         "files": {"etc/passwd": "root:x:0:0::/:/bin/sh\nuser-defined-in-image:x:1000:1000::/:/bin/sh\n",
                   "etc/group": "root:x:0:\nuser-defined-in-image:x:1000:\n"
                                "group-defined-in-image:x:50000:user-defined-in-image\n"}})
-    for program in ("curl", "dig", "getent", "ip", "ss", "timeout"):
+    for program in ("curl", "dig", "getent", "ip", "ss", "timeout", "wget"):
         if not shutil.which(program):
             raise OSError(f"{program} is not installed; run tools/setup")
         tool.install(shutil.which(program), f"usr/bin/{program}", root)
@@ -106,6 +106,7 @@ IMAGES = {
     "nautilus": web_page("nautilus"),
     "nginx": from_recipe(tool.RECIPES["nginx"]),
     "nonewprivs": nonewprivs,
+    "nonroot": from_recipe({"config": {"User": "1234", "Cmd": ["sh"]}}),
     "pause": from_recipe(tool.RECIPES["pause"]),
     "sample-apiserver": sample_apiserver,
 }
