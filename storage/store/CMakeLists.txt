@@ -1,4 +1,4 @@
 # The replicated state machine (pure), and its disk side over the engine's seam.
-shoal_module(store PURE LINKS vocab planted log feature_level engine EXTERNAL xxhash fmt zstd
+shoal_module(store PURE LINKS vocab planted log feature_level engine EXTERNAL xxhash fmt
   TEST_LINKS rocks_engine engine_measured)
 shoal_subfolders()

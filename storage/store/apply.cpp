@@ -30,7 +30,7 @@ bool opens_itself(const log::Transaction& transaction, uint64_t have) {
 }
 
 ObjectPtr make_object(const log::Write& write, Revision revision, const Object* before,
-                      const Object* similar) {
+                      const Object* similar, SharedBases& bases) {
   auto object = std::make_shared<HeldObject>();
   object->key = write.key;
   object->uid = write.uid;
@@ -43,7 +43,7 @@ ObjectPtr make_object(const log::Write& write, Revision revision, const Object* 
   object->indexes.erase(std::unique(object->indexes.begin(), object->indexes.end()),
                         object->indexes.end());
   // A slice would keep the whole entry in memory as long as this object exists.
-  hold_body(*object, write.encoding, write.body->view(), similar);
+  bases.hold(*object, write.encoding, write.body->view(), similar);
   return object;
 }
 
@@ -59,11 +59,11 @@ void Store::Machine::change(const std::string& key, const ObjectPtr& before, Obj
   static const std::vector<IndexKey> none;
   const auto& old_keys = before ? before->indexes : none;
   const auto& new_keys = after ? after->indexes : none;
-  if (old_keys != new_keys) {
-    for (const auto& k : old_keys) state.indexes.remove(index_entry(k, key), edit());
-    for (const auto& k : new_keys)
+  for (const auto& k : old_keys)
+    if (!std::ranges::binary_search(new_keys, k)) state.indexes.remove(index_entry(k, key), edit());
+  for (const auto& k : new_keys)
+    if (!std::ranges::binary_search(old_keys, k))
       state.indexes.put(std::make_shared<const std::string>(index_entry(k, key)), edit());
-  }
   if (after)
     state.objects.put(after, edit());
   else
@@ -89,8 +89,8 @@ void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, O
     const auto* near = before ? &before : state.objects.near(write.key);
     const Object* similar = near ? near->get() : nullptr;
     change(write.key, before,
-           write.body ? make_object(write, revision, before.get(), similar) : nullptr, revision,
-           applied);
+           write.body ? make_object(write, revision, before.get(), similar, bases) : nullptr,
+           revision, applied);
   }
   for (const auto& key : trial.expired) {
     revision = revision.next();

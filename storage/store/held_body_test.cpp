@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "schema/vocab/random.hpp"
+#include "storage/store/difference.hpp"
+#include "storage/store/shared_bases.hpp"
 
 namespace shoal::store {
 namespace {
@@ -77,6 +79,39 @@ TEST(HeldBody, is_restored_after_any_sequence_of_changes) {
   }
   EXPECT_GT(whole, 10u);
   EXPECT_LT(whole, 200u);
+}
+
+// With few different bytes, there are many short and overlapping matches.
+TEST(Difference, restores_texts_with_repetitions) {
+  Random random(3);
+  for (int i = 0; i < 5000; ++i) {
+    auto base = random_text(random, 8 + random.below(300));
+    auto text = random_text(random, random.below(300));
+    for (auto* each : {&base, &text})
+      for (char& c : *each) c = c % (2 + i % 16) == 0;
+    const auto steps = difference(base, text, 1000);
+    std::string restored(text.size(), 'x');
+    restore(base, steps, restored);
+    ASSERT_EQ(restored, text);
+    ASSERT_EQ(difference(base, text, steps.size() - 1), "");
+  }
+}
+
+TEST(SharedBases, hold_a_status_that_many_pods_get_only_once) {
+  Random random(1);
+  const auto spec = random_text(random, 2000), status = random_text(random, 1200);
+  SharedBases bases;
+  size_t bytes = 0;
+  for (int i = 0; i < 100; ++i) {
+    const auto uid = random_text(random, 36);
+    HeldObject pending, running;
+    pending.key = running.key = "/pods/default/web-" + std::to_string(i);
+    bases.hold(pending, Encoding::packed, uid + spec, nullptr);
+    bases.hold(running, Encoding::packed, uid + spec + status, &pending);
+    EXPECT_EQ(body_of(running).view(), uid + spec + status);
+    bytes += running.held_body.size();
+  }
+  EXPECT_LT(bytes, 10'000u);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "storage/store/effect_hash.hpp"
 #include "storage/store/origins.hpp"
 #include "storage/store/registers.hpp"
+#include "storage/store/shared_bases.hpp"
 #include "storage/store/snapshot_state.hpp"
 #include "storage/store/store.hpp"
 #include "storage/store/trial.hpp"
@@ -20,6 +21,7 @@ struct Store::Machine {
   SnapshotState state;
   Registers registers;
   Origins origins;
+  SharedBases bases;
   std::set<LogIndex> skipped;  // skip records that were found ahead of time or applied
   // Skip records that were found ahead of time and whose entry is not reached yet.
   std::set<LogIndex> to_skip;

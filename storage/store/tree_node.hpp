@@ -82,7 +82,10 @@ struct Node {
   static uint64_t digest(std::string_view key, size_t prefix) {
     key.remove_prefix(std::min(prefix, key.size()));
     unsigned char bytes[8] = {};
-    std::memcpy(bytes, key.data(), std::min<size_t>(key.size(), 8));
+    if (key.size() >= sizeof bytes)
+      std::memcpy(bytes, key.data(), sizeof bytes);  // one instruction
+    else
+      key.copy(reinterpret_cast<char*>(bytes), key.size());
     uint64_t number = 0;
     for (const auto byte : bytes) number = number << 8 | byte;
     return number;
@@ -106,7 +109,16 @@ struct Node {
     const auto number = digest(key, prefix_size);
     size_t at = first;
     for (size_t i = first; i < width; ++i) at += digests[i] < number ? 1 : 0;
-    while (at < width && digests[at] == number && before(at)) ++at;
+    // Keys with a long common part have equal numbers, and reading a key is slow.
+    size_t end = at;
+    while (end < width && digests[end] == number) ++end;
+    while (at < end) {
+      const size_t middle = (at + end) / 2;
+      if (before(middle))
+        at = middle + 1;
+      else
+        end = middle;
+    }
     return at;
   }
 };

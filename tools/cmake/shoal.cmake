@@ -67,7 +67,6 @@ else()
   shoal_external(jemalloc LIBS -Wl,--push-state,--no-as-needed jemalloc -Wl,--pop-state)
 endif()
 shoal_external(zlib LIBS z)
-shoal_external(zstd LIBS zstd)
 
 # Standard headers are three quarters of the text of a compilation. Libraries and programs share one precompiled
 # header, tests another. Headers of this repository stay out: editing one would compile everything again. <iostream>
