@@ -13,7 +13,8 @@ DatabaseSizes database_sizes(uint64_t disk_size) {
   return {.file = file,
           .first_level = 8 * file,
           .compaction = 8 * file,
-          .write_ahead_log = part(32, 64)};
+          .write_ahead_log = part(32, 64),
+          .objects_factor = disk_size >= 32 * gib ? 4u : 1u};
 }
 
 }  // namespace shoal::disk_pressure

@@ -12,11 +12,12 @@ constexpr uint64_t new_files =
 
 TEST(DatabaseSizes, simultaneous_flushes_and_compactions_fit_below_the_soft_limit) {
   const DiskLimits limits;
-  for (const uint64_t disk : {300 * mib, 400 * mib, gib, 4 * gib, 20 * gib, 1000 * gib}) {
+  for (const uint64_t disk : {300 * mib, 400 * mib, gib, 4 * gib, 20 * gib, 32 * gib, 1000 * gib}) {
     const auto sizes = database_sizes(disk);
     const auto flushes = 2 * sizes.file;  // of both databases
     const auto compaction = new_files * sizes.file + std::max(sizes.first_level, sizes.compaction);
-    EXPECT_LT(flushes + compaction, limits.soft.of(disk)) << disk / mib << " MiB";
+    EXPECT_LT(flushes + compaction * sizes.objects_factor, limits.soft.of(disk))
+        << disk / mib << " MiB";
   }
 }
 

@@ -448,6 +448,13 @@ std::vector<rocksdb::ColumnFamilyDescriptor> descriptors_of(
   std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
   for (const auto* name : family_names)
     descriptors.emplace_back(name, family_options(durability, cache, sizes));
+  // Only starts, snapshots and scrubs read objects, and they read all files anyway.
+  auto& objects = descriptors[static_cast<size_t>(Family::objects)].options;
+  const int more = static_cast<int>(sizes.objects_factor);
+  objects.max_bytes_for_level_base *= more;
+  objects.level0_file_num_compaction_trigger *= more;
+  objects.level0_slowdown_writes_trigger *= more;
+  objects.level0_stop_writes_trigger *= more;
   return descriptors;
 }
 
