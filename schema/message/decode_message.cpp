@@ -4,6 +4,8 @@
 #include <capnp/serialize.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cstring>
 
 #include "schema/message/message.hpp"
@@ -28,6 +30,12 @@ struct Source {
     const size_t at = bit_offset / 8;
     if (at + sizeof value <= data.size()) std::memcpy(&value, data.begin() + at, sizeof value);
     return value;
+  }
+  // Most pointers are null, and asking the library about each is slow. They follow the data.
+  bool has_pointer(uint32_t index) const {
+    uint64_t word = 0;
+    if (index < pointers.size()) std::memcpy(&word, data.end() + index * sizeof word, sizeof word);
+    return word != 0;
   }
   bool bit(uint32_t offset) const {
     return offset / 8 < data.size() && (data[offset / 8] >> offset % 8 & 1) != 0;
@@ -179,7 +187,7 @@ void decode_number(const Field& field, const Source& in, void* value) {
   }
 }
 
-void decode_field(const Field& field, const Source& in, void* held) {
+inline void decode_field(const Field& field, const Source& in, void* held) {
   const bool many = field.shape == Shape::list || field.shape == Shape::map;
   if (!many && field.type <= Type::float64) {
     const uint32_t discriminant = field.slot.discriminant;
@@ -188,9 +196,8 @@ void decode_field(const Field& field, const Source& in, void* held) {
     if (set) decode_number(field, in, add_element(field, held));
     return;
   }
-  if (field.slot.offset >= in.pointers.size()) return;
+  if (!in.has_pointer(field.slot.offset)) return;
   const PointerReader pointer = in.pointers[field.slot.offset];
-  if (pointer.isNull()) return;
   if (field.shape == Shape::list) return decode_list(field, pointer, held);
   if (field.shape == Shape::map) return decode_map(field, pointer, held);
   decode_pointer(field, pointer, add_element(field, held));
@@ -226,6 +233,35 @@ Status guarded(F&& f) {
   }
 }
 
+// Returns the unpacked size in bytes, or 0 if the input is incomplete or does not fit. Each word has
+// a tag that says which of its bytes follow. The tags 0 and 255 also have a count of further words,
+// which are zero or follow as they are.
+size_t unpack(std::string_view packed, std::span<std::byte> out) {
+  size_t at = 0, size = 0;
+  const auto next = [&] { return static_cast<unsigned char>(packed[at++]); };
+  while (at < packed.size()) {
+    const unsigned tag = next();
+    uint64_t word = 0;
+    for (unsigned bits = tag; bits != 0; bits &= bits - 1) {
+      if (at == packed.size()) return 0;
+      word |= uint64_t{next()} << 8 * std::countr_zero(bits);
+    }
+    if (size + sizeof word > out.size()) return 0;
+    std::memcpy(out.data() + size, &word, sizeof word);
+    size += sizeof word;
+    if (tag != 0 && tag != 0xff) continue;
+    if (at == packed.size()) return 0;
+    const size_t run = next() * sizeof word;
+    if (size + run > out.size() || (tag != 0 && at + run > packed.size())) return 0;
+    if (tag == 0)
+      std::memset(out.data() + size, 0, run);
+    else
+      at += packed.copy(reinterpret_cast<char*>(out.data() + size), run, at);
+    size += run;
+  }
+  return size;
+}
+
 void decode_root(const Struct& type, capnp::MessageReader& message, void* value) {
   const auto root = message.getRoot<capnp::AnyPointer>();
   if (!root.isNull()) decode_struct(type, root.getAs<capnp::AnyStruct>(), value);
@@ -253,6 +289,15 @@ Status decode_packed_message(const Struct& type, const Bytes& packed, void* valu
   const kj::ArrayPtr<const kj::byte> bytes(reinterpret_cast<const kj::byte*>(packed.data()),
                                            packed.size());
   return guarded([&] {
+    // Counting the words takes half as long as unpacking them, so small messages skip it.
+    std::array<capnp::word, 2048> small;
+    if (const size_t size = unpack(packed.view(), std::as_writable_bytes(std::span(small)));
+        size != 0 && size <= limits.unpacked_max_bytes) {
+      const size_t words = size / sizeof(capnp::word);
+      capnp::FlatArrayMessageReader reader(kj::arrayPtr(small.data(), words),
+                                           options(limits, words));
+      return decode_root(type, reader, value);
+    }
     const size_t size = capnp::computeUnpackedSizeInWords(bytes);
     if (size > limits.unpacked_max_bytes / sizeof(capnp::word))
       throw Refused{"longer than the limit when unpacked"};

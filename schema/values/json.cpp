@@ -17,8 +17,8 @@ bool is_whitespace(char c) {
 // A character that stands for itself in a string.
 constexpr auto is_plain = [](unsigned char c) { return c >= 0x20 && c != '"' && c != '\\'; };
 
-// Copies each token of the text in one pass. Open brackets are kept in a string instead of using
-// recursion.
+// Checks the text in one pass, and copies the parts between white space. Open brackets are kept in a
+// string instead of using recursion.
 class Compactor {
  public:
   explicit Compactor(std::string_view in) : in_(in) { out_.reserve(in.size()); }
@@ -30,26 +30,31 @@ class Compactor {
     skip();
     return at_ == in_.size();
   }
-  std::string take() { return std::move(out_); }
+  std::string take() { return std::move(out_.append(in_.substr(copied_))); }
 
  private:
   char peek() const { return at_ < in_.size() ? in_[at_] : '\0'; }
   void skip() {
-    while (at_ < in_.size() && is_whitespace(in_[at_])) ++at_;
+    if (peek() <= ' ') drop_whitespace();
+  }
+  void drop_whitespace() {
+    out_.append(in_, copied_, at_ - copied_);
+    while (is_whitespace(peek())) ++at_;
+    copied_ = at_;
   }
   bool accept(char c) {
     if (peek() != c || at_ >= in_.size()) return false;
-    out_ += c, ++at_;
+    ++at_;
     return true;
   }
   bool literal(std::string_view word) {
     if (in_.substr(at_, word.size()) != word) return false;
-    out_ += word, at_ += word.size();
+    at_ += word.size();
     return true;
   }
   bool digits() {
     if (!digit(peek())) return false;
-    while (digit(peek())) out_ += in_[at_++];
+    while (digit(peek())) ++at_;
     return true;
   }
   bool number() {
@@ -66,13 +71,13 @@ class Compactor {
     if (accept('u')) {
       for (int i = 0; i < 4; ++i) {
         if (!hex(peek())) return false;
-        out_ += in_[at_++];
+        ++at_;
       }
       return true;
     }
     if (at_ >= in_.size() || std::string_view("\"\\/bfnrt").find(peek()) == std::string_view::npos)
       return false;
-    out_ += in_[at_++];
+    ++at_;
     return true;
   }
   bool string() {
@@ -84,9 +89,7 @@ class Compactor {
       } else if (static_cast<unsigned char>(in_[at_]) < 0x20) {
         return false;
       } else {
-        const size_t from = at_;
-        at_ = size_t(std::find_if_not(in_.begin() + from, in_.end(), is_plain) - in_.begin());
-        out_.append(in_, from, at_ - from);
+        at_ = size_t(std::find_if_not(in_.begin() + at_, in_.end(), is_plain) - in_.begin());
       }
     }
     return false;
@@ -139,6 +142,7 @@ class Compactor {
 
   std::string_view in_;
   size_t at_ = 0;
+  size_t copied_ = 0;  // the text before this position is in out_
   std::string out_;
   std::string open_;
   bool first_ = false;  // a container was just opened, so no comma precedes the next element

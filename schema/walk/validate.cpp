@@ -34,6 +34,17 @@ std::string without_indexes(const std::string& path) {
   return plain;
 }
 
+// Most fields are unset or have no constraints. Building their paths would take most of the time.
+bool needs_check(const Field& field, const void* value, const void* old) {
+  if (old && field.immutable) return true;
+  const bool has_parts = field.type == Type::structure || field.type == Type::int_or_string;
+  if (has_parts && field.shape == Shape::single) return true;
+  const bool constrained = has_parts || field.has_min || field.has_max || !field.format.empty() ||
+                           !field.enumeration.empty();
+  if (constrained == field.required) return constrained;
+  return is_unset(field, member(field, value)) ? field.required : constrained;
+}
+
 class Validator {
  public:
   explicit Validator(std::span<const Rules> rules) : rules_(rules) {}
@@ -53,6 +64,7 @@ class Validator {
     if (own && own->validate) own->validate(value, path, of_rules);
     for (const Field& field : type.fields) {
       if (causes.size() >= causes_max) return;
+      if (of_rules.empty() && !needs_check(field, value, old)) continue;
       const std::string place = join_path(path, field.name);
       if (!of_rules.empty()) take_those_below(place, of_rules);
       whole(field, value, old, place);
