@@ -8,27 +8,33 @@ namespace {
 using Requirement = schema::LabelRequirement;
 
 // The first characters of the keys of the index.
-constexpr char has_label = 'l', selects_label = 's', has_owner = 'o';
-constexpr const char* selects_anything = "*";
+constexpr char has_label = 'l', selects_label = 's', refuses_label = 'r', has_owner = 'o';
 
 std::string label_key(char relation, const std::string& label, const std::string& value) {
   return relation + label + '=' + value;
 }
 
-// A term is listed under the values of one label that it requires.
-void add_term_keys(const AffinityTerm& term, std::vector<std::string>& keys) {
+// A term is listed under the values of one label that it requires, or else under the relation alone.
+void add_term_keys(char relation, const AffinityTerm& term, std::vector<std::string>& keys) {
   const auto& all = term.pods.requirements();
   const auto required = std::ranges::find(all, Requirement::Operator::in, &Requirement::op);
-  if (required == all.end()) return keys.push_back(selects_anything);
+  if (required == all.end()) return keys.push_back({relation});
   for (const auto& value : required->values)
-    keys.push_back(label_key(selects_label, required->key, value));
+    keys.push_back(label_key(relation, required->key, value));
 }
 
 std::vector<std::string> keys_of(const PodClass& pod) {
   std::vector<std::string> keys{has_owner + pod.owner};
   for (const auto& [label, value] : pod.labels) keys.push_back(label_key(has_label, label, value));
   for (const auto* terms : {&pod.near, &pod.apart, &pod.prefer})
-    for (const auto& term : *terms) add_term_keys(term, keys);
+    for (const auto& term : *terms) add_term_keys(selects_label, term, keys);
+  for (const auto& term : pod.apart) add_term_keys(refuses_label, term, keys);
+  return keys;
+}
+
+std::vector<std::string> term_keys_for(char relation, const Labels& labels) {
+  std::vector keys{std::string{relation}};
+  for (const auto& [label, value] : labels) keys.push_back(label_key(relation, label, value));
   return keys;
 }
 
@@ -91,9 +97,11 @@ ClassIndex::Found ClassIndex::owned_by(const Uid& owner) const {
 }
 
 ClassIndex::Found ClassIndex::selecting(const Labels& labels) const {
-  std::vector<std::string> keys{selects_anything};
-  for (const auto& [label, value] : labels) keys.push_back(label_key(selects_label, label, value));
-  return find(keys);
+  return find(term_keys_for(selects_label, labels));
+}
+
+ClassIndex::Found ClassIndex::refusing(const Labels& labels) const {
+  return find(term_keys_for(refuses_label, labels));
 }
 
 }  // namespace shoal::scheduler

@@ -33,6 +33,7 @@ class ClassIndex {
   Found owned_by(const Uid& owner) const;
   // Classes with a term of affinity or anti-affinity that may select a pod with these labels.
   Found selecting(const Labels& labels) const;
+  Found refusing(const Labels& labels) const;  // the same, for required anti-affinity only
 
  private:
   Found find(const std::vector<std::string>& keys) const;

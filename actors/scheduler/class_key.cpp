@@ -86,7 +86,12 @@ std::string class_key(const core::Pod& pod, const PodClass& cheap) {
     add(out, toleration.effect);
     out += '|';
   }
-  if (pod.spec.affinity) add_value(out, *pod.spec.affinity);
+  if (const auto& affinity = pod.spec.affinity) {
+    if (affinity->nodeAffinity && pod.spec.nodeName.empty())
+      add_value(out += 'n', *affinity->nodeAffinity);
+    if (affinity->podAffinity) add_value(out += '+', *affinity->podAffinity);
+    if (affinity->podAntiAffinity) add_value(out += '-', *affinity->podAntiAffinity);
+  }
   for (const auto& constraint : pod.spec.topologySpreadConstraints) add_value(out, constraint);
   return out;
 }

@@ -188,6 +188,11 @@ ClassPtr ClassTable::of(const core::Pod& pod) {
   if (auto known = classes_.find(key); known != classes_.end()) return known->second;
   made.id = next_id_++;
   add_rules(pod.spec, made);
+  // Node affinity has no effect on a bound pod. With it, each pod of a DaemonSet would be a class.
+  if (!pod.spec.nodeName.empty()) {
+    made.required_nodes.reset();
+    made.preferred_nodes.clear();
+  }
   if (classes_.size() >= sweep_at_) drop_unused();
   auto shared = std::make_shared<const PodClass>(std::move(made));
   classes_.emplace(std::move(key), shared);

@@ -225,6 +225,24 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
   return planner.take();
 }
 
+void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max) {
+  constexpr size_t combined_pods_max = 32;
+  size_t nodes = 0;
+  for (auto& next : std::exchange(proposals, {})) {
+    Proposal* last = proposals.empty() ? nullptr : &proposals.back();
+    if (last && last->binds && next.binds && ++nodes <= nodes_max &&
+        last->pods.size() + next.pods.size() <= combined_pods_max &&
+        last->bytes + next.bytes <= proposal_bytes_max) {
+      std::erase(next.transaction.guards, last->transaction.guards.front());  // the fence
+      merge(*last, std::move(next.transaction));
+      last->pods.insert(last->pods.end(), next.pods.begin(), next.pods.end());
+    } else {
+      proposals.push_back(std::move(next));
+      nodes = 1;
+    }
+  }
+}
+
 std::string assigned_message(const PendingPod& pod, const NodeName& node) {
   return "Successfully assigned " + pod_key(pod.namespace_, pod.name) + " to " + node;
 }

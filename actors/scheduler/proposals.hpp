@@ -45,6 +45,9 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
                      const log::guard::AtShardEpoch& fence, const std::vector<PendingPod>& batch,
                      const std::vector<Decision>& decisions, size_t node_pods_max);
 
+// Puts the bindings of up to `nodes_max` nodes into one transaction, with all their guards.
+void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max);
+
 // "Successfully assigned default/web-1 to n1"
 std::string assigned_message(const PendingPod& pod, const NodeName& node);
 

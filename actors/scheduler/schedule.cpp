@@ -104,7 +104,7 @@ class Round {
     if (pod.depends_on_other_pods() || !pod.claims.empty() || !pod.disks.empty() ||
         pod.claims_devices)
       return false;
-    for (const auto* placed : cluster_.placed().selecting(pod.labels))
+    for (const auto* placed : cluster_.placed().refusing(pod.labels))
       for (const auto& term : placed->cls->apart)
         if (selects(term, pod, cluster_)) return false;
     return true;

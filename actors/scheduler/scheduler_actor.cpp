@@ -14,6 +14,12 @@ constexpr Duration window_lag = std::chrono::milliseconds(1);
 // Wait if there is no leader or if a queue is full.
 constexpr Duration after_trouble = std::chrono::milliseconds(50);
 
+// Several controllers together create more pods during one commit than a normal round binds. After a
+// round in which everything succeeded, the next one may therefore be larger. Its nodes share
+// transactions, because a process can have only a limited number of them in flight. A refusal then
+// delays the pods of other nodes too, but only until the next round, which is a normal one.
+constexpr size_t large_round_factor = 4, large_round_nodes_per_transaction = 16;
+
 }  // namespace
 
 // The pods of one round, from taking them out of the queue to the last outcome.
@@ -25,6 +31,7 @@ struct Round {
   WallTime decided{};
   size_t in_flight = 0;
   bool trouble = false;
+  size_t bound = 0;  // pods
 };
 
 struct SchedulerActor::State {
@@ -91,6 +98,7 @@ struct SchedulerActor::State {
   }
 
   void record_committed(const Proposal& proposal) {
+    if (proposal.binds) round.bound += proposal.pods.size();
     for (const size_t at : proposal.pods) {
       const auto& pod = round.batch[at];
       const auto& decision = round.decisions[at];
@@ -183,14 +191,21 @@ void SchedulerActor::raise_epoch(const objects::View& view) {
 void SchedulerActor::run_round(const objects::View& view) {
   auto& s = *state_;
   auto& round = s.round;
+  const size_t normal = s.setup->bounds.round_pods_max;
+  const bool went_well = round.bound > 0 && round.bound == round.batch.size();
   round = {};
-  round.batch = s.scheduler_state.queue.take(context().now(), s.setup->bounds.round_pods_max);
+  round.batch = s.scheduler_state.queue.take(context().now(),
+                                             went_well ? normal * large_round_factor : normal);
   if (round.batch.empty()) return;
   round.began = context().now();
   const auto& bounds = s.setup->bounds;
   round.decisions = schedule(s.scheduler_state.cluster, round.batch,
                              {context().random().next(), bounds.explained_nodes_max,
                               &s.scheduler_state.profiles, bounds.round_refusals_max});
+  const bool large = round.decisions.size() > normal && round.batch.front().cls->group.empty();
+  // Each pod that must wait needs a transaction of its own.
+  for (size_t at = normal; large && at < round.decisions.size(); ++at)
+    if (round.decisions[at].diagnosis) round.decisions.resize(at);
   round.batch.resize(round.decisions.size());  // settle() makes the other pods ready again
   if (s.measures) {
     s.measures->algorithm.observe(context().now() - round.began);
@@ -203,6 +218,7 @@ void SchedulerActor::run_round(const objects::View& view) {
   write.seed = context().random().next();
   auto planned = plan_round(write, view, {s.setup->shard, *s.epoch}, round.batch, round.decisions,
                             s.setup->bounds.node_pods_max);
+  if (large) combine_bindings(planned.list, large_round_nodes_per_transaction);
   park_failed(planned.impossible);
   round.in_flight = planned.list.size();
   for (auto& proposal : planned.list) propose(std::move(proposal));

@@ -103,9 +103,10 @@ SchedulerState SchedulerState::of(const objects::View& view, Profiles profiles) 
   SchedulerState state;
   state.profiles = std::move(profiles);
   for (const auto* kind : watched_kinds()) {
-    view.each(*kind, "", [&](const objects::BoxPtr& box) {
-      const auto& metadata = objects::metadata_of(*kind, *box);
-      state.see(objects::key_of(*kind, metadata.namespace_, metadata.name), box, {});
+    // Bypasses the cache, from which so many objects would evict everything else.
+    view.snapshot().scan(objects::prefix_of(*kind, {}), {}, [&](const store::ObjectPtr& object) {
+      if (auto value = objects::decode(*kind, *object); value.ok())
+        state.see(object->key, std::make_shared<const schema::Box>(std::move(*value)), {});
       return true;
     });
   }

@@ -353,5 +353,23 @@ TEST_P(Scheduler, never_overcommits_or_moves_a_pod_and_places_all_when_it_is_lef
   EXPECT_EQ(bindings.size(), static_cast<size_t>(made));
 }
 
+TEST(LargeRound, shares_transactions_until_one_is_refused) {
+  World w(1);
+  w.replica.node("first cpu=1");
+  w.replica.pod("first cpu=1");
+  w.start();
+  for (int i = 0; i < 640; ++i) w.replica.node("n" + std::to_string(i) + " cpu=1");
+  for (int i = 0; i < 650; ++i) w.replica.pod("web-" + std::to_string(i) + " cpu=1");
+  w.replica.let_all_in();
+  w.settle();
+  ASSERT_EQ(w.replica.waiting(), 640u / 16);
+  w.replica.pod("theirs cpu=1 on=n7");
+  w.replica.let_all_in();
+  w.settle();
+  EXPECT_EQ(w.replica.waiting(), 16u + 10u);
+  w.run_dry();
+  for (int i = 0; i < 640; ++i) ASSERT_EQ(w.pods_on("n" + std::to_string(i)), 1u) << i;
+}
+
 }  // namespace
 }  // namespace shoal::scheduler

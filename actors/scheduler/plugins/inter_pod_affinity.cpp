@@ -19,8 +19,10 @@ class InterPodAffinity final : public Relation {
     for (const auto& term : pod.apart) apart_.emplace_back(cluster.topology(term.topology_key));
     is_its_own_neighbour_ = wants_near(pod);
     for (const auto& [id, placed] : related_classes())
-      for (const auto& [name, on] : placed->nodes)
-        if (on.node->present) add(*placed->cls, on.node->position, on.pods.all);
+      each_count(*placed->cls, [nodes = &placed->nodes](PlaceCounts& counts, int64_t weight) {
+        for (const auto& [name, on] : *nodes)
+          if (on.node->present) counts.add(on.node->position, on.pods.all * weight);
+      });
   }
 
   bool fits(const NodeState& state) const override {
@@ -49,7 +51,10 @@ class InterPodAffinity final : public Relation {
     return sum;
   }
 
-  void count(const PodClass& pod, size_t node, PodCount pods) override { add(pod, node, pods.all); }
+  void count(const PodClass& pod, size_t node, PodCount pods) override {
+    each_count(pod,
+               [&](PlaceCounts& counts, int64_t weight) { counts.add(node, pods.all * weight); });
+  }
 
  private:
   // The classes that the pod may select, and those that may select it.
@@ -82,24 +87,25 @@ class InterPodAffinity final : public Relation {
     return all || (!anybody && is_its_own_neighbour_);
   }
 
-  void add(const PodClass& other, size_t node, int64_t amount) {
+  // Calls add(counts, weight) for all counts to which a pod of this class contributes.
+  template <class Add>
+  void each_count(const PodClass& other, Add add) {
     if (!near_.empty() && wants_near(other))
-      for (auto& counts : near_) counts.add(node, amount);
+      for (auto& counts : near_) add(counts, 1);
     for (size_t i = 0; i < apart_.size(); ++i)
-      if (selects(pod_.apart[i], other, cluster_)) apart_[i].add(node, amount);
+      if (selects(pod_.apart[i], other, cluster_)) add(apart_[i], 1);
     for (const auto& term : other.apart)
-      if (selects(term, pod_, cluster_))
-        counts_of(refused_, term.topology_key, cluster_).add(node, amount);
+      if (selects(term, pod_, cluster_)) add(counts_of(refused_, term.topology_key, cluster_), 1);
     for (const auto& term : pod_.prefer)
-      if (selects(term, other, cluster_)) add_score(term, node, amount * term.weight);
+      if (selects(term, other, cluster_)) add(wishes_of(term), term.weight);
     for (const auto& term : other.prefer)
-      if (selects(term, pod_, cluster_)) add_score(term, node, amount * term.weight);
+      if (selects(term, pod_, cluster_)) add(wishes_of(term), term.weight);
     for (const auto& term : other.near)
-      if (selects(term, pod_, cluster_)) add_score(term, node, amount * required_affinity_weight);
+      if (selects(term, pod_, cluster_)) add(wishes_of(term), required_affinity_weight);
   }
 
-  void add_score(const AffinityTerm& term, size_t node, int64_t amount) {
-    counts_of(wishes_, term.topology_key, cluster_).add(node, amount);
+  PlaceCounts& wishes_of(const AffinityTerm& term) {
+    return counts_of(wishes_, term.topology_key, cluster_);
   }
 
   const Cluster& cluster_;
