@@ -6,6 +6,7 @@
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
+#include "actors/controllers/pod_labels.hpp"
 #include "schema/kinds/autoscaling.hpp"
 #include "schema/walk/access_path.hpp"
 
@@ -206,11 +207,7 @@ AutoscalerController::Observed AutoscalerController::observe(const objects::View
     observed.target->selector.clear();
     return observed;
   }
-  view.each(objects::View::kind_of<core::Pod>(), object.namespace_, [&](const auto& box) {
-    const auto& pod = box->template as<core::Pod>();
-    if (selector->matches(pod.metadata.labels)) observed.pods.push_back({{box, &pod}, {}});
-    return true;
-  });
+  observed.pods = select_pods(view, object.namespace_, *selector);
   return observed;
 }
 

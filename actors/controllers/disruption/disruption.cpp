@@ -5,6 +5,7 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/pod_labels.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "schema/kinds/apps.hpp"
@@ -160,10 +161,7 @@ DisruptionController::Observed DisruptionController::observe(const objects::View
   Observed observed;
   observed.budget = view.get<PodDisruptionBudget>(object.namespace_, object.name);
   if (!observed.budget) return observed;
-  const auto selector = selector_of(*observed.budget);
-  observed.pods = view.list<core::Pod>(object.namespace_);
-  std::erase_if(observed.pods,
-                [&](const auto& pod) { return !selector.matches(pod->metadata.labels); });
+  observed.pods = select_pods(view, object.namespace_, selector_of(*observed.budget));
   observed.replicas = sum_replicas(view, observed.pods);
   return observed;
 }

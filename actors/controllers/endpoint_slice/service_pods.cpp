@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/pod_labels.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/node.hpp"
@@ -71,6 +72,8 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
+  if (before && before->status.podIP.empty()) before = nullptr;  // it is not an endpoint
+  if (after && after->status.podIP.empty()) after = nullptr;
   if (before && after && same_for_services(*before, *after)) return;
   const auto& namespace_ = seen.metadata().namespace_;
   if (after) push_services(view, namespace_, after->metadata.labels, out);
@@ -114,14 +117,10 @@ ServicePods observe_service(const objects::View& view, const ObjectName& object)
   ServicePods observed;
   observed.service = view.get<core::Service>(object.namespace_, object.name);
   if (!observed.ours()) return observed;
-  view.each(objects::View::kind_of<core::Pod>(), object.namespace_,
-            [&](const objects::BoxPtr& box) {
-              const auto& pod = box->as<core::Pod>();
-              if (!selects(*observed.service, pod.metadata.labels)) return true;
-              if (pod.status.podIP.empty() || has_ended(pod)) return true;
-              observed.pods.push_back(service_pod(view, {{box, &pod}, {}}));
-              return true;
-            });
+  const auto selector = schema::LabelSelector::of(observed.service->spec.selector);
+  for (const auto& pod : select_pods(view, object.namespace_, selector))
+    if (!pod->status.podIP.empty() && !has_ended(*pod))
+      observed.pods.push_back(service_pod(view, pod));
   return observed;
 }
 

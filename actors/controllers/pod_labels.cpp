@@ -1,0 +1,195 @@
+#include "actors/controllers/pod_labels.hpp"
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <set>
+
+#include "actors/objects/key.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+using PodNames = std::vector<std::string>;
+
+constexpr std::string_view pods_prefix = "/pods/";
+
+bool requires_value(const schema::LabelRequirement& requirement) {
+  return requirement.op == schema::LabelRequirement::Operator::in;
+}
+
+// The labels of the pods of one namespace.
+class NamespaceLabels {
+ public:
+  NamespaceLabels(const objects::View& view, const std::string& name) : name_(name) {
+    view.each(objects::View::kind_of<core::Pod>(), name, [&](const objects::BoxPtr& box) {
+      add(box->as<core::Pod>().metadata);
+      return true;
+    });
+  }
+
+  void note_change(std::string_view pod) { changed_.emplace(pod); }
+  // If so, it is cheaper to build the index again when it is needed.
+  bool has_changed_entirely() const { return changed_.size() >= labels_.size(); }
+
+  // The view must contain exactly the changes that were noted.
+  void update(const objects::View& view) {
+    for (const auto& name : std::exchange(changed_, {})) {
+      remove(name);
+      if (const auto pod = view.get<core::Pod>(name_, name)) add(pod->metadata);
+    }
+  }
+
+  // Adds the pods that have the rarest of the required labels, or whose labels are not known.
+  void add_candidates(const schema::LabelSelector& selector, PodNames& out) const {
+    std::vector<const Names*> best;
+    size_t fewest = SIZE_MAX;
+    for (const auto& requirement : selector.requirements()) {
+      if (!requires_value(requirement)) continue;
+      std::vector<const Names*> lists;
+      size_t pods = 0;
+      for (const auto& value : requirement.values)
+        if (const auto found = pods_.find(requirement.key + '=' + value); found != pods_.end())
+          pods += lists.emplace_back(&found->second)->size();
+      if (pods >= fewest) continue;
+      fewest = pods;
+      best = std::move(lists);
+    }
+    for (const Names* names : best)
+      for (const auto name : *names) out.emplace_back(name);
+    out.insert(out.end(), changed_.begin(), changed_.end());
+  }
+
+ private:
+  using Names = std::set<std::string_view>;  // keys of labels_
+  using PodsByLabel = std::map<std::string, Names>;
+
+  void add(const meta::ObjectMeta& pod) {
+    auto& [name, labels] = *labels_.try_emplace(pod.name).first;
+    for (const auto& [key, value] : pod.labels)
+      labels.emplace_back(pods_.try_emplace(key + '=' + value).first)->second.insert(name);
+  }
+
+  void remove(const std::string& name) {
+    const auto known = labels_.extract(name);
+    if (!known) return;
+    for (const auto label : known.mapped()) {
+      label->second.erase(name);
+      if (label->second.empty()) pods_.erase(label);
+    }
+  }
+
+  std::string name_;
+  PodsByLabel pods_;                                                  // by "key=value"
+  std::map<std::string, std::vector<PodsByLabel::iterator>> labels_;  // by the pod's name
+  std::set<std::string> changed_;
+};
+
+class LabelIndex {
+ public:
+  void follow(ReadChanges changes) {
+    std::lock_guard lock(mutex_);
+    changes_ = std::move(changes);
+    namespaces_.clear();
+  }
+
+  // Returns the names of all pods that match, and possibly more. Nothing: the index cannot tell.
+  std::optional<PodNames> candidates(const objects::View& view, const std::string& namespace_,
+                                     const schema::LabelSelector& selector) {
+    std::lock_guard lock(mutex_);
+    if (!changes_ || !catch_up(view)) return {};
+    PodNames names;
+    if (view.revision() == seen_) {
+      auto& labels = namespaces_.try_emplace(namespace_, view, namespace_).first->second;
+      labels.update(view);
+      labels.add_candidates(selector, names);
+      if (labels.has_changed_entirely()) namespaces_.erase(namespace_);  // it has no pods
+      return names;
+    }
+    // Another thread has used a newer view. Pods may have had other labels in this one.
+    const auto found = namespaces_.find(namespace_);
+    if (found == namespaces_.end()) return {};
+    found->second.add_candidates(selector, names);
+    const auto reached = each_change(view.revision(), seen_, [&](const objects::KeyParts& pod) {
+      if (pod.namespace_ == namespace_) names.emplace_back(pod.name);
+    });
+    if (reached != seen_) return {};
+    return names;
+  }
+
+ private:
+  // Returns how far it got, or nothing if the window no longer has these changes.
+  template <class Visit>
+  std::optional<Revision> each_change(Revision after, Revision last, Visit visit) const {
+    constexpr size_t changes_max = 1024;
+    while (after < last) {
+      const auto read = changes_(store::Resources::of(pods_prefix), after, changes_max);
+      if (!read.ok()) return {};
+      if (read->through <= after) break;
+      for (const auto& change : read->changes)
+        if (change.revision <= last && change.key().starts_with(pods_prefix))
+          visit(objects::split_key(change.key()));
+      after = std::min(read->through, last);
+    }
+    return after;
+  }
+
+  // Returns false if the window is still behind the view.
+  bool catch_up(const objects::View& view) {
+    const auto last_change = view.snapshot().last_change(store::Resources::place_of(pods_prefix));
+    if (namespaces_.empty() || last_change <= seen_) seen_ = std::max(seen_, view.revision());
+    const auto reached = each_change(seen_, view.revision(), [&](const objects::KeyParts& pod) {
+      const auto found = namespaces_.find(pod.namespace_);
+      if (found == namespaces_.end()) return;
+      found->second.note_change(pod.name);
+      if (found->second.has_changed_entirely()) namespaces_.erase(found);
+    });
+    if (!reached) namespaces_.clear();
+    seen_ = reached.value_or(view.revision());
+    return seen_ >= view.revision();
+  }
+
+  std::mutex mutex_;
+  ReadChanges changes_;
+  Revision seen_;  // the namespaces have noted all changes up to here
+  std::map<std::string, NamespaceLabels, std::less<>> namespaces_;
+};
+
+// A derived value without sources is created once, and lives as long as the cache.
+struct CachedLabelIndex {
+  static constexpr std::span<const std::string_view> sources{};
+  static CachedLabelIndex derive(const objects::View&) { return {}; }
+  std::unique_ptr<LabelIndex> index = std::make_unique<LabelIndex>();
+};
+
+}  // namespace
+
+void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes) {
+  objects::View({}, cache).derived<CachedLabelIndex>()->index->follow(std::move(changes));
+}
+
+std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
+                                                   const std::string& namespace_,
+                                                   const schema::LabelSelector& selector) {
+  std::optional<PodNames> names;
+  if (std::ranges::any_of(selector.requirements(), requires_value))
+    names = view.derived<CachedLabelIndex>()->index->candidates(view, namespace_, selector);
+  if (!names) {
+    names.emplace();
+    view.snapshot().scan(std::string(pods_prefix) + namespace_ + '/', {}, [&](const auto& pod) {
+      names->emplace_back(objects::split_key(pod->key).name);
+      return true;
+    });
+  }
+  std::ranges::sort(*names);
+  names->erase(std::unique(names->begin(), names->end()), names->end());
+  std::vector<objects::Typed<core::Pod>> pods;
+  for (const auto& name : *names)
+    if (auto pod = view.get<core::Pod>(namespace_, name);
+        pod && selector.matches(pod->metadata.labels))
+      pods.push_back(std::move(pod));
+  return pods;
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,31 @@
+#pragma once
+// Finds the pods that a label selector matches, without reading the other pods of their namespace.
+//
+// The index exists only in memory, beside the cache of decoded objects, and only for namespaces in
+// which a controller of this node has searched. The first search reads all pods of the namespace.
+// Later ones read the pods that have changed since, which the watch window names. The result
+// depends only on the view. Thread safe.
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+#include "schema/kinds/pod.hpp"
+#include "schema/walk/select.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::controllers {
+
+// Enables the index for all views with this cache. `changes` is WatchWindow::changes_of of their
+// store; it is called only during searches.
+using ReadChanges = std::function<Result<store::Changes>(store::Resources, Revision, size_t)>;
+void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes);
+
+// Returns the pods in the order of their names. Reads all pods of the namespace if there is no
+// index, or if the selector requires no particular value of a label.
+std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
+                                                   const std::string& namespace_,
+                                                   const schema::LabelSelector& selector);
+
+}  // namespace shoal::controllers

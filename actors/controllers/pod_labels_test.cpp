@@ -1,0 +1,77 @@
+#include "actors/controllers/pod_labels.hpp"
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/testing/world.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+class PodLabels : public ::testing::Test {
+ protected:
+  PodLabels() {
+    index_pod_labels(model_.cache(),
+                     [this](auto wanted, Revision after, size_t) -> Result<store::Changes> {
+                       if (expired_) return Status(Code::expired, "too old");
+                       if (behind_) return store::Changes{{}, after};
+                       return model_.store().window().changes_of(wanted, after, 3);
+                     });
+  }
+
+  void put(const std::string& namespace_, const std::string& name, uint64_t app, uint64_t tier) {
+    core::Pod pod;
+    pod.metadata.namespace_ = namespace_;
+    pod.metadata.name = name;
+    pod.metadata.labels["app"] = std::to_string(app);
+    if (tier != 0) pod.metadata.labels["tier"] = std::to_string(tier);
+    model_.put(pods_, schema::Box::of(std::move(pod)));
+  }
+
+  const schema::Kind& pods_ = objects::View::kind_of<core::Pod>();
+  ManualClock clock_;
+  testing::Model model_{clock_};
+  bool expired_ = false, behind_ = false;
+};
+
+TEST_F(PodLabels, find_what_a_scan_finds_in_new_and_old_views) {
+  const char* selectors[] = {"app=0", "app in (1,2),tier=1", "app=1,!tier", "tier", "app=9", ""};
+  const char* namespaces[] = {"default", "kube-system"};
+  Random random(1);
+  std::vector<objects::View> views;
+  for (int i = 0; i < 3000; ++i) {
+    const std::string changed = namespaces[random.below(2)],
+                      name = std::to_string(random.below(15));
+    if (random.below(3) == 0 && model_.view().get(pods_, changed, name))
+      model_.drop(pods_, changed, name);
+    else
+      put(changed, name, random.below(3), random.below(3));
+    views.push_back(model_.view());
+    expired_ = random.below(30) == 0;
+    behind_ = random.below(10) == 0;
+    const auto& view = views.rbegin()[random.below(std::min<size_t>(views.size(), 5))];
+    const std::string namespace_ = namespaces[random.below(2)];
+    const auto selector = *schema::LabelSelector::parse(selectors[random.below(6)]);
+    std::vector<uint64_t> expected, found;
+    for (const auto& pod : view.list<core::Pod>(namespace_))
+      if (selector.matches(pod->metadata.labels)) expected.push_back(pod.revision.value);
+    for (const auto& pod : select_pods(view, namespace_, selector))
+      found.push_back(pod.revision.value);
+    ASSERT_EQ(found, expected) << "step " << i;
+  }
+}
+
+TEST_F(PodLabels, do_not_read_other_pods_again) {
+  put("default", "a", 1, 1);
+  put("default", "other", 2, 1);
+  const auto selector = *schema::LabelSelector::parse("tier=1,app=1");
+  EXPECT_EQ(select_pods(model_.view(), "default", selector).size(), 1u);
+  const std::weak_ptr other = model_.view().get(pods_, "default", "other");
+  model_.cache()->drop_unused();
+  put("default", "b", 1, 1);
+  EXPECT_EQ(select_pods(model_.view(), "default", selector).size(), 2u);
+  model_.cache()->drop_unused();
+  EXPECT_TRUE(other.expired());
+}
+
+}  // namespace
+}  // namespace shoal::controllers
