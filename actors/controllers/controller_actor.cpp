@@ -5,6 +5,8 @@
 namespace shoal::controllers {
 namespace {
 
+constexpr size_t units_in_turn_max = 64;
+
 // Errors after which the transaction may be in the log, or may still get there.
 bool is_unknown(const Status& status) {
   return status.code() == Code::timeout || status.code() == Code::unavailable;
@@ -51,7 +53,8 @@ void ControllerActor::pump() {
 
 void ControllerActor::look_at(const ObjectName& name) {
   LookAt request;
-  request.at_least = std::max(seen_, committed_);
+  request.at_least = std::max({seen_, committed_, world_.setup->view().revision()});
+  if (request.at_least > seen_) looked_ahead_[name] = request.at_least;
   if (auto found = last_.find(name); found != last_.end()) {
     request.last = std::move(found->second);
     last_.erase(found);
@@ -115,7 +118,8 @@ void ControllerActor::looked(const ObjectName& name, Result<LookPtr> result) {
   propose_waiting();
 }
 
-// Takes one unit of each object in turn, so that a large plan does not delay small ones.
+// Takes a few units of each object in turn, so that a large plan does not delay small ones. Pods that
+// are created together also start together, which saves reconciles of their owner.
 void ControllerActor::propose_waiting() {
   while (!proposing_.empty() && in_flight_ < world_.setup->bounds.units_in_flight_max) {
     ObjectName name = std::move(proposing_.front());
@@ -125,7 +129,10 @@ void ControllerActor::propose_waiting() {
     Job& job = found->second;
     Proposal next = std::move(job.waiting.front());
     job.waiting.pop_front();
-    if (!job.waiting.empty()) proposing_.push_back(name);
+    if (job.waiting.size() % units_in_turn_max != 0)
+      proposing_.push_front(name);
+    else if (!job.waiting.empty())
+      proposing_.push_back(name);
     Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;

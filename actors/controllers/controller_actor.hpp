@@ -101,6 +101,9 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
   ShardEpoch epoch_;
   Revision seen_;       // all changes up to here have been read
   Revision committed_;  // the newest revision committed by this actor
+  // Objects whose last look included changes after seen_, and up to which revision. Under load,
+  // changes are read late, and each of them would cause another look.
+  std::map<ObjectName, Revision> looked_ahead_;
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
   std::map<ObjectName, LastPlan> last_;    // of failed objects, until they are looked at again

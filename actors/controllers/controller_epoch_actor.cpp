@@ -108,6 +108,7 @@ void ControllerActor::lose() {
   ++round_;
   phase_ = Phase::idle;
   jobs_.clear();
+  looked_ahead_.clear();
   last_.clear();
   times_.clear();
   unseen_.clear();
@@ -142,6 +143,7 @@ void ControllerActor::read_changes() {
   for (const auto& change : changes->changes) wake(change, view);
   bool more = changes->through > seen_;
   seen_ = std::max(seen_, changes->through);
+  std::erase_if(looked_ahead_, [&](const auto& look) { return look.second <= seen_; });
   pump();
   if (more) context().reentry().post([this] { read_changes(); }, "read on");
 }
@@ -165,6 +167,8 @@ void ControllerActor::wake(const store::Change& change, const objects::View& vie
   seen.after = box(change.after);
   if (!seen.before && !seen.after) return;
   for (const auto& name : woken_by(*world_.row, seen, view)) {
+    const auto look = looked_ahead_.find(name);
+    if (look != looked_ahead_.end() && look->second >= change.revision) continue;
     if (mine(name)) queue_.add(name, context().now());
   }
 }
