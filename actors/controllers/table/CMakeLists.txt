@@ -26,5 +26,5 @@ shoal_module(controller_table PURE
                    statefulset_controller
                    token_secret_controller
                    volume_protection
-             TEST_LINKS controllers_testing)
+             TEST_LINKS controllers_testing TEST_EXTERNAL jemalloc)
 set_tests_properties(controller_table_test PROPERTIES TIMEOUT 2400 COST 150)

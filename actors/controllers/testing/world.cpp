@@ -14,6 +14,7 @@ namespace {
 constexpr uint64_t log_first_of = 4;  // one of this many turns tries the log before the actors
 constexpr uint64_t late_by = 3;       // number of commits that overtake a delayed one ...
 constexpr uint64_t late_turns = 500;  // ... unless nothing is committed for this many turns
+constexpr Duration kubelet_every = 500ms;
 // Of the simulated runtime, too.
 constexpr std::string_view exit_code_annotation = "shoal.dev/simulated-exit-code";
 
@@ -37,17 +38,25 @@ std::string node_for(const core::PodSpec& spec) {
 
 World::World(std::span<const ControllerRow> rows, uint64_t seed, Faults faults)
     : model_(clock_, seed),
-      faults_(std::move(faults)),
       random_(seed),
       local_(model_.view()),
       noted_(local_.revision()),
-      tree_(controllers_tree(rows, setup())),
+      setup_(setup()),
+      tree_(controllers_tree(rows, setup_)),
       system_(System::create(options(clock_, seed))) {
+  set_faults(std::move(faults));
   system_->run({}, {tree_.spec});
 }
 
 World::~World() {
   system_->stop();
+}
+
+// Unless notifications are lost, polls find nothing. They would take most of the time of a test.
+void World::set_faults(Faults faults) {
+  faults_ = std::move(faults);
+  const ControllerBounds normal;
+  setup_->bounds.poll = faults_.notified ? normal.poll : normal.passivate_after;
 }
 
 // The tokens of tests contain their claims as text, and the certificates their user and purpose.
@@ -64,7 +73,7 @@ std::shared_ptr<const api::Tokens> World::make_tokens() {
   return made;
 }
 
-std::shared_ptr<const ControllersSetup> World::setup() {
+std::shared_ptr<ControllersSetup> World::setup() {
   auto made = std::make_shared<ControllersSetup>();
   made->node = "n1";
   made->view = [this] { return local_; };
@@ -205,6 +214,9 @@ void World::run_for(Duration d) {
     if (clock_.mono() >= end) return;
     auto next = system_->next_timer();
     auto until = next ? std::min(*next, end) : end;
+    if (kubelet_)
+      until = std::min(
+          until, clock_.mono() + kubelet_every - clock_.mono().time_since_epoch() % kubelet_every);
     if (until > clock_.mono()) clock_.advance(until - clock_.mono());
     system_->fire_timers();
   }

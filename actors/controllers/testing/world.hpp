@@ -65,7 +65,8 @@ class World {
   // Kills the actors of all shards; their supervisors restart them. What they had proposed reaches
   // the log after the next few commits.
   void crash_controllers();
-  void set_faults(Faults faults) { faults_ = std::move(faults); }
+  // Faults of notifications must be set before the first run.
+  void set_faults(Faults faults);
   uint64_t proposals() const { return proposal_count_; }
   uint64_t notifications() const { return notification_count_; }
   // Number of guarded proposals of dead incarnations that were committed after a later incarnation
@@ -90,7 +91,7 @@ class World {
     uint64_t at = 0;  // number of proposals that had reached the log before
   };
   static std::shared_ptr<const api::Tokens> make_tokens();
-  std::shared_ptr<const ControllersSetup> setup();
+  std::shared_ptr<ControllersSetup> setup();
   Result<store::Changes> changes(store::Resources wanted, Revision after, size_t max) const;
   void propose(log::Transaction transaction, Reply<store::Outcome> reply);
   void check_not_blind(const log::Transaction& transaction);
@@ -122,6 +123,7 @@ class World {
   bool kubelet_ = false;
   std::optional<int64_t> load_milli_;
   Duration quiet_ = std::chrono::seconds(2);
+  std::shared_ptr<ControllersSetup> setup_;
   ControllersTree tree_;
   std::unique_ptr<System> system_;
 };
