@@ -1,11 +1,11 @@
-#include <list>
 #include <map>
 #include <mutex>
-#include <unordered_map>
 
 #include "actors/objects/codec.hpp"
+#include "actors/objects/decoded_table.hpp"
 #include "actors/objects/defined_kinds.hpp"
 #include "actors/objects/keyring.hpp"
+#include "actors/objects/outline.hpp"
 #include "actors/objects/view.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -20,21 +20,10 @@ constexpr size_t shards = 16;
 
 }  // namespace
 
-// Entries are found by the address of the stored object. This is safe because stored objects are
-// immutable and an entry keeps its object alive; a new version is a new object.
 struct Cache::State {
-  struct Entry {
-    store::ObjectPtr object;
-    schema::KindPtr kind;  // a custom resource is decoded again when its definition has changed
-    BoxPtr box;
-    size_t bytes;
-    bool used = true;  // since the last call of drop_unused()
-  };
   struct Shard {
     std::mutex mutex;
-    std::list<Entry> recent;  // most recently used first
-    std::unordered_map<const store::Object*, std::list<Entry>::iterator> places;
-    size_t bytes = 0;
+    DecodedTable table;
   };
   Shard shard[shards];
   size_t shard_bytes_max = 0;
@@ -50,17 +39,6 @@ struct Cache::State {
 
   Shard& of(const store::Object* object) {
     return shard[(reinterpret_cast<uintptr_t>(object) >> 6) % shards];
-  }
-  void insert(Shard& s, Entry entry) {
-    s.bytes += entry.bytes;
-    s.recent.push_front(std::move(entry));
-    s.places[s.recent.front().object.get()] = s.recent.begin();
-    while (s.bytes > shard_bytes_max && s.recent.size() > 1) remove(s, std::prev(s.recent.end()));
-  }
-  void remove(Shard& s, std::list<Entry>::iterator entry) {
-    s.bytes -= entry->bytes;
-    s.places.erase(entry->object.get());
-    s.recent.erase(entry);
   }
 };
 
@@ -86,33 +64,23 @@ BoxPtr Cache::get(const schema::Kind& kind, const store::ObjectPtr& object) {
   auto& shard = state_->of(object.get());
   {
     std::lock_guard lock(shard.mutex);
-    if (auto found = shard.places.find(object.get());
-        found != shard.places.end() && found->second->kind.get() == &kind) {
-      shard.recent.splice(shard.recent.begin(), shard.recent, found->second);
-      found->second->used = true;
-      return found->second->box;
-    }
+    if (auto found = shard.table.find(object.get(), kind)) return found;
   }
   auto decoded = decode(kind, *object, keys());
   if (!decoded.ok()) return nullptr;
   auto box = std::make_shared<const schema::Box>(std::move(*decoded));
   std::lock_guard lock(shard.mutex);
-  if (auto found = shard.places.find(object.get()); found != shard.places.end()) {
-    if (found->second->kind.get() == &kind) return found->second->box;
-    state_->remove(shard, found->second);
-  }
-  const size_t bytes = store::body_size(*object) * decoded_factor + entry_overhead_bytes;
-  state_->insert(shard, {object, &kind, box, bytes});
+  if (auto found = shard.table.find(object.get(), kind)) return found;
+  const size_t bytes =
+      store::body_size(*object) * (is_outline(kind) ? 1 : decoded_factor) + entry_overhead_bytes;
+  shard.table.put({object, &kind, box, static_cast<uint32_t>(bytes)}, state_->shard_bytes_max);
   return box;
 }
 
 void Cache::drop_unused() {
   for (auto& shard : state_->shard) {
     std::lock_guard lock(shard.mutex);
-    for (auto at = shard.recent.begin(); at != shard.recent.end();) {
-      const auto entry = at++;
-      if (!std::exchange(entry->used, false)) state_->remove(shard, entry);
-    }
+    shard.table.drop_unused();
   }
 }
 

@@ -109,14 +109,17 @@ Encoded encode(const schema::Kind& kind, const schema::Box& value, const Keyring
     behaviour_of(kind).conversion->to_stored(value, stored);
     return encode(*kind.stored, stored, keys);
   }
-  schema::Box copy = value.clone();
-  auto& metadata = metadata_of(kind, copy);
-  metadata.resourceVersion.clear();
+  const auto& metadata = metadata_of(kind, value);
+  if (!metadata.resourceVersion.empty()) {
+    schema::Box copy = value.clone();
+    metadata_of(kind, copy).resourceVersion.clear();
+    return encode(kind, copy, keys);
+  }
   Encoded encoded;
   encoded.encoding = body_encoding;
-  encoded.flags = flags_of(metadata, copy);
-  encoded.indexes = index_keys(kind, metadata, copy);
-  encoded.body = schema::encode_packed_message(*kind.structure, copy.get());
+  encoded.flags = flags_of(metadata, value);
+  encoded.indexes = index_keys(kind, metadata, value);
+  encoded.body = schema::encode_packed_message(*kind.structure, value.get());
   if (keys != nullptr && value.is<core::Secret>()) {
     const std::string key = key_of(kind, metadata.namespace_, metadata.name);
     encoded.body = keys->seal(key, encoded.body.view());

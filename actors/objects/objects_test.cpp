@@ -1,11 +1,13 @@
 #include <gtest/gtest.h>
 
 #include "actors/objects/codec.hpp"
+#include "actors/objects/decoded_table.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/view.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/vocab/random.hpp"
 
 namespace shoal::objects {
 namespace {
@@ -105,6 +107,22 @@ TEST(Cache, a_damaged_body_returns_an_error) {
   object->held_body = Bytes::copy("garbage");
   Cache cache;
   EXPECT_FALSE(cache.get(pods(), object));
+}
+
+TEST(DecodedTable, stays_within_its_limit_and_finds_all_that_it_keeps) {
+  std::vector<std::pair<store::ObjectPtr, std::weak_ptr<const schema::Box>>> all(300);
+  for (auto& each : all) each.first = std::make_shared<store::Object>();
+  DecodedTable table;
+  Random random(1);
+  for (int i = 1; i <= 20'000; ++i) {
+    auto& [object, known] = all[random.below(all.size())];
+    ASSERT_EQ(table.find(object.get(), pods()), known.lock());
+    const auto box = std::make_shared<const schema::Box>();
+    known = box;
+    table.put({object, &pods(), box, 10}, 640);
+    if (i % 1000 == 1 || i % 1000 == 9) table.drop_unused();
+  }
+  EXPECT_EQ(std::ranges::count_if(all, [](auto& each) { return !each.second.expired(); }), 64);
 }
 
 }  // namespace

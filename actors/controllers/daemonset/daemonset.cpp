@@ -6,9 +6,11 @@
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/new_pod.hpp"
 #include "actors/controllers/ownership.hpp"
+#include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_keepers.hpp"
 #include "actors/controllers/slow_start.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -127,10 +129,13 @@ DaemonSetController::Observed DaemonSetController::observe(const objects::View& 
   if (!observed.set) return observed;
   const auto& set = *observed.set;
   observed.history = history_of(view, versioned(set));
-  for (auto& pod : view.owned_by<core::Pod>(set.metadata.uid))
+  const auto is_settled = [selector = selector_of(set)](const core::Pod& pod) {
+    return selector.matches(pod.metadata.labels) && !pod.spec.nodeName.empty() && !is_finished(pod);
+  };
+  for (auto& pod : objects::owned_pod_outlines(view, set.metadata.uid, is_settled))
     if (controlled_by(pod->metadata, set.metadata.uid)) observed.owned.push_back(std::move(pod));
   observed.unowned = view.by_index<core::Pod>("unowned", object.namespace_);
-  observed.nodes = view.list<core::Node>("");
+  observed.nodes = objects::node_outlines(view);
   return observed;
 }
 

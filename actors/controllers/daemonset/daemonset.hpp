@@ -19,9 +19,9 @@ struct DaemonSetController {
   struct Observed {
     objects::Typed<apps::DaemonSet> set;
     History history;
-    Pods owned;    // pods controlled by the DaemonSet
+    Pods owned;    // its pods; most of them are outlines (objects/outline.hpp)
     Pods unowned;  // pods in its namespace without a controller
-    std::vector<objects::Typed<core::Node>> nodes;
+    std::vector<objects::Typed<core::Node>> nodes;  // outlines
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -2,6 +2,7 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -32,13 +33,11 @@ OrphanPodController::Observed OrphanPodController::observe(const objects::View& 
     if (pod && is_orphan(*pod, view)) observed.orphans.push_back(pod);
     return observed;
   }
-  view.each(objects::View::kind_of<core::Pod>(), object.name, [&](const objects::BoxPtr& box) {
-    const auto& pod = box->as<core::Pod>();
-    if (!is_orphan(pod, view)) return true;
-    observed.more = observed.orphans.size() == orphan_pods_at_once_max;
-    if (!observed.more) observed.orphans.push_back({{box, &pod}, {}});
-    return !observed.more;
-  });
+  observed.orphans = objects::pods_by_outline(
+      view, object.name, [&](const core::Pod& pod) { return is_orphan(pod, view); },
+      orphan_pods_at_once_max + 1);
+  observed.more = observed.orphans.size() > orphan_pods_at_once_max;
+  if (observed.more) observed.orphans.pop_back();
   return observed;
 }
 

@@ -1,15 +1,21 @@
 #include "actors/controllers/persistent_volume/ephemeral_volume.hpp"
 
 #include "actors/controllers/ownership.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
 
+bool has_ephemeral_volume(const core::Pod& pod) {
+  for (const auto& volume : pod.spec.volumes)
+    if (volume.ephemeral) return true;
+  return false;
+}
+
 void wake_new_pod(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
   if (seen.before) return;  // the volumes of a pod never change
-  for (const auto& volume : seen.after->as<core::Pod>().spec.volumes)
-    if (volume.ephemeral)
-      return out.push_back({seen.kind, seen.metadata().namespace_, seen.metadata().name});
+  if (has_ephemeral_volume(seen.after->as<core::Pod>()))
+    out.push_back({seen.kind, seen.metadata().namespace_, seen.metadata().name});
 }
 
 // A deleted claim frees the name POD-VOLUME, in which any hyphen may be the separator.
@@ -41,7 +47,7 @@ EphemeralVolumeController::Observed EphemeralVolumeController::observe(const obj
                                                                        const ObjectName& object) {
   const auto pods = object.kind->namespaced
                         ? std::vector{view.get<core::Pod>(object.namespace_, object.name)}
-                        : view.list<core::Pod>(object.name);
+                        : objects::pods_by_outline(view, object.name, has_ephemeral_volume);
   Observed observed;
   for (const auto& pod : pods) {
     if (!pod || is_going(pod->metadata)) continue;

@@ -14,17 +14,16 @@ void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out)
   out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
 }
 
-bool is_lost(const objects::View& view, const core::Pod& pod) {
-  return !pod.spec.nodeName.empty() &&
-         !view.snapshot().get(
-             objects::key_of(objects::View::kind_of<core::Node>(), "", pod.spec.nodeName));
+bool is_absent(const objects::View& view, const NodeName& node) {
+  return !node.empty() &&
+         !view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", node));
 }
 
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
-  if (is_lost(view, pod)) push_namespace(pod.metadata.namespace_, out);
+  if (is_absent(view, pod.spec.nodeName)) push_namespace(pod.metadata.namespace_, out);
 }
 
 void wake_for_node(const ObjectChange& seen, const objects::View& view,
@@ -44,17 +43,22 @@ std::vector<Watch> PodGarbageController::watches() {
 PodGarbageController::Observed PodGarbageController::observe(const objects::View& view,
                                                              const ObjectName& object) {
   Observed observed;
-  view.each(objects::View::kind_of<core::Pod>(), object.name, [&](const objects::BoxPtr& box) {
-    const auto& pod = box->as<core::Pod>();
-    if (!is_lost(view, pod)) return true;
-    // Already deleted; only its finalizers keep it.
-    if (!pod.metadata.deletionTimestamp.is_zero() &&
-        pod.metadata.deletionGracePeriodSeconds.value_or(0) == 0)
-      return true;
-    observed.more = observed.lost.size() == garbage_pods_at_once_max;
-    if (!observed.more) observed.lost.push_back({{box, &pod}, {}});
-    return !observed.more;
-  });
+  const auto& kind = objects::View::kind_of<core::Pod>();
+  view.snapshot().scan(
+      objects::prefix_of(kind, object.name), {}, [&](const store::ObjectPtr& stored) {
+        const auto node = std::ranges::find(stored->indexes, "node", &store::IndexKey::index);
+        if (node == stored->indexes.end() || !is_absent(view, node->value)) return true;
+        const auto box = view.get(kind, object.name, objects::split_key(stored->key).name);
+        if (!box) return true;
+        const auto& pod = box->as<core::Pod>();
+        // Already deleted; only its finalizers keep it.
+        if (!pod.metadata.deletionTimestamp.is_zero() &&
+            pod.metadata.deletionGracePeriodSeconds.value_or(0) == 0)
+          return true;
+        observed.more = observed.lost.size() == garbage_pods_at_once_max;
+        if (!observed.more) observed.lost.push_back({{box, &pod}, {}});
+        return !observed.more;
+      });
   return observed;
 }
 

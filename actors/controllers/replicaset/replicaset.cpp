@@ -11,6 +11,8 @@
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
 #include "actors/controllers/slow_start.hpp"
+#include "actors/objects/outline.hpp"
+#include "actors/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -134,18 +136,21 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
   observed.set = std::move(set);
   if (!observed.set) return observed;
   const auto& metadata = observed.set->metadata;
-  for (auto& pod : view.owned_by<core::Pod>(metadata.uid)) {
+  const auto is_only_read = [selector = selector_of(*observed.set)](const core::Pod& pod) {
+    return selector.matches(pod.metadata.labels) && objects::move_of(pod) == objects::Move::none;
+  };
+  for (auto& pod : objects::owned_pod_outlines(view, metadata.uid, is_only_read)) {
     if (controlled_by(pod->metadata, metadata.uid)) observed.owned.push_back(std::move(pod));
   }
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
-  if (int64_t(observed.owned.size()) <= wanted(*observed.set)) return observed;
+  if (std::ssize(active(observed.owned)) <= wanted(*observed.set)) return observed;
   std::vector<Uid> siblings{metadata.uid};
   if (const auto* owner = controller_of(metadata)) {
     for (const auto& set : view.owned_by<apps::ReplicaSet>(owner->uid))
       if (set->metadata.uid != metadata.uid) siblings.push_back(set->metadata.uid);
   }
   for (const auto& uid : siblings) {
-    for (const auto& pod : view.owned_by<core::Pod>(uid))
+    for (const auto& pod : objects::owned_pod_outlines(view, uid, [](auto&) { return true; }))
       if (is_active(*pod)) ++observed.related_on_node[pod->spec.nodeName];
   }
   return observed;

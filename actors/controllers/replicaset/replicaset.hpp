@@ -21,7 +21,7 @@ struct ReplicaSetController {
 
   struct Observed {
     objects::Typed<apps::ReplicaSet> set;
-    Pods owned;    // pods controlled by the ReplicaSet
+    Pods owned;    // its pods; those that need no update are outlines (objects/outline.hpp)
     Pods unowned;  // pods in its namespace without a controller
     // For each node, the number of active pods of all ReplicaSets with the same owner. Pods on
     // nodes with many are deleted first.

@@ -1,0 +1,40 @@
+#pragma once
+// An outline is a Pod or a Node of which only a few fields are decoded; all others are unset. It
+// costs a fraction of the time and memory of the whole object. Controllers use outlines where one
+// reconcile reads hundreds of objects. An outline must never be written back. Pure.
+//
+//   Pod   metadata: name, namespace, uid, resourceVersion, labels, annotations, ownerReferences,
+//                   finalizers, creationTimestamp, deletionTimestamp
+//         spec:     nodeName, and the field `ephemeral` of volumes
+//         status:   phase, conditions (type, status, reason, lastTransitionTime),
+//                   containerStatuses (containerID, restartCount)
+//   Node  metadata: name, resourceVersion, labels
+//         spec:     taints
+
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+
+namespace shoal::core {
+struct Node;
+struct Pod;
+}  // namespace shoal::core
+
+namespace shoal::objects {
+
+using OutlineTest = std::function<bool(const core::Pod& outline)>;
+
+// Like View::owned_by(), but returns only the outline of pods for which it `suffices`.
+std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
+                                                 const OutlineTest& suffices);
+// Returns the first `max` whole pods of a namespace whose outlines pass the test.
+std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view namespace_,
+                                              const OutlineTest& wanted, size_t max = SIZE_MAX);
+std::vector<Typed<core::Node>> node_outlines(const View& view);
+
+// For the cache, which holds outlines as objects of kinds of their own.
+bool is_outline(const schema::Kind& kind);
+
+}  // namespace shoal::objects
