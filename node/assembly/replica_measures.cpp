@@ -102,12 +102,20 @@ void measure_replica(metrics::Registry& registry, State& state) {
 }
 
 void measure_actors(metrics::Registry& registry, std::function<std::vector<ActorView>()> tree) {
+  // One walk of the tree serves all gauges of a page. The registry renders one page at a time.
+  struct Walk {
+    uint64_t number = 0;
+    Branches branches;
+  };
+  const auto walk = std::make_shared<Walk>();
   auto by_branch = [&](std::string_view name, std::string_view help, auto value) {
-    registry.gauges_read(name, help, {"branch"},
-                         [tree, value](const metrics::Registry::Emit& emit) {
-                           for (const auto& [name, branch] : branches_of(tree()))
-                             emit({name}, value(branch));
-                         });
+    auto read = [tree, value, walk,
+                 shown = uint64_t{0}](const metrics::Registry::Emit& emit) mutable {
+      if (shown == walk->number) *walk = {shown + 1, branches_of(tree())};
+      shown = walk->number;
+      for (const auto& [name, branch] : walk->branches) emit({name}, value(branch));
+    };
+    registry.gauges_read(name, help, {"branch"}, std::move(read));
   };
   by_branch("shoal_actors", "Actors below a branch of the node's tree",
             [](const Branch& branch) { return static_cast<double>(branch.actors); });
