@@ -72,8 +72,7 @@ PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all)
             "Pod was active on the node longer than the specified deadline"};
   // A stopped pod that only finalizers keep must end, or it would occupy its room on the node.
   const auto& metadata = input.pod->metadata;
-  if (stored.phase == "Running" && metadata.deletionGracePeriodSeconds == 0 &&
-      !metadata.finalizers.empty() && !input.shown)
+  if (metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty() && !input.shown)
     return {"Failed", "", ""};
   // Containers of a pod that is being deleted are never restarted.
   if (!input.pod->metadata.deletionTimestamp.is_zero() && !input.shown)
