@@ -118,8 +118,8 @@ void ControllerActor::looked(const ObjectName& name, Result<LookPtr> result) {
   propose_waiting();
 }
 
-// Takes a few units of each object in turn, so that a large plan does not delay small ones. Pods that
-// are created together also start together, which saves reconciles of their owner.
+// Takes a few units of each object in turn, so that a large plan does not delay small ones. Pods
+// that are created together also start together, which saves reconciles of their owner.
 void ControllerActor::propose_waiting() {
   while (!proposing_.empty() && in_flight_ < world_.setup->bounds.units_in_flight_max) {
     ObjectName name = std::move(proposing_.front());

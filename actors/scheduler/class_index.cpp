@@ -14,7 +14,8 @@ std::string label_key(char relation, const std::string& label, const std::string
   return relation + label + '=' + value;
 }
 
-// A term is listed under the values of one label that it requires, or else under the relation alone.
+// A term is listed under the values of one label that it requires, or else under the relation
+// alone.
 void add_term_keys(char relation, const AffinityTerm& term, std::vector<std::string>& keys) {
   const auto& all = term.pods.requirements();
   const auto required = std::ranges::find(all, Requirement::Operator::in, &Requirement::op);

@@ -14,8 +14,8 @@ constexpr Duration window_lag = std::chrono::milliseconds(1);
 // Wait if there is no leader or if a queue is full.
 constexpr Duration after_trouble = std::chrono::milliseconds(50);
 
-// Several controllers together create more pods during one commit than a normal round binds. After a
-// round in which everything succeeded, the next one may therefore be larger. Its nodes share
+// Several controllers together create more pods during one commit than a normal round binds. After
+// a round in which everything succeeded, the next one may therefore be larger. Its nodes share
 // transactions, because a process can have only a limited number of them in flight. A refusal then
 // delays the pods of other nodes too, but only until the next round, which is a normal one.
 constexpr size_t large_round_factor = 4, large_round_nodes_per_transaction = 16;

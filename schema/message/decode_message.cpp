@@ -233,9 +233,9 @@ Status guarded(F&& f) {
   }
 }
 
-// Returns the unpacked size in bytes, or 0 if the input is incomplete or does not fit. Each word has
-// a tag that says which of its bytes follow. The tags 0 and 255 also have a count of further words,
-// which are zero or follow as they are.
+// Returns the unpacked size in bytes, or 0 if the input is incomplete or does not fit. Each word
+// has a tag that says which of its bytes follow. The tags 0 and 255 also have a count of further
+// words, which are zero or follow as they are.
 size_t unpack(std::string_view packed, std::span<std::byte> out) {
   size_t at = 0, size = 0;
   const auto next = [&] { return static_cast<unsigned char>(packed[at++]); };

@@ -17,8 +17,8 @@ bool is_whitespace(char c) {
 // A character that stands for itself in a string.
 constexpr auto is_plain = [](unsigned char c) { return c >= 0x20 && c != '"' && c != '\\'; };
 
-// Checks the text in one pass, and copies the parts between white space. Open brackets are kept in a
-// string instead of using recursion.
+// Checks the text in one pass, and copies the parts between white space. Open brackets are kept in
+// a string instead of using recursion.
 class Compactor {
  public:
   explicit Compactor(std::string_view in) : in_(in) { out_.reserve(in.size()); }
