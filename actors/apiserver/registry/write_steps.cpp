@@ -95,6 +95,11 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
   std::ranges::move(
       schema::validate(*kind.structure, object.get(), old ? old->get() : nullptr, rules()),
       std::back_inserter(causes));
+  if (old && !causes.empty() && !main_part_differs(kind, object, *old)) {
+    // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
+    for (const Cause& known : schema::validate(*kind.structure, old->get(), nullptr, rules()))
+      if (known.field.starts_with("spec.")) std::erase(causes, known);
+  }
   if (behaviour.validate) behaviour.validate(kind, object, old, causes);
   validate_policy(object, causes);
   const auto validate_update = part ? part->validate : behaviour.validate_update;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/kinds/core.hpp"
@@ -176,6 +177,18 @@ TEST(Writes, drop_fields_that_the_feature_level_does_not_include) {
             std::vector<std::string>{
                 "immutable: dropped, because not all nodes of the cluster support it yet"});
   EXPECT_FALSE(static_cast<const core::ConfigMap*>(planned->object.get())->immutable);
+}
+
+TEST(Writes, tolerate_an_invalid_stored_spec_until_it_changes) {
+  const auto& kind = objects::View::kind_of<networking::IngressClass>();
+  networking::IngressClass object;  // lacks spec.controller
+  object.metadata.name = "old";
+  const auto stored = schema::Box::of(object);
+  EXPECT_FALSE(validate(kind, stored, nullptr, nullptr).ok());
+  object.metadata.labels["a"] = "b";
+  EXPECT_TRUE(validate(kind, schema::Box::of(object), &stored, nullptr).ok());
+  object.spec.controller = "no path";
+  EXPECT_FALSE(validate(kind, schema::Box::of(object), &stored, nullptr).ok());
 }
 
 TEST(Writes, choose_the_default_class) {
