@@ -71,6 +71,9 @@ spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, resta
   ASSERT_EQ(stops.size(), 1u);
   EXPECT_EQ(stops[0].name, "last");
   EXPECT_EQ(stops[0].grace, 10s);
+  EXPECT_EQ(decide({.pod = &pod, .shown = &shown, .memory = &memory, .mono = MonoTime() + 30s})
+                .stop.size(),
+            2u);
 }
 
 TEST(Resize, is_observed_only_after_the_node_has_checked_its_room) {

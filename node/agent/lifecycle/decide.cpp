@@ -57,12 +57,16 @@ class Decision {
     out_.stop.push_back({c.spec->name, c.current->attempt, grace, std::move(why)});
   }
 
-  // A sidecar may depend on those before it. It gets what is left of the pod's grace period.
-  void stop_last_sidecar() {
-    const auto& c = *std::find_if(all_.rbegin(), all_.rend(), std::mem_fn(&ContainerFacts::runs));
-    if (c.memory->stop_sent.value_or(Duration::max()) <= pod_grace()) return;
-    const Duration passed = in_.mono - in_.memory->stopping_since.value_or(in_.mono);
-    stop(c, std::max(pod_grace() - passed, std::min(pod_grace(), sidecar_grace_min)));
+  // A sidecar may depend on those before it, so they stop one by one, the last one first. When the
+  // pod's grace period is nearly over, the rest stop together.
+  void stop_sidecars() {
+    const Duration left = pod_grace() - (in_.mono - in_.memory->stopping_since.value_or(in_.mono));
+    for (auto c = all_.rbegin(); c != all_.rend(); ++c) {
+      if (!c->runs()) continue;
+      if (c->memory->stop_sent.value_or(Duration::max()) > pod_grace())
+        stop(*c, std::max(left, std::min(pod_grace(), sidecar_grace_min)));
+      if (left > sidecar_grace_min) return;
+    }
   }
 
   // Stops the containers, then the sidecars, then the sandbox, and finally deletes the object.
@@ -77,7 +81,7 @@ class Decision {
       // A program that drains may still serve; its endpoint says so only while it does.
       if (c.started()) probe(c, ProbeKind::readiness);
     }
-    if (any && !mains) stop_last_sidecar();
+    if (any && !mains) stop_sidecars();
     if (any || busy()) return;
     // A full disk can prevent the report until the evicted pod has released its files.
     const bool urgent = in_.memory->eviction && in_.memory->report_failed;
