@@ -24,8 +24,8 @@ objects::Operation deletion_of(const certificates::PodCertificateRequest& reques
 void PodActor::renew_certificates(const core::Pod& pod, const objects::View& view) {
   using Step = PodCertificate::Step;
   const WallTime now = context().wall();
+  if (certificate_step_running_ || !setup().generating_keys) return;
   for (const auto& [name, source] : certificate_sources(pod)) {
-    if (certificate_step_running_) return;
     PodCertificate& certificate = certificates_[name];
     const auto request = view.get<certificates::PodCertificateRequest>(name_->namespace_, name);
     switch (certificate.advance(request.value.get(), now)) {
@@ -50,7 +50,8 @@ Result<Credentials> PodActor::credentials(const core::Pod& pod,
                                           const core::PodCertificateProjection& wanted) {
   for (const auto& [name, source] : certificate_sources(pod))
     if (source == &wanted) return certificates_[name].credentials();
-  return Status(Code::internal, "the volume source belongs to another pod");
+  return Status(Code::invalid,
+                "a pod can have at most " + std::to_string(pod_certificates_max) + " certificates");
 }
 
 void PodActor::generate_key(const std::string& name, const std::string& type) {
@@ -59,7 +60,7 @@ void PodActor::generate_key(const std::string& name, const std::string& type) {
     if (key.ok()) certificates_[name].set_key(*key);
     end_certificate_step(key.status());
   };
-  setup().files->post(
+  setup().generating_keys->post(
       [type, done = here<Result<PodKey>>(generated, "key")] { done(generate_pod_key(type)); });
 }
 

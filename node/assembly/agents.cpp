@@ -164,6 +164,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
       setup->open_port =
           agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
     setup->files = replica::make_thread_executor("shoal-files");
+    setup->generating_keys = replica::make_thread_executor("shoal-pod-keys");
     // Relative to the root of each cgroup hierarchy. Without root, cgroups cannot be created, so
     // pods have no limits.
     if (geteuid() == 0) setup->cgroup_parent = "/" + options.cgroup_root + "/pods";

@@ -56,7 +56,7 @@ std::vector<std::pair<std::string, const core::PodCertificateProjection*>> certi
   for (const auto& volume : pod.spec.volumes) {
     if (!volume.projected) continue;
     for (const auto& source : volume.projected->sources)
-      if (source.podCertificate)
+      if (source.podCertificate && found.size() < pod_certificates_max)
         found.emplace_back(fmt::format("pod-{}-{}", pod.metadata.uid, found.size()),
                            &*source.podCertificate);
   }

@@ -14,6 +14,7 @@ struct PodCertificateRequest;
 
 namespace shoal::agent {
 
+inline constexpr size_t pod_certificates_max = 16;
 inline constexpr Duration signer_check_gap = 1s;
 inline constexpr Duration refused_certificate_retry = std::chrono::minutes(5);
 // Protects the store from a signer whose certificates are due for renewal at once.
@@ -44,7 +45,8 @@ class PodCertificate {
   std::string refusal_;
 };
 
-// The podCertificate sources of a pod, with the names of their requests. They point into `pod`.
+// The first pod_certificates_max sources of a pod, with the names of their requests. They point
+// into `pod`.
 std::vector<std::pair<std::string, const core::PodCertificateProjection*>> certificate_sources(
     const core::Pod& pod);
 

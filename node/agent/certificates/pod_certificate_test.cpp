@@ -53,6 +53,16 @@ TEST(PodCertificate, is_renewed_with_a_new_key_and_survives_a_denied_renewal) {
   EXPECT_EQ(certificate.delay(due), certificate_renewal_gap);
 }
 
+TEST(PodCertificate, the_number_of_requests_of_a_pod_is_limited) {
+  core::VolumeProjection source;
+  source.podCertificate = core::PodCertificateProjection();
+  core::ProjectedVolumeSource volume;
+  volume.sources.assign(pod_certificates_max + 1, source);
+  core::Pod pod;
+  pod.spec.volumes.emplace_back().projected = volume;
+  EXPECT_EQ(certificate_sources(pod).size(), pod_certificates_max);
+}
+
 TEST(PodCertificate, refuses_a_certificate_for_another_key) {
   PodCertificate certificate;
   certificate.set_key(*generate_pod_key("ECDSAP384"));
