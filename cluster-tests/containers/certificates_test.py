@@ -24,12 +24,14 @@ class Certificates(ContainerTest):
         return (self.cluster.folder / "signer.crt").read_text()
 
     def project(self, name, **source):
-        self.cluster.create(pod(name, app={"volumeMounts": [{"name": "v", "mountPath": "/v"}]},
-                                volumes=[{"name": "v", "projected": {"sources": [source]}}]))
+        labels = {"items": [{"path": "labels", "fieldRef": {"fieldPath": "metadata.labels"}}]}
+        volumes = [{"name": "v", "projected": {"sources": [source]}}, {"name": "other", "downwardAPI": labels}]
+        mounts = [{"name": volume["name"], "mountPath": "/" + volume["name"]} for volume in volumes]
+        self.cluster.create(pod(name, app={"volumeMounts": mounts}, volumes=volumes))
 
-    def file(self, name):
+    def file(self, name, path="/v/file"):
         self.cluster.wait_ready(name)
-        return self.cluster.kubectl("exec", name, "--", "cat", "/v/file")
+        return self.cluster.kubectl("exec", name, "--", "cat", path)
 
     def grant(self, user, verbs, resources):
         self.cluster.kubectl("create", "clusterrole", user, "--verb", verbs, "--resource", resources)
@@ -84,6 +86,8 @@ class Certificates(ContainerTest):
         # The key is only in the memory of the pod's actor, so its successor replaces the request.
         self.cluster.shoal("kill", "n1/pods/default/signed")
         until("a new request", lambda: api.get(f"{REQUESTS}/{name}")["spec"] != spec)
+        self.cluster.patch("signed", {"metadata": {"labels": {"while": "unsigned"}}})
+        until("the other volume updated", lambda: "unsigned" in self.file("signed", "/other/labels"))
         self.assertEqual(bundle, self.file("signed"))
         self.cluster.delete_pods()
         until("the request deleted", lambda: not api.get(REQUESTS)["items"])

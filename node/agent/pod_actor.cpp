@@ -14,6 +14,7 @@ namespace shoal::agent {
 namespace {
 
 constexpr Duration report_timeout = 10s;
+constexpr Duration outdated_volume_retry = 30s;
 constexpr int64_t default_token_seconds = 3600;
 
 // Whether the status contains a problem that users should see without delay.
@@ -199,15 +200,18 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
   if (volumes_ == Volumes::writing || ended || memory_.eviction) return;
   renew_certificates(pod, view);
-  if (const auto left = tokens_.until_renewal(context().wall())) {
+  auto left = tokens_.until_renewal(context().wall());
+  if (volumes_retry_) left = *volumes_retry_ - context().now();
+  if (left) {
     if (*left > Duration::zero()) look_in(*left);
-    if (*left == Duration::zero()) volumes_stale_ = true;
+    if (*left <= Duration::zero()) volumes_stale_ = true;
   }
   if (volumes_ == Volumes::ready && !volumes_stale_) return;
   Sources given = sources(view);
   given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
     return token(pod, view, wanted);
   };
+  given.volumes_exist = shown_ && shown_->ready;
   given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
@@ -219,7 +223,13 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   volumes_ = Volumes::writing;
   volumes_stale_ = false;
   volume_plans_ = *plans;
-  for (auto& plan : volume_plans_) plan.files.clear();
+  volumes_retry_.reset();
+  for (auto& plan : volume_plans_) {
+    plan.files.clear();
+    if (plan.outdated.empty()) continue;
+    record_problem("FailedMount", plan.outdated);
+    volumes_retry_ = context().now() + outdated_volume_retry;
+  }
   auto done = here<Status>(
       [this](Status status) {
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;

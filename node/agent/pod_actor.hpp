@@ -147,6 +147,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::vector<std::pair<std::string, std::string>> config_errors_;
   enum class Volumes : uint8_t { missing, writing, ready } volumes_ = Volumes::missing;
   bool volumes_stale_ = false;
+  std::optional<MonoTime> volumes_retry_;             // set while a volume cannot be updated
   std::optional<runtime::Resources> sandbox_limits_;  // as last sent to the runtime
   bool released_ = false;                             // the storage of the ended pod
   bool measuring_ = false;

@@ -39,6 +39,8 @@ struct Sources {
   std::function<std::shared_ptr<const core::Secret>(const std::string& name)> secret;
   ServiceList services;      // null: none
   bool runs_images = false;  // whether the runtime does
+  // The volumes exist already, so one whose source is missing does not hold up the others.
+  bool volumes_exist = false;
   std::string node_ip;
   std::string pod_ip;
   api::Quantity node_cpu, node_memory, node_storage;  // allocatable

@@ -210,9 +210,12 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
   for (const auto& volume : pod.spec.volumes) {
     VolumePlan plan;
     plan.name = volume.name;
-    if (Status status = plan_volume(pod, volume, sources, plan); !status.ok())
-      return Status(status.code(), fmt::format("MountVolume.SetUp failed for volume \"{}\" : {}",
-                                               volume.name, status.message()));
+    if (Status status = plan_volume(pod, volume, sources, plan); !status.ok()) {
+      plan.outdated = fmt::format("MountVolume.SetUp failed for volume \"{}\" : {}", volume.name,
+                                  status.message());
+      if (!sources.volumes_exist || plan.kind != VolumePlan::Kind::files)
+        return Status(status.code(), plan.outdated);
+    }
     const auto& context = pod.spec.securityContext;
     if (context && context->fsGroup && plan.kind != VolumePlan::Kind::host_path)
       set_group(plan, static_cast<uint32_t>(*context->fsGroup));

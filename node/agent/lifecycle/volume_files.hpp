@@ -32,6 +32,7 @@ struct VolumePlan {
   bool in_memory = false;         // an emptyDir with the medium Memory
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
   bool read_only = false;
+  std::string outdated = {};  // why the files cannot be updated and stay as they are
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume

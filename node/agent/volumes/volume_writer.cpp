@@ -192,7 +192,7 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
         status = prepare_persistent_folder(plan);
         break;
       case VolumePlan::Kind::files:
-        status = write_files(plan, volume_path(plan, pod_dir));
+        if (plan.outdated.empty()) status = write_files(plan, volume_path(plan, pod_dir));
         break;
     }
     if (!status.ok()) return {status.code(), "volume \"" + plan.name + "\": " + status.message()};
