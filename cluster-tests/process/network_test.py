@@ -384,6 +384,14 @@ class Overlay(WithPods):
         header = bytes.fromhex("45000022 00000000 4011")
         checksum = (-int.from_bytes(header + a + b, "big") % 0xffff).to_bytes(2, "big")
         packet = frame + header + checksum + a + b + bytes.fromhex("0001 2328 000e 0000")
+        ports = self.cluster.create(f"{CORE}/services", "detour", {"type": "NodePort", "ports": PORTS})["spec"]["ports"]
+        self.cluster.api.call("POST", SLICES, {
+            "metadata": {"name": "detour", "labels": {"kubernetes.io/service-name": "detour"}}, "addressType": "IPv4",
+            "ports": [{"name": "tcp", "port": 8080}, {"name": "udp", "port": 4789, "protocol": "UDP"}],
+            "endpoints": [{"addresses": [self.ips["n2"]]}]})
+        self.expect("a", "n2", ports[0]["nodePort"], ("n2", "n1"))
+        with self.open("a", socket.SOCK_DGRAM) as link:
+            link.sendto(packet + b"detour", (self.ips["n2"], ports[1]["nodePort"]))
         for place in ("switch", "a", "c", "n1"):
             with self.open(place, socket.SOCK_DGRAM) as link:
                 link.sendto(packet + place.ljust(6).encode(), (self.ips["n2"], 4789))

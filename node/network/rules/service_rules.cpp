@@ -55,7 +55,9 @@ Items vxlan_items(const LocalNode& node) {
       "vxlan-input", "type filter hook input priority 0",
       {tunnel + "ip saddr != @nodes drop", tunnel + "ip daddr != " + print_ipv4(node.ip) + " drop",
        tunnel + R"(iifname "vh*" drop)", tunnel + R"(iifname "veth*" drop)",
-       tunnel + fmt::format(R"(iifname "{}" drop)", vxlan_device)});
+       tunnel + fmt::format(R"(iifname "{}" drop)", vxlan_device),
+       // A pod can reach the port through a Service, masqueraded as its node.
+       tunnel + "ct status dnat drop"});
   // Pods do not know that the tunnel has a smaller MTU than their own interface.
   items.hook("vxlan-forward", "type filter hook forward priority 0",
              {tunnel + "ip daddr @nodes drop", "tcp flags syn tcp option maxseg size set rt mtu"});
