@@ -57,6 +57,23 @@ class Kills(ContainerTest):
         (self.shared / "go").touch()
         until("ten lines", (self.shared / "10").exists)
 
+    def test_network_policies_do_not_need_containerd(self):
+        def requests_go_on():
+            count = len(list(self.shared.iterdir()))
+            until("ten requests", lambda: len(list(self.shared.iterdir())) > count + 10)
+
+        path = "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies"
+        self.cluster.api.call("POST", path, {"metadata": {"name": "own"}, "spec": {"ingress": [{"from": [{"podSelector": {}}]}]}})
+        self.addCleanup(self.cluster.api.call, "DELETE", f"{path}/own")
+        self.start("web", "exec httpd -f -p 80 -h /etc")
+        ip = self.cluster.wait_ready("web")["status"]["podIP"]
+        self.start("client", f"i=0; while sleep 0.1; do wget -qO- {ip}/hostname && touch /v/$((i += 1)); done")
+        requests_go_on()
+        with self.killed(*self.containerd()):
+            self.cluster.shoal("kill", "n1/machine/policies")
+            until("the failure", lambda: "sync_failed part=policies" in (self.data().parent / "shoald.log").read_text())
+            requests_go_on()
+
     def test_shoald(self):
         with self.undisturbed(), self.killed(*self.program("shoald", self.data())):
             self.meanwhile()

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <future>
+
 #include "actors/apiserver/server/catch_up.hpp"
 #include "node/assembly/node.hpp"
 #include "node/network/acme/issuer.hpp"
@@ -12,6 +14,9 @@
 
 namespace shoal::node {
 namespace {
+
+// Longer than the process runtime waits for a shim, so that one pod cannot fail the whole list.
+constexpr Duration list_timeout = 35s;
 
 Result<network::LocalNode> local_node(const Options& options, const std::string& pod_cidr) {
   if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
@@ -42,6 +47,26 @@ network::Address listen_address(const Endpoint& endpoint) {
   return {parse_ipv4(endpoint.host).value_or(0), endpoint.port};
 }
 
+// Passes a callback to `ask`, and blocks until `who` has called it.
+template <class T>
+Result<T> await_answer(const std::string& who, Duration timeout, const auto& ask) {
+  const auto promise = std::make_shared<std::promise<Result<T>>>();
+  auto answer = promise->get_future();
+  ask([promise](Result<T> result) { promise->set_value(std::move(result)); });
+  if (answer.wait_for(timeout) == std::future_status::ready) return answer.get();
+  return Status(Code::timeout, who + " does not answer");
+}
+
+Result<std::vector<network::Sandbox>> running_sandboxes(runtime::Runtime& runtime) {
+  SHOAL_ASSIGN(const auto all,
+               await_answer<std::vector<runtime::SandboxStatus>>(
+                   "the container runtime", list_timeout, [&](auto done) { runtime.list(done); }));
+  std::vector<network::Sandbox> running;
+  for (const auto& each : all)
+    if (each.ready) running.push_back({each.ip, each.uid, each.pod_namespace, each.name});
+  return running;
+}
+
 }  // namespace
 
 Status Node::make_syncs() {
@@ -51,7 +76,12 @@ Status Node::make_syncs() {
                            &clock_};
   if (options_.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
-    specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer});
+    const auto sandboxes = [this] {
+      const auto runtime = agents_->runtime_of(options_.name);
+      return runtime ? running_sandboxes(*runtime) : std::vector<network::Sandbox>();
+    };
+    specs = network::network_syncs(
+        {node, &state_->store().window(), options_.resolv_conf, writer, sandboxes});
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {

@@ -112,15 +112,21 @@ class PolicySync final : public node::Sync {
   static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/"};
 
   explicit PolicySync(const NetworkSetup& setup)
-      : node_(setup.node), writer_("network", setup.writer) {}
+      : node_(setup.node),
+        list_sandboxes_(setup.list_sandboxes),
+        writer_("network", setup.writer) {}
 
   Status run(const objects::View& view, bool verify) override {
     Revision last;
     for (const auto prefix : sources)
       last = std::max(last, view.snapshot().last_change(store::Resources::place_of(prefix)));
-    if (last_change_ != last) SHOAL_TRY(update(view));
+    if (last_change_ != last || (verify && interfaces_.blocks_any())) SHOAL_TRY(update(view));
+    // The rules of the previous process stay in place until the runtime has answered. Otherwise,
+    // all running pods would lose their traffic.
+    if (!last_change_) SHOAL_TRY(runtime_status_);
     last_change_ = last;
-    return apply_table(table_, verify);
+    SHOAL_TRY(apply_table(table_, verify));
+    return runtime_status_;
   }
 
  private:
@@ -131,7 +137,13 @@ class PolicySync final : public node::Sync {
       SHOAL_ASSIGN(routed, host_routes());
     }
     table_.put("policies", std::move(rules.items));
-    table_.put("interfaces", interfaces_.update(view, node_, routed));
+    runtime_status_ = {};
+    const auto sandboxes = [&] {
+      auto all = list_sandboxes_();
+      runtime_status_ = all.status();
+      return all.ok() ? std::move(*all) : std::vector<Sandbox>();
+    };
+    table_.put("interfaces", interfaces_.update(view, node_, routed, sandboxes));
     const auto reported = std::exchange(too_large_, {});
     for (const auto& [namespace_, name] : rules.too_large) {
       const auto policy = view.get<networking::NetworkPolicy>(namespace_, name);
@@ -147,6 +159,8 @@ class PolicySync final : public node::Sync {
   }
 
   const LocalNode node_;
+  const decltype(NetworkSetup::list_sandboxes) list_sandboxes_;
+  Status runtime_status_;
   node::Writer writer_;
   Table table_{"shoal-policies"};
   PodInterfaces interfaces_;

@@ -2,7 +2,7 @@
 // The parts of a node that manage its network; see docs/networking.md. Routes and nftables stay in
 // place when they stop, so that pods keep their network while shoald restarts.
 
-#include "node/network/rules/addresses.hpp"
+#include "node/network/rules/policy_rules.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
@@ -14,6 +14,7 @@ struct NetworkSetup {
   const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
   std::string resolv_conf;                     // a path
   node::WriterSetup writer;
+  std::function<Result<std::vector<Sandbox>>()> list_sandboxes;  // blocks for a limited time
 };
 
 // Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.

@@ -1,6 +1,7 @@
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "node/network/testing/check_story.hpp"
+#include "schema/kinds/pod.hpp"
 
 namespace shoal::network {
 namespace {
@@ -90,20 +91,38 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
   EXPECT_LT(script().size(), 5u << 20);
 }
 
-TEST_F(NetworkRules, tie_an_address_to_its_interface_until_the_sandbox_changes) {
+TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {
   stage_.run(
       "given\nkind: NetworkPolicy\nmetadata: {name: a}\n---\n"
       "kind: Pod\nmetadata: {name: a}\nspec: {nodeName: n1}\nstatus: {podIP: 10.244.1.2}");
+  auto& model = stage_.world().model();
+  const std::string ip = "10.244.1.2",
+                    uid = model.view().get<core::Pod>("default", "a")->metadata.uid;
   PodInterfaces interfaces;
-  const auto allows = [&](uint32_t index) {
-    return interfaces
-        .update(stage_.world().model().view(), node_, {{*parse_ipv4("10.244.1.2"), index}})
-        .all.contains({Item::Kind::element, "interfaces", "10.244.1.2 . " + std::to_string(index)});
+  const auto allows = [&](uint32_t index, const Sandbox& sandbox) {
+    std::map<uint32_t, uint32_t> routed;
+    if (index != 0) routed[*parse_ipv4(ip)] = index;
+    const auto items =
+        interfaces.update(model.view(), node_, routed, [&] { return std::vector{sandbox}; });
+    return !items.all.contains({Item::Kind::element, "pods", ip}) ||
+           items.all.contains(
+               {Item::Kind::element, "interfaces", ip + " . " + std::to_string(index)});
   };
-  EXPECT_TRUE(allows(7));
-  EXPECT_FALSE(allows(8));
-  stage_.run("status pod default/a\n{containerStatuses: [{name: c, restartCount: 1}]}");
-  EXPECT_TRUE(allows(8));
+  EXPECT_FALSE(allows(0, {})) << "after a reboot";
+  EXPECT_FALSE(allows(6, {ip, "other", "default", "a"}));
+  EXPECT_FALSE(allows(6, {"10.244.1.3", uid}));
+  EXPECT_TRUE(interfaces.blocks_any());
+  EXPECT_TRUE(allows(7, {ip, uid}));
+  EXPECT_TRUE(allows(7, {})) << "while the runtime is down";
+  EXPECT_FALSE(interfaces.blocks_any());
+  EXPECT_FALSE(allows(8, {ip, "other"}));
+  EXPECT_TRUE(allows(9, {ip, uid}));
+
+  stage_.run(
+      "given\nkind: Pod\nmetadata: {name: a, annotations: {kubernetes.io/config.mirror: x}}\n"
+      "spec: {nodeName: n1}\nstatus: {podIP: 10.244.1.2}");
+  EXPECT_FALSE(allows(10, {ip, "x", "other", "a"}));
+  EXPECT_TRUE(allows(10, {ip, "x", "default", "a"}));
 }
 
 }  // namespace

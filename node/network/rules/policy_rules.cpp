@@ -246,12 +246,12 @@ class PolicyItems {
   std::set<std::pair<std::string, std::string>> too_large_;
 };
 
-// Changes whenever the pod may have got a new sandbox, because that has new containers.
-std::string sandbox_of(const core::Pod& pod) {
-  std::string id = pod.metadata.uid + " " + pod.status.podIP;
-  for (const auto* all : {&pod.status.initContainerStatuses, &pod.status.containerStatuses})
-    for (const auto& each : *all) id += " " + each.containerID + std::to_string(each.restartCount);
-  return id;
+bool belongs_to(const Sandbox& sandbox, const core::Pod& pod) {
+  if (sandbox.ip != pod.status.podIP) return false;
+  // A static pod and its mirror pod have different uids.
+  if (pod.metadata.annotations.contains("kubernetes.io/config.mirror"))
+    return sandbox.namespace_ == pod.metadata.namespace_ && sandbox.name == pod.metadata.name;
+  return sandbox.uid == pod.metadata.uid;
 }
 
 }  // namespace
@@ -262,8 +262,16 @@ PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
 }
 
 Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
-                            const std::map<uint32_t, uint32_t>& routed) {
-  auto before = std::exchange(by_sandbox_, {});
+                            const std::map<uint32_t, uint32_t>& routed,
+                            const std::function<std::vector<Sandbox>()>& list_sandboxes) {
+  const auto before = std::exchange(confirmed_, {});
+  blocks_any_ = false;
+  std::optional<std::vector<Sandbox>> sandboxes;
+  const auto owns = [&](const core::Pod& pod, uint32_t interface) {
+    if (before.contains({pod.metadata.uid, interface})) return true;
+    if (!sandboxes) sandboxes = list_sandboxes();
+    return std::ranges::any_of(*sandboxes, [&](const auto& each) { return belongs_to(each, pod); });
+  };
   Items items;
   if (view.snapshot().count(policies_prefix) == 0) return items;
   items.set("pods", "type ipv4_addr");
@@ -274,12 +282,14 @@ Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
              {from, "ip daddr @pods ip daddr . oif != @interfaces drop"});
   for (const auto& [ip, pod] : by_ip(view.by_index<core::Pod>("node", node.name))) {
     if (!contains(node.pod_range, ip)) continue;
-    const auto sandbox = sandbox_of(*pod);
-    auto& interface = by_sandbox_[sandbox] = before[sandbox];
-    if (interface == 0 && routed.contains(ip)) interface = routed.at(ip);
-    if (interface == 0) continue;
     items.element("pods", print_ipv4(ip));
-    items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(interface));
+    const auto route = routed.find(ip);
+    if (route == routed.end() || !owns(*pod, route->second)) {
+      blocks_any_ = true;
+      continue;
+    }
+    confirmed_.emplace(pod->metadata.uid, route->second);
+    items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(route->second));
   }
   return items;
 }

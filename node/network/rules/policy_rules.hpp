@@ -21,17 +21,28 @@ struct PolicyRules {
 // namespaces that their policies refer to.
 PolicyRules policy_rules(const objects::View& view, const LocalNode& node);
 
-// A new pod can get an address that is still in the status of its predecessor. PodInterfaces ties
-// the address of each pod to the interface at which it was first seen. The new pod has another
-// interface, so it has no traffic until the rules are its own.
+// A running sandbox, as the container runtime reports it.
+struct Sandbox {
+  std::string ip, uid, namespace_, name;
+};
+
+// A new pod can get an address that is still in the status of its predecessor. PodInterfaces allows
+// the address in a pod's status only at the interface of that pod's sandbox, so the new pod has no
+// traffic until the rules are its own.
 class PodInterfaces {
  public:
-  // `routed` has the index of the interface to which the node routes each address now.
+  // `routed` has the index of the interface to which the node routes each address. It must have
+  // been read after the view. `list_sandboxes` is called at most once, and only if the owner of an
+  // interface is not confirmed yet.
   Items update(const objects::View& view, const LocalNode& node,
-               const std::map<uint32_t, uint32_t>& routed);
+               const std::map<uint32_t, uint32_t>& routed,
+               const std::function<std::vector<Sandbox>()>& list_sandboxes);
+  // Whether the last update has blocked the address of a pod.
+  bool blocks_any() const { return blocks_any_; }
 
  private:
-  std::map<std::string, uint32_t> by_sandbox_;
+  std::set<std::pair<std::string, uint32_t>> confirmed_;  // uids of pods, with their interfaces
+  bool blocks_any_ = false;
 };
 
 }  // namespace shoal::network
