@@ -397,6 +397,37 @@ class Overlay(WithPods):
                 link.sendto(packet + place.ljust(6).encode(), (self.ips["n2"], 4789))
         self.assertEqual(server.recv(10).strip(), b"n1")
 
+    def check_announcements_without_a_leader(self, ip):
+        """n3 announces `ip` before and afterwards."""
+        def senders(seconds):
+            """The nodes that answer for the address or announce it."""
+            with inside(self.cluster.networks["switch"]):
+                link = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x806))
+            self.cluster.run("switch", "ip", "neighbour", "flush", "to", ip)
+            self.call("switch", ip)
+            time.sleep(seconds)
+            found = set()
+            with link, contextlib.suppress(BlockingIOError):
+                while packet := link.recv(100, socket.MSG_DONTWAIT):
+                    if packet[14:18] == socket.inet_aton(ip):
+                        found.add(by_mac[packet[8:14].hex(":")])
+            return found
+
+        by_mac = {self.cluster.run(node, "ip", "-brief", "link", "show", "eth0").split()[2]: node for node in self.cluster.nodes}
+        for node in ("n2", "n3"):
+            self.cluster.run(node, "/usr/sbin/nft", """table ip cut {
+                chain i { type filter hook input priority 0; iifname eth0 meta l4proto tcp drop; }
+                chain o { type filter hook output priority 0; oifname eth0 meta l4proto tcp drop; }; }""")
+        pid = self.cluster.nodes["n3"]["pid"]
+        os.kill(pid, signal.SIGKILL)
+        until("the process has ended", lambda: not os.path.exists(f"/proc/{pid}"))
+        until("n3 answers without a quorum", lambda: senders(0.1) == {"n3"})
+        self.cluster.run("n2", "/usr/sbin/nft", "delete table ip cut")
+        until("n3 yields to its successor", lambda: senders(0.1) in ({"n1"}, {"n2"}))
+        self.assertNotIn("n3", senders(6))
+        self.cluster.run("n3", "/usr/sbin/nft", "delete table ip cut")
+        until("n3 has the address again", lambda: senders(0.1) == {"n3"})
+
     def test_the_address_of_a_load_balancer_moves_between_nodes(self):
         pool = [self.ips["switch"] + str(n) for n in range(80, 100)]
         self.cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {
@@ -418,6 +449,7 @@ class Overlay(WithPods):
         thief = self.service("a-thief", {"name": "b"}, externalIPs=[ip], externalTrafficPolicy="Local")
         until("n3 has the rules", lambda: self.call("n3", thief["clusterIP"])[0] == "b")
         self.expect("switch", ip, 80, ("a", "n3-tunnel"))
+        self.check_announcements_without_a_leader(ip)
         began = time.monotonic()
         self.cluster.shoal("kill", "--node", "n3")
         self.cluster.run("n3", "ip", "link", "set", "eth0", "down")

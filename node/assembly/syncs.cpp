@@ -67,9 +67,17 @@ Result<std::vector<network::Sandbox>> running_sandboxes(runtime::Runtime& runtim
   return running;
 }
 
+std::optional<objects::View> current_view(const SyncSetup& setup) {
+  const auto ask = [&](auto done) { setup.catch_up(Reply<Done>(done)); };
+  if (!await_answer<Done>("the leader", 2s, ask).ok()) return std::nullopt;
+  return setup.view();
+}
+
 }  // namespace
 
 Status Node::make_syncs() {
+  const SyncSetup setup{[this] { return state_->view(); },
+                        api::catch_up(refs_.raft, state_->gate(), clock_), &metrics_};
   std::vector<SyncSpec> specs;
   const WriterSetup writer{options_.name,
                            [send = propose()](log::Transaction each) { send(std::move(each), {}); },
@@ -80,8 +88,8 @@ Status Node::make_syncs() {
       const auto runtime = agents_->runtime_of(options_.name);
       return runtime ? running_sandboxes(*runtime) : std::vector<network::Sandbox>();
     };
-    specs = network::network_syncs(
-        {node, &state_->store().window(), options_.resolv_conf, writer, sandboxes});
+    specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer,
+                                    sandboxes, [setup] { return current_view(setup); }});
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
@@ -99,8 +107,6 @@ Status Node::make_syncs() {
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)
     specs.push_back(volume_deletion({options_.volumes_path(), is_here, propose(), &clock_}));
-  const SyncSetup setup{[this] { return state_->view(); },
-                        api::catch_up(refs_.raft, state_->gate(), clock_), &metrics_};
   syncs_ = std::make_unique<Syncs>(setup, std::move(specs));
   return {};
 }

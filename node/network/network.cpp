@@ -179,18 +179,35 @@ class AnnouncementSync final : public node::Sync {
     }
     if (!responder_) {
       SHOAL_ASSIGN(responder_, ArpResponder::start(setup_.node.ip));
+      announced_.clear();
     }
-    index_.update(view, *setup_.window);
-    const Status status =
-        responder_->announce(announced_by(setup_.node.name, view, index_), verify);
-    if (!status.ok()) responder_.reset();  // the interface may have been replaced
-    return status;
+    const auto own = answer_for_own(view);
+    if (verify) announced_.clear();
+    if (own == announced_) return {};
+    // A node without a leader does not know whether another node has taken over.
+    const auto current = setup_.current_view();
+    if (!current) return {};
+    for (const auto ip : answer_for_own(*current)) {
+      const Status status = announced_.insert(ip).second ? responder_->announce(ip) : Status();
+      if (!status.ok()) responder_.reset();  // the interface may have been replaced
+      SHOAL_TRY(status);
+    }
+    return {};
   }
 
  private:
+  std::set<uint32_t> answer_for_own(const objects::View& view) {
+    index_.update(view, *setup_.window);
+    auto own = announced_by(setup_.node.name, view, index_);
+    std::erase_if(announced_, [&](uint32_t ip) { return !own.contains(ip); });
+    responder_->answer_for(own);
+    return own;
+  }
+
   const NetworkSetup setup_;
   ServiceIndex index_;
   std::unique_ptr<ArpResponder> responder_;
+  std::set<uint32_t> announced_;
 };
 
 class DnsSync final : public node::Sync {
@@ -234,11 +251,12 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
       {"policies",
        {std::begin(PolicySync::sources), std::end(PolicySync::sources)},
        [=] { return std::make_unique<PolicySync>(setup); }},
-      {"announcements",
-       {services_prefix, slices_prefix, cluster::members_prefix,
-        controllers::LoadBalancerAddresses::sources[0]},
-       [=] { return std::make_unique<AnnouncementSync>(setup); }},
-      // DNS ends with the process, so it cannot wait for a leader.
+      // ARP and DNS end with the process, so they cannot wait for a leader.
+      {.name = "announcements",
+       .sources = {services_prefix, slices_prefix, cluster::members_prefix,
+                   controllers::LoadBalancerAddresses::sources[0]},
+       .make = [=] { return std::make_unique<AnnouncementSync>(setup); },
+       .wait_for_leader = false},
       {.name = "dns",
        .sources = {services_prefix, slices_prefix},
        .make = [=] { return std::make_unique<DnsSync>(setup); },

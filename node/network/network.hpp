@@ -15,6 +15,8 @@ struct NetworkSetup {
   std::string resolv_conf;                     // a path
   node::WriterSetup writer;
   std::function<Result<std::vector<Sandbox>>()> list_sandboxes;  // blocks for a limited time
+  // Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
+  std::function<std::optional<objects::View>()> current_view;
 };
 
 // Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.

@@ -35,14 +35,17 @@ class PacketResponder final : public ArpResponder {
     return {};
   }
 
-  Status announce(std::set<uint32_t> addresses, bool repeat) override {
+  void answer_for(std::set<uint32_t> addresses) override {
     std::lock_guard lock(mutex_);
-    const auto before = std::exchange(addresses_, std::move(addresses));
-    for (const auto ip : addresses_)
-      if (repeat || !before.contains(ip))
-        SHOAL_TRY(outcome(send(ARPOP_REQUEST, ip, "\xff\xff\xff\xff\xff\xff", ip),
-                          "announce " + print_ipv4(ip)));
-    return {};
+    addresses_ = std::move(addresses);
+    std::erase_if(yielded_, [&](uint32_t ip) { return !addresses_.contains(ip); });
+  }
+
+  Status announce(uint32_t ip) override {
+    std::lock_guard lock(mutex_);
+    yielded_.erase(ip);
+    return outcome(send(ARPOP_REQUEST, ip, "\xff\xff\xff\xff\xff\xff", ip),
+                   "announce " + print_ipv4(ip));
   }
 
  private:
@@ -57,8 +60,11 @@ class PacketResponder final : public ArpResponder {
       return;
     const uint32_t wanted = read_ip(request.arp_tpa), sender = read_ip(request.arp_spa);
     std::lock_guard lock(mutex_);
-    if (wanted != sender && addresses_.contains(wanted))
+    if (!addresses_.contains(wanted) || yielded_.contains(wanted)) return;
+    if (wanted != sender)
       send(ARPOP_REPLY, wanted, request.arp_sha, sender);
+    else if (std::memcmp(request.arp_sha, mac_.data(), ETH_ALEN) != 0)
+      yielded_.insert(wanted);
   }
 
   // Returns 0 or an errno. Like the network, a full socket may lose the packet.
@@ -81,7 +87,7 @@ class PacketResponder final : public ArpResponder {
   const OwnedFd stop_{eventfd(0, EFD_CLOEXEC)};
   const OwnedFd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   std::mutex mutex_;
-  std::set<uint32_t> addresses_;
+  std::set<uint32_t> addresses_, yielded_;
   std::jthread thread_;
 };
 

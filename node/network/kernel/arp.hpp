@@ -15,9 +15,12 @@ class ArpResponder {
   // Answers on the Ethernet interface that has this address.
   static Result<std::unique_ptr<ArpResponder>> start(uint32_t node_ip);
   virtual ~ArpResponder() = default;
-  // Replaces the addresses. Broadcasts the new ones, or with `repeat` all, so that neighbours
-  // update their caches.
-  virtual Status announce(std::set<uint32_t> addresses, bool repeat) = 0;
+  // Replaces the addresses. The responder stops answering for an address when another machine
+  // announces it.
+  virtual void answer_for(std::set<uint32_t> addresses) = 0;
+  // Broadcasts one of the addresses, so that neighbours update their caches, and answers for it
+  // again.
+  virtual Status announce(uint32_t ip) = 0;
 };
 
 }  // namespace shoal::network
