@@ -1,12 +1,69 @@
 #include "actors/routing/gateway.hpp"
 
 #include <algorithm>
+#include <map>
+
+#include "schema/walk/json_decode.hpp"
 
 namespace shoal::routing {
 namespace {
 
 ResourcePtr resource_in(const objects::BoxPtr& box) {
   return box ? ResourcePtr(box, &box->as<Resource>()) : nullptr;
+}
+
+// An index of all ReferenceGrants. Its size is linear in theirs.
+class Grants {
+ public:
+  static constexpr std::string_view sources[] = {"gateway.networking.k8s.io/referencegrants/"};
+
+  static Grants derive(const objects::View& view) {
+    Grants grants;
+    size_t number = 0;
+    for (const auto& grant : list_resources(view, "referencegrants")) {
+      const auto& namespace_ = grant->metadata.namespace_;
+      const auto spec = json::parse_or_null(grant->spec.text());
+      for (const auto& each : list_at(spec, "from"))
+        if (text_at(each, "group") == gateway_group)
+          grants.from_[{namespace_, text_at(each, "kind"), text_at(each, "namespace")}].push_back(
+              number);
+      for (const auto& each : list_at(spec, "to")) {
+        const auto name = each.find("name") ? std::optional(text_at(each, "name")) : std::nullopt;
+        if (text_at(each, "group").empty())
+          grants.to_[{namespace_, text_at(each, "kind"), name}].push_back(number);
+      }
+      ++number;
+    }
+    return grants;
+  }
+
+  bool allow(const Reference& to, const std::string& kind, const std::string& from_kind,
+             const std::string& from_namespace) const {
+    const auto from = from_.find({to.namespace_, from_kind, from_namespace});
+    const auto allow_name = [&](std::optional<std::string> name) {
+      const auto found = to_.find({to.namespace_, kind, std::move(name)});
+      return found != to_.end() && overlap(from->second, found->second);
+    };
+    return from != from_.end() && (allow_name(to.name) || allow_name(std::nullopt));
+  }
+
+ private:
+  using Numbers = std::vector<size_t>;  // of grants, sorted
+  static bool overlap(const Numbers& a, const Numbers& b) {
+    if (a.size() > b.size()) return overlap(b, a);
+    return std::ranges::any_of(a, [&](size_t each) { return std::ranges::binary_search(b, each); });
+  }
+
+  // By the namespace of the grant, a kind, and the namespace of a source or the name of a target.
+  std::map<std::tuple<std::string, std::string, std::optional<std::string>>, Numbers> from_, to_;
+};
+
+schema::LabelSelector read_selector(const json::Value& tree) {
+  meta::LabelSelector given;
+  if (!tree.is_object() || !schema::decode_json_tree(tree, given.descriptor(), &given, {}).ok())
+    return schema::LabelSelector::nothing();
+  auto selector = schema::label_selector_of(given);
+  return selector.ok() ? std::move(*selector) : schema::LabelSelector::nothing();
 }
 
 Problem check_tls(const json::Value& tls) {
@@ -29,7 +86,8 @@ Listener read_listener(const objects::View& view, const json::Value& from,
     return listener;
   }
   const auto& allowed = at(from, "allowedRoutes");
-  listener.namespaces = at(allowed, "namespaces");
+  listener.routes_from = text_at(at(allowed, "namespaces"), "from", "Same");
+  listener.namespaces = read_selector(at(at(allowed, "namespaces"), "selector"));
   listener.allows_http_routes = list_at(allowed, "kinds").empty();
   for (const auto& kind : list_at(allowed, "kinds")) {
     if (text_at(kind, "group", gateway_group) == gateway_group &&
@@ -91,20 +149,7 @@ Reference resolve(const objects::View& view, const json::Value& reference, const
       to.namespace_.empty() || to.name.empty())
     return {.problem = {"InvalidKind", "The reference to " + to.name + " must name a " + kind}};
   if (to.namespace_ == from_namespace) return to;
-  const auto is_source = [&](const json::Value& each) {
-    return text_at(each, "group") == gateway_group && text_at(each, "kind") == from_kind &&
-           text_at(each, "namespace") == from_namespace;
-  };
-  const auto is_target = [&](const json::Value& each) {
-    return text_at(each, "group").empty() && text_at(each, "kind") == kind &&
-           text_at(each, "name", to.name) == to.name;
-  };
-  for (const auto& grant : list_resources(view, "referencegrants", to.namespace_)) {
-    const auto spec = json::parse_or_null(grant->spec.text());
-    if (std::ranges::any_of(list_at(spec, "from"), is_source) &&
-        std::ranges::any_of(list_at(spec, "to"), is_target))
-      return to;
-  }
+  if (view.derived<Grants>()->allow(to, kind, from_kind, from_namespace)) return to;
   return {.problem = {"RefNotPermitted", "No ReferenceGrant allows the use of the " + kind + " " +
                                              to.namespace_ + "/" + to.name}};
 }

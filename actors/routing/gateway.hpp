@@ -5,6 +5,7 @@
 #include "actors/objects/view.hpp"
 #include "schema/json/lookup.hpp"
 #include "schema/kinds/custom.hpp"
+#include "schema/walk/select.hpp"
 
 namespace shoal::routing {
 
@@ -44,7 +45,8 @@ struct Listener {
   int64_t port = 0;
   bool secure = false;
   Reference certificate;
-  json::Value namespaces;  // allowedRoutes.namespaces
+  std::string routes_from;           // All, Same or Selector
+  schema::LabelSelector namespaces;  // for Selector
   bool allows_http_routes = false;
   Problem rejected, other_kinds;
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "schema/kinds/core.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/select.hpp"
 
 namespace shoal::routing {
 namespace {
@@ -124,17 +122,12 @@ Result<Rule> read_action(const objects::View& view, const json::Value& from,
 
 bool allows(const objects::View& view, const Gateway& gateway, const Listener& listener,
             const std::string& namespace_) {
-  const auto from = text_at(listener.namespaces, "from", "Same");
+  const auto& from = listener.routes_from;
   if (listener.rejected || !listener.allows_http_routes) return false;
   if (from != "Selector")
     return from == "All" || (from == "Same" && namespace_ == gateway.namespace_);
-  const auto& tree = at(listener.namespaces, "selector");
-  meta::LabelSelector given;
-  if (!tree.is_object() || !schema::decode_json_tree(tree, given.descriptor(), &given, {}).ok())
-    return false;
-  const auto selector = schema::label_selector_of(given);
   const auto object = view.get<core::Namespace>("", namespace_);
-  return selector.ok() && object && selector->matches(object->metadata.labels);
+  return object && listener.namespaces.matches(object->metadata.labels);
 }
 
 bool covers(std::string_view pattern, std::string_view name) {

@@ -130,5 +130,46 @@ TEST(HttpRoutes, of_any_content_give_valid_targets) {
   });
 }
 
+// If each reference parsed the grants, this test would parse 200 million of them and time out.
+TEST(ReferenceGrants, are_indexed_and_do_not_combine) {
+  testing::Stage stage{std::span<const ControllerRow>()};
+  ASSERT_EQ(stage.run(R"(given
+kind: CustomResourceDefinition
+metadata: {name: referencegrants.gateway.networking.k8s.io}
+spec:
+  group: gateway.networking.k8s.io
+  scope: Namespaced
+  names: {plural: referencegrants, kind: ReferenceGrant}
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+status:
+  acceptedNames: {plural: referencegrants, kind: ReferenceGrant}
+  conditions: [{type: Established, status: "True"}]
+  storedVersions: [v1]
+)"),
+            "");
+  for (int i = 0; i < 2000; ++i) {
+    const auto name = "n" + std::to_string(i);
+    ASSERT_EQ(
+        stage.run(
+            "given\nkind: ReferenceGrant\nmetadata: {name: " + name +
+            "}\nspec: {from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: " +
+            name + "}], to: [{kind: Service, name: " + name + "}]}"),
+        "");
+  }
+  const auto view = stage.world().model().view();
+  const auto to = json::parse_or_null(R"({"namespace": "default", "name": "n1"})");
+  const auto elsewhere = json::parse_or_null(R"({"namespace": "other", "name": "n1"})");
+  EXPECT_FALSE(routing::resolve(view, to, "Service", "HTTPRoute", "n1").problem);
+  EXPECT_TRUE(routing::resolve(view, to, "Secret", "HTTPRoute", "n1").problem);
+  EXPECT_TRUE(routing::resolve(view, to, "Service", "Gateway", "n1").problem);
+  EXPECT_TRUE(routing::resolve(view, elsewhere, "Service", "HTTPRoute", "n1").problem);
+  for (int i = 0; i < 100'000; ++i)
+    ASSERT_TRUE(routing::resolve(view, to, "Service", "HTTPRoute", "n2").problem);
+}
+
 }  // namespace
 }  // namespace shoal::controllers
