@@ -29,18 +29,19 @@ Status add_match(const json::Value& from, Rule& rule) {
   Match match{type == "Exact" ? Match::Type::exact : Match::Type::prefix,
               decoded_path(text_at(at(from, "path"), "value", "/")), text_at(from, "method")};
   if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
+  Status status;
   for (const bool headers : {true, false}) {
     auto& fields = headers ? match.headers : match.query;
     for (const auto& each : list_at(from, headers ? "headers" : "queryParams")) {
-      if (text_at(each, "type", "Exact") != "Exact")
-        return unsupported("the match type " + text_at(each, "type"));
       const auto name = headers ? lower(text_at(each, "name")) : text_at(each, "name");
-      if (std::ranges::count(fields, name, &Field::first) == 0)
-        fields.emplace_back(name, text_at(each, "value"));
+      const bool exact = text_at(each, "type", "Exact") == "Exact";
+      if (!exact) status = unsupported("the match type " + text_at(each, "type"));
+      if (std::ranges::count(fields, name, &FieldMatch::name) == 0)
+        fields.push_back({name, exact ? std::optional(text_at(each, "value")) : std::nullopt});
     }
   }
   rule.matches.push_back(std::move(match));
-  return {};
+  return status;
 }
 
 Status read_header_changes(const json::Value& from, HeaderChanges& changes) {

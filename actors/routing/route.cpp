@@ -17,10 +17,10 @@ char take_character(std::string_view& text) {
 }
 
 // Of a repeated field, only the first value counts.
-bool has_all(std::span<const Field> given, const std::vector<Field>& wanted) {
-  return std::ranges::all_of(wanted, [&](const Field& field) {
-    const auto found = std::ranges::find(given, field.first, &Field::first);
-    return found != given.end() && found->second == field.second;
+bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted) {
+  return std::ranges::all_of(wanted, [&](const FieldMatch& field) {
+    const auto found = std::ranges::find(given, field.name, &Field::first);
+    return found != given.end() && (!field.value || found->second == *field.value);
   });
 }
 

@@ -22,11 +22,16 @@ struct Request {
   std::span<const Field> headers, query;
 };
 
+struct FieldMatch {
+  std::string name;
+  std::optional<std::string> value;  // nothing: any
+};
+
 struct Match {
   enum class Type : uint8_t { fallback, prefix, exact } type = Type::prefix;
   std::string path;    // decoded; a prefix has no final slash
   std::string method;  // empty: any
-  std::vector<Field> headers, query;
+  std::vector<FieldMatch> headers, query;
 
   bool accepts(const Request& request, std::string_view decoded_path) const;
   bool precedes(const Match& other) const;
