@@ -83,7 +83,7 @@ class Client::Impl::Exchanging final : public Call,
         events_(std::move(events)),
         timer_(loop_->context()),
         connect_timer_(loop_->context()),
-        probe_timer_(loop_->context()) {}
+        silence_timer_(loop_->context()) {}
 
   void cancel() override {
     loop_->post([self = shared_from_this()] {
@@ -117,8 +117,7 @@ class Client::Impl::Exchanging final : public Call,
  private:
   void new_parser();
   void end_after(Duration timeout);
-  void probe_after(Duration pause);
-  void probe(Duration next_pause);
+  void watch_silence(bool was_silent);
   void upgrade();
   void on_sent();
   void attempt(bool fresh);
@@ -132,8 +131,7 @@ class Client::Impl::Exchanging final : public Call,
   StreamEvents events_;
   asio::steady_timer timer_;
   asio::steady_timer connect_timer_;
-  asio::steady_timer probe_timer_;
-  std::shared_ptr<ClientConnection> probe_;
+  asio::steady_timer silence_timer_;
   std::shared_ptr<ClientConnection> connection_;
   std::unique_ptr<H1Parser> parser_;
   std::string input_;
@@ -150,7 +148,7 @@ void Client::Impl::Exchanging::start() {
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
   end_after(request_.timeout);
-  if (request_.silence_max > Duration()) probe_after(request_.silence_max);
+  if (request_.silence_max > Duration()) watch_silence(false);
   connection_ = client_->take_idle();
   attempt(connection_ == nullptr);
 }
@@ -162,27 +160,18 @@ void Client::Impl::Exchanging::end_after(Duration timeout) {
   });
 }
 
-void Client::Impl::Exchanging::probe_after(Duration pause) {
-  probe_timer_.expires_after(pause);
-  probe_timer_.async_wait([self = shared_from_this(), pause](auto error) {
-    if (!error && self->client_ && !self->parser_->started()) self->probe(2 * pause);
+// One check is not enough, because it may come just after a packet was sent.
+void Client::Impl::Exchanging::watch_silence(bool was_silent) {
+  silence_timer_.expires_after(request_.silence_max);
+  silence_timer_.async_wait([this, self = shared_from_this(), was_silent](auto error) {
+    if (error || !client_) return;
+    connection_->probe_often(!parser_->started());
+    if (parser_->started()) return;
+    const auto silence = connection_->silence();
+    if (was_silent && silence >= request_.silence_max)
+      return end(Status(Code::unavailable, "the machine of the server does not respond"));
+    watch_silence(silence.has_value());
   });
-}
-
-void Client::Impl::Exchanging::probe(Duration next_pause) {
-  const auto self = shared_from_this();
-  const auto alive = [self, next_pause](auto...) {
-    self->probe_after(next_pause);
-    if (const auto probe = std::exchange(self->probe_, nullptr)) probe->close();
-  };
-  probe_timer_.expires_after(request_.silence_max);
-  probe_timer_.async_wait([self](auto error) {
-    if (!error && self->probe_ && !self->parser_->started())
-      self->end(Status(Code::unavailable, "the machine of the server does not respond"));
-  });
-  probe_ = make_client_connection(loop_, nullptr);
-  probe_->set_events({alive, nullptr, alive});
-  probe_->open(client_->options_.host, client_->options_.port);
 }
 
 void Client::Impl::Exchanging::upgrade() {
@@ -279,13 +268,13 @@ void Client::Impl::Exchanging::end(Status status) {
   auto self = shared_from_this();
   timer_.cancel();
   connect_timer_.cancel();
-  probe_timer_.cancel();
-  if (const auto probe = std::exchange(probe_, nullptr)) probe->close();
+  silence_timer_.cancel();
   auto connection = std::exchange(connection_, nullptr);
   if (connection) connection->hold(false);
   bool reusable = status.ok() && connection && connection->is_open() && input_.empty() &&
                   parser_->head().keep_alive;
   if (reusable) {
+    connection->probe_often(false);
     client->put_idle(std::move(connection));
   } else if (connection) {
     connection->close();

@@ -48,8 +48,8 @@ struct ClientRequest {
   // Whether a POST may be sent again if the server closes an idle connection at the same moment.
   bool repeatable = false;
   // Tells a slow server from a machine that is gone. While the response has not begun, the client
-  // tries a second connection at growing intervals. If that is neither accepted nor refused within
-  // this time, the request fails with Code::unavailable. Zero: no such checks.
+  // checks its socket at this interval. If a SYN, data or keepalive probes stay unacknowledged from
+  // one check to the next, the request fails with Code::unavailable. Zero: no such checks.
   Duration silence_max{};
 };
 

@@ -29,6 +29,8 @@ class SocketClient final : public ClientConnection,
   void hold(bool held) override;
   void close() override;
   bool is_open() const override { return open_; }
+  std::optional<Duration> silence() override;
+  void probe_often(bool often) override;
 
  private:
   void connect(const tcp::resolver::results_type& endpoints);
@@ -49,6 +51,7 @@ class SocketClient final : public ClientConnection,
   ConnectionEvents events_;
   std::string output_;   // not yet passed to the socket
   std::string writing_;  // being written by the socket
+  int probe_interval_s_ = 0;
   bool open_ = false;
   bool closed_ = false;
   bool held_ = false;
@@ -89,11 +92,28 @@ void SocketClient::on_connected() {
   socket_.set_option(tcp::no_delay(true), ignored);
   // Otherwise, a quiet stream would never notice that the server's machine is gone.
   socket_.set_option(tcp::socket::keep_alive(true), ignored);
-  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
-    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &keep_alive_s, sizeof keep_alive_s);
+  probe_often(false);
   wait_readable();
   if (channel_) return take({});  // the client begins the TLS handshake
   opened();
+}
+
+void SocketClient::probe_often(bool often) {
+  const int seconds = often ? 1 : keep_alive_s;
+  if (std::exchange(probe_interval_s_, seconds) == seconds) return;
+  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &seconds, sizeof seconds);
+}
+
+std::optional<Duration> SocketClient::silence() {
+  tcp_info state{};
+  socklen_t size = sizeof state;
+  if (getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0)
+    return std::nullopt;
+  if (state.tcpi_state == TCP_SYN_SENT) return Duration::max();
+  // One probe may be lost, and Linux limits the rate at which it answers them.
+  if (state.tcpi_unacked == 0 && state.tcpi_probes < 2) return std::nullopt;
+  return std::chrono::milliseconds(state.tcpi_last_ack_recv);
 }
 
 void SocketClient::opened() {

@@ -1,0 +1,59 @@
+#include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <netinet/in.h>
+#include <unistd.h>
+
+#include <future>
+
+#include "actors/http_client/client.hpp"
+
+namespace shoal::http {
+namespace {
+
+// The server has accepted and acknowledged one request, and has not answered it yet.
+class Silence : public testing::Test {
+ protected:
+  void SetUp() override {
+    socklen_t size = sizeof address_;
+    ASSERT_EQ(bind(listener_, reinterpret_cast<sockaddr*>(&address_), size), 0);
+    ASSERT_EQ(listen(listener_, 0), 0);
+    getsockname(listener_, reinterpret_cast<sockaddr*>(&address_), &size);
+    result_ = std::async(std::launch::async, [this] {
+      return Client({.port = ntohs(address_.sin_port), .tls = false})
+          .send({.silence_max = 200ms})
+          .status();
+    });
+    accepted_ = accept(listener_, nullptr, nullptr);
+    char request[1000];
+    ASSERT_GT(recv(accepted_, request, sizeof request, 0), 0);
+  }
+  void TearDown() override {
+    close(accepted_);
+    close(listener_);
+  }
+
+  const int listener_ = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  int accepted_ = -1;
+  sockaddr_in address_{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  std::future<Status> result_;
+};
+
+TEST_F(Silence, of_a_server_with_a_full_accept_queue_does_not_end_a_request) {
+  const int queued = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  ASSERT_EQ(connect(queued, reinterpret_cast<sockaddr*>(&address_), sizeof address_), 0);
+  close(queued);
+  ASSERT_EQ(result_.wait_for(1500ms), std::future_status::timeout);
+  const std::string response = "HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n";
+  send(accepted_, response.data(), response.size(), MSG_NOSIGNAL);
+  EXPECT_TRUE(result_.get().ok());
+}
+
+TEST_F(Silence, of_a_machine_ends_a_request_that_it_has_acknowledged) {
+  sock_filter drop_all = BPF_STMT(BPF_RET | BPF_K, 0);
+  const sock_fprog filter{1, &drop_all};
+  ASSERT_EQ(setsockopt(accepted_, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter), 0);
+  EXPECT_EQ(result_.get().message(), "the machine of the server does not respond");
+}
+
+}  // namespace
+}  // namespace shoal::http
