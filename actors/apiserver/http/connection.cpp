@@ -35,6 +35,7 @@ class SocketConnection final : public Connection,
   void start() override;
   void tick(MonoTime now) override;
   std::optional<MonoTime> idle_since(MonoTime now) const override;
+  bool receiving() const override { return protocol_ && protocol_->receiving(); }
   void shut_down() override;
   void close() override;
 

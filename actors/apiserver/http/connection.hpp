@@ -19,6 +19,8 @@ class Connection {
   // Returns the time of the last output. Returns nothing while a request is being answered, and
   // while a new client has had no time to send one.
   virtual std::optional<MonoTime> idle_since(MonoTime now) const = 0;
+  // Whether an idle connection has received a part of a request.
+  virtual bool receiving() const = 0;
   virtual void shut_down() = 0;  // finishes open requests first
   virtual void close() = 0;      // at once
 };

@@ -32,6 +32,7 @@ class H1Protocol final : public Protocol, public StreamHost {
   }
   bool upgraded() const override { return upgraded_; }
   bool answering() const override { return stream_ != nullptr; }
+  bool receiving() const override { return !done_ && parser_->started(); }
   bool done() const override { return done_; }
   void disconnected() override;
   void on_ready(Stream&) override { context_->wake(); }

@@ -50,6 +50,11 @@ class H2Protocol final : public Protocol, public StreamHost {
       if (stream.exchange && !stream.refused) return true;
     return false;
   }
+  bool receiving() const override {
+    for (const auto& [id, stream] : streams_)
+      if (!stream.exchange) return true;
+    return false;
+  }
   bool done() const override;
   void disconnected() override;
   void on_ready(Stream& stream) override;

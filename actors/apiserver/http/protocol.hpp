@@ -50,6 +50,8 @@ class Protocol {
   virtual bool upgraded() const { return false; }
   // Whether a request is being answered. An incomplete request does not count.
   virtual bool answering() const = 0;
+  // Whether a part of a request has arrived. Meaningful only while none is being answered.
+  virtual bool receiving() const = 0;
   // The connection should be closed after the output has been sent.
   virtual bool done() const = 0;
   // Call this when the socket is closed. Ends all streams.

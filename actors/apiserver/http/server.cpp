@@ -173,15 +173,17 @@ void Server::Impl::adopt(Shard& shard, tcp::socket socket) {
 }
 
 // A full server closes the connection that has been idle for the longest time, so that idle clients
-// cannot keep new ones out.
+// cannot keep new ones out. Connections with an incomplete request are closed last.
 void Server::Impl::make_room(Shard& shard) {
   if (!full()) return;
   const MonoTime now = shard.loop->now();
-  MonoTime oldest = MonoTime::max();
+  std::pair lowest(true, MonoTime::max());
   Connection* chosen = nullptr;
   for (const auto& [connection, owner] : shard.connections) {
-    if (const auto since = connection->idle_since(now); since && *since < oldest) {
-      oldest = *since;
+    const auto since = connection->idle_since(now);
+    if (!since) continue;
+    if (const std::pair rank(connection->receiving(), *since); rank < lowest) {
+      lowest = rank;
       chosen = connection;
     }
   }

@@ -379,5 +379,18 @@ TEST(Server, closes_idle_connections_for_new_clients) {
   EXPECT_FALSE(exchange->closed());
 }
 
+TEST(FullServer, closes_an_idle_connection_before_an_older_upload) {
+  TestServer test(echo, {.connections_max = 3}, true);
+  RawPeer upload(test.server->port()), idle(test.server->port());
+  upload.send("POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 2\r\n\r\na");
+  idle.send("GET / HTTP/1.1\r\nhost: a\r\n\r\n");
+  idle.read_until("200");
+  std::this_thread::sleep_for(1100ms);  // new connections are never closed
+  const RawPeer third(test.server->port());
+  EXPECT_TRUE(idle.read_to_close().ends_with("<closed>"));
+  upload.send("b");
+  EXPECT_TRUE(upload.read_until("200").starts_with("HTTP/1.1 200"));
+}
+
 }  // namespace
 }  // namespace shoal::http
