@@ -23,6 +23,7 @@ shoal_module(controller_table PURE
                    resource_quota_controller
                    role_aggregation
                    service_account_controller
+                   service_cidr_controller
                    statefulset_controller
                    token_secret_controller
                    volume_protection

@@ -30,6 +30,7 @@
 #include "actors/controllers/resource_quota/resource_quota.hpp"
 #include "actors/controllers/role_aggregation/role_aggregation.hpp"
 #include "actors/controllers/service_account/service_account.hpp"
+#include "actors/controllers/service_cidr/service_cidr.hpp"
 #include "actors/controllers/statefulset/statefulset.hpp"
 #include "actors/controllers/token_secret/token_secret.hpp"
 #include "actors/controllers/volume_protection/volume_protection.hpp"
@@ -91,6 +92,7 @@ std::span<const ControllerRow> all_controllers() {
       row<RoleAggregationController>(),
       row<RootCertificatePublisher>(),
       row<ServiceAccountController>(),
+      row<ServiceCidrController>(),
       row<StatefulSetController>(),
       row<TokenSecretController>(),
       row<VolumeBinder>(),
