@@ -95,6 +95,28 @@ class WithBackend(unittest.TestCase):
     def expect(self, status, host, **options):
         until(f"{host} answers {status}", lambda: self.ask(host, **options)[0] == status)
 
+    def define_gateway_api(self):
+        """Minimal definitions. GATEWAY_API_CRDS can name a file or folder with the published ones."""
+        if published := os.environ.get("GATEWAY_API_CRDS"):
+            subprocess.run(["../../tools/kubectl", "--kubeconfig", f"{self.cluster.folder}/kubeconfig", "create", "-f", published], check=True)
+        group = GATEWAYS.split("/")[2]
+        version = {"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
+                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
+        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+        for kind, plural in {"GatewayClass": "gatewayclasses", "Gateway": "gateways", "HTTPRoute": "httproutes"}.items():
+            if not published:
+                self.cluster.create(path, f"{plural}.{group}", {
+                    "group": group, "names": {"kind": kind, "plural": plural}, "versions": [version],
+                    "scope": "Cluster" if kind == "GatewayClass" else "Namespaced"},
+                    annotations={"api-approved.kubernetes.io": "unapproved"})
+            until(f"{kind} is defined", lambda: "Established" in str(self.cluster.api.get(f"{path}/{plural}.{group}")["status"]))
+
+    def create_accepted(self, collection, kind, **spec):
+        path = f"{GATEWAYS}/{collection}"
+        self.cluster.api.call("POST", path, {"apiVersion": GATEWAYS.removeprefix("/apis/"), "kind": kind,
+                                             "metadata": {"name": "main"}, "spec": spec})
+        until(f"the {kind} is accepted", lambda: "'reason': 'Accepted'" in str(self.cluster.api.get(f"{path}/main")))
+
 
 class Ingress(WithBackend):
     def test_every_node_forwards_requests(self):
@@ -181,28 +203,6 @@ class Ingress(WithBackend):
             self.assertEqual(self.ask(host)[0], 200)
         self.expect(200, host, body="x")
 
-    def define_gateway_api(self):
-        """Minimal definitions. GATEWAY_API_CRDS can name a file or folder with the published ones."""
-        if published := os.environ.get("GATEWAY_API_CRDS"):
-            subprocess.run(["../../tools/kubectl", "--kubeconfig", f"{self.cluster.folder}/kubeconfig", "create", "-f", published], check=True)
-        group = GATEWAYS.split("/")[2]
-        version = {"name": "v1", "served": True, "storage": True, "subresources": {"status": {}},
-                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
-        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
-        for kind, plural in {"GatewayClass": "gatewayclasses", "Gateway": "gateways", "HTTPRoute": "httproutes"}.items():
-            if not published:
-                self.cluster.create(path, f"{plural}.{group}", {
-                    "group": group, "names": {"kind": kind, "plural": plural}, "versions": [version],
-                    "scope": "Cluster" if kind == "GatewayClass" else "Namespaced"},
-                    annotations={"api-approved.kubernetes.io": "unapproved"})
-            until(f"{kind} is defined", lambda: "Established" in str(self.cluster.api.get(f"{path}/{plural}.{group}")["status"]))
-
-    def create_accepted(self, collection, kind, **spec):
-        path = f"{GATEWAYS}/{collection}"
-        self.cluster.api.call("POST", path, {"apiVersion": GATEWAYS.removeprefix("/apis/"), "kind": kind,
-                                             "metadata": {"name": "main"}, "spec": spec})
-        until(f"the {kind} is accepted", lambda: "'reason': 'Accepted'" in str(self.cluster.api.get(f"{path}/main")))
-
     def test_gateway(self):
         def rule(path, *filters, backends=({"name": "routed", "port": 80},), **more):
             return {"matches": [{"path": {"value": path}}], "filters": filters, "backendRefs": backends, **more}
@@ -253,13 +253,21 @@ class Failover(WithBackend):
 
 
 class Acme(WithBackend):
-    """Pebble runs on n2. Its certificates are valid for 12 s, and it rejects a fifth of all nonces."""
+    """Pebble runs on the switch. Its certificates are valid for 12 s, and it rejects a fifth of all nonces."""
+    NODES = 3
 
     def start(self, *command, **environment):
-        with inside(self.cluster.networks["n2"]):
+        with inside(self.cluster.networks["switch"]):
             process = subprocess.Popen(command, env=dict(os.environ, **environment), stdout=subprocess.DEVNULL)
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
+
+    def point(self, host, node):
+        """Sets the address at which Pebble validates a host. The default is that of n1."""
+        with inside(self.cluster.networks["switch"]):
+            names = http.client.HTTPConnection(self.cluster.ips["switch"], 8055)
+            names.request("POST", "/add-a", json.dumps({"host": host, "addresses": [self.cluster.ips[node]]}))
+            names.getresponse().read()
 
     def start_pebble(self, pem):
         """Returns a TLS context that trusts its certificates."""
@@ -271,13 +279,11 @@ class Acme(WithBackend):
         self.start("pebble-challtestsrv", "-defaultIPv4", self.cluster.ips["n1"], "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=")
         self.start("pebble", "-strict", "-config", config.name, "-dnsserver", "127.0.0.1:8053",
                    PEBBLE_VA_NOSLEEP="1", PEBBLE_WFE_NONCEREJECT="20")
-        ip = self.cluster.ips["n2"]
-        with inside(self.cluster.networks["n2"]):
+        ip = self.cluster.ips["switch"]
+        with inside(self.cluster.networks["switch"]):
             until("Pebble listens", lambda: not any(socket.socket().connect_ex((ip, port)) for port in (8055, 14000, 15000)))
-            names = http.client.HTTPConnection(ip, 8055)
-            for host, node in {"www.shop.example": "n2", "elsewhere.example": "switch"}.items():
-                names.request("POST", "/add-a", json.dumps({"host": host, "addresses": [self.cluster.ips[node]]}))
-                names.getresponse().read()
+            self.point("www.shop.example", "n2")
+            self.point("elsewhere.example", "switch")
             pebble = http.client.HTTPSConnection(ip, 15000, context=ssl.create_default_context(cadata=pem))
             pebble.request("GET", "/roots/0")
             return ssl.create_default_context(cadata=pebble.getresponse().read().decode())
@@ -292,10 +298,10 @@ class Acme(WithBackend):
         host = self.order("shop", "www.shop.example")
         cluster.wait_for_event("shop", "kube-system/shoal-acme does not exist")
         self.expect(200, host, tls=self.trusts_cluster)
-        pem = self_signed(f"IP:{cluster.ips['n2']}")
+        pem = self_signed(f"IP:{cluster.ips['switch']}")
         trusts_pebble = self.start_pebble(pem)
         cluster.api.call("POST", "/api/v1/namespaces/kube-system/configmaps", {"metadata": {"name": "shoal-acme"}, "data": {
-            "directory": f"https://{cluster.ips['n2']}:14000/dir", "email": "a@shop.example", "agree-to-terms": "true",
+            "directory": f"https://{cluster.ips['switch']}:14000/dir", "email": "a@shop.example", "agree-to-terms": "true",
             "ca.crt": pem[pem.index("-----BEGIN CERTIFICATE"):]}})
         cluster.api.call("POST", f"{CORE}/secrets", {"metadata": {"name": "taken"}})
         self.order("taken", "*.taken.example")
@@ -314,6 +320,33 @@ class Acme(WithBackend):
             cluster.shoal("kill", f"{node}/machine/acme")
         until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/shop")["data"]["tls.key"] != first["tls.key"])
         self.expect(200, host, tls=trusts_pebble)
+        self.check_gateway_and_failover(trusts_pebble)
+
+    def check_gateway_and_failover(self, trusts_pebble):
+        def issuers(name):
+            return {event["reportingInstance"] for event in cluster.api.get(f"{CORE}/events")["items"]
+                    if event["reason"] == "CertificateIssued" and event["involvedObject"]["name"] == name}
+
+        cluster, host = self.cluster, "gateway.example"
+        [first] = issuers("shop")
+        survivors = sorted(set(cluster.nodes) - {first})
+        cluster.api = api.Api(cluster.nodes[survivors[0]]["api"], cluster.tls, timeout_s=60)
+        self.point(host, survivors[0])
+        self.define_gateway_api()
+        self.create_accepted("gatewayclasses", "GatewayClass", controllerName="shoal.dev/gateway")
+        self.create_accepted("namespaces/default/gateways", "Gateway", gatewayClassName="main", listeners=[
+            {"name": "https", "protocol": "HTTPS", "port": 443, "hostname": host, "tls": {"certificateRefs": [{"name": "main"}]}}])
+        gateway = f"{GATEWAYS}/namespaces/default/gateways/main"
+        cluster.patch(gateway, {"metadata": {"annotations": ACME}})
+        self.expect(404, host, tls=trusts_pebble)
+        until("the listener has its Secret", lambda: "InvalidCertificateRef" not in str(cluster.api.get(gateway)["status"]))
+
+        cluster.shoal("kill", "--node", first)
+        key = cluster.api.get(f"{CORE}/secrets/main")["data"]["tls.key"]
+        until("another node issues", lambda: issuers("main") - {first})
+        until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/main")["data"]["tls.key"] != key)
+        for node in survivors:
+            self.expect(404, host, tls=trusts_pebble, node=node)
 
 
 if __name__ == "__main__":
