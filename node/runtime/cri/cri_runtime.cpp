@@ -33,8 +33,10 @@ class CriRuntime final : public Runtime {
             .problem = monitor_.problem()};
   }
 
+  // When many pods arrive, those that have a sandbox start their containers first.
   void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {
-    run(changes_, spec.uid, answer, [=, this] { return pods_.run_sandbox(spec); });
+    const auto job = [=, this] { reply(answer, pods_.run_sandbox(spec)); };
+    post(changes_, spec.uid, answer, job, cri::Workers::Priority::low);
   }
 
   void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
@@ -127,8 +129,8 @@ class CriRuntime final : public Runtime {
 
   template <class Callback>
   void post(cri::Workers& workers, const std::string& key, const Callback& refused,
-            std::function<void()> job) {
-    if (!workers.post(key, std::move(job)))
+            std::function<void()> job, cri::Workers::Priority priority = {}) {
+    if (!workers.post(key, std::move(job), priority))
       reply(refused, Status(Code::unavailable, "too many calls wait for the container runtime"));
   }
 

@@ -20,13 +20,17 @@ class Workers {
 
   // Jobs with the same key run one at a time, in order, unless the key is empty. Returns false and
   // drops the job if too many are waiting or no thread can be created.
-  bool post(std::string key, std::function<void()> job);
+  // A job with a low priority waits while a job of another key with a normal one can run.
+  enum class Priority : uint8_t { normal, low };
+  bool post(std::string key, std::function<void()> job, Priority priority = Priority::normal);
 
  private:
   struct Job {
     std::string key;
     std::function<void()> run;
+    Priority priority;
   };
+  std::list<Job>::iterator next_job();
   void work();
 
   const size_t threads_max_;

@@ -25,5 +25,22 @@ TEST(Workers, a_blocked_job_delays_only_its_own_key_and_the_queue_is_bounded) {
   EXPECT_EQ(done, waiting_jobs_max);
 }
 
+TEST(Workers, only_other_keys_overtake_a_job_with_a_low_priority) {
+  std::promise<void> release;
+  std::string order;
+  {
+    Workers workers(1);
+    workers.post("", [&] { release.get_future().wait(); });
+    workers.post(
+        "a", [&] { order += "2"; }, Workers::Priority::low);
+    workers.post(
+        "b", [&] { order += "4"; }, Workers::Priority::low);
+    workers.post("a", [&] { order += "3"; });
+    workers.post("c", [&] { order += "1"; });
+    release.set_value();
+  }
+  EXPECT_EQ(order, "1234");
+}
+
 }  // namespace
 }  // namespace shoal::runtime::cri
