@@ -163,6 +163,7 @@ class Fields(ContainerTest):
 
     def test_bad_pods_get_the_reasons_of_kubernetes(self):
         create = self.cluster.create
+        create(pod("good"))
         create(pod("no-program", app={"command": ["/missing"]}, restartPolicy="Never"))
         create(pod("no-map", volumes=[{"name": "v", "configMap": {"name": "missing"}}]))
         create(pod("root", securityContext={"runAsNonRoot": True}))
@@ -179,6 +180,7 @@ class Fields(ContainerTest):
         self.cluster.wait_event("bad-sysctl", "FailedCreatePodSandBox", "tcp_fin_timeout")
         self.cluster.wait_event("stuck", "Unhealthy", "Liveness probe failed: command timed out")
         self.assertEqual(137, self.terminated("stuck")["exitCode"])
+        self.cluster.wait_container("good", lambda c: c["ready"] and c["restartCount"] == 0)
 
 
 if __name__ == "__main__":

@@ -170,11 +170,12 @@ void AgentActor::finish_adoption(NodeEpoch epoch) {
 
 // A pod without a sandbox, such as a completed one, may have been deleted while no agent ran.
 void AgentActor::remove_stale_folders() {
-  auto answer = reply_here<std::set<Uid>>(runtime_timeout, [this](Result<std::set<Uid>> stale) {
+  using Uids = std::vector<Uid>;
+  auto answer = reply_here<Uids>(runtime_timeout, [this](Result<Uids> stale) {
     if (!stale.ok() || adopting_) return;
     const objects::View view = setup().view();
     view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
-      stale->erase(object->uid);
+      std::erase(*stale, object->uid);
       return true;
     });
     for (const Uid& uid : *stale)

@@ -13,6 +13,7 @@ constexpr Duration list_images_every = 10s;
 constexpr Duration image_call_timeout = 30s;
 constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
 constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
+constexpr Duration reserve_delay = 2s;      // likewise
 
 }  // namespace
 
@@ -60,7 +61,7 @@ void ResourcesActor::on(const MeasureNode&) {
   // Only a measurement that begins after the victim is gone can justify another eviction.
   if (victim_) {
     const auto state = parts_->resources->evicted(victim_->uid);
-    if (!state || state->released || context().now() > victim_->deadline)
+    if (!state || state->released || context().now() > victim_->killed + release_timeout)
       victim_.reset(), shortage_.reset();
   }
   setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
@@ -80,6 +81,7 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   shortage_ = history_.observe(setup().machine->policy, levels, context().now());
   report_.pressures = history_.conditions();
   publish();
+  manage_reserve();
   if (!shortage_) return void(images_removed_ = false);
   const Signal signal = shortage_->signal;
   if (!was_short)
@@ -87,6 +89,17 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   // A hard threshold ends the grace period that a soft one has granted.
   if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
   if (!victim_ && reclaiming_.insert(signal).second) reclaim(signal);
+}
+
+// The reserve is released only when the victim can no longer fill the space.
+void ResourcesActor::manage_reserve() {
+  const auto machine = setup().machine;
+  if (victim_ && context().now() > victim_->killed + reserve_delay) {
+    has_reserve_ = false;
+    setup().measuring->post([machine] { machine->release_reserve(); });
+  } else if (!shortage_ && !std::exchange(has_reserve_, true)) {
+    setup().measuring->post([machine] { machine->keep_reserve(); });
+  }
 }
 
 // Unused images go first. The next measurement shows whether that was enough.
@@ -137,8 +150,7 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
   if (!actor) return;
   const Eviction eviction = eviction_for(*shortage_, *chosen);
-  victim_ = {chosen->pod->metadata.uid, context().now() + eviction.grace + release_timeout,
-             eviction.grace};
+  victim_ = {chosen->pod->metadata.uid, context().now() + eviction.grace, eviction.grace};
   images_removed_ = false;
   parts_->resources->evict(victim_->uid, eviction);
   (void)actor.send(PodLook{});

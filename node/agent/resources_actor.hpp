@@ -21,7 +21,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   using Pods = std::vector<std::shared_ptr<const core::Pod>>;
   struct Victim {
     Uid uid;
-    MonoTime deadline;  // the next eviction does not wait any longer for this pod
+    MonoTime killed;  // the end of its grace period
     Duration grace;
   };
 
@@ -29,6 +29,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   void list_images();
   void publish();
   void measured(const Levels& levels, const Status& cgroups);
+  void manage_reserve();
   void reclaim(Signal signal);
   void collect_stats(Signal signal);
   void measure_pods(Signal signal, std::vector<PodUsage> pods);
@@ -43,6 +44,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   std::optional<Shortage> shortage_;  // according to the last measurement
   std::set<Signal> reclaiming_;       // images are being removed, or pods measured, for these
   bool images_removed_ = false;       // since the last eviction for the current shortage
+  bool has_reserve_ = false;
   std::optional<Victim> victim_;
 };
 

@@ -109,6 +109,7 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   machine.pods_limits = agent::cgroup_limits(facts.cpu - facts.reserved_cpu, {},
                                              facts.memory - Quantity::bytes(reserved.memory_bytes));
   machine.pods_limits.pids_limit = pids - reserved.pids;
+  if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = options.data_dir + "/cri";
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = replica::make_thread_executor("shoal-measure");
   setup.counting_files = replica::make_thread_executor("shoal-count");

@@ -6,7 +6,7 @@
 
 #include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/identity.hpp"
-#include "node/assembly/disk_reserve.hpp"
+#include "node/disk_reserve/disk_reserve.hpp"
 #include "node/guard/decide.hpp"
 #include "node/logging/logging.hpp"
 #include "schema/vocab/random.hpp"

@@ -27,6 +27,7 @@ struct Sampling {
     auto& pod = samples[api_uid(uid)];
     pod.read = now;
     for (const auto& stats : containers) {
+      if (!stats.running) continue;
       pod.containers[stats.name].cpu_ns += stats.cpu_usage_ns;
       pod.containers[stats.name].memory_bytes += stats.memory_working_set_bytes;
     }

@@ -40,7 +40,9 @@ struct ContainerStats {
   uint64_t cpu_usage_ns = 0;
   uint64_t memory_working_set_bytes = 0;
   uint64_t pids = 0;
-  uint64_t layer_bytes = 0, layer_inodes = 0;  // of the container's writable layer
+  uint64_t layer_bytes = 0, layer_inodes = 0;  // of the writable layer; may be many seconds old
+  std::string id = {};                         // the runtime's own, if it has images
+  bool running = true;                         // otherwise, only the layer is measured
 };
 
 struct ImageList {

@@ -26,7 +26,7 @@ int64_t used_by(const PodUsage& usage, const Shortage& shortage) {
   if (!is_disk(signal)) return signal == Signal::memory ? usage.memory_bytes : usage.pids;
   const bool bytes = signal == Signal::node_bytes || signal == Signal::image_bytes;
   const auto unit = bytes ? &DiskUsage::bytes : &DiskUsage::inodes;
-  int64_t in_layers = 0, on_node = 0;
+  int64_t in_layers = usage.stopped_layers.*unit, on_node = 0;
   for (const auto& [name, each] : usage.containers)
     in_layers += each.layer.*unit, on_node += each.logs.*unit;
   for (const auto& volume : usage.pod->spec.volumes)
@@ -116,8 +116,8 @@ std::optional<Eviction> exceeded_storage_limit(const PodUsage& usage) {
     if (exceeds(usage_in(usage.volumes, volume.name).bytes, size_limit(volume)))
       return Eviction{fmt::format("Usage of EmptyDir volume \"{}\" exceeds the limit \"{}\". ",
                                   volume.name, size_limit(volume).to_string())};
-  if (const auto limit = pod_limit(spec, storage);
-      exceeds(used_by(usage, {Signal::node_bytes}), limit))
+  const int64_t total = used_by(usage, {Signal::node_bytes}) - usage.stopped_layers.bytes;
+  if (const auto limit = pod_limit(spec, storage); exceeds(total, limit))
     return Eviction{"Pod ephemeral local storage usage exceeds the total limit of containers " +
                     limit.to_string() + ". "};
   for (const auto* list : {&spec.containers, &spec.initContainers})

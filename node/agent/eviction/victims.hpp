@@ -14,12 +14,14 @@ struct DiskUsage {
 struct ContainerUsage {
   int64_t memory_bytes = 0;
   DiskUsage layer, logs;
+  std::string id;  // runtime::ContainerStats::id
 };
 struct PodUsage {
   std::shared_ptr<const core::Pod> pod;
   int64_t memory_bytes = 0, pids = 0;  // of the pod's cgroup
   std::map<std::string, ContainerUsage> containers;
   std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
+  DiskUsage stopped_layers;                  // count for the ranking, but not for limits
 };
 
 // Static pods and pods with a system priority are neither evicted nor refused under pressure.

@@ -7,9 +7,11 @@
 
 #include <algorithm>
 #include <cstring>
+#include <fstream>
 
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/disk_reserve/disk_reserve.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::agent {
@@ -67,6 +69,21 @@ DiskUsage usage_below(const std::string& folder) {
   return walk.usage;
 }
 
+// With containerd's own figure, a pod that has just filled the disk would look innocent.
+void measure_layers(PodUsage& usage) {
+  constexpr std::string_view option = ",upperdir=";
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string source, target, rest;
+       mounts >> source >> target && std::getline(mounts, rest);) {
+    const size_t at = rest.find(option), begin = at + option.size();
+    for (auto& [name, container] : usage.containers) {
+      if (at == rest.npos || !target.ends_with("/" + container.id + "/rootfs")) continue;
+      const DiskUsage layer = usage_below(rest.substr(begin, rest.find(',', begin) - begin));
+      if (layer.inodes > 0) container.layer = layer;
+    }
+  }
+}
+
 }  // namespace
 
 int64_t pid_capacity() {
@@ -108,6 +125,15 @@ Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::
   return error.empty() ? Status() : Status(Code::internal, error);
 }
 
+void Machine::keep_reserve() const {
+  if (!reserve_folder.empty() && shim::make_folders(reserve_folder, 0700))
+    node::keep_disk_reserve(reserve_folder);
+}
+
+void Machine::release_reserve() const {
+  if (!reserve_folder.empty()) node::release_disk_reserve(reserve_folder);
+}
+
 void Machine::measure_cgroup(PodUsage& usage) const {
   if (pods_cgroup.empty()) return;
   const auto cgroup =
@@ -123,6 +149,7 @@ void Machine::measure_files(PodUsage& usage) const {
   for (const auto& volume : spec.volumes)
     if (volume.emptyDir)
       usage.volumes[volume.name] = usage_below(folder + "/volumes/" + volume.name);
+  measure_layers(usage);
   const auto add_logs = [&](const auto& containers) {
     for (const auto& each : containers)
       usage.containers[each.name].logs = usage_below(folder + "/logs/" + each.name);
@@ -133,7 +160,13 @@ void Machine::measure_files(PodUsage& usage) const {
 void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats) {
   if (!stats.ok()) return;
   for (const runtime::ContainerStats& each : *stats) {
+    if (!each.running) {
+      usage.stopped_layers.bytes += int64_t(each.layer_bytes);
+      usage.stopped_layers.inodes += int64_t(each.layer_inodes);
+      continue;
+    }
     ContainerUsage& container = usage.containers[each.name];
+    container.id = each.id;
     container.memory_bytes += int64_t(each.memory_working_set_bytes);
     container.layer = {int64_t(each.layer_bytes), int64_t(each.layer_inodes)};
     usage.memory_bytes += int64_t(each.memory_working_set_bytes);

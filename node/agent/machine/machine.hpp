@@ -17,6 +17,7 @@ struct Machine {
   std::string pods_cgroup;  // "/shoal/pods"; empty: no cgroups
   runtime::CgroupDriver driver = {};
   runtime::Resources pods_limits = {};  // of that cgroup: the capacity minus what is reserved
+  std::string reserve_folder = {};      // empty: the runtime needs no disk space to remove a pod
   shim::CgroupLayout layout = shim::host_cgroups();
 
   // Memory and PIDs are the smaller of what the machine and the cgroup of all pods have left.
@@ -24,8 +25,12 @@ struct Machine {
   // Applies pods_limits, and gives each QoS class the CPU weight of its pods.
   Status configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const;
 
+  void keep_reserve() const;
+  void release_reserve() const;  // only if the disk is full
+
   void measure_cgroup(PodUsage& usage) const;
-  void measure_files(PodUsage& usage) const;  // visits every file in logs and emptyDir volumes
+  void measure_files(
+      PodUsage& usage) const;  // visits every file in logs, layers and emptyDir volumes
 };
 
 // Adds the figures of the runtime, if it has any.

@@ -215,12 +215,12 @@ void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool
     fs::remove_all(container.path(), error);
 }
 
-std::set<Uid> pods_with_files(const std::string& pods_dir) {
-  std::set<Uid> uids;
+std::vector<Uid> pods_with_files(const std::string& pods_dir) {
+  std::vector<Uid> uids;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(pods_dir, error))
     if (fs::exists(entry.path() / "volumes", error) || fs::exists(entry.path() / "logs", error))
-      uids.insert(entry.path().filename());
+      uids.push_back(entry.path().filename());
   return uids;
 }
 

@@ -4,7 +4,6 @@
 // Readers therefore see either all old or all new files. Blocks on the disk. Thread safe for
 // different pods.
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -21,7 +20,7 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
 void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool logs);
 
 // Returns the pods that have volumes or logs below `pods_dir`.
-std::set<Uid> pods_with_files(const std::string& pods_dir);
+std::vector<Uid> pods_with_files(const std::string& pods_dir);
 
 // Deletes the pod's folder with its volumes and logs. Symbolic links are not followed. The folder
 // stays if something below it cannot be unmounted.

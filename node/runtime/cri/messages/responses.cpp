@@ -131,12 +131,13 @@ std::vector<ContainerStats> read_stats(std::string_view list) {
   std::vector<ContainerStats> all;
   for (const Fields& each : Fields(list).repeated(1)) {
     const Fields attributes = each.message(1), cpu = each.message(2), memory = each.message(3);
-    if (cpu.bytes().empty()) continue;
     all.push_back({.name = attributes.message(2).text(1),
                    .cpu_usage_ns = uint64_t(cpu.message(2).number(1)),
                    .memory_working_set_bytes = uint64_t(memory.message(2).number(1)),
                    .layer_bytes = uint64_t(each.message(4).message(3).number(1)),
-                   .layer_inodes = uint64_t(each.message(4).message(4).number(1))});
+                   .layer_inodes = uint64_t(each.message(4).message(4).number(1)),
+                   .id = attributes.text(1),
+                   .running = !cpu.bytes().empty()});
   }
   return all;
 }

@@ -35,7 +35,7 @@ struct Container {
 Container read_container(std::string_view container_status);
 
 ExecResult read_exec(std::string_view exec_sync);
-std::vector<ContainerStats> read_stats(std::string_view list);  // of running containers
+std::vector<ContainerStats> read_stats(std::string_view list);
 
 struct StoredImage {
   Image image;

@@ -1,7 +1,8 @@
 #pragma once
 // A file that keeps some disk space free for the next start. When a compaction has filled the disk
 // and shoald has ended, the databases cannot be opened without space, but the files of the
-// interrupted compaction are only deleted when they are opened.
+// interrupted compaction are only deleted when they are opened. containerd has a reserve in another
+// folder, because it needs space to remove a container.
 
 #include <string>
 

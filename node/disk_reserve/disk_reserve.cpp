@@ -1,4 +1,4 @@
-#include "node/assembly/disk_reserve.hpp"
+#include "node/disk_reserve/disk_reserve.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>
