@@ -105,6 +105,10 @@ class Pressure(ContainerTest):
         self.cluster.create(writer("total", fill("/v/f", 2), app=limit("1Mi")))
         self.cluster.create(pod("layer", containers=[container("app", f"{fill('/f', 2)}; {IDLE}", **limit("1Mi")),
                                                      container("other", **limit("9Mi"))]))
+        deep = "/v" + "/d" * 300
+        self.cluster.create(writer("deep", f"mkdir -p {deep}; {fill(deep + '/f', 2)}", {"sizeLimit": "1Mi"}))
+        self.evicted("deep", "exceeds the limit")
+        until("the files deleted", lambda: not self.cluster.on_node(f"find {self.data()}/pods -name d -prune"))
         self.evicted("volume", 'Usage of EmptyDir volume "v" exceeds the limit "1Mi"')
         self.evicted("total", "exceeds the total limit of containers 1Mi")
         self.evicted("layer", 'Container app exceeded its local ephemeral storage limit "1Mi"')

@@ -38,6 +38,8 @@ dev_t add_disk(const std::string& folder, Signal bytes, Signal inodes, Levels& l
 // symbolic links and stays on one file system. Hard links count once.
 struct DiskWalk {
   static constexpr int depth_max = 256;
+  // Deeper folders could hide anything, so they count as more than any limit or request.
+  static constexpr int64_t unmeasurable = int64_t{1} << 46;
   DiskUsage usage;
   std::optional<dev_t> device;
   std::set<ino_t> linked;
@@ -51,7 +53,8 @@ struct DiskWalk {
       return;
     usage.bytes += file.st_blocks * 512;
     ++usage.inodes;
-    if (!is_folder || depth == depth_max) return;
+    if (!is_folder) return;
+    if (depth == depth_max) return void(usage = {unmeasurable, unmeasurable});
     shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     DIR* folder = fd ? fdopendir(fd.get()) : nullptr;
     if (!folder) return;
@@ -138,7 +141,9 @@ void Machine::measure_cgroup(PodUsage& usage) const {
   if (pods_cgroup.empty()) return;
   const auto cgroup =
       shim::pod_cgroup(cgroup_parent_of(*usage.pod, pods_cgroup), usage.pod->metadata.uid);
-  const shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
+  shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
+  // Earlier versions put every pod directly into the cgroup of all pods.
+  if (used.pids == 0) used = cgroup_usage(layout, pods_cgroup + "/" + usage.pod->metadata.uid);
   usage.memory_bytes = std::max(usage.memory_bytes, int64_t(used.working_set_bytes));
   usage.pids = int64_t(used.pids);
 }

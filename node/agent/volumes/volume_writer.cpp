@@ -14,6 +14,7 @@
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
+#include "node/agent/volumes/remove_tree.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -207,7 +208,7 @@ void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool
     if (!volume.emptyDir) continue;
     const std::string path = pod_dir + "/volumes/" + volume.name;
     while (umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) continue;
-    if (unmount_below(path)) fs::remove_all(path, error);
+    if (unmount_below(path)) remove_tree(path);
   }
   if (!logs) return;
   // pods_with_files() needs the folder itself.
@@ -225,8 +226,7 @@ std::vector<Uid> pods_with_files(const std::string& pods_dir) {
 }
 
 void remove_pod_folder(const std::string& pod_dir) {
-  std::error_code error;
-  if (unmount_below(pod_dir)) fs::remove_all(pod_dir, error);
+  if (unmount_below(pod_dir)) remove_tree(pod_dir);
 }
 
 }  // namespace shoal::agent
