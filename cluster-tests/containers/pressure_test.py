@@ -89,6 +89,13 @@ class Pressure(ContainerTest):
         self.assertEqual(5, self.terminated("pids")["exitCode"], "a soft threshold grants the grace period")
         self.cluster.wait_event("n1", "NodeHasSufficientPID")
 
+    def test_an_eviction_continues_after_a_restart(self):
+        self.cluster.create(pod("job", "trap 'killall sleep; echo stopping; sleep 20; exit 0' TERM; for i in $(seq 220); do sleep 999 & done; wait",
+                                terminationGracePeriodSeconds=30, restartPolicy="Never"))
+        until("the signal", lambda: self.cluster.logs("job"))
+        self.cluster.shoal("kill", "--process", "n1")
+        self.evicted("job", "low on resource: pids")
+
     def test_a_full_disk(self):
         self.cluster.create(writer("disk", fill("/v/f", 40)))
         self.evicted("disk", "low on resource: ephemeral-storage")

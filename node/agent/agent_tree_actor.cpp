@@ -1,6 +1,7 @@
 // Creates the actors of a node.
 
 #include "node/agent/agent_actor.hpp"
+#include "node/agent/machine/machine.hpp"
 #include "node/agent/registrar_actor.hpp"
 #include "node/agent/resources_actor.hpp"
 #include "node/agent/static_pods_actor.hpp"
@@ -27,6 +28,9 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   parts->runtime_name = setup->runtime->capabilities().name;
   parts->runs_images = setup->runtime->capabilities().images;
   parts->table = std::make_shared<PodTable>(setup->pod_cidr);
+  if (setup->machine)
+    for (const auto& [pod, eviction] : setup->machine->recorded_evictions())
+      parts->resources->evict(pod, eviction);
   parts->setup = std::move(setup);
   parts->agent = agent;
   parts->registrar = make_ref<RegistrarActor>();

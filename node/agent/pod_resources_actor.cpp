@@ -14,7 +14,12 @@ void PodActor::keep_resources(const PodPtr& pod) {
   if (!setup().machine) return;
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = parts_->resources->evicted(name_->uid); evicted && !ended) {
-    if (!memory_.eviction) record_event(true, "Evicted", evicted->eviction.message);
+    if (!memory_.eviction) {
+      setup().measuring->post([machine = setup().machine, uid = name_->uid, evicted] {
+        machine->record_eviction(uid, evicted->eviction);
+      });
+      record_event(true, "Evicted", evicted->eviction.message);
+    }
     memory_.eviction = evicted->eviction;
   }
   if (!ended && !memory_.eviction) return check_storage(pod);

@@ -29,6 +29,7 @@ class ResourceState {
   struct Evicted {
     Eviction eviction;
     bool released = false;  // the pod's processes and files are gone
+    bool awaited = false;
   };
   std::optional<Evicted> evicted(const Uid& pod) const {
     std::lock_guard lock(mutex_);
@@ -38,6 +39,15 @@ class ResourceState {
   void evict(const Uid& pod, Eviction eviction) {
     std::lock_guard lock(mutex_);
     evicted_[pod].eviction = std::move(eviction);
+    evicted_[pod].awaited = false;
+  }
+  // Returns an evicted pod that is not released yet, and its grace period; each pod only once.
+  std::optional<std::pair<Uid, Duration>> next_to_await() {
+    std::lock_guard lock(mutex_);
+    for (auto& [pod, state] : evicted_)
+      if (!state.released && !std::exchange(state.awaited, true))
+        return std::pair(pod, state.eviction.grace);
+    return std::nullopt;
   }
   void mark_released(const Uid& pod) {
     std::lock_guard lock(mutex_);

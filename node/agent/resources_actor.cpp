@@ -64,6 +64,7 @@ void ResourcesActor::on(const MeasureNode&) {
     if (!state || state->released || context().now() > victim_->killed + release_timeout)
       victim_.reset(), shortage_.reset();
   }
+  await_victim();
   setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
                            pods = active_pods(), folder = image_folder_] {
     back.post([this, levels = machine->levels(folder),
@@ -89,6 +90,13 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   // A hard threshold ends the grace period that a soft one has granted.
   if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
   if (!victim_ && reclaiming_.insert(signal).second) reclaim(signal);
+}
+
+// Pods that were evicted for their own limits, or before a restart, also make room.
+void ResourcesActor::await_victim() {
+  if (victim_) return;
+  if (const auto next = parts_->resources->next_to_await())
+    victim_ = {next->first, context().now() + next->second, next->second};
 }
 
 // The reserve is released only when the victim can no longer fill the space.
@@ -141,6 +149,7 @@ void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
 
 void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   reclaiming_.erase(signal);
+  await_victim();
   if (victim_ || !shortage_ || shortage_->signal != signal) return;
   std::erase_if(pods, [&](const PodUsage& each) {
     const auto before = parts_->resources->evicted(each.pod->metadata.uid);
@@ -149,10 +158,9 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   const PodUsage* chosen = choose_victim(*shortage_, pods);
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
   if (!actor) return;
-  const Eviction eviction = eviction_for(*shortage_, *chosen);
-  victim_ = {chosen->pod->metadata.uid, context().now() + eviction.grace, eviction.grace};
+  parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
   images_removed_ = false;
-  parts_->resources->evict(victim_->uid, eviction);
+  await_victim();
   (void)actor.send(PodLook{});
 }
 

@@ -29,6 +29,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   void list_images();
   void publish();
   void measured(const Levels& levels, const Status& cgroups);
+  void await_victim();
   void manage_reserve();
   void reclaim(Signal signal);
   void collect_stats(Signal signal);

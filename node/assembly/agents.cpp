@@ -13,6 +13,7 @@
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 #include "node/fencing/lease_actor.hpp"
+#include "node/logging/logging.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/shim/host/files.hpp"
@@ -81,12 +82,18 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
       std::move(events));
 }
 
+// Without root, cgroups cannot be created, so pods have no limits.
+agent::Machine machine_of(const Options& options) {
+  return {options.resources, options.data_dir + "/pods",
+          geteuid() == 0 ? "/" + options.cgroup_root + "/pods" : "",
+          options.containers.cgroup_driver};
+}
+
 // The cgroup of all pods may use what is not reserved. The scheduler also leaves room for the hard
 // thresholds, so that pods are evicted before the kernel has to kill them.
 Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   using api::Quantity;
-  agent::Machine machine{options.resources, setup.pods_dir, setup.cgroup_parent,
-                         options.containers.cgroup_driver};
+  agent::Machine machine = machine_of(options);
   const agent::Reserved& reserved = options.resources.reserved;
   agent::NodeFacts& facts = setup.facts;
   const auto kept_free = [&](int64_t bytes, agent::Signal signal, const Quantity& capacity) {
@@ -144,6 +151,12 @@ Status check_runtime(const Options& options) {
                              instead};
 }
 
+void stop_pod_that_fills_disk(const Options& options) {
+  if (options.runtime == RuntimeChoice::simulated) return;
+  if (const auto pod = machine_of(options).evict_from_full_disk())
+    log_event(Severity::warning, "event=evicted_from_full_disk pod=" + *pod);
+}
+
 Agents::~Agents() = default;
 
 Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSetup common) {
@@ -166,9 +179,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
           agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
     setup->files = replica::make_thread_executor("shoal-files");
     setup->generating_keys = replica::make_thread_executor("shoal-pod-keys");
-    // Relative to the root of each cgroup hierarchy. Without root, cgroups cannot be created, so
-    // pods have no limits.
-    if (geteuid() == 0) setup->cgroup_parent = "/" + options.cgroup_root + "/pods";
+    setup->cgroup_parent = machine_of(options).pods_cgroup;
     SHOAL_TRY(manage_resources(options, *setup));
     setup->static_pods = std::make_shared<agent::StaticPods>(options.pod_manifest_path);
     agents->leases_ = fence_pods(*setup);

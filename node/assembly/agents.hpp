@@ -30,6 +30,9 @@ struct AgentsSetup {
 // Changes nothing. The error says what this machine lacks for the runtime, and what to do.
 Status check_runtime(const Options& options);
 
+// Call this before the replica is opened, which fails while a pod keeps the disk full.
+void stop_pod_that_fills_disk(const Options& options);
+
 class Agents {
  public:
   // The error says what the process runtime needs on this machine, and what to do.

@@ -48,6 +48,7 @@ Node::Node(const Options& options)
 
 Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   std::unique_ptr<Node> node(new Node(options));
+  stop_pod_that_fills_disk(options);
   SHOAL_TRY(node->open_state());
   SHOAL_TRY(cluster::check_cluster_epoch(
       node->identity_, node->self_,

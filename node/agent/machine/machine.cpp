@@ -7,15 +7,19 @@
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/agent/static_pods/manifest.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::agent {
 namespace {
+
+constexpr const char* eviction_file = "/evicted";
 
 int64_t number_after(const std::string& text, std::string_view label) {
   const size_t at = text.find(label);
@@ -66,14 +70,14 @@ struct DiskWalk {
   }
 };
 
-DiskUsage usage_below(const std::string& folder) {
-  DiskWalk walk;
+DiskUsage usage_below(const std::string& folder, std::optional<dev_t> only_on = {}) {
+  DiskWalk walk{.device = only_on};
   walk.add(AT_FDCWD, folder.c_str(), 0);
   return walk.usage;
 }
 
 // With containerd's own figure, a pod that has just filled the disk would look innocent.
-void measure_layers(PodUsage& usage) {
+void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
   constexpr std::string_view option = ",upperdir=";
   std::ifstream mounts("/proc/self/mounts");
   for (std::string source, target, rest;
@@ -81,10 +85,33 @@ void measure_layers(PodUsage& usage) {
     const size_t at = rest.find(option), begin = at + option.size();
     for (auto& [name, container] : usage.containers) {
       if (at == rest.npos || !target.ends_with("/" + container.id + "/rootfs")) continue;
-      const DiskUsage layer = usage_below(rest.substr(begin, rest.find(',', begin) - begin));
+      const DiskUsage layer =
+          usage_below(rest.substr(begin, rest.find(',', begin) - begin), only_on);
       if (layer.inodes > 0) container.layer = layer;
     }
   }
+}
+
+std::vector<std::string> folders_in(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code error, ignored;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
+       at.increment(error))
+    if (at->is_directory(ignored)) names.push_back(at->path().filename());
+  return names;
+}
+
+// Finds the containers of a pod without the runtime. They are named by their cgroups.
+PodUsage containers_in_cgroups(const Machine& machine, const Uid& uid) {
+  PodUsage usage;
+  for (const char* qos : {"", burstable_cgroup, best_effort_cgroup, lease_bound_cgroup}) {
+    const std::string pod = cgroup_folder(machine.driver, machine.pods_cgroup + qos + "/" + uid);
+    for (const std::string& name : folders_in(machine.layout.pids + pod)) {
+      const std::string id = name.substr(name.rfind('-') + 1);  // systemd: cri-containerd-ID.scope
+      usage.containers[pod + "/" + name].id = id.substr(0, id.find('.'));
+    }
+  }
+  return usage;
 }
 
 }  // namespace
@@ -126,6 +153,51 @@ Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::
     make_cgroup(layout, cgroup_folder(driver, cgroup),
                 cgroup == pods_cgroup ? pods_limits : cgroup_limits(cpu, {}, {}), error);
   return error.empty() ? Status() : Status(Code::internal, error);
+}
+
+// On a full disk, the file stays empty.
+void Machine::record_eviction(const Uid& pod, const Eviction& eviction) const {
+  const std::string path = pod_folder(pods_dir, pod) + eviction_file;
+  if (mknod(path.c_str(), S_IFREG | 0600, 0) == 0)
+    shim::write_file(path, (eviction.node_pressure ? "pressure\n" : "limit\n") + eviction.message);
+}
+
+std::map<Uid, Eviction> Machine::recorded_evictions() const {
+  std::map<Uid, Eviction> all;
+  for (const Uid& pod : folders_in(pods_dir)) {
+    const std::string path = pod_folder(pods_dir, pod) + eviction_file;
+    if (struct stat file; stat(path.c_str(), &file) != 0) continue;
+    const std::string text = shim::read_file(path), message = text.substr(text.find('\n') + 1);
+    all[pod] = {
+        .message = message.empty() ? "The node was low on resource: ephemeral-storage. " : message,
+        .node_pressure = !text.starts_with("limit\n")};
+  }
+  return all;
+}
+
+std::optional<Uid> Machine::evict_from_full_disk() const {
+  Levels disk;
+  const dev_t device = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, disk);
+  const auto [available, capacity] = disk.of[Signal::node_bytes];
+  int64_t largest = Thresholds(policy.hard)[Signal::node_bytes].of(capacity);
+  if (pods_cgroup.empty() || available >= std::min<int64_t>(largest, node::disk_reserve_bytes))
+    return {};
+  std::optional<Uid> victim;
+  for (const Uid& pod : folders_in(pods_dir)) {
+    if (is_static_uid(pod)) continue;
+    PodUsage usage = containers_in_cgroups(*this, pod);
+    measure_layers(usage, device);
+    int64_t bytes = 0;
+    for (const char* part : {"/volumes", "/logs"})
+      bytes += usage_below(pod_folder(pods_dir, pod) + part, device).bytes;
+    for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
+    if (bytes > largest) largest = bytes, victim = pod;
+  }
+  if (!victim) return {};
+  record_eviction(*victim, {.node_pressure = true});
+  for (const auto& each : containers_in_cgroups(*this, *victim).containers)
+    kill_cgroup(layout, each.first);
+  return victim;
 }
 
 void Machine::keep_reserve() const {

@@ -25,6 +25,13 @@ struct Machine {
   // Applies pods_limits, and gives each QoS class the CPU weight of its pods.
   Status configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const;
 
+  // A file in the pod's folder lets an eviction continue after a restart, if it can be created.
+  void record_eviction(const Uid& pod, const Eviction& eviction) const;
+  std::map<Uid, Eviction> recorded_evictions() const;
+  // For a disk that is too full to open the replica, so that nothing is known about the pods. Kills
+  // the largest one and records its eviction, if it alone uses more than the hard threshold.
+  std::optional<Uid> evict_from_full_disk() const;
+
   void keep_reserve() const;
   void release_reserve() const;  // only if the disk is full
 
