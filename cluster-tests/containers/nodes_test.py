@@ -27,6 +27,15 @@ class Nodes(ContainerTest):
         notes = self.folder / "static-n1"
         until("the notes", lambda: notes.exists() and notes.read_text().splitlines(), lambda seen: seen == list(lines))
 
+    def test_a_forged_mirror_pod_takes_no_room(self):
+        forged = pod("forged", app={"resources": {"requests": {"cpu": "999"}}}, nodeName="n1")
+        forged["metadata"] |= {"annotations": {"kubernetes.io/config.mirror": "x"}, "finalizers": ["a.test/b"]}
+        self.cluster.create(forged)
+        self.cluster.wait("forged", lambda status: status["phase"] == "Failed")
+        self.cluster.output(pod("fits", "true", {"resources": {"requests": {"cpu": "100m"}}}, nodeName="n1"))
+        self.cluster.patch("forged", {"metadata": {"finalizers": None}})
+        self.cluster.delete_pods()
+
     def test_static_pods(self):
         cluster = self.cluster
         self.write("a")

@@ -9,6 +9,7 @@
 #include "node/agent/volumes/volume_writer.hpp"
 #include "node/volumes/claimed_volume.hpp"
 #include "schema/kinds/node.hpp"
+#include "schema/kinds/pod_checks.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -310,7 +311,14 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
 // A mirror pod only reserves the resources of its static pod.
 void AgentActor::see_mirror(const core::Pod& pod, const std::string& id) {
   mirrors_.insert(id);
-  (void)admission_.see(pod, true);
+  // Anybody who may create pods can forge one.
+  const auto own = setup().static_pods->find(*pod.metadata.annotations.get(mirror_annotation));
+  const bool genuine =
+      own && own->metadata.namespace_ + "/" + own->metadata.name == id && mirrors(pod, *own);
+  if (genuine || !setup().static_pods->loaded())
+    (void)admission_.see(pod, true);
+  else
+    admission_.forget(id);
   (void)parts_->static_pods.send(StaticPodsChanged{});
   if (auto earlier = parts_->table->find(id)) (void)earlier->ref.send(PodLook{});
 }

@@ -82,11 +82,9 @@ void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found
   const auto is_wanted = [&](const PodName& name) {
     return wanted.contains(name.id()) && wanted[name.id()]->metadata.uid == name.uid;
   };
-  const auto add = [&](core::Pod pod) {
-    // After a restart, the mirror pod knows about restarts, readiness and completion.
+  const auto add = [&](core::Pod pod, bool has_sandbox) {
     const auto stored = setup().view().get<core::Pod>(pod.metadata.namespace_, pod.metadata.name);
-    if (!pods().loaded() && stored && mirrors(*stored, pod))
-      pod.status.qosClass = std::exchange(pod.status, stored->status).qosClass;
+    if (!pods().loaded() && stored) resume_status(pod, *stored, has_sandbox);
     pods().add(std::move(pod));
   };
   for (const auto& pod : pods().all()) {
@@ -97,12 +95,13 @@ void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found
   for (const auto& sandbox : found) {
     const PodName name{sandbox.pod_namespace, sandbox.name, sandbox.uid};
     if (parts_->table->find(name.id())) continue;
-    if (is_wanted(name)) add(*wanted[name.id()]);  // without an object, the actor removes the pod
+    // Without an object, the actor removes the pod.
+    if (is_wanted(name)) add(*wanted[name.id()], true);
     start_pod_actor(parts_, name, std::make_shared<const runtime::SandboxStatus>(sandbox), {});
   }
   for (const auto& [id, pod] : wanted) {
     if (parts_->table->find(id)) continue;
-    add(*pod);
+    add(*pod, false);
     start_pod_actor(parts_, PodName::of(*pod), nullptr, {});
   }
 }

@@ -97,20 +97,31 @@ bool mirrors(const core::Pod& stored, const core::Pod& pod) {
          stored.metadata.deletionTimestamp.is_zero();
 }
 
+void resume_status(core::Pod& pod, const core::Pod& stored, bool has_sandbox) {
+  const std::string &phase = stored.status.phase, &policy = pod.spec.restartPolicy;
+  const bool can_end = policy == "Never" || (policy == "OnFailure" && phase == "Succeeded");
+  if (!mirrors(stored, pod) || (is_terminal(phase) && (has_sandbox || !can_end))) return;
+  pod.status.qosClass = std::exchange(pod.status, stored.status).qosClass;
+}
+
 Result<std::optional<objects::Operation>> plan_mirror(const core::Pod* pod, const core::Pod* stored,
                                                       const meta::ObjectMeta& node) {
   using Write = std::optional<objects::Operation>;
   if (!stored) return pod ? Write(objects::create_of(mirror_of(*pod, node))) : Write();
   if (!is_mirror_pod(*stored) || stored->spec.nodeName != node.name)
     return Status(Code::already_exists, "another pod has this name");
-  if (stored->metadata.deletionGracePeriodSeconds == 0) return Write();  // waits for finalizers
+  core::Pod next = *stored;
+  if (stored->metadata.deletionGracePeriodSeconds == 0) {
+    next.status.phase = "Failed";  // so that it occupies no room while it waits for finalizers
+    return is_terminal(stored->status.phase) ? Write()
+                                             : Write(objects::update_status_of(std::move(next)));
+  }
   if (!pod || !mirrors(*stored, *pod) ||
       (is_terminal(stored->status.phase) && !is_terminal(pod->status.phase))) {
     objects::Operation removal = objects::remove_of(*stored);
     removal.grace_s = 0;
     return Write(std::move(removal));
   }
-  core::Pod next = *stored;
   next.status = pod->status;
   next.status.qosClass = stored->status.qosClass;  // a LimitRange changes only the mirror pod
   return next.status == stored->status ? Write()

@@ -17,6 +17,10 @@ bool is_mirror_pod(const core::Pod& pod);
 // Whether `stored` shows this version of the static pod, and is not being deleted.
 bool mirrors(const core::Pod& stored, const core::Pod& pod);
 
+// After a restart, the mirror pod knows about restarts, readiness and completion. Others can write
+// its status too, so it never ends a pod that runs or must restart.
+void resume_status(core::Pod& pod, const core::Pod& stored, bool has_sandbox);
+
 // Returns the next write, if any. The static pod and the stored pod have the same name; either may
 // be null. Errors: already_exists (the name belongs to another pod).
 Result<std::optional<objects::Operation>> plan_mirror(const core::Pod* pod, const core::Pod* stored,

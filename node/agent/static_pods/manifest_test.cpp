@@ -46,6 +46,18 @@ TEST(Manifests, damaged_text_is_refused_or_a_complete_pod) {
   }
 }
 
+TEST(Mirrors, end_only_pods_that_can_have_ended) {
+  const auto resumed = [](const std::string& policy, bool has_sandbox) {
+    core::Pod pod = *parse_static_pod(manifest("restartPolicy: " + policy), "n1"), stored = pod;
+    stored.status.phase = "Failed";
+    resume_status(pod, stored, has_sandbox);
+    return pod.status.phase;
+  };
+  EXPECT_EQ(resumed("Never", false), "Failed");
+  EXPECT_EQ(resumed("Never", true), "Pending");
+  EXPECT_EQ(resumed("Always", false), "Pending");
+}
+
 TEST(Mirrors, never_replace_other_pods) {
   const core::Pod pod = *parse_static_pod(manifest(), "n1");
   meta::ObjectMeta node;
