@@ -67,8 +67,8 @@ int run(int argc, char** argv) {
   sigaddset(&signals, SIGINT);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 
-  const auto& options = invocation->options;
-  if (const auto usable = shoal::node::check_runtime(options); !usable.ok()) return fail(usable);
+  auto& options = invocation->options;
+  if (const auto usable = shoal::node::settle_runtime(options); !usable.ok()) return fail(usable);
   if (!options.no_guard && !shoal::node::under_guard())
     return fail(shoal::node::exec_under_guard(options.data_dir, argc, argv));
   shoal::node::replace_lost_guard(options.data_dir, argc, argv);

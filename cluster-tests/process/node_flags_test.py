@@ -21,6 +21,18 @@ class NodeFlagsTest(group.Group):
         self.assertIn("or pass --runtime process", done.stderr)
         self.assertFalse(os.path.exists(new))
 
+    def test_a_node_keeps_its_runtime(self):
+        node = self.nodes["n1"]
+        node.end()
+        words = [word for word in node.command(f"--cgroup-root=shoal-test-{os.getpid()}") if word not in ("--runtime", "simulated")]
+        node.command = lambda *more: [*words, *more]
+        (node.data / "pods/old/shim").mkdir(parents=True)
+        code, said = node.refused("--runtime=cri", f"--cni-config-dir={self.folder}")
+        self.assertEqual(shoald_node.USAGE, code)
+        self.assertIn("pods of its previous runtime", said)
+        client = node.start().ready()
+        node.until(lambda: "process://" in str(client.get("/api/v1/nodes/n1")))
+
     def test_logs_come_from_a_node_with_a_certificate_of_another_ca(self):
         certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=other", "-out", certificate,

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <filesystem>
 #include <set>
 
 #include "actors/routing/node_label.hpp"
@@ -58,15 +59,32 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   return setup;
 }
 
+// Exists while the node uses containerd.
+std::string cri_folder(const Options& options) {
+  return options.data_dir + "/cri";
+}
+
+bool has_sandboxes(const Options& options, RuntimeChoice runtime) {
+  std::error_code error;
+  for (const auto& pod : std::filesystem::directory_iterator(options.data_dir + "/pods", error))
+    if (exists(pod.path() / (runtime == RuntimeChoice::cri ? "cri" : "shim"), error)) return true;
+  return false;
+}
+
 Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
                                                        const agent::AgentSetup& setup,
                                                        runtime::EventSink events) {
+  // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
+  shim::write_file("/proc/self/oom_score_adj", "-999");
+  std::error_code error;
+  if (options.runtime == RuntimeChoice::cri)
+    std::filesystem::create_directory(cri_folder(options), error);
+  else
+    std::filesystem::remove_all(cri_folder(options), error);
   if (options.runtime == RuntimeChoice::process)
     return runtime::open_process_runtime(
         {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir, options.volumes_path()}},
         std::move(events));
-  // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
-  shim::write_file("/proc/self/oom_score_adj", "-999");
   const ContainerOptions& containers = options.containers;
   return runtime::open_cri_runtime(
       {.socket = containers.socket,
@@ -116,7 +134,7 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   machine.pods_limits = agent::cgroup_limits(facts.cpu - facts.reserved_cpu, {},
                                              facts.memory - Quantity::bytes(reserved.memory_bytes));
   machine.pods_limits.pids_limit = pids - reserved.pids;
-  if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = options.data_dir + "/cri";
+  if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = cri_folder(options);
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = replica::make_thread_executor("shoal-measure");
   setup.counting_files = replica::make_thread_executor("shoal-count");
@@ -135,16 +153,23 @@ ActorSpec fence_pods(agent::AgentSetup& setup) {
 
 }  // namespace
 
-Status check_runtime(const Options& options) {
+Status settle_runtime(Options& options) {
+  using enum RuntimeChoice;
+  if (options.runtime == simulated) return {};
+  const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
+  const bool used_cri = exists(cri_folder(options)) || has_sandboxes(options, cri);
+  if (!options.runtime_given && exists(options.data_dir + "/pods"))
+    options.runtime = used_cri ? cri : process;
+  if (has_sandboxes(options, options.runtime == cri ? process : cri))
+    return {Code::invalid,
+            "this node still has pods of its previous runtime. Start it without --runtime, and "
+            "remove all its pods before you change the runtime"};
   if (options.runtime != RuntimeChoice::cri) return {};
   const std::string instead = ", or pass --runtime process to run programs of this host as pods";
   if (geteuid() != 0) return {Code::invalid, "containers need root. Run shoald as root" + instead};
   // A node that has run containers waits for containerd, because the cluster may need its replica.
-  const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
   const ContainerOptions& containers = options.containers;
-  if (options.runtime_given || exists(containers.socket) ||
-      exists(containers.cni_config_dir + "/" + runtime::cni_config_name))
-    return {};
+  if (options.runtime_given || used_cri || exists(containers.socket)) return {};
   return {Code::invalid, "containerd is not running: " + containers.socket +
                              " does not exist. Install and start it (on Debian: apt-get install "
                              "containerd containernetworking-plugins), set --cri-socket" +

@@ -27,8 +27,9 @@ struct AgentsSetup {
   std::string pod_cidr;  // of the real node
 };
 
-// Changes nothing. The error says what this machine lacks for the runtime, and what to do.
-Status check_runtime(const Options& options);
+// Without --runtime, a node keeps the runtime that it has used. Writes no files. The error says why
+// the runtime cannot be used, and what to do.
+Status settle_runtime(Options& options);
 
 // Call this before the replica is opened, which fails while a pod keeps the disk full.
 void stop_pod_that_fills_disk(const Options& options);

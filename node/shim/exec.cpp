@@ -60,6 +60,7 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
   sigemptyset(&ended);
   sigaddset(&ended, SIGCHLD);
   sigprocmask(SIG_BLOCK, &ended, nullptr);
+  set_oom_score(spec.resources.oom_score_adj);
   if (!target.cgroup.empty()) enter_cgroup(target.layout, target.cgroup, getpid());
   if (target.namespaces && !enter_namespaces(target.init)) _exit(1);
   pid_t child = fork();
