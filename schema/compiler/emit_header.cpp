@@ -127,7 +127,7 @@ std::string emit_header(const FileModel& file) {
   std::string out = "#pragma once\n// Made from " + file.path +
                     " by capnpc-shoal: edit that file, which also describes each field.\n";
   out += "\n#include <cstdint>\n#include <optional>\n#include <string>\n#include <vector>\n\n";
-  for (const auto& header : headers_of(file)) out += "#include " + quoted(header) + "\n";
+  for (const auto& header : headers_of(file)) out += "#include " + in_quotes(header) + "\n";
   out += "\nnamespace shoal::" + file.namespace_ + " {\n\n";
   for (const StructModel& type : file.structs) out += "struct " + type.name + ";\n";
   for (const StructModel& type : file.structs) out += "\n" + struct_text(type, file.namespace_);

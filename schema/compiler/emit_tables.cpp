@@ -13,7 +13,7 @@ class Tables {
   std::string texts(const std::vector<std::string>& values) {
     if (values.empty()) return "{}";
     std::string list;
-    for (const auto& value : values) list += (list.empty() ? "" : ", ") + quoted(value);
+    for (const auto& value : values) list += (list.empty() ? "" : ", ") + in_quotes(value);
     return array("std::string_view", list);
   }
   std::string array(std::string_view type, const std::string& content) {
@@ -35,7 +35,7 @@ std::string rules_text(const FieldModel& field, Tables& tables) {
     out.append(", .").append(name).append(" = ").append(value);
   };
   auto set_text = [&set](std::string_view name, const std::string& value) {
-    if (!value.empty()) set(name, quoted(value));
+    if (!value.empty()) set(name, in_quotes(value));
   };
   auto set_true = [&set](std::string_view name, bool value) {
     if (value) set(name, "true");
@@ -72,7 +72,7 @@ std::string field_text(const StructModel& type, const FieldModel& field, Tables&
   std::string member = type.name + "::" + field.member;
   std::string slot = std::to_string(field.slot.offset);
   if (field.slot.discriminant != UINT32_MAX) slot += ", " + std::to_string(field.slot.discriminant);
-  return "    {.name = " + quoted(field.name) + ",\n     .doc = " + quoted(field.doc) +
+  return "    {.name = " + in_quotes(field.name) + ",\n     .doc = " + in_quotes(field.doc) +
          ",\n     .type = s::Type::" + t + ", .shape = s::Shape::" + shape +
          ", .emit = s::Emit::" + emit + ",\n     .offset = offsetof(" + type.name + ", " +
          field.member + "), .structure = " +
@@ -95,10 +95,10 @@ std::string struct_tables(const StructModel& type) {
   }
   out += "}  // namespace\n";
   out += "constinit const s::Struct " + type.name +
-         "::descriptor_{\n    .name = " + quoted(type.name) +
-         ", .openapi_name = " + quoted(type.openapi_name) + ",\n    .doc = " + quoted(type.doc) +
-         ",\n    .fields = " + fields + ", .size = sizeof(" + type.name +
-         "), .data_words = " + std::to_string(type.data_words) +
+         "::descriptor_{\n    .name = " + in_quotes(type.name) +
+         ", .openapi_name = " + in_quotes(type.openapi_name) +
+         ",\n    .doc = " + in_quotes(type.doc) + ",\n    .fields = " + fields +
+         ", .size = sizeof(" + type.name + "), .data_words = " + std::to_string(type.data_words) +
          ", .pointers = " + std::to_string(type.pointers) + ",\n    .create = s::Lifetime<" +
          type.name + ">::create, .destroy = s::Lifetime<" + type.name +
          ">::destroy, .clone = s::Lifetime<" + type.name + ">::clone" +
@@ -111,25 +111,25 @@ std::string struct_tables(const StructModel& type) {
 std::string subresources_text(const KindModel& kind) {
   std::string out;
   for (const SubresourceModel& sub : kind.subresources)
-    out += "\n    {" + quoted(sub.name) + ", " + quoted(sub.group) + ", " + quoted(sub.version) +
-           ", " + quoted(sub.kind) + ", " + quoted(sub.verbs) + "},";
+    out += "\n    {" + in_quotes(sub.name) + ", " + in_quotes(sub.group) + ", " +
+           in_quotes(sub.version) + ", " + in_quotes(sub.kind) + ", " + in_quotes(sub.verbs) + "},";
   return out;
 }
 
 std::string columns_text(const KindModel& kind) {
   std::string out;
   for (const ColumnModel& column : kind.columns)
-    out += "\n    {" + quoted(column.name) + ", " + quoted(column.type) + ", " +
-           quoted(column.format) + ", " + std::to_string(column.priority) + ",\n     " +
-           quoted(column.cell) + ", " + quoted(column.none) + ", " +
-           (column.count ? "true" : "false") + ", " + quoted(column.doc) + "},";
+    out += "\n    {" + in_quotes(column.name) + ", " + in_quotes(column.type) + ", " +
+           in_quotes(column.format) + ", " + std::to_string(column.priority) + ",\n     " +
+           in_quotes(column.cell) + ", " + in_quotes(column.none) + ", " +
+           (column.count ? "true" : "false") + ", " + in_quotes(column.doc) + "},";
   return out;
 }
 
 std::string indexes_text(const KindModel& kind) {
   std::string out;
   for (const IndexModel& index : kind.indexes)
-    out += "{" + quoted(index.name) + ", " + quoted(index.path) + "},";
+    out += "{" + in_quotes(index.name) + ", " + in_quotes(index.path) + "},";
   return out;
 }
 
@@ -141,7 +141,7 @@ std::string rules_of_kind(const KindModel& kind, Tables& tables) {
   };
   if (!kind.generation) set("generation", "false");
   if (!kind.selectable.empty()) set("selectable", tables.texts(kind.selectable));
-  if (kind.name_format != "dns1123-subdomain") set("name_format", quoted(kind.name_format));
+  if (kind.name_format != "dns1123-subdomain") set("name_format", in_quotes(kind.name_format));
   if (kind.returns_deleted) set("returns_deleted", "true");
   if (kind.adoptable) set("adoptable", "true");
   if (!kind.indexes.empty()) set("indexes", tables.array("s::Index", indexes_text(kind)));
@@ -159,7 +159,7 @@ std::string kind_text(const StructModel& type) {
   std::string rules = rules_of_kind(kind, tables);
   std::string api_version = kind.group.empty() ? kind.version : kind.group + "/" + kind.version;
   auto text = [](std::string_view name, const std::string& value) {
-    return "          ." + std::string(name) + " = " + quoted(value) + ",\n";
+    return "          ." + std::string(name) + " = " + in_quotes(value) + ",\n";
   };
   return "namespace {\n" + tables.text() + "}  // namespace\n" + "s::Kind " + type.name +
          "::kind_row() {\n  return {\n" + text("group", kind.group) +
@@ -188,7 +188,7 @@ std::string lifetimes_text(const StructModel& type) {
 
 std::string emit_tables(const FileModel& file) {
   std::string out = "// Made from " + file.path + " by capnpc-shoal: edit that file.\n\n#include " +
-                    quoted(stem(file.path) + ".hpp") +
+                    in_quotes(stem(file.path) + ".hpp") +
                     "\n\n#include <cstddef>\n\n#include \"schema/descriptor/access.hpp\"\n"
                     "#include \"schema/descriptor/equal.hpp\"\n\n"
                     "#pragma GCC diagnostic ignored \"-Winvalid-offsetof\"\n\n"

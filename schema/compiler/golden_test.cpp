@@ -68,7 +68,7 @@ TEST(Names, cpp_keywords_get_an_underscore) {
   EXPECT_EQ(member_name("stdin"), "stdin_");
   EXPECT_EQ(member_name("podIP"), "podIP");
   EXPECT_EQ(member_name("x-y"), "x_y");
-  EXPECT_EQ(quoted("a\"b\\c\n"), "\"a\\\"b\\\\c\\n\"");
+  EXPECT_EQ(in_quotes("a\"b\\c\n"), "\"a\\\"b\\\\c\\n\"");
 }
 
 }  // namespace

@@ -10,6 +10,6 @@ namespace shoal::schema::compiler {
 std::string member_name(std::string_view json_name);
 // stem("schema/kinds/core.capnp") returns "schema/kinds/core".
 std::string stem(std::string_view path);
-std::string quoted(std::string_view text);
+std::string in_quotes(std::string_view text);
 
 }  // namespace shoal::schema::compiler

@@ -68,7 +68,7 @@ Cause not_supported(std::string field, std::string_view shown,
   std::string words = "Unsupported value: " + std::string(shown);
   const char* before = ": supported values: ";
   for (const std::string& value : supported) {
-    words += before + quoted(value);
+    words += before + schema::quoted(value);
     before = ", ";
   }
   return {"FieldValueNotSupported", std::move(words), std::move(field)};
@@ -82,7 +82,7 @@ Status invalid_status(std::string_view group, std::string_view kind, std::string
   if (causes.size() > 1) text = "[" + text + "]";
   std::string message(kind);
   if (!group.empty()) (message += ".") += group;
-  message += " " + quoted(name) + " is invalid: " + text;
+  message += " " + schema::quoted(name) + " is invalid: " + text;
   StatusDetails details;
   details.name = name, details.group = group, details.kind = kind;
   details.causes = std::move(causes);

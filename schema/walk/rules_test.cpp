@@ -209,7 +209,7 @@ TEST(KindRules, add_their_faults_with_the_path_of_the_value) {
 }
 
 TEST(Causes, texts_are_those_of_kubernetes) {
-  EXPECT_EQ(quoted("a\"\\\n\x07\x0b\x01\x7f\\u0001é"), R"("a\"\\\n\a\v\x01\x7f\\u0001é")");
+  EXPECT_EQ(schema::quoted("a\"\\\n\x07\x0b\x01\x7f\\u0001é"), R"("a\"\\\n\a\v\x01\x7f\\u0001é")");
   EXPECT_EQ(too_long("f", 1).message, "Too long: may not be more than 1 byte");
   EXPECT_EQ(too_long("f", 2).message, "Too long: may not be more than 2 bytes");
   EXPECT_EQ(too_many("f", 3, 1).message, "Too many: 3: must have at most 1 item");

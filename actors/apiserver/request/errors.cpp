@@ -7,7 +7,7 @@
 namespace shoal::api {
 namespace {
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   std::string out = "\"";
   out += text;
   out += '"';
@@ -39,20 +39,20 @@ std::string list_of(const std::vector<Cause>& causes) {
 
 Status not_found(const ResourceName& resource, std::string_view name) {
   return {Code::not_found,
-          qualified(resource.plural, resource.group) + " " + quoted(name) + " not found",
+          qualified(resource.plural, resource.group) + " " + in_quotes(name) + " not found",
           details_of(resource, name)};
 }
 
 Status already_exists(const ResourceName& resource, std::string_view name) {
   return {Code::already_exists,
-          qualified(resource.plural, resource.group) + " " + quoted(name) + " already exists",
+          qualified(resource.plural, resource.group) + " " + in_quotes(name) + " already exists",
           details_of(resource, name)};
 }
 
 Status conflict(const ResourceName& resource, std::string_view name, std::string_view why) {
   return {Code::conflict,
           "Operation cannot be fulfilled on " + qualified(resource.plural, resource.group) + " " +
-              quoted(name) + ": " + std::string(why),
+              in_quotes(name) + ": " + std::string(why),
           details_of(resource, name)};
 }
 
@@ -61,7 +61,7 @@ Status forbidden(const ResourceName& resource, std::string_view name, std::strin
   StatusDetails details = details_of(resource, name);
   details.causes = std::move(causes);
   std::string subject = qualified(resource.plural, resource.group);
-  if (!name.empty()) subject += " " + quoted(name);
+  if (!name.empty()) subject += " " + in_quotes(name);
   if (!subject.empty()) subject += " is ";
   return {Code::forbidden, subject + "forbidden: " + std::string(why), std::move(details)};
 }
@@ -72,7 +72,7 @@ Status invalid(const ResourceName& resource, std::string_view name, std::vector<
     if (std::ranges::find(causes, cause) == causes.end()) causes.push_back(std::move(cause));
   StatusDetails details = details_of(resource, name);
   details.kind = resource.kind;
-  std::string message = qualified(resource.kind, resource.group) + " " + quoted(name) +
+  std::string message = qualified(resource.kind, resource.group) + " " + in_quotes(name) +
                         " is invalid: " + list_of(causes);
   details.causes = std::move(causes);
   return {Code::invalid, std::move(message), std::move(details)};

@@ -46,7 +46,7 @@ std::string_view meaning(int status) {
   }
 }
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   json::Writer out;
   out.text(text);
   return out.take();
@@ -84,7 +84,7 @@ std::string explain(const http::Response& response) {
   if (response.status == 403) return text;
   if (const auto known = meaning(response.status); !known.empty()) return std::string(known);
   if (response.status >= 500)
-    return "an error on the server (" + quoted(text) +
+    return "an error on the server (" + in_quotes(text) +
            ") has prevented the request from succeeding";
   return "the server responded with the status code " + std::to_string(response.status) +
          " but did not return more information";
