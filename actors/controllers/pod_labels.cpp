@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/objects/key.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -23,11 +24,13 @@ bool requires_value(const schema::LabelRequirement& requirement) {
 class NamespaceLabels {
  public:
   NamespaceLabels(const objects::View& view, const std::string& name) : name_(name) {
-    view.each(objects::View::kind_of<core::Pod>(), name, [&](const objects::BoxPtr& box) {
-      add(box->as<core::Pod>().metadata);
+    objects::each_pod_outline(view, name, [&](const core::Pod& pod) {
+      add(pod.metadata);
       return true;
     });
   }
+
+  NamespaceLabels(NamespaceLabels&&) = default;  // a copy would point into the original
 
   void note_change(std::string_view pod) { changed_.emplace(pod); }
   // If so, it is cheaper to build the index again when it is needed.
@@ -97,24 +100,23 @@ class LabelIndex {
   // Returns the names of all pods that match, and possibly more. Nothing: the index cannot tell.
   std::optional<PodNames> candidates(const objects::View& view, const std::string& namespace_,
                                      const schema::LabelSelector& selector) {
-    std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (!changes_ || !catch_up(view)) return {};
     PodNames names;
-    if (view.revision() == seen_) {
-      auto& labels = namespaces_.try_emplace(namespace_, view, namespace_).first->second;
-      labels.update(view);
+    const auto found = namespaces_.find(namespace_);
+    if (found == namespaces_.end()) {
+      lock.unlock();  // searches in other namespaces need not wait for this
+      NamespaceLabels labels(view, namespace_);
       labels.add_candidates(selector, names);
-      if (labels.has_changed_entirely()) namespaces_.erase(namespace_);  // it has no pods
+      lock.lock();
+      if (each_newer(view, namespace_, [&](auto pod) { labels.note_change(pod); }) &&
+          !labels.has_changed_entirely())
+        namespaces_.emplace(namespace_, std::move(labels));
       return names;
     }
-    // Another thread has used a newer view. Pods may have had other labels in this one.
-    const auto found = namespaces_.find(namespace_);
-    if (found == namespaces_.end()) return {};
+    if (view.revision() == seen_) found->second.update(view);
     found->second.add_candidates(selector, names);
-    const auto reached = each_change(view.revision(), seen_, [&](const objects::KeyParts& pod) {
-      if (pod.namespace_ == namespace_) names.emplace_back(pod.name);
-    });
-    if (reached != seen_) return {};
+    if (!each_newer(view, namespace_, [&](auto pod) { names.emplace_back(pod); })) return {};
     return names;
   }
 
@@ -133,6 +135,15 @@ class LabelIndex {
       after = std::min(read->through, last);
     }
     return after;
+  }
+
+  // Another thread may have used a newer view. Visits the pods that have changed in between, and
+  // returns false if they are no longer known.
+  bool each_newer(const objects::View& view, const std::string& namespace_,
+                  const std::function<void(std::string_view pod)>& visit) const {
+    return seen_ == each_change(view.revision(), seen_, [&](const objects::KeyParts& pod) {
+             if (pod.namespace_ == namespace_) visit(pod.name);
+           });
   }
 
   // Returns false if the window is still behind the view.

@@ -73,5 +73,15 @@ TEST_F(PodLabels, do_not_read_other_pods_again) {
   EXPECT_TRUE(other.expired());
 }
 
+TEST_F(PodLabels, are_indexed_without_decoding_whole_pods) {
+  put("default", "other", 2, 1);
+  const std::weak_ptr other = model_.view().get(pods_, "default", "other");
+  model_.cache()->drop_unused();
+  EXPECT_TRUE(
+      select_pods(model_.view(), "default", *schema::LabelSelector::parse("app=1")).empty());
+  model_.cache()->drop_unused();
+  EXPECT_TRUE(other.expired());
+}
+
 }  // namespace
 }  // namespace shoal::controllers

@@ -87,11 +87,16 @@ std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_v
   return pods;
 }
 
+void each_pod_outline(const View& view, std::string_view namespace_, const OutlineTest& visit) {
+  view.each(pod_outline(), namespace_,
+            [&](const BoxPtr& box) { return visit(*outline_in<core::Pod>(box)); });
+}
+
 std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view namespace_,
                                               const OutlineTest& wanted, size_t max) {
   std::vector<Typed<core::Pod>> pods;
-  view.each(pod_outline(), namespace_, [&](const BoxPtr& box) {
-    if (const auto pod = outline_in<core::Pod>(box); wanted(*pod)) add_whole(view, *pod, pods);
+  each_pod_outline(view, namespace_, [&](const core::Pod& pod) {
+    if (wanted(pod)) add_whole(view, pod, pods);
     return pods.size() < max;
   });
   return pods;

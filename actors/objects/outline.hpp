@@ -29,6 +29,8 @@ using OutlineTest = std::function<bool(const core::Pod& outline)>;
 // Like View::owned_by(), but returns only the outline of pods for which it `suffices`.
 std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
                                                  const OutlineTest& suffices);
+// Visits the pods of a namespace until `visit` returns false.
+void each_pod_outline(const View& view, std::string_view namespace_, const OutlineTest& visit);
 // Returns the first `max` whole pods of a namespace whose outlines pass the test.
 std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view namespace_,
                                               const OutlineTest& wanted, size_t max = SIZE_MAX);
