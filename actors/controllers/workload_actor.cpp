@@ -15,6 +15,8 @@ constexpr Duration view_retry = 2ms;
 // a multiple of the time that it took, and the changes meanwhile are handled together.
 constexpr int rest_factor = 20;
 constexpr Duration rest_max = 1s;
+// A plan with this many units was worth its reconcile, and is usually followed by another one.
+constexpr size_t large_plan_units = 250;
 
 About about(const ObjectName& name, const objects::View& view) {
   auto box = view.get(*name.kind, name.namespace_, name.name);
@@ -66,7 +68,8 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
   planned->plan = row_->look(view, name_, inputs);
   // A single slow reconcile may only mean that the thread was preempted.
   const Duration cost = context().now() - began;
-  rests_until_ = began + cost + std::min(rest_factor * std::min(cost, last_cost_), rest_max);
+  if (planned->plan.units.size() < large_plan_units)
+    rests_until_ = began + cost + std::min(rest_factor * std::min(cost, last_cost_), rest_max);
   last_cost_ = cost;
 
   api::WriteContext& write = planned->context;
