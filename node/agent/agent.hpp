@@ -26,6 +26,7 @@
 #include "actors/objects/plan.hpp"
 #include "actors/objects/view.hpp"
 #include "node/agent/host_ports.hpp"
+#include "node/agent/write_permits.hpp"
 #include "node/runtime/runtime.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/actor/reply.hpp"
@@ -101,6 +102,7 @@ struct AgentSetup {
   NodeName node;  // name of the Node object
   // For a simulated node: the name of the node whose process simulates it. Both die together.
   NodeName hosted_by;
+  std::shared_ptr<WritePermits> write_permits;  // null: only the limit for each node applies
   // Returns the newest state of this process's replica. May be called from any thread.
   std::function<objects::View()> view;
   // Replies when this replica has applied everything that was committed at the time of the call.

@@ -66,6 +66,7 @@ class AgentActor final
 
   // agent_writes_actor.cpp: writing status
   void write_next();
+  bool has_spare_permit();
   void write(const PodStatusReport& report);
   Result<std::optional<log::Transaction>> plan(const PodStatusReport& report);
 
@@ -89,6 +90,8 @@ class AgentActor final
   std::set<std::string> stopping_;  // pods whose actors are being stopped
   std::deque<std::shared_ptr<const PodStatusReport>> waiting_;
   size_t inflight_ = 0;
+  std::vector<WritePermits::Permit> permits_;  // one for each write in flight
+  bool awaits_permit_ = false;
   ReportGauge shown_;
   size_t log_readers_ = 0;
   std::optional<TimerId> due_;

@@ -23,6 +23,7 @@ struct World {
     system = System::create(std::move(options));
     replica.make_namespaces(clock.wall());
     AgentSetup host;
+    host.write_permits = permits;
     host.view = [this] { return replica.view(); };
     host.propose = [this](log::Transaction t, Reply<store::Outcome> r) {
       replica.propose(std::move(t), r);
@@ -67,6 +68,7 @@ struct World {
     return all;
   }
 
+  std::shared_ptr<WritePermits> permits = std::make_shared<WritePermits>(1);
   ManualClock clock;
   Replica replica;
   std::vector<std::shared_ptr<runtime::Runtime>> runtimes;
@@ -431,6 +433,26 @@ TEST(Logs, errors_have_the_messages_of_the_kubelet) {
   EXPECT_EQ(ask("web", "other", false), "container other is not valid for pod web");
   EXPECT_EQ(ask("web", "app", true),
             "previous terminated container \"app\" in pod \"web\" not found");
+}
+
+TEST(WritePermits, hold_back_the_status_of_all_nodes_and_outlast_killed_agents) {
+  World w(1, {"sim-1", "sim-2"});
+  auto only = w.permits->take({});
+  ASSERT_TRUE(only);
+  for (const std::string node : {"sim-1", "sim-2"}) {
+    const auto pod = "{metadata: {name: " + node + "}, spec: {nodeName: " + node +
+                     ", containers: [{name: app, image: any}]}}";
+    ASSERT_TRUE(w.replica.create<core::Pod>("default", pod, w.clock.wall()).ok());
+  }
+  run_for(*w.system, w.clock, 25s);
+  EXPECT_EQ(w.replica.phase("sim-1") + w.replica.phase("sim-2"), "PendingPending");
+  for (const auto& actor : w.system->tree())
+    if (actor.path.ends_with("sim-1/agent")) (void)w.system->kill(actor.path);
+  run_for(*w.system, w.clock, 1s);
+  only.reset();
+  run_for(*w.system, w.clock, 3s);
+  EXPECT_EQ(w.replica.phase("sim-1") + w.replica.phase("sim-2"), "RunningRunning");
+  EXPECT_TRUE(w.permits->take([](auto) {}));
 }
 
 }  // namespace

@@ -10,16 +10,38 @@
 namespace shoal::agent {
 
 void AgentActor::on(const std::shared_ptr<const PodStatusReport>& m) {
+  // A pod reports again if it has waited too long.
+  if (awaits_permit_)
+    std::erase_if(waiting_,
+                  [&](const auto& old) { return old->uid == m->uid && old->remove == m->remove; });
   waiting_.push_back(m);
   write_next();
 }
 
+bool AgentActor::has_spare_permit() {
+  if (!setup().write_permits || permits_.size() > inflight_) return true;
+  if (awaits_permit_) return false;
+  auto permit = setup().write_permits->take([this, back = context().reentry()](auto granted) {
+    back.post(
+        [this, granted] {
+          awaits_permit_ = false;
+          permits_.push_back(granted);
+          write_next();
+        },
+        "permit");
+  });
+  awaits_permit_ = !permit;
+  if (permit) permits_.push_back(std::move(permit));
+  return !awaits_permit_;
+}
+
 void AgentActor::write_next() {
-  while (inflight_ < status_writes_inflight_max && !waiting_.empty()) {
+  while (inflight_ < status_writes_inflight_max && !waiting_.empty() && has_spare_permit()) {
     auto report = std::move(waiting_.front());
     waiting_.pop_front();
     write(*report);
   }
+  if (permits_.size() > inflight_) permits_.resize(inflight_);
   shown_.show(waiting_.size(), inflight_);
 }
 

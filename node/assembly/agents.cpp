@@ -19,6 +19,7 @@
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/shim/host/files.hpp"
 #include "schema/vocab/random.hpp"
+#include "storage/replica/outbox.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
@@ -212,6 +213,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   }
   auto host = *setup;
   host.record_event = nullptr;
+  host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
   std::erase_if(host.facts.labels,
                 [](const auto& label) { return label.first == routing::ingress_node_label; });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {
