@@ -40,7 +40,7 @@ class NamespaceLabels {
   void update(const objects::View& view) {
     for (const auto& name : std::exchange(changed_, {})) {
       remove(name);
-      if (const auto pod = view.get<core::Pod>(name_, name)) add(pod->metadata);
+      if (const auto pod = objects::get_pod_outline(view, name_, name)) add(pod->metadata);
     }
   }
 
@@ -182,7 +182,8 @@ void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges 
 
 std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
                                                    const std::string& namespace_,
-                                                   const schema::LabelSelector& selector) {
+                                                   const schema::LabelSelector& selector,
+                                                   PodForm form) {
   std::optional<PodNames> names;
   if (std::ranges::any_of(selector.requirements(), requires_value))
     names = view.derived<CachedLabelIndex>()->index->candidates(view, namespace_, selector);
@@ -196,10 +197,11 @@ std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
   std::ranges::sort(*names);
   names->erase(std::unique(names->begin(), names->end()), names->end());
   std::vector<objects::Typed<core::Pod>> pods;
-  for (const auto& name : *names)
-    if (auto pod = view.get<core::Pod>(namespace_, name);
-        pod && selector.matches(pod->metadata.labels))
-      pods.push_back(std::move(pod));
+  for (const auto& name : *names) {
+    auto pod = form == PodForm::whole ? view.get<core::Pod>(namespace_, name)
+                                      : objects::get_pod_outline(view, namespace_, name);
+    if (pod && selector.matches(pod->metadata.labels)) pods.push_back(std::move(pod));
+  }
   return pods;
 }
 

@@ -22,10 +22,13 @@ namespace shoal::controllers {
 using ReadChanges = std::function<Result<store::Changes>(store::Resources, Revision, size_t)>;
 void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes);
 
+enum class PodForm : uint8_t { whole, outline };  // see actors/objects/outline.hpp
+
 // Returns the pods in the order of their names. Reads all pods of the namespace if there is no
 // index, or if the selector requires no particular value of a label.
 std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
                                                    const std::string& namespace_,
-                                                   const schema::LabelSelector& selector);
+                                                   const schema::LabelSelector& selector,
+                                                   PodForm form = PodForm::whole);
 
 }  // namespace shoal::controllers

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/testing/world.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -66,11 +67,12 @@ TEST_F(PodLabels, do_not_read_other_pods_again) {
   const auto selector = *schema::LabelSelector::parse("tier=1,app=1");
   EXPECT_EQ(select_pods(model_.view(), "default", selector).size(), 1u);
   const std::weak_ptr other = model_.view().get(pods_, "default", "other");
+  const std::weak_ptr outline = objects::get_pod_outline(model_.view(), "default", "other").value;
   model_.cache()->drop_unused();
   put("default", "b", 1, 1);
   EXPECT_EQ(select_pods(model_.view(), "default", selector).size(), 2u);
   model_.cache()->drop_unused();
-  EXPECT_TRUE(other.expired());
+  EXPECT_TRUE(other.expired() && outline.expired());
 }
 
 TEST_F(PodLabels, are_indexed_without_decoding_whole_pods) {

@@ -43,26 +43,41 @@ class PartialKind {
 
 // Never destroyed, like other descriptors: a cached value needs its descriptor until the end.
 const schema::Kind& pod_outline() {
-  static const auto* partial = new PartialKind(
-      View::kind_of<core::Pod>(),
-      {"metadata.name", "metadata.namespace", "metadata.uid", "metadata.labels",
-       "metadata.annotations", "metadata.ownerReferences", "metadata.finalizers",
-       "metadata.creationTimestamp", "metadata.deletionTimestamp", "spec.nodeName",
-       "spec.volumes.ephemeral", "status.phase", "status.conditions.type",
-       "status.conditions.status", "status.conditions.reason",
-       "status.conditions.lastTransitionTime", "status.containerStatuses.containerID",
-       "status.containerStatuses.restartCount"});
+  static const auto* partial =
+      new PartialKind(View::kind_of<core::Pod>(), {"metadata.name",
+                                                   "metadata.namespace",
+                                                   "metadata.uid",
+                                                   "metadata.labels",
+                                                   "metadata.annotations",
+                                                   "metadata.ownerReferences",
+                                                   "metadata.finalizers",
+                                                   "metadata.creationTimestamp",
+                                                   "metadata.deletionTimestamp",
+                                                   "spec.nodeName",
+                                                   "spec.volumes.ephemeral",
+                                                   "spec.hostname",
+                                                   "spec.subdomain",
+                                                   "status.phase",
+                                                   "status.podIP",
+                                                   "status.conditions.type",
+                                                   "status.conditions.status",
+                                                   "status.conditions.reason",
+                                                   "status.conditions.lastTransitionTime",
+                                                   "status.containerStatuses.containerID",
+                                                   "status.containerStatuses.restartCount"});
   return partial->kind();
 }
 
 const schema::Kind& node_outline() {
-  static const auto* partial = new PartialKind(View::kind_of<core::Node>(),
-                                               {"metadata.name", "metadata.labels", "spec.taints"});
+  static const auto* partial = new PartialKind(
+      View::kind_of<core::Node>(), {"metadata.name", "metadata.labels", "spec.taints",
+                                    "status.conditions.type", "status.conditions.status"});
   return partial->kind();
 }
 
 template <class T>
 Typed<T> outline_in(const BoxPtr& box) {
+  if (!box) return {};
   const auto* value = static_cast<const T*>(box->get());
   return {{box, value}, Revision{std::stoull(value->metadata.resourceVersion)}};
 }
@@ -73,6 +88,15 @@ void add_whole(const View& view, const core::Pod& outline, std::vector<Typed<cor
 }
 
 }  // namespace
+
+Typed<core::Pod> get_pod_outline(const View& view, std::string_view namespace_,
+                                 std::string_view name) {
+  return outline_in<core::Pod>(view.get(pod_outline(), namespace_, name));
+}
+
+Typed<core::Node> get_node_outline(const View& view, std::string_view name) {
+  return outline_in<core::Node>(view.get(node_outline(), "", name));
+}
 
 std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
                                                  const OutlineTest& suffices) {

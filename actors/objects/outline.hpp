@@ -5,11 +5,12 @@
 //
 //   Pod   metadata: name, namespace, uid, resourceVersion, labels, annotations, ownerReferences,
 //                   finalizers, creationTimestamp, deletionTimestamp
-//         spec:     nodeName, and the field `ephemeral` of volumes
-//         status:   phase, conditions (type, status, reason, lastTransitionTime),
+//         spec:     nodeName, hostname, subdomain, and the field `ephemeral` of volumes
+//         status:   phase, podIP, conditions (type, status, reason, lastTransitionTime),
 //                   containerStatuses (containerID, restartCount)
 //   Node  metadata: name, resourceVersion, labels
 //         spec:     taints
+//         status:   conditions (type, status)
 
 #include <functional>
 #include <string_view>
@@ -23,6 +24,11 @@ struct Pod;
 }  // namespace shoal::core
 
 namespace shoal::objects {
+
+// Like View::get().
+Typed<core::Pod> get_pod_outline(const View& view, std::string_view namespace_,
+                                 std::string_view name);
+Typed<core::Node> get_node_outline(const View& view, std::string_view name);
 
 using OutlineTest = std::function<bool(const core::Pod& outline)>;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/pod_labels.hpp"
+#include "actors/objects/outline.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/node.hpp"
@@ -96,7 +97,7 @@ ServicePod service_pod(const objects::View& view, const objects::Typed<core::Pod
   ServicePod found{pod};
   found.ready = condition_of(pod->status.conditions, "Ready") == "True";
   found.terminating = is_terminating(*pod);
-  if (auto node = view.get<core::Node>("", pod->spec.nodeName)) {
+  if (auto node = objects::get_node_outline(view, pod->spec.nodeName)) {
     found.ready = found.ready && may_serve(*node);
     found.zone = zone_of(*node);
   }
@@ -118,7 +119,10 @@ ServicePods observe_service(const objects::View& view, const ObjectName& object)
   observed.service = view.get<core::Service>(object.namespace_, object.name);
   if (!observed.ours()) return observed;
   const auto selector = schema::LabelSelector::of(observed.service->spec.selector);
-  for (const auto& pod : select_pods(view, object.namespace_, selector))
+  const bool names_ports = std::ranges::any_of(
+      observed.service->spec.ports, [](const auto& port) { return port.targetPort.is_text(); });
+  const auto form = names_ports ? PodForm::whole : PodForm::outline;
+  for (const auto& pod : select_pods(view, object.namespace_, selector, form))
     if (!pod->status.podIP.empty() && !has_ended(*pod))
       observed.pods.push_back(service_pod(view, pod));
   return observed;
