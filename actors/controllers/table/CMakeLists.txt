@@ -1,6 +1,7 @@
 # The list of controllers a cluster runs, and what is demanded of every one of them. Pure.
 shoal_module(controller_table PURE
              LINKS controllers
+                   attach_detach
                    autoscaler_controller
                    certificate_controller
                    cronjob_controller

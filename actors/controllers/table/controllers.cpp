@@ -1,5 +1,6 @@
 #include "actors/controllers/table/controllers.hpp"
 
+#include "actors/controllers/attach_detach/attach_detach.hpp"
 #include "actors/controllers/autoscaler/autoscaler.hpp"
 #include "actors/controllers/certificate/certificate.hpp"
 #include "actors/controllers/cronjob/cronjob.hpp"
@@ -60,6 +61,7 @@ struct LeaseBoundSetController : StatefulSetController {
 std::span<const ControllerRow> all_controllers() {
   static const std::vector<ControllerRow> rows = {
       // clang-format off: one row a line, so that additions can be merged
+      row<AttachDetachController>(),
       row<AttributesClassProtectionController>(),
       row<AutoscalerController>(),
       row<CertificateController>(),

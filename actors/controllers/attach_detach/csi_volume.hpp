@@ -1,0 +1,26 @@
+#pragma once
+// The names and facts of a CSI volume on which the controller and the nodes must agree. Pure.
+
+#include "actors/objects/view.hpp"
+#include "schema/kinds/persistent_volume.hpp"
+#include "schema/kinds/storage.hpp"
+
+namespace shoal::controllers {
+
+// False for local-path volumes, which have a `csi` source but no driver.
+bool has_csi_driver(const core::PersistentVolume& volume);
+// True for a volume of a driver, unless its CSIDriver says attachRequired: false.
+bool needs_attachment(const objects::View& view, const core::PersistentVolume& volume);
+bool allows_many_nodes(const core::PersistentVolume& volume);
+
+// The name in volumesInUse and volumesAttached. Several PersistentVolumes can have the same one.
+std::string unique_volume_name(const std::string& driver, const std::string& handle);
+std::string attachment_name(const core::CSIPersistentVolumeSource& source, const std::string& node);
+std::string sha256_hex(std::string_view text);
+
+// An annotation of the VolumeAttachments that the controller has created: the unique name.
+inline constexpr std::string_view attached_volume_key = "shoal.dev/volume";
+std::vector<objects::Typed<storage::VolumeAttachment>> attachments_of(
+    const objects::View& view, const std::string& unique_name);
+
+}  // namespace shoal::controllers
