@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "schema/cel/domain_map.hpp"
 #include "schema/cel/field_names.hpp"
 #include "schema/cel/fold.hpp"
 #include "schema/cel/go_text.hpp"
@@ -179,7 +180,9 @@ Value Evaluation::look_up(const Value& range, const Value& key) {
     return range.list().at(static_cast<size_t>(index));
   }
   Value found;
-  return range.is(Kind::map) && find(range.map(), key, found) ? found : no_key(key);
+  if (!range.is(Kind::map)) return no_key(key);
+  if (find(range.map(), key, found)) return found;
+  return range.map().type == &domain_map_type ? Value(Entries()) : no_key(key);
 }
 
 Value Evaluation::look_up_optional(const Value& range, const Value& key) {

@@ -318,12 +318,30 @@ class Parser {
     if (failed()) return {};
     if (const std::string full = qualified(target, name); !full.empty() && is_function(full))
       return call(full, position, std::move(args));
+    if (qualified(target, name) == "cel.bind" && args.size() == 3)
+      return bind(std::move(args), position);
     for (const Macro& macro : macros)
       if (macro.name == name && args.size() >= macro.variables + macro.least &&
           args.size() <= macro.variables + macro.most && is_macro(macro, args))
         return expand(macro, std::move(target), std::move(args), position);
     args.insert(args.begin(), std::move(target));
     Part part = call(name, position, std::move(args));
+    part.member = true;
+    return part;
+  }
+
+  // cel.bind(x, a, b) becomes optional.of(a).optMap(x, b).value().
+  Part bind(std::vector<Part> args, uint32_t position) {
+    const auto only = [](Part argument) {
+      std::vector<Part> list;
+      list.push_back(std::move(argument));
+      return list;
+    };
+    Part value = call("optional.of", position, only(std::move(args[1])));
+    args.erase(args.begin() + 1);
+    Part mapped =
+        expand({"", PartKind::opt_map, 1, 1, 1}, std::move(value), std::move(args), position);
+    Part part = call("value", position, only(std::move(mapped)));
     part.member = true;
     return part;
   }

@@ -128,6 +128,29 @@ void validate_runtime_class(const runtime_class::RuntimeClass& runtime, const st
     validate_labels(runtime.scheduling->nodeSelector, "scheduling.nodeSelector", faults);
 }
 
+bool has_device_request(const resource::DeviceClaim& claim, const std::string& name) {
+  for (const auto& request : claim.requests) {
+    if (request.name == name) return true;
+    for (const auto& each : request.firstAvailable)
+      if (request.name + "/" + each.name == name) return true;
+  }
+  return false;
+}
+
+// `items` are the constraints or the configurations of the claim.
+template <class Item>
+void validate_request_names(const resource::DeviceClaim& claim, const std::vector<Item>& items,
+                            const std::string& path, const char* field, Faults& faults) {
+  for (size_t i = 0; i < items.size(); ++i)
+    for (size_t k = 0; k < items[i].requests.size(); ++k)
+      if (!has_device_request(claim, items[i].requests[k]))
+        return faults.push_back(
+            schema::invalid(item_path(item_path(path, field, i), "requests", k),
+                            schema::quoted(items[i].requests[k]),
+                            "must be the name of a request in the claim or the name of a request "
+                            "and a subrequest separated by '/'"));
+}
+
 void validate_device_claim(const resource::DeviceClaim& claim, const std::string& path,
                            Faults& faults) {
   std::set<std::string_view> names;
@@ -144,6 +167,8 @@ void validate_device_claim(const resource::DeviceClaim& claim, const std::string
                                        "exactly one of `exactly` or `firstAvailable` is required, "
                                        "but multiple fields are set"));
   }
+  validate_request_names(claim, claim.constraints, path, "constraints", faults);
+  validate_request_names(claim, claim.config, path, "config", faults);
 }
 
 }  // namespace

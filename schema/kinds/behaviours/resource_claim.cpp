@@ -1,6 +1,8 @@
+#include "schema/cel/check.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/resource.hpp"
 #include "schema/kinds/rules_of.hpp"
+#include "schema/walk/validate.hpp"
 
 namespace shoal {
 namespace {
@@ -9,6 +11,31 @@ template <class Request>
 void default_device_count(Request& request) {
   if (request.allocationMode.empty()) request.allocationMode = "ExactCount";
   if (request.allocationMode == "ExactCount" && request.count == 0) request.count = 1;
+}
+
+template <class Request>
+void validate_device_count(const Request& request, const std::string& path, Faults& faults) {
+  const bool all = request.allocationMode == "All";
+  if (all ? request.count != 0 : request.count < 0)
+    faults.push_back(schema::invalid(
+        path + ".count", std::to_string(request.count),
+        all ? "must not be specified when allocationMode is 'All'" : "must be greater than zero"));
+}
+
+void validate_device_selector(const resource::DeviceSelector& selector, const std::string& path,
+                              Faults& faults) {
+  constexpr size_t expression_bytes_max = 10 << 10;
+  static constexpr cel::Declaration variables[] = {{"device"}};
+  if (!selector.cel) return faults.push_back(schema::required(path + ".cel"));
+  const std::string& text = selector.cel->expression;
+  const std::string place = path + ".cel.expression";
+  if (text.size() > expression_bytes_max)
+    return faults.push_back(schema::too_long(place, expression_bytes_max));
+  const auto parsed = cel::Expression::parse(text);
+  const std::string wrong = parsed.ok() ? cel::check(*parsed, variables, cel::Wanted::boolean)
+                                        : parsed.status().message();
+  if (!wrong.empty() && !text.empty())
+    faults.push_back(schema::invalid(place, schema::quoted(text), "compilation failed: " + wrong));
 }
 
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
@@ -23,9 +50,10 @@ void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer
 
 const schema::Rules resource_claim_rules[] = {
     rules_of<resource::ExactDeviceRequest, default_device_count<resource::ExactDeviceRequest>,
-             nullptr>(),
+             validate_device_count<resource::ExactDeviceRequest>>(),
     rules_of<resource::DeviceSubRequest, default_device_count<resource::DeviceSubRequest>,
-             nullptr>()};
+             validate_device_count<resource::DeviceSubRequest>>(),
+    rules_of<resource::DeviceSelector, nullptr, validate_device_selector>()};
 const Cell resource_claim_cells[] = {{"State", write_claim_state}};
 
 }  // namespace

@@ -31,6 +31,7 @@ constexpr Plugin table[] = {
     {.name = "PodTopologyLabels", .mutate = add_topology_labels},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
+    {.name = "Devices", .validate = check_devices},
     // Policies and webhooks come here: they see what the plugins above have set.
     {.name = "MutatingAdmissionPolicy", .mutate = apply_mutating_policies},
     {.name = "MutatingAdmissionWebhook", .mutate = ask_mutating_webhooks},

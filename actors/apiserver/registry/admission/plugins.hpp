@@ -56,6 +56,8 @@ Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
 // host_ownership.cpp
 Status check_host_ownership(AdmissionRequest& request);
+// devices.cpp
+Status check_devices(AdmissionRequest& request);
 // mutating_policies.cpp
 Status apply_mutating_policies(AdmissionRequest& request);
 // validating_policies.cpp
