@@ -69,7 +69,9 @@ std::string class_key(const core::Pod& pod, const PodClass& cheap) {
   for (const auto& image : cheap.images) add(out, image);
   add(out, cheap.priority);
   add(out, cheap.scheduler);
-  add(out, cheap.claims_devices);
+  for (const auto& claim : cheap.resource_claims)
+    add(out, claim.name + " " + claim.key + " " + claim.pod_uid);
+  out += '|';
   add(out, cheap.group);
   add(out, static_cast<int64_t>(cheap.group_min));
   add_volumes(out, cheap);

@@ -157,6 +157,7 @@ void Cluster::forget_assumed() {
   }
   assumed_.clear();
   storage.forget_assumed();
+  devices.forget_assumed();
 }
 
 bool Cluster::has_pods_below(int32_t priority) const {

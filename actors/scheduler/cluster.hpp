@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/scheduler/class_index.hpp"
+#include "actors/scheduler/devices/inventory.hpp"
 #include "actors/scheduler/node_state.hpp"
 #include "actors/scheduler/storage.hpp"
 
@@ -55,7 +56,7 @@ class Cluster {
   void assume(const std::string& key, ClassPtr cls, const NodeName& node);
   // Returns false if the pod was not on any node.
   bool remove_pod(const std::string& key);
-  // Removes every pod and choice of a volume that is still only assumed.
+  // Removes every pod and choice of a volume or device that is still only assumed.
   void forget_assumed();
   bool knows(const std::string& key) const { return pods_.contains(key); }
   size_t pods() const { return pods_.size(); }
@@ -83,6 +84,7 @@ class Cluster {
   const std::map<NodeName, int64_t>* nodes_with(const std::string& image) const;
 
   Storage storage;
+  Inventory devices;
   std::map<std::string, Budget> budgets;  // by namespace/name
   ClassTable& classes() { return classes_; }
   // The position at which the next search for nodes begins, so that all nodes are used in turn.

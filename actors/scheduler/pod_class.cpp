@@ -9,6 +9,20 @@
 namespace shoal::scheduler {
 namespace {
 
+void add_resource_claim(const core::Pod& pod, const core::PodResourceClaim& entry,
+                        std::vector<ClaimUse>& uses) {
+  ClaimUse use{entry.resourceClaimName.value_or("")};
+  if (entry.resourceClaimTemplateName) {
+    const auto& created = pod.status.resourceClaimStatuses;
+    const auto found = std::ranges::find(created, entry.name, &core::PodResourceClaimStatus::name);
+    if (found == created.end()) return uses.push_back({*entry.resourceClaimTemplateName});
+    if (!found->resourceClaimName) return;  // this entry needs no claim
+    use = {*found->resourceClaimName, "", pod.metadata.name, pod.metadata.uid};
+  }
+  use.key = pod.metadata.namespace_ + "/" + use.name;
+  if (!std::ranges::count(uses, use.key, &ClaimUse::key)) uses.push_back(std::move(use));
+}
+
 // Default soft spread constraints for pods that belong to a controller and have none themselves.
 constexpr int64_t default_host_skew = 3;
 constexpr int64_t default_zone_skew = 5;
@@ -153,7 +167,8 @@ PodClass cheap_parts(const core::Pod& pod) {
   made.assumed = assumed_requests_of(pod.spec);
   made.priority = pod.spec.priority.value_or(0);
   made.scheduler = pod.spec.schedulerName;
-  made.claims_devices = !pod.spec.resourceClaims.empty();
+  for (const auto& entry : pod.spec.resourceClaims)
+    add_resource_claim(pod, entry, made.resource_claims);
   for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers}) {
     take_ports(*containers, made.ports);
     for (const auto& container : *containers) made.images.push_back(container.image);

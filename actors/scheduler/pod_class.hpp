@@ -55,11 +55,11 @@ struct SpreadTerm {
   bool within_taints = false;   // counts only on nodes whose taints the pod tolerates
 };
 
-// A PersistentVolumeClaim that a pod mounts.
+// A PersistentVolumeClaim that a pod mounts, or one of its ResourceClaims.
 struct ClaimUse {
   std::string name;
   std::string key;  // namespace/name
-  // For an ephemeral volume: the pod that must own the claim. Otherwise empty.
+  // For a claim from a template: the pod that must own the claim. Otherwise empty.
   std::string pod_name;
   Uid pod_uid;
 };
@@ -98,9 +98,10 @@ struct PodClass {
   std::vector<std::string> images;  // of all containers and image volumes
   std::vector<ClaimUse> claims;     // without duplicates
   std::vector<DiskUse> disks;
-  bool claims_devices = false;  // spec.resourceClaims is not empty
-  std::string group;            // namespace/name; empty: none
-  size_t group_min = 0;         // 0: missing, or not a number from 1 to group_pods_max
+  // Without duplicates. One that is not created yet has no key, and the name of its template.
+  std::vector<ClaimUse> resource_claims;
+  std::string group;     // namespace/name; empty: none
+  size_t group_min = 0;  // 0: missing, or not a number from 1 to group_pods_max
 
   // Whether the placement of other pods can change which nodes this pod fits.
   bool depends_on_other_pods() const {

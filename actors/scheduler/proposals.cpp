@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/scheduler/devices/reservations.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 
@@ -56,7 +57,8 @@ class Planner {
           const log::guard::AtShardEpoch& fence)
       : context_(context), view_(view), fence_(fence) {}
 
-  void bind(size_t at, const PendingPod& pod, const NodeName& node, size_t node_pods_max) {
+  void bind(size_t at, const PendingPod& pod, const Decision& decision, size_t node_pods_max) {
+    const NodeName& node = decision.node;
     auto [found, added] = of_node_.try_emplace(node, out_.list.size());
     if (added) {
       auto& proposal = out_.list.emplace_back(fenced(context_, fence_));
@@ -64,10 +66,13 @@ class Planner {
     }
     auto& proposal = out_.list[found->second];
     if (proposal.pods.size() >= node_pods_max) return;  // left for the next round
+    if (!reservations_.can_add(found->second, decision.claims)) return;
     auto planned = api::plan_bind(context_, view_, pod.namespace_, pod.name, node);
     if (!planned.ok()) return out_.impossible.emplace_back(at, planned.status()), void();
     const size_t bytes = planned->transaction.writes.at(0).body->size();
     if (!proposal.pods.empty() && proposal.bytes + bytes > proposal_bytes_max) return;
+    if (auto status = reserve(proposal, found->second, pod, decision); !status.ok())
+      return out_.impossible.emplace_back(at, std::move(status)), void();
     merge(proposal, std::move(planned->transaction));
     proposal.pods.push_back(at);
   }
@@ -85,10 +90,12 @@ class Planner {
         merge(proposal, std::move(planned->transaction));
       else
         fault = planned.status();
+      if (fault.ok()) fault = reserve(proposal, out_.list.size(), batch[at], decisions[at]);
     }
     if (proposal.bytes > group_bytes_max)
       fault = {Code::too_large, "the pods of the group exceed 3 MiB in total; use smaller groups"};
     if (fault.ok()) return out_.list.push_back(std::move(proposal));
+    reservations_.writes.clear();
     for (const size_t at : proposal.pods) out_.impossible.emplace_back(at, fault);
   }
 
@@ -102,11 +109,22 @@ class Planner {
   }
 
   Proposals take() {
+    for (auto& [uid, write] : reservations_.writes)
+      merge(out_.list[write.proposal], std::move(write.transaction));
     std::erase_if(out_.list, [](const Proposal& proposal) { return proposal.pods.empty(); });
     return std::move(out_);
   }
 
  private:
+  // `position` is that of the proposal in the list.
+  Status reserve(Proposal& proposal, size_t position, const PendingPod& pod,
+                 const Decision& decision) {
+    SHOAL_ASSIGN(const size_t bytes,
+                 reservations_.add(context_, view_, position, pod, decision.claims));
+    proposal.bytes += bytes;
+    return {};
+  }
+
   void guard_node(Proposal& proposal, const NodeName& node) const {
     proposal.binds = true;
     proposal.transaction.guards.push_back(
@@ -198,6 +216,7 @@ class Planner {
   const objects::View& view_;
   const log::guard::AtShardEpoch& fence_;
   std::map<NodeName, size_t> of_node_;
+  Reservations reservations_;
   Proposals out_;
 };
 
@@ -220,7 +239,7 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
     if (decisions[i].diagnosis)
       planner.postpone(i, batch[i], decisions[i]);
     else if (!is_group)
-      planner.bind(i, batch[i], decisions[i].node, node_pods_max);
+      planner.bind(i, batch[i], decisions[i], node_pods_max);
   }
   return planner.take();
 }

@@ -34,7 +34,8 @@ void Queue::move(const std::string& key, Entry& entry, Where to, MonoTime wakes)
   if (to == Where::parked) {
     parked_.insert(key);
     if (entry.pod.cls->depends_on_other_pods()) parked_dependent_.insert(key);
-    if (!entry.pod.cls->claims.empty()) parked_with_claims_.insert(key);
+    if (!entry.pod.cls->claims.empty() || !entry.pod.cls->resource_claims.empty())
+      parked_with_claims_.insert(key);
   }
   if (to == Where::waiting || to == Where::parked) waiting_.emplace(wakes, key);
 }

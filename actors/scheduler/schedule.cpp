@@ -88,8 +88,9 @@ class Round {
       other.choice->count(*pod.cls, node.position, one_pod);
       if (other.choice->pod().depends_on_other_pods()) other.diagnosis.reset();
     }
+    auto claims = take_devices(pod, node);
     auto volumes = plan_volumes(cluster_, *pod.cls, node);
-    if (volumes.unbound.empty()) return {node.name, nullptr};
+    if (volumes.unbound.empty()) return {.node = node.name, .claims = std::move(claims)};
     for (const auto& choice : volumes.choices)
       cluster_.storage.assume(pod.namespace_, choice, node.name);
     std::erase_if(kept_,
@@ -100,9 +101,16 @@ class Round {
     return decision;
   }
 
+  std::vector<ClaimPtr> take_devices(const PendingPod& pod, const NodeState& node) {
+    if (pod.cls->resource_claims.empty()) return {};
+    std::erase_if(
+        kept_, [](const auto& kept) { return !kept.second.choice->pod().resource_claims.empty(); });
+    return assume_devices(cluster_.devices, pod, node);
+  }
+
   bool needs_only_local_filters(const PodClass& pod) const {
     if (pod.depends_on_other_pods() || !pod.claims.empty() || !pod.disks.empty() ||
-        pod.claims_devices)
+        !pod.resource_claims.empty())
       return false;
     for (const auto* placed : cluster_.placed().refusing(pod.labels))
       for (const auto& term : placed->cls->apart)

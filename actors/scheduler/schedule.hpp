@@ -57,6 +57,7 @@ struct Decision {
   Nomination nomination{};
   std::vector<std::string> victims{};  // pods to delete, by pod_key()
   std::vector<VolumeChoice> volumes{};
+  std::vector<ClaimPtr> claims{};  // the pod's ResourceClaims, with their allocations
 };
 
 // Returns one decision for each pod, in the same order; fewer if Inputs::refusals_max is reached.

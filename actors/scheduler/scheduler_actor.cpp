@@ -259,6 +259,10 @@ void SchedulerActor::propose(Proposal proposal) {
     }
     // Another node hosts the shard now; take over again only if the placement says so.
     if (outcome.ok() && outcome->refusal == store::Refusal::shard_epoch) s.epoch.reset();
+    // The transaction may still be committed, and no placement sequence protects a device that
+    // several nodes can reach. A new epoch settles the question before the next allocation.
+    for (const size_t at : proposal.pods)
+      if (!outcome.ok() && !s.round.decisions[at].claims.empty()) s.epoch.reset();
     if (!outcome.ok() || !s.epoch) s.round.trouble = true;
     if (--s.round.in_flight) return;
     hand_over_reports();

@@ -7,6 +7,7 @@
 #include "schema/kinds/node.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/kinds/resource.hpp"
 #include "schema/kinds/storage.hpp"
 
 namespace shoal::scheduler {
@@ -51,6 +52,10 @@ const std::vector<const schema::Kind*>& watched_kinds() {
       &View::kind_of<storage::CSIDriver>(),
       &View::kind_of<storage::CSINode>(),
       &View::kind_of<storage::CSIStorageCapacity>(),
+      &View::kind_of<resource::DeviceClass>(),
+      &View::kind_of<resource::DeviceTaintRule>(),
+      &View::kind_of<resource::ResourceClaim>(),
+      &View::kind_of<resource::ResourceSlice>(),
   };
   return kinds;
 }
@@ -81,6 +86,16 @@ void see_storage(Storage& model, const objects::KeyParts& parts, const objects::
   put(model.capacities);
   if (parts.plural == "persistentvolumes")
     model.put_volume(key, share<core::PersistentVolume>(box));
+}
+
+void see_devices(Inventory& model, const objects::KeyParts& parts, const objects::BoxPtr& box) {
+  const std::string name(parts.name);
+  if (parts.plural == "deviceclasses") model.classes.put(name, share<resource::DeviceClass>(box));
+  if (parts.plural == "devicetaintrules")
+    model.taint_rules.put(name, share<resource::DeviceTaintRule>(box));
+  if (parts.plural == "resourceslices") model.put_slice(name, share<resource::ResourceSlice>(box));
+  if (parts.plural == "resourceclaims")
+    model.put_claim(pod_key(parts.namespace_, name), share<resource::ResourceClaim>(box));
 }
 
 }  // namespace
@@ -135,6 +150,7 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
     if (now_is) cluster.budgets[name] = budget_of(now_is->as<policy::PodDisruptionBudget>());
   } else if (watched_kind(key)) {
     see_storage(cluster.storage, parts, now_is);
+    see_devices(cluster.devices, parts, now_is);
     queue.wake(now, Queue::PodSet::with_claims);
   }
 }

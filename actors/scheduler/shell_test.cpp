@@ -9,6 +9,7 @@
 #include "actors/supervision/system.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/kinds/resource.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -62,6 +63,57 @@ struct World {
 
 class Scheduler : public ::testing::TestWithParam<uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, Scheduler, ::testing::Range<uint64_t>(1, seeds + 1));
+
+// One device that two nodes can reach, and the claims a and b.
+void offer_one_device(World& w) {
+  w.replica.node("n1 side=left"), w.replica.node("n2 side=right");
+  w.replica.object("deviceclasses any {}");
+  w.replica.object(
+      "resourceslices net {spec: {driver: a.test, allNodes: true, pool: {name: p, "
+      "resourceSliceCount: 1}, devices: [{name: d}]}}");
+  for (const std::string name : {"a", "b"})
+    w.replica.object("resourceclaims " + name +
+                     " {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: any, "
+                     "allocationMode: ExactCount, count: 1}}]}}}");
+}
+
+std::string claiming(const std::string& claim, const std::string& side) {
+  return " {nodeSelector: {side: " + side +
+         "}, resourceClaims: [{name: c, resourceClaimName: " + claim + "}]}";
+}
+
+TEST_P(Scheduler, reserves_a_claim_in_the_transaction_that_binds_its_pods) {
+  World w(GetParam());
+  offer_one_device(w);
+  w.replica.pod("p1" + claiming("a", "left"));
+  w.replica.pod("p2" + claiming("a", "right"));
+  w.replica.pod("p3" + claiming("a", "left"));
+  w.start();
+  for (const size_t bound : {2, 3}) {
+    ASSERT_EQ(w.replica.waiting(), 1u);
+    w.replica.let_in();
+    const auto claim = w.replica.view().get<resource::ResourceClaim>("default", "a");
+    EXPECT_EQ(w.pods_on("n1") + w.pods_on("n2"), bound);
+    EXPECT_EQ(claim->status.reservedFor.size(), bound);
+    EXPECT_EQ(claim->metadata.finalizers.size(), 1u);
+    w.changed();
+  }
+}
+
+TEST_P(Scheduler, does_not_allocate_a_device_twice_after_an_unknown_outcome) {
+  World w(GetParam());
+  offer_one_device(w);
+  w.replica.pod("p1" + claiming("a", "left"));
+  w.start();
+  auto late = w.replica.lose();
+  w.replica.pod("p2 priority=9" + claiming("b", "right"));
+  for (int i = 0; i < 5 && w.replica.node_of("p2").empty(); ++i) {
+    run_for(*w.system, w.clock, 100ms);
+    if (w.replica.waiting()) w.replica.let_in();
+  }
+  EXPECT_EQ(w.replica.node_of("p2"), "n2");
+  EXPECT_FALSE(w.replica.commit(std::move(late)).committed());
+}
 
 TEST_P(Scheduler, binds_all_pods_of_a_node_in_one_transaction) {
   World w(GetParam());

@@ -11,6 +11,7 @@
 #include "actors/scheduler/config/config.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
+#include "schema/kinds/resource.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -81,9 +82,10 @@ class Story {
     std::ostringstream out;
     for (size_t i = 0; i < batch.size(); ++i) {
       auto key = pod_key(batch[i].namespace_, batch[i].name);
-      const auto& [node, diagnosis, nomination, victims, volumes] = decisions[i];
+      const auto& [node, diagnosis, nomination, victims, volumes, claims] = decisions[i];
       if (!diagnosis) {
         out << batch[i].name << " -> " << node << "\n";
+        for (const auto& claim : claims) commit(claim, out);
         scheduler_state_.cluster.place(key, batch[i].cls, node, false);
         scheduler_state_.queue.drop(key);
         continue;
@@ -100,6 +102,17 @@ class Story {
     scheduler_state_.settle();
     if (batch.empty()) out << "nothing to do\n";
     return out.str();
+  }
+
+  void commit(const ClaimPtr& claim, std::ostringstream& out) {
+    const auto& allocation = *claim->status.allocation;
+    out << "  " << claim->metadata.name << ":";
+    for (const auto& each : allocation.devices.results)
+      out << " " << each.request << "=" << each.device;
+    for (const auto& each : allocation.devices.config)
+      out << " " << each.source << "=" << each.opaque->driver;
+    out << "\n";
+    scheduler_state_.cluster.devices.put_claim("default/" + claim->metadata.name, claim);
   }
 
   static void explain(const Diagnosis& diagnosis, std::ostringstream& out) {

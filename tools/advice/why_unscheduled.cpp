@@ -15,6 +15,9 @@ struct Obstacle {
 // A node is refused by the first filter that it fails. Those that get furthest are the closest to
 // fitting, so the obstacles are listed in the reverse order of the filters.
 constexpr Obstacle obstacles[] = {
+    {"cannot allocate all claims", "DevicesUnavailable", "has the devices for its ResourceClaims",
+     "Compare the requests with kubectl get resourceslices -o yaml, or stop a pod that has a "
+     "device."},
     {"anti-affinity", "PodAffinity", "satisfies the anti-affinity between pods",
      "Add a node, or make the anti-affinity preferred instead of required."},
     {"pod affinity", "PodAffinity", "runs the pods that its affinity requires",

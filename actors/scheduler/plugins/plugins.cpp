@@ -8,7 +8,7 @@ const Profile& default_profile() {
       .preconditions =
           {
               {"VolumeBinding", unusable_claim},
-              {"DynamicResources", dynamic_resources},
+              {"DynamicResources", unusable_resource_claim},
           },
       .filters =
           {
@@ -32,6 +32,7 @@ const Profile& default_profile() {
           {"VolumeZone", 0, Scale::none, volume_zone},
           {"PodTopologySpread", 2, Scale::spread, pod_topology_spread},
           {"InterPodAffinity", 2, Scale::between, inter_pod_affinity},
+          {"DynamicResources", 2, Scale::up_to_max, dynamic_resources},
           {"ImageLocality", 1, Scale::none, image_locality, false},
       }};
   return profile;
@@ -42,13 +43,6 @@ const Profile* Profiles::find(std::string_view name) const {
   for (const auto& profile : all)
     if (profile.name == name) return &profile;
   return nullptr;
-}
-
-// Without this check, the pod would start without its devices.
-std::optional<std::string> dynamic_resources(const Cluster&, const PodClass& pod) {
-  if (!pod.claims_devices) return {};
-  return "pod has spec.resourceClaims, but this scheduler cannot allocate ResourceClaims; request "
-         "the devices as extended resources, or set spec.schedulerName to another scheduler";
 }
 
 }  // namespace shoal::scheduler

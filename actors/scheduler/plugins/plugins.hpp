@@ -2,6 +2,7 @@
 // All filters, scores and relations. Each is defined in the file with its name. Pure.
 
 #include "actors/scheduler/plugins/plugin.hpp"
+#include "actors/scheduler/schedule.hpp"
 
 namespace shoal::scheduler {
 
@@ -20,7 +21,12 @@ std::unique_ptr<Relation> volume_restrictions(const Cluster& cluster, const PodC
 std::unique_ptr<Relation> node_volume_limits(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> volume_zone(const Cluster& cluster, const PodClass& pod);
 std::unique_ptr<Relation> volume_binding(const Cluster& cluster, const PodClass& pod);
-std::optional<std::string> dynamic_resources(const Cluster& cluster, const PodClass& pod);
+std::optional<std::string> unusable_resource_claim(const Cluster& cluster, const PodClass& pod);
+std::unique_ptr<Relation> dynamic_resources(const Cluster& cluster, const PodClass& pod);
+// Allocates and reserves the pod's claims on a node that fits. Relations of pods with
+// ResourceClaims are invalid afterwards.
+std::vector<ClaimPtr> assume_devices(Inventory& inventory, const PendingPod& pod,
+                                     const NodeState& node);
 
 // The score of NodeResourcesFit: the weighted mean of the shares of resources that would be free
 // (LeastAllocated) or in use (MostAllocated).

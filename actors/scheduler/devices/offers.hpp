@@ -1,0 +1,60 @@
+#pragma once
+// The two sides of an allocation: the devices that a node can reach, and the requests of claims.
+// Both refer to the objects of an Inventory, and are valid until it changes. Pure.
+
+#include "actors/scheduler/devices/selector.hpp"
+#include "actors/scheduler/node_state.hpp"
+#include "schema/kinds/resource.hpp"
+
+namespace shoal::scheduler {
+
+struct Offer {
+  const Slice* slice;
+  size_t position;
+  bool allocated;
+  // What it takes from the counters that it shares with other devices: by key of Offers::counters.
+  std::vector<std::pair<std::string, api::Quantity>> consumes;
+
+  const resource::ResourceSliceSpec& spec() const { return slice->object->spec; }
+  const resource::Device& device() const { return spec().devices[position]; }
+  const resource::DeviceAttribute* attribute(const std::string& name) const;  // may be null
+  const core::NodeSelector* node_selector() const;                            // may be null
+  bool is_tied_to_node() const;
+};
+
+struct Offers {
+  std::vector<Offer> all;
+  std::map<std::string, api::Quantity> counters;  // what allocated devices have left
+  std::string unusable_pool;                      // why a pool is left out; empty: none is
+};
+
+bool selects_node(const core::NodeSelector& selector, const NodeState& node);
+Offers offers_for(const Inventory& inventory, const NodeState& node);
+
+// One way to satisfy a request: the request itself, or one of its firstAvailable.
+struct Alternative {
+  std::string name;  // request or request/subrequest
+  const resource::DeviceClass* device_class;
+  std::vector<Selector> selectors;  // of the class, then its own
+  bool takes_all;
+  size_t count;
+  bool admin_access;
+  const std::vector<resource::DeviceToleration>* tolerations;
+  const resource::CapacityRequirements* capacity;  // may be null
+
+  // Whether a list of requests in a constraint or configuration includes it.
+  bool is_among(const std::vector<std::string>& requests) const;
+  Result<bool> selects(const Offer& offer, int64_t& budget) const;
+  bool tolerates(const Inventory& inventory, const Offer& offer) const;
+};
+
+struct Demand {
+  const resource::ResourceClaim* claim;
+  std::vector<Alternative> alternatives;  // the preferred one first
+};
+
+// Adds a Demand for each request. Returns an error if a DeviceClass is missing.
+Status add_demands(const Inventory& inventory, const resource::ResourceClaim& claim,
+                   std::vector<Demand>& demands);
+
+}  // namespace shoal::scheduler
