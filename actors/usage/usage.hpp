@@ -37,9 +37,14 @@ struct PodUsage {
   Duration window{};  // the time over which the CPU usage is averaged
   std::map<std::string, ContainerUsage> containers;
 };
+// What a metrics adapter has reported, in thousandths, by the name of the described object.
+// External metrics have no such name, and are added up.
+using Readings = std::map<std::string, double>;
+
 struct Table {
   Namespaces namespaces;  // those that have been measured
   std::map<Uid, PodUsage> pods;
+  std::map<std::string, Result<Readings>> readings = {};  // by the path of the request
 };
 
 // Returns the usage of the pods in the last of the rounds, which are ordered by age, oldest first.

@@ -55,9 +55,9 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
 
 class ProxyCase(group.Group):
-    def serve(self, host, tls=None):
-        """Starts an Echo server and returns its port."""
-        server = http.server.ThreadingHTTPServer((host, 0), Echo)
+    def serve(self, host, tls=None, handler=Echo):
+        """Starts a server and returns its port."""
+        server = http.server.ThreadingHTTPServer((host, 0), handler)
         server.handle_error = lambda *_: None  # nodes are killed while they have connections
         if tls:
             server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)

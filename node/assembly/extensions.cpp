@@ -42,6 +42,14 @@ std::shared_ptr<api::Extensions> Node::make_extensions() {
       setup.built_in.push_back(metrics_api(served, actor));
   }
   const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
+  ask_adapter_ = [made](const std::string& path, Reply<std::string> reply) {
+    // The manifests of adapters grant access to this account.
+    const api::Caller autoscaler{"system:serviceaccount:kube-system:horizontal-pod-autoscaler",
+                                 "",
+                                 {"system:serviceaccounts", "system:serviceaccounts:kube-system",
+                                  std::string(api::group_authenticated)}};
+    made->read_as(autoscaler, path, [reply](auto body) { reply.answer(std::move(body)); });
+  };
   const auto is_leader = [this] { return state_->leadership().leader() == state_->member(); };
   using aggregator::AvailabilityActor;
   extension_actors_.push_back(

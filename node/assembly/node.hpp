@@ -126,6 +126,7 @@ class Node {
   std::shared_ptr<http::Proxy> proxy_ = std::make_shared<http::Proxy>();
   std::unique_ptr<Syncs> syncs_;
   std::shared_ptr<aggregator::FrontProxy> front_proxy_;
+  AskAdapter ask_adapter_;                   // set by make_extensions()
   std::vector<ActorSpec> extension_actors_;  // until tree() takes them
   std::shared_ptr<const api::ApiSetup> api_;
   std::unique_ptr<RunningPage> running_page_;

@@ -125,6 +125,7 @@ Status Node::make_control_plane() {
   setup.leadership = &state_->leadership();
   setup.propose = propose();
   setup.members = [this] { return cluster_->members(); };
+  setup.ask_adapter = [this](const auto& path, auto reply) { ask_adapter_(path, reply); };
   setup.collect_samples = [this](const auto& namespaces, auto reply) {
     collect_samples(*cluster_, namespaces, std::move(reply));
   };

@@ -51,6 +51,7 @@ struct ControlPlaneSetup {
   bool serves_dns = false;  // see ApiServers
   webhook::Webhooks webhooks;
   CollectSamples collect_samples = [](const auto&, auto reply) { reply.answer(usage::Samples()); };
+  AskAdapter ask_adapter = [](const auto&, auto reply) { reply.answer(std::string()); };
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics
   std::function<void(const std::string& line)> warn = [](const std::string&) {};

@@ -128,6 +128,7 @@ std::shared_ptr<const UsageSetup> ControlPlane::usage_setup() const {
   setup->view = setup_.view;
   setup->hosts_autoscalers = [this] { return hosted_.has(autoscaler_shard); };
   setup->collect = setup_.collect_samples;
+  setup->ask_adapter = setup_.ask_adapter;
   setup->publish = [this](usage::Table table) {
     usage_ = std::make_shared<const usage::Table>(std::move(table));
   };

@@ -1,5 +1,9 @@
 #include "node/control_plane/usage_actor.hpp"
 
+#include <algorithm>
+
+#include "actors/controllers/autoscaler/adapter_metrics.hpp"
+#include "actors/controllers/autoscaler/autoscaler.hpp"
 #include "actors/objects/key.hpp"
 
 namespace shoal::node {
@@ -7,6 +11,8 @@ namespace {
 
 constexpr Duration measure_every = 5s;
 constexpr size_t rounds_max = 4;
+constexpr Duration ask_every = 15s, adapter_timeout = 10s, readings_age_max = 60s;
+constexpr size_t queries_inflight_max = 16;
 
 usage::Namespaces namespaces_with_autoscalers(const objects::View& view) {
   usage::Namespaces namespaces;
@@ -28,11 +34,52 @@ Status UsageActor::start() {
 void UsageActor::on(const MeasureUsage&) {
   usage::Namespaces namespaces;
   if (setup_->hosts_autoscalers()) namespaces = namespaces_with_autoscalers(setup_->view());
+  update_queries(namespaces);
+  ask_adapters();
   if (namespaces.empty()) return finish_round({}, {});
   const auto finish = [this, namespaces](Result<usage::Samples> samples) {
     finish_round(namespaces, samples.ok() ? std::move(*samples) : usage::Samples());
   };
   setup_->collect(namespaces, reply_here<usage::Samples>(measure_every, finish));
+}
+
+void UsageActor::update_queries(const usage::Namespaces& namespaces) {
+  using controllers::AutoscalerController;
+  const auto needs_adapter = [](auto& metric) {
+    return metric.pods || metric.object || metric.external;
+  };
+  auto before = std::exchange(queries_, {});
+  for (const auto& namespace_ : namespaces) {
+    const auto view = setup_->view();
+    for (const auto& autoscaler : view.list<AutoscalerController::Primary>(namespace_)) {
+      if (std::ranges::none_of(autoscaler->spec.metrics, needs_adapter)) continue;
+      const auto observed =
+          AutoscalerController::observe(view, {{}, namespace_, autoscaler->metadata.name});
+      for (const auto& path : observed.adapter_paths)
+        if (path.ok() && !path->empty()) queries_.try_emplace(*path, std::move(before[*path]));
+    }
+  }
+}
+
+// The query that has been due longest comes first.
+void UsageActor::ask_adapters() {
+  while (queries_inflight_ < queries_inflight_max && !queries_.empty()) {
+    const auto next =
+        std::ranges::min_element(queries_, {}, [](auto& each) { return each.second.due; });
+    if (next->second.due > context().now()) return;
+    next->second.due = context().now() + ask_every;
+    ++queries_inflight_;
+    const auto done = [this, path = next->first](const Result<std::string>& body) {
+      --queries_inflight_;
+      if (const auto found = queries_.find(path); found != queries_.end()) {
+        found->second.answered = context().now();
+        found->second.readings =
+            body.ok() ? controllers::read_adapter_response(*body) : body.status();
+      }
+      ask_adapters();
+    };
+    setup_->ask_adapter(next->first, reply_here<std::string>(adapter_timeout, done));
+  }
 }
 
 void UsageActor::finish_round(usage::Namespaces namespaces, usage::Samples samples) {
@@ -41,6 +88,12 @@ void UsageActor::finish_round(usage::Namespaces namespaces, usage::Samples sampl
   usage::Table table{{}, usage::rates(rounds_)};
   for (const auto& name : namespaces)
     if (measured_.contains(name)) table.namespaces.insert(name);
+  for (auto& [path, query] : queries_) {
+    if (!query.readings) continue;
+    if (context().now() - query.answered > readings_age_max)
+      query.readings = Status(Code::timeout, "the last value is more than a minute old");
+    table.readings.emplace(path, *query.readings);
+  }
   measured_ = std::move(namespaces);
   setup_->publish(std::move(table));
   send_later(measure_every, MeasureUsage{});

@@ -1,7 +1,8 @@
 #pragma once
 // UsageActor measures the pods of namespaces that have HorizontalPodAutoscalers, on the node that
 // hosts their controller. Every five seconds, it asks all nodes for samples and publishes the
-// average of the last fifteen. Without autoscalers, it asks nobody.
+// average of the last fifteen. Without autoscalers, it asks nobody. It also reads the autoscalers'
+// metrics from adapters, every fifteen seconds.
 
 #include <functional>
 #include <memory>
@@ -16,10 +17,14 @@ namespace shoal::node {
 // Collects samples of the pods in these namespaces (none: in all) from the nodes that answer.
 using CollectSamples = std::function<void(const usage::Namespaces&, Reply<usage::Samples>)>;
 
+// Reads a path of an aggregated API as the autoscaler's service account, and replies with the body.
+using AskAdapter = std::function<void(const std::string& path, Reply<std::string>)>;
+
 struct UsageSetup {
   std::function<objects::View()> view;
   std::function<bool()> hosts_autoscalers;
   CollectSamples collect;
+  AskAdapter ask_adapter;
   std::function<void(usage::Table)> publish;
 };
 
@@ -34,10 +39,19 @@ class UsageActor final : public Actor<UsageActor, MeasureUsage> {
 
  private:
   void finish_round(usage::Namespaces namespaces, usage::Samples samples);
+  void update_queries(const usage::Namespaces& namespaces);
+  void ask_adapters();
+
+  struct Query {
+    std::optional<Result<usage::Readings>> readings;
+    MonoTime due{}, answered{};
+  };
 
   const std::shared_ptr<const UsageSetup> setup_;
-  std::vector<usage::Samples> rounds_;  // oldest first
-  usage::Namespaces measured_;          // in the last round
+  std::vector<usage::Samples> rounds_;    // oldest first
+  usage::Namespaces measured_;            // in the last round
+  std::map<std::string, Query> queries_;  // by path
+  size_t queries_inflight_ = 0;
 };
 
 }  // namespace shoal::node

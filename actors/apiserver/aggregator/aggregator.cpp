@@ -108,13 +108,34 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
 
 void Aggregator::fetch(const APIService& api, std::string path,
                        std::function<void(Result<http::Response>)> done) {
+  fetch_as({"system:kube-aggregator", "", {std::string(api::group_masters)}}, api, std::move(path),
+           std::move(done));
+}
+
+void Aggregator::read_as(const api::Caller& caller, const std::string& path,
+                         std::function<void(Result<std::string>)> done) {
+  const auto wanted = parse_group_path(path).value_or(GroupPath());
+  const auto services = view().derived<ApiServices>();
+  const auto remote = services->remote.find(wanted.version + "." + wanted.group);
+  const auto fail = [done, path](const std::string& why) {
+    done(Status(Code::unavailable, "GET " + path + ": " + why));
+  };
+  if (remote == services->remote.end()) return fail("no APIService names a server for it");
+  fetch_as(caller, *remote->second, path, [done, fail](const Result<http::Response>& response) {
+    if (!response.ok()) return fail(response.status().message());
+    if (response->status != 200) return fail("status " + std::to_string(response->status));
+    done(std::string(response->body.view()));
+  });
+}
+
+void Aggregator::fetch_as(const api::Caller& caller, const APIService& api, std::string path,
+                          std::function<void(Result<http::Response>)> done) {
   http::ClientRequest request;
   request.target = std::move(path);
   request.headers = {{"accept", "application/json"}};
   request.timeout = discovery_timeout;
   request.response_max = discovery_bytes_max;
-  FrontProxy::add_user({"system:kube-aggregator", "", {std::string(api::group_masters)}},
-                       request.headers);
+  FrontProxy::add_user(caller, request.headers);
   auto server = server_of(api, request);
   if (!server.ok()) return done(server.status());
   setup_.proxy->send(std::move(*server), std::move(request), std::move(done));

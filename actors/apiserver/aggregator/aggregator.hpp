@@ -45,6 +45,10 @@ class Aggregator final : public api::Extensions {
   // Reads a document of an aggregated server within discovery_timeout. `done` runs on any thread.
   void fetch(const APIService& api, std::string path,
              std::function<void(Result<http::Response>)> done);
+  // The same for any path below /apis/GROUP/VERSION/, as a user whom that server authorizes.
+  // Passes the body of a successful response.
+  void read_as(const api::Caller& caller, const std::string& path,
+               std::function<void(Result<std::string>)> done);
   // Sets what the server of an APIService offers; null if it does not answer.
   void set_discovered(const std::string& name, std::shared_ptr<const Discovered> discovered);
 
@@ -52,6 +56,8 @@ class Aggregator final : public api::Extensions {
   std::shared_ptr<const Discovered> discovered(const std::string& name) const;
   std::vector<ExtensionVersion> versions() const;
   Result<http::ClientOptions> server_of(const APIService& api, http::ClientRequest& request);
+  void fetch_as(const api::Caller& caller, const APIService& api, std::string path,
+                std::function<void(Result<http::Response>)> done);
   void forward(const APIService& api, const api::Call& call,
                const std::shared_ptr<http::Exchange>& exchange);
 

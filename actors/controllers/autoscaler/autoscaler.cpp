@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
+#include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
 #include "actors/controllers/pod_labels.hpp"
@@ -119,8 +120,10 @@ class Evaluation {
   std::optional<Recommendation> largest_recommendation(int32_t current) {
     std::optional<Recommendation> largest;
     std::string failed_type, error;
-    for (const auto& metric : next_.spec.metrics) {
-      auto one = recommend(next_.spec, metric, current, observed_.pods, inputs_);
+    for (size_t i = 0; i < next_.spec.metrics.size(); ++i) {
+      const auto& metric = next_.spec.metrics[i];
+      auto one = recommend(next_.spec, metric, observed_.adapter_paths[i], current, observed_.pods,
+                           inputs_);
       next_.status.currentMetrics.push_back(one.ok() ? one->status
                                                      : autoscaling_v2::MetricStatus());
       if (one.ok() && (!largest || one->replicas > largest->replicas)) largest = *one;
@@ -202,6 +205,9 @@ AutoscalerController::Observed AutoscalerController::observe(const objects::View
     if (theirs.ok() && theirs->object.metadata().uid == observed.target->object.metadata().uid)
       observed.rivals.push_back(other->metadata.name);
   }
+  for (const auto& metric : observed.autoscaler->spec.metrics)
+    observed.adapter_paths.push_back(
+        adapter_path(view, object.namespace_, metric, observed.target->selector));
   const auto selector = schema::LabelSelector::parse(observed.target->selector);
   if (!selector.ok() || selector->empty()) {
     observed.target->selector.clear();
@@ -216,6 +222,9 @@ objects::Plan AutoscalerController::reconcile(const Observed& observed, const In
   ScaleHistory history(*observed.autoscaler, inputs);
   if (const Duration wait = time_to_wait(*observed.autoscaler, inputs); wait > Duration())
     return {.look_again = wait};
+  for (const auto& path : observed.adapter_paths)
+    if (inputs.usage && path.ok() && !path->empty() && !inputs.usage->readings.contains(*path))
+      return {.look_again = await_samples};
   inputs.times->forget("refused");
   return Evaluation(observed, inputs).plan(history);
 }

@@ -23,8 +23,9 @@ struct AutoscalerController {
   struct Observed {
     objects::Typed<Primary> autoscaler;
     Result<Target> target = Target();
-    std::vector<objects::Typed<core::Pod>> pods;  // that the target selects
-    std::vector<std::string> rivals;              // other autoscalers with the same target
+    std::vector<objects::Typed<core::Pod>> pods;     // that the target selects
+    std::vector<std::string> rivals;                 // other autoscalers with the same target
+    std::vector<Result<std::string>> adapter_paths;  // one for each metric
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

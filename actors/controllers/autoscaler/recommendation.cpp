@@ -13,17 +13,19 @@ constexpr double rounding_error = 1e-9;
 // A pod that has not been ready since this long after its start is considered never to have been.
 constexpr int64_t initial_readiness_s = 30;
 
-// A metric of the type Resource or ContainerResource. Amounts are millicores or bytes.
+// A metric of the type Resource, ContainerResource or Pods. Amounts are thousandths or bytes.
 struct Gauge {
   std::string resource;
   std::string container;  // empty: all containers
   autoscaling_v2::MetricTarget target;
+  const usage::Readings* readings = nullptr;  // for the type Pods
 
   bool is_cpu() const { return resource == "cpu"; }
+  bool in_thousandths() const { return is_cpu() || readings; }
   bool is_relative() const { return !target.averageValue; }
   bool covers(const std::string& name) const { return container.empty() || container == name; }
   double amount(const api::Quantity& of) const {
-    return double(is_cpu() ? of.milli_value() : of.value());
+    return double(in_thousandths() ? of.milli_value() : of.value());
   }
 };
 
@@ -84,7 +86,9 @@ Result<PodGroups> group_pods(const std::vector<objects::Typed<core::Pod>>& pods,
     if (!is_active(*pod)) continue;
     const bool sampled = inputs.usage && inputs.usage->pods.contains(pod->metadata.uid);
     const auto* sample = sampled ? &inputs.usage->pods.at(pod->metadata.uid) : nullptr;
-    const auto used = sample ? used_by(*sample, gauge) : std::nullopt;
+    auto used = sample ? used_by(*sample, gauge) : std::nullopt;
+    if (gauge.readings && gauge.readings->contains(pod->metadata.name))
+      used = gauge.readings->at(pod->metadata.name);
     const bool starting = pod->status.phase == "Pending" ||
                           (used && gauge.is_cpu() && is_starting(*pod, sample->window, inputs));
     PodGroup& group = starting ? groups.starting : used ? groups.measured : groups.missing;
@@ -98,7 +102,7 @@ Result<PodGroups> group_pods(const std::vector<objects::Typed<core::Pod>>& pods,
       group.target += gauge.amount(*gauge.target.averageValue);
     }
   }
-  if (groups.measured.pods == 0 && groups.starting.pods > 0)
+  if (groups.measured.pods == 0 && (groups.starting.pods > 0 || gauge.readings))
     return Status(Code::unavailable,
                   "did not receive metrics for targeted pods (pods might be unready)");
   if (groups.measured.pods == 0)
@@ -119,7 +123,11 @@ bool is_tolerated(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec, doubl
 }
 
 int32_t saturated(double number) {
-  return int32_t(std::min<double>(number, INT32_MAX));
+  return int32_t(std::clamp<double>(number, 0, INT32_MAX));
+}
+
+int64_t as_integer(double amount) {
+  return int64_t(std::clamp(amount, -9e18, 9e18));
 }
 
 int32_t replicas_for(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
@@ -137,23 +145,78 @@ int32_t replicas_for(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
 
 autoscaling_v2::MetricValueStatus value_of(const PodGroup& measured, const Gauge& gauge) {
   autoscaling_v2::MetricValueStatus value;
-  const auto average = int64_t(measured.used / measured.pods);
-  value.averageValue = gauge.is_cpu() ? api::Quantity::milli(average) : api::Quantity::of(average);
+  const auto average = as_integer(measured.used / measured.pods);
+  value.averageValue =
+      gauge.in_thousandths() ? api::Quantity::milli(average) : api::Quantity::of(average);
   if (gauge.is_relative())
     value.averageUtilization = saturated(measured.used * 100 / measured.requested);
   return value;
 }
 
+// For the types Object and External, which have one value for the whole target.
+Result<Recommendation> recommend_from_total(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
+                                            const autoscaling_v2::MetricSpec& metric, double total,
+                                            int32_t current, double ready_pods) {
+  const auto& target = metric.external ? metric.external->target : metric.object->target;
+  const bool per_pod = target.averageValue && (target.type == "AverageValue" || !target.value);
+  const auto goal = (per_pod ? target.averageValue : target.value).value_or(api::Quantity());
+  if (goal.milli_value() <= 0) return Status(Code::invalid, "the target is zero");
+  if (!per_pod && current > 0 && ready_pods == 0)
+    return Status(Code::unavailable, "no pod is ready");
+  const double share = per_pod ? total / std::max(current, 1) : total;
+  const double ratio = share / double(goal.milli_value());
+  const double pods = current == 0 ? 1 : per_pod ? current : ready_pods;
+  Recommendation result{.replicas = current};
+  if (current == 0 || !is_tolerated(spec, ratio))
+    result.replicas = saturated(std::ceil(ratio * pods - rounding_error));
+  if (ratio > 1) result.replicas = std::max(result.replicas, current);
+  autoscaling_v2::MetricValueStatus value;
+  (per_pod ? value.averageValue : value.value) = api::Quantity::milli(as_integer(std::ceil(share)));
+  if (const auto& source = metric.external) {
+    result.metric = "external metric " + source->metric.name;
+    result.status.external.emplace() = {source->metric, value};
+  } else {
+    const auto& object = metric.object->describedObject;
+    result.metric = object.kind + " metric " + metric.object->metric.name;
+    result.status.object.emplace() = {metric.object->metric, value, object};
+  }
+  result.status.type = metric.type;
+  return result;
+}
+
+Result<Recommendation> recommend_from_adapter(
+    const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
+    const autoscaling_v2::MetricSpec& metric, const std::string& path, int32_t current,
+    const std::vector<objects::Typed<core::Pod>>& pods, const Inputs& inputs) {
+  if (!inputs.usage || !inputs.usage->readings.contains(path))
+    return Status(Code::unavailable, "the metric has not been read");
+  const auto& readings = inputs.usage->readings.at(path);
+  SHOAL_TRY(readings);
+  if (!metric.pods) {
+    const auto ready =
+        std::ranges::count_if(pods, [](auto& pod) { return is_active(*pod) && is_ready(*pod); });
+    return recommend_from_total(spec, metric, readings->begin()->second, current, double(ready));
+  }
+  const Gauge gauge{.target = metric.pods->target, .readings = &*readings};
+  SHOAL_ASSIGN(const auto groups, group_pods(pods, gauge, inputs));
+  Recommendation result{replicas_for(spec, groups, current),
+                        "pods metric " + metric.pods->metric.name};
+  result.status.type = metric.type;
+  result.status.pods.emplace() = {metric.pods->metric, value_of(groups.measured, gauge)};
+  return result;
+}
+
 }  // namespace
 
 Result<Recommendation> recommend(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
-                                 const autoscaling_v2::MetricSpec& metric, int32_t current,
+                                 const autoscaling_v2::MetricSpec& metric,
+                                 const Result<std::string>& adapter_path, int32_t current,
                                  const std::vector<objects::Typed<core::Pod>>& pods,
                                  const Inputs& inputs) {
   const auto& single = metric.containerResource;
+  SHOAL_TRY(adapter_path);
   if (!metric.resource && !single)
-    return Status(Code::invalid, "metrics of the type " + metric.type +
-                                     " are not supported; use Resource or ContainerResource");
+    return recommend_from_adapter(spec, metric, *adapter_path, current, pods, inputs);
   const Gauge gauge = single ? Gauge{single->name, single->container, single->target}
                              : Gauge{metric.resource->name, "", metric.resource->target};
   const auto groups = group_pods(pods, gauge, inputs);

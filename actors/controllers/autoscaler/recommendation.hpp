@@ -18,7 +18,8 @@ struct Recommendation {
 
 // The message of an error is meant for the condition ScalingActive.
 Result<Recommendation> recommend(const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
-                                 const autoscaling_v2::MetricSpec& metric, int32_t current,
+                                 const autoscaling_v2::MetricSpec& metric,
+                                 const Result<std::string>& adapter_path, int32_t current,
                                  const std::vector<objects::Typed<core::Pod>>& pods,
                                  const Inputs& inputs);
 
