@@ -12,8 +12,11 @@ namespace shoal::http {
 
 enum class GrpcCode : int {
   ok = 0,
+  cancelled = 1,
   deadline_exceeded = 4,
   not_found = 5,
+  resource_exhausted = 8,
+  aborted = 10,
   unimplemented = 12,
   unavailable = 14,
 };

@@ -3,7 +3,7 @@
 shoal_module(agent LINKS vocab runtime simulated_runtime agent_lifecycle agent_volumes auth objects cluster_rules scheduler request rest http_client metrics
              agent_certificates agent_eviction agent_machine static_pods
              EXTERNAL fmt
-             ACTOR_LINKS actor supervision registry node_volumes
+             ACTOR_LINKS actor supervision registry node_volumes node_plugins
              TEST_LINKS supervision_actor process_runtime replica shim_host yaml walk)
 add_dependencies(agent_test shoal-shim)
 target_compile_definitions(agent_test PRIVATE SHOAL_SHIM="$<TARGET_FILE:shoal-shim>")

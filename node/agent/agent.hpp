@@ -39,6 +39,10 @@
 namespace shoal::api {
 struct Tokens;
 }
+namespace shoal::plugins {
+class PodRequests;
+struct Prepared;
+}  // namespace shoal::plugins
 
 namespace shoal::agent {
 
@@ -113,6 +117,7 @@ struct AgentSetup {
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   // Issues the service account tokens in the volumes of pods. Null: such volumes cannot be created.
   std::shared_ptr<const api::Tokens> tokens;
+  std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
   std::shared_ptr<runtime::Runtime> runtime;
   // Only for the simulated runtime: SimulatedRuntime::advance. Its `wake` must be
   // agent_wake(agent).

@@ -8,7 +8,6 @@
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
-#include "node/volumes/claimed_volume.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -125,7 +124,7 @@ Places PodActor::places() const {
 Sources PodActor::sources(const objects::View& view) const {
   Sources s;
   s.plan_claim = [&view, this](const core::Pod& pod, const core::Volume& volume, VolumePlan& plan) {
-    return plan_claimed_volume(view, pod, volume, setup().volumes_dir, plan);
+    return plan_claim(pod, volume, view, plan);
   };
   s.config_map = [&view, this](const std::string& name) {
     return view.get<core::ConfigMap>(name_->namespace_, name).value;
@@ -177,7 +176,8 @@ void PodActor::look() {
   if (pod) keep_resources(pod);
   config_errors_.clear();
   volumes_error_.clear();
-  if (pod) write_volumes(*pod, view);
+  if (pod) ask_drivers(*pod, view);
+  if (pod && !waits_for_drivers_) write_volumes(*pod, view);
   PodActions actions = decide(input(pod.value.get()));
   carry_out(actions, pod.value.get(), view);
   keep_host_ports(pod.value.get());

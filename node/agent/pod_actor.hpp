@@ -110,6 +110,12 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void limit_sandbox(const core::Pod& pod);
   void check_storage(const PodPtr& pod);
 
+  // pod_drivers_actor.cpp
+  void ask_drivers(const core::Pod& pod, const objects::View& view);
+  Status plan_claim(const core::Pod& pod, const core::Volume& volume, const objects::View& view,
+                    VolumePlan& plan) const;
+  Status add_devices(const core::Container& container, runtime::ContainerSpec& spec);
+
   // pod_probes_actor.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
                 uint32_t attempt, Duration timeout, const std::function<void(Status)>& then);
@@ -161,6 +167,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   bool reported_ = false;
   bool removal_reported_ = false;
   MonoTime report_after_{};
+  bool waits_for_drivers_ = false;  // to set up its volumes and devices, or to release them
+  std::shared_ptr<const plugins::Prepared> prepared_;
   // By reason and field: the last message and its time.
   std::map<std::string, std::pair<std::string, MonoTime>> recorded_;
   std::optional<TimerId> timer_;

@@ -35,7 +35,7 @@ void PodActor::record_problem(const char* reason, const std::string& message,
 }
 
 void PodActor::report_problems(const core::Pod& pod, const core::PodStatus& status) {
-  if (!volumes_error_.empty()) record_problem("FailedMount", volumes_error_);
+  if (!volumes_error_.empty() && !waits_for_drivers_) record_problem("FailedMount", volumes_error_);
   for (const auto& [container, why] : config_errors_)
     if (!why.empty()) record_problem("Failed", "Error: " + why, field_of(pod, container));
   for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses})

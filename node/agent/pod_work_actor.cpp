@@ -40,7 +40,7 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
   for (const auto& probe : actions.probes) run_probe(probe, *pod);
   if (actions.run_sandbox && volumes_ == Volumes::ready && may_start(*pod)) run_sandbox(*pod);
   if (actions.remove_sandbox) remove_sandbox();
-  if (actions.delete_object && !reporting_) send_report(true, {});
+  if (actions.delete_object && !reporting_ && !waits_for_drivers_) send_report(true, {});
   if (actions.gone && !removal_reported_) {
     removal_reported_ = true;
     if (setup().files)
@@ -51,6 +51,7 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
 }
 
 bool PodActor::may_start(const core::Pod& pod) {
+  if (waits_for_drivers_) return false;
   if (!setup().check_lease || !core::is_lease_bound(pod)) return true;
   const Status lease = setup().check_lease(name_->uid);
   if (lease.ok()) return true;
@@ -133,8 +134,8 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
   if (image.name != container->image || !image.found) return request_image(pod, *container, view);
   auto spec = container_spec(pod, *container, start.attempt, places(), sources(view), volume_plans_,
                              *image.found);
-  if (!spec.ok()) {
-    config_errors_.emplace_back(start.name, spec.status().message());
+  if (Status status = spec.ok() ? add_devices(*container, *spec) : spec.status(); !status.ok()) {
+    config_errors_.emplace_back(start.name, status.message());
     return;
   }
   set_image_ids(image, spec->mounts);

@@ -15,6 +15,7 @@
 #include "node/agent/static_pods/static_pods.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/logging/logging.hpp"
+#include "node/plugins/pod_requests.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/shim/host/files.hpp"
@@ -196,6 +197,8 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   } else {
     auto agent = agent::make_agent();
     SHOAL_ASSIGN(setup->runtime, open_runtime(options, *setup, agent::agent_events(agent)));
+    if (options.runtime == RuntimeChoice::cri)
+      setup->drivers = std::make_shared<plugins::PodRequests>();
     setup->prober = agent::make_prober();
     setup->hook_prober = agent::make_prober();
     // Without networks of their own, the nodes of a local cluster share the machine's ports.
@@ -214,6 +217,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   auto host = *setup;
   host.record_event = nullptr;
   host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
+  host.drivers = nullptr;
   std::erase_if(host.facts.labels,
                 [](const auto& label) { return label.first == routing::ingress_node_label; });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {

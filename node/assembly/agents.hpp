@@ -44,6 +44,7 @@ class Agents {
   // below "simulated".
   std::vector<ActorSpec> tree();
   std::vector<std::shared_ptr<runtime::Runtime>> runtimes() const;
+  const agent::AgentSetup& own_setup() const { return *own_.setup; }
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
   // Returns the runtime of a node that this process represents, or null.

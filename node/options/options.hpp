@@ -31,6 +31,7 @@ enum class RuntimeChoice : uint8_t { process, simulated, cri };
 struct ContainerOptions {
   std::string socket = "/run/containerd/containerd.sock";
   std::string cni_config_dir = "/etc/cni/net.d";
+  std::string kubelet_dir = "/var/lib/kubelet";
   Duration pull_timeout = std::chrono::minutes(10);
   uint32_t image_gc_threshold_percent = 85;
   Duration image_gc_age = std::chrono::minutes(2);

@@ -10,6 +10,8 @@ void add_container_flags(po::options_description& flags) {
   auto number = [] { return po::value<int32_t>(); };
   flags.add_options()("cri-socket", text(),
                       "socket of containerd (default: /run/containerd/containerd.sock)")(
+      "kubelet-dir", text(),
+      "folder in which CSI and DRA drivers register and mount volumes (default: /var/lib/kubelet)")(
       "cni-config-dir", text(),
       "folder in which containerd looks for the pod network; shoald writes 90-shoal.conflist there "
       "(default: /etc/cni/net.d)")("image-pull-seconds", number(),
@@ -64,8 +66,9 @@ Status set_containers(const po::variables_map& given, RuntimeChoice runtime, Con
   for (const auto& flag : flags.options())
     if (given.count(flag->long_name()) && runtime != RuntimeChoice::cri)
       return wrong(flag->long_name(), "needs --runtime cri");
-  for (auto [flag, path] :
-       {std::pair("cri-socket", &o.socket), {"cni-config-dir", &o.cni_config_dir}}) {
+  for (auto [flag, path] : {std::pair("cri-socket", &o.socket),
+                            {"cni-config-dir", &o.cni_config_dir},
+                            {"kubelet-dir", &o.kubelet_dir}}) {
     if (given.count(flag)) *path = given[flag].as<std::string>();
     if (!path->starts_with('/')) return wrong(flag, "must be an absolute path");
   }

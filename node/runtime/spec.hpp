@@ -134,6 +134,9 @@ struct ContainerSpec {
   bool stdin_once = false;  // close standard input when the first client detaches
   bool tty = false;
   std::string target;  // join the PID namespace of this running container of the pod
+
+  std::vector<Mount> devices;            // device files of the host
+  std::vector<std::string> cdi_devices;  // by their names in the Container Device Interface
 };
 
 inline constexpr size_t termination_message_bytes_max = 4096;

@@ -26,7 +26,7 @@ class Sync {
   // With `verify`, it also checks that earlier results are still in place. An error is logged, and
   // the run is repeated with backoff.
   virtual Status run(const objects::View& view, bool verify) = 0;
-  // While this is true after a run, the next run follows after 50 ms, even without a change.
+  // While this is true after a run, the next run follows after poll_gap, even without a change.
   virtual bool in_progress() const { return false; }
 };
 
@@ -37,6 +37,9 @@ struct SyncSpec {
   // A replica that has just started may be far behind. By default, the results of the previous
   // process stay in place until it has caught up with the leader.
   bool wait_for_leader = true;
+  Duration poll_gap = std::chrono::milliseconds(50);
+  // If not null, it receives a function with which any thread can ask for a run.
+  std::shared_ptr<std::function<void()>> wake = {};
 };
 
 struct SyncSetup {

@@ -35,7 +35,7 @@ struct SyncWorker {
   SyncSpec spec;
   store::Resources sources;
   Ref<SyncActor::Mail> ref = make_ref<SyncActor>();
-  std::atomic<bool> changed{false};
+  std::shared_ptr<std::atomic<bool>> changed = std::make_shared<std::atomic<bool>>(false);
   metrics::Histogram* durations = nullptr;
   metrics::Counter* failures = nullptr;
   std::unique_ptr<Sync> sync;  // used only by `thread`
@@ -76,7 +76,7 @@ void SyncActor::verify_regularly() {
 }
 
 void SyncActor::run_if_due() {
-  if (busy_ || !(worker_.changed.exchange(false) || verify_)) return;
+  if (busy_ || !(worker_.changed->exchange(false) || verify_)) return;
   busy_ = true;
   worker_.thread->post([this, &worker = worker_, verify = std::exchange(verify_, false),
                         back = context().reentry(), began = context().now()] {
@@ -104,8 +104,8 @@ void SyncActor::finish(const Status& status, Duration took, bool again) {
     worker_.failures->add();
     verify_ = true;
   }
-  if (again) worker_.changed = true;
-  const Duration pause_min = std::max(backoff_, again ? backoff_min : Duration());
+  if (again) *worker_.changed = true;
+  const Duration pause_min = std::max(backoff_, again ? worker_.spec.poll_gap : Duration());
   // The pause limits a slow Sync to about half of a core while its sources change all the time.
   context().later(std::max(pause_min, std::min(took - backoff_min, pause_max)), [this] {
     busy_ = false;
@@ -128,6 +128,10 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
     worker.failures = &failures.with({spec.name});
     worker.thread = replica::make_thread_executor("shoal-" + spec.name);
     worker.setup = setup;
+    if (spec.wake)
+      *spec.wake = [changed = worker.changed, ref = worker.ref] {
+        if (!changed->exchange(true)) (void)ref.send(SourcesChanged{});
+      };
     worker.spec = std::move(spec);
   }
 }
@@ -135,7 +139,10 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
 Syncs::~Syncs() = default;
 
 void Syncs::stop() {
-  for (const auto& worker : workers_) worker->thread.reset();
+  for (const auto& worker : workers_) {
+    worker->thread.reset();
+    worker->sync.reset();
+  }
 }
 
 std::vector<ActorSpec> Syncs::actors() const {
@@ -147,7 +154,7 @@ std::vector<ActorSpec> Syncs::actors() const {
 
 void Syncs::changed(const store::Resources& resources) const {
   for (const auto& worker : workers_)
-    if (worker->sources.meet(resources) && !worker->changed.exchange(true))
+    if (worker->sources.meet(resources) && !worker->changed->exchange(true))
       (void)worker->ref.send(SourcesChanged{});
 }
 

@@ -1,2 +1,3 @@
 # Persistent volumes on a node: finds the folder of a claim, and deletes local-path volumes.
-shoal_module(node_volumes LINKS node_sync persistent_volume scheduler agent_lifecycle)
+shoal_module(node_volumes LINKS node_sync bound_volume agent_lifecycle)
+shoal_subfolders()

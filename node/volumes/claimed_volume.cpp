@@ -1,61 +1,24 @@
 #include "node/volumes/claimed_volume.hpp"
 
-#include <algorithm>
-
-#include "actors/controllers/ownership.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/objects/key.hpp"
-#include "actors/scheduler/match.hpp"
+#include "node/volumes/bound/bound_volume.hpp"
 
 namespace shoal::agent {
-namespace {
-
-Result<objects::Typed<core::PersistentVolume>> bound_volume(const objects::View& view,
-                                                            const core::Pod& pod,
-                                                            const core::Volume& volume) {
-  const auto name = controllers::claim_of(pod, volume);
-  auto error = [&](const char* what) {
-    return Status(Code::unavailable, "persistentvolumeclaim \"" + name + "\" " + what);
-  };
-  const auto claim = view.get<core::PersistentVolumeClaim>(pod.metadata.namespace_, name);
-  if (!claim) return error("not found");
-  if (volume.ephemeral && !controllers::controlled_by(claim->metadata, pod.metadata.uid))
-    return error("was not created for this pod");
-  // A pod that has already started keeps its claim, and needs it when a container restarts.
-  if (controllers::is_going(claim->metadata) && pod.status.podIP.empty())
-    return error("is being deleted");
-  const auto bound = view.get<core::PersistentVolume>("", claim->spec.volumeName);
-  if (claim->status.phase != "Bound" || !bound || !controllers::is_reserved_for(*bound, *claim))
-    return error("is not bound");
-  return bound;
-}
-
-// Pods can be assigned to a node without the scheduler.
-bool is_reachable(const objects::View& view, const core::PersistentVolume& volume,
-                  const std::string& node_name) {
-  if (const auto folder = controllers::local_folder_of(volume)) return folder->node == node_name;
-  const auto& affinity = volume.spec.nodeAffinity;
-  if (!affinity || !affinity->required) return true;
-  const auto node = view.get<core::Node>("", node_name);
-  return node && std::ranges::any_of(affinity->required->nodeSelectorTerms, [&](const auto& term) {
-           return scheduler::matches_term(term, node_name, node->metadata.labels);
-         });
-}
-
-}  // namespace
 
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,
                            VolumePlan& plan) {
+  const Status no_drivers(Code::invalid, "CSI drivers need a node with --runtime cri");
+  if (volume.csi) return no_drivers;
   SHOAL_ASSIGN(const auto bound, bound_volume(view, pod, volume));
   auto error = [&](const char* what) {
     return Status(Code::invalid, "persistentvolume \"" + bound->metadata.name + "\" " + what);
   };
   const auto& spec = bound->spec;
-  if (!is_reachable(view, *bound, pod.spec.nodeName)) return error("is on another node");
+  if (spec.csi && !controllers::local_folder_of(*bound)) return no_drivers;
   if (spec.volumeMode == "Block" || !spec.mountOptions.empty())
-    return error("is a block device or has mount options, which are not supported");
+    return error("is a block device or has mount options, which only CSI drivers support");
   plan.kind = spec.hostPath ? VolumePlan::Kind::host_path : VolumePlan::Kind::persistent;
   plan.read_only = volume.persistentVolumeClaim && volume.persistentVolumeClaim->readOnly;
   if (const auto folder = controllers::local_folder_of(*bound)) {
@@ -69,7 +32,8 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
     plan.host_path = spec.hostPath->path;
     plan.host_path_type = spec.hostPath->type.value_or("");
   } else {
-    return error("has an unsupported type: use local, hostPath or the StorageClass local-path");
+    return error(
+        "has an unsupported type: use csi, local, hostPath or the StorageClass local-path");
   }
   return {};
 }

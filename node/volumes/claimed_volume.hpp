@@ -6,7 +6,7 @@
 
 namespace shoal::agent {
 
-// `volume` is a persistentVolumeClaim or an ephemeral volume of the pod. Local-path volumes are
+// Volumes of CSI drivers are an error here: node/plugins sets them up. Local-path volumes are
 // below `volumes_dir`. The error says what the pod is waiting for.
 Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
                            const core::Volume& volume, const std::string& volumes_dir,

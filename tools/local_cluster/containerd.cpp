@@ -50,12 +50,17 @@ endpoint = ["http://{registry}"]
 
 // containerd, runc and CNI keep state at fixed paths. Like the state of a real machine's /run, it
 // must be separate for each node and disappear when the node dies.
-Status mount_private_state() {
+Status mount_private_state(const NodePlan& node) {
   std::error_code error;
   for (const char* folder : {"/run", "/var/lib/cni"}) {
     std::filesystem::create_directories(folder, error);
     if (mount("shoal", folder, "tmpfs", 0, "mode=755") != 0) return errno_status(folder);
   }
+  // The manifests of drivers name this path. Its content must survive the node.
+  const std::string own = node.folder + "/kubelet", kubelet = "/var/lib/kubelet";
+  for (const auto& folder : {own, kubelet}) std::filesystem::create_directories(folder, error);
+  if (mount(own.c_str(), kubelet.c_str(), nullptr, MS_BIND, nullptr) != 0)
+    return errno_status(kubelet);
   // For mountPropagation. The mounts are private already, so nothing propagates to the host.
   if (mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr) == 0) return {};
   return errno_status("making mounts shared");
@@ -95,7 +100,7 @@ Status start_containerd(const ClusterPlan& plan, const NodePlan& node) {
                           fmt::arg("plugins", cni_plugin_folder()),
                           fmt::arg("networks", json_quoted(cni_config_folder(node))),
                           fmt::arg("registry", registry_address(plan)))));
-  SHOAL_TRY(mount_private_state());
+  SHOAL_TRY(mount_private_state(node));
   Launch start;
   start.command = {"sh", "-c", "while :; do containerd --config \"$0\"; sleep 1; done", config};
   start.environment = {"NO_PROXY=*"};

@@ -118,6 +118,11 @@ Message container_security(const ContainerSpec& spec, const ContainerPlace& plac
   return security;
 }
 
+Message device_message(const Mount& device) {
+  const char* permissions = device.read_only ? "r" : "rwm";
+  return Message().text(1, device.container_path).text(2, device.host_path).text(3, permissions);
+}
+
 Message mount_message(const Mount& mount) {
   if (!mount.image.empty())
     return Message()
@@ -192,6 +197,8 @@ Message create_container_request(const ContainerSpec& spec, const ContainerPlace
       .number(14, spec.tty)
       .message(15, on_linux);
   for (const Mount& mount : spec.mounts) config.message(7, mount_message(mount));
+  for (const Mount& device : spec.devices) config.message(8, device_message(device));
+  for (const std::string& name : spec.cdi_devices) config.message(17, Message().text(1, name));
   return id_request(place.sandbox_id).message(2, config).text(3, place.sandbox_config);
 }
 

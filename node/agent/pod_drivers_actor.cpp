@@ -1,0 +1,57 @@
+// The part of PodActor that asks for the volumes of CSI drivers and the devices of ResourceClaims.
+
+#include <algorithm>
+
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/pod_actor.hpp"
+#include "node/plugins/pod_requests.hpp"
+#include "node/plugins/rules/needs.hpp"
+#include "node/volumes/claimed_volume.hpp"
+
+namespace shoal::agent {
+
+void PodActor::ask_drivers(const core::Pod& pod, const objects::View& view) {
+  waits_for_drivers_ = false;
+  const auto may_be_csi = [](auto& each) {
+    return each.csi || each.persistentVolumeClaim || each.ephemeral;
+  };
+  if (!setup().drivers) return;
+  if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_be_csi)) return;
+  const bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
+  if (ended ? shown_ || memory_.sandbox_starting : !plugins::needs_drivers(view, pod)) return;
+  auto notify = [this, back = context().reentry()] { back.post([this] { look(); }, "drivers"); };
+  const auto answer =
+      setup().drivers->ask(name_->uid, {view.revision(), ended, context().now(), notify});
+  prepared_ = answer.prepared;
+  waits_for_drivers_ = ended ? !answer.released : !prepared_;
+  if (!answer.problem.message.empty()) {
+    record_problem(answer.problem.reason.c_str(), answer.problem.message);
+    if (!ended && !prepared_) volumes_error_ = answer.problem.message;
+  }
+}
+
+Status PodActor::plan_claim(const core::Pod& pod, const core::Volume& volume,
+                            const objects::View& view, VolumePlan& plan) const {
+  if (!prepared_ || !prepared_->volumes.contains(volume.name))
+    return plan_claimed_volume(view, pod, volume, setup().volumes_dir, plan);
+  const auto& published = prepared_->volumes.at(volume.name);
+  plan.kind = VolumePlan::Kind::host_path;
+  plan.host_path = published.path;
+  plan.read_only = published.read_only;
+  return {};
+}
+
+Status PodActor::add_devices(const core::Container& container, runtime::ContainerSpec& spec) {
+  if (!setup().files) return {};
+  SHOAL_TRY(plugins::add_devices(prepared_ ? *prepared_ : plugins::Prepared(), container, spec));
+  if (spec.cdi_devices.empty()) return {};
+  const std::string version = runtime().capabilities().version;
+  if (runtime().capabilities().name == "containerd" &&
+      (version.starts_with("1.") || version.starts_with("v1.")))
+    record_problem("CDIMayBeIgnored",
+                   "containerd " + version + " passes " + spec.cdi_devices[0] +
+                       " to the container only from version 1.7, and only with enable_cdi = true");
+  return {};
+}
+
+}  // namespace shoal::agent
