@@ -64,13 +64,30 @@ add_test(NAME secrets_at_rest
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(secrets_at_rest PROPERTIES TIMEOUT 600)
 add_library(false_clock MODULE false_clock.cpp)
-foreach(story proxy metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks disk_space)
+foreach(story adapter_metrics proxy metrics_api raft_status recover snapshot harsh_places replicas removed_node rotation stale_replica moved_nodes clocks disk_space)
   add_test(NAME ${story}
            COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 600)
 endforeach()
 set_tests_properties(harsh_places clocks PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
+# With `tools/test --clients`: 10,000 Jobs, and the API tests of this folder through edge nodes.
+add_test(NAME many_jobs CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B many_jobs_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(many_jobs PROPERTIES TIMEOUT 1800)
+function(test_through_edge story)
+  add_test(NAME edge_${story} CONFIGURATIONS Clients
+           COMMAND /usr/bin/python3 -B ${story}_test.py $<TARGET_FILE:shoald> ${ARGN}
+           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+  set_tests_properties(edge_${story} PROPERTIES TIMEOUT 600 ENVIRONMENT SHOAL_TEST_EDGE=1)
+endfunction()
+foreach(story fairness front_proxy hostile_clients identities webhooks)
+  test_through_edge(${story})
+endforeach()
+test_through_edge(metrics_api $<TARGET_FILE:shoal>)
+test_through_edge(websocket $<TARGET_FILE:shoal>)
+test_through_edge(proxy $<TARGET_FILE:shoal> Connections)  # its other test kills the only replica
 add_test(NAME scrub
          COMMAND ${Python3_EXECUTABLE} -B scrub_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})

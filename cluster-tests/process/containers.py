@@ -59,10 +59,10 @@ def until(what, look, accept=bool, timeout_s=WAIT_S):
 class ContainerCluster:
     """`flags` are passed to every shoald. `prefix` has at most 12 characters."""
 
-    def __init__(self, program, prefix, nodes=1, flags=(), runtime="cri"):
+    def __init__(self, program, prefix, nodes=1, flags=(), runtime="cri", edge_nodes=0):
         self.program, self.name = os.path.abspath(program), f"{prefix}-{os.getpid()}"
         self.up = ["--nodes", str(nodes), "--runtime", runtime, "--timeout", str(WAIT_S), "--json",
-                   "--", *flags]
+                   "--edge-nodes", str(edge_nodes), "--", *flags]
 
     def __enter__(self):
         signal.signal(signal.SIGTERM, lambda *_: os.kill(os.getpid(), signal.SIGINT))

@@ -110,6 +110,21 @@ class RotationTest(group.Group):
             link = self.connect(name, final)
             self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
 
+    def test_edge_nodes_start_rotations_and_follow_them(self):
+        first = self.nodes["n1"]
+        first.until((first.data / "join-token").exists)
+        for name in ("n2", "n3"):
+            self.start(name, "--edge", "--join", f"{first.host}:{first.peer_port}", "--token-file", first.data / "join-token").ready()
+        expected = self.create_secrets(3)
+        self.nodes["n3"].end(signal.SIGKILL)
+        self.assertEqual(self.rotate("n2", "data-key")["secretsCurrent"], 3)
+        for step, authorities in (("start", 2), ("switch", 2), ("finish", 1)):
+            tls = self.ca_step(step, authorities)
+        self.start("n3")
+        for name in ("n2", "n3"):
+            self.links[name] = self.connect(name, tls)
+            self.assertEqual(self.secrets(name), expected, name)
+
 
 if __name__ == "__main__":
     group.main()

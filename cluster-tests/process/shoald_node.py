@@ -18,6 +18,8 @@ PATIENCE_S = 120  # only tests that hang wait that long; a busy machine can need
 DISK_FAILED = 74  # the exit code of what may be mended when the guard starts another process
 USAGE = 78  # the exit code of what a restart cannot mend
 SHOALD = ""
+# Makes every node of a test an edge node of one more node, which the test does not see.
+THROUGH_EDGE = os.environ.get("SHOAL_TEST_EDGE") == "1"
 
 
 def free_port(but=0):
@@ -42,7 +44,7 @@ class Node:
         self.log = pathlib.Path(folder, name + ".log")
         self.api_port = free_port()
         self.peer_port = free_port(but=self.api_port)
-        self.process = self.link = None
+        self.process = self.link = self.replica = None
         self.environment = dict(os.environ)
 
     def command(self, *more):
@@ -51,6 +53,16 @@ class Node:
                 "--listen-peer", f"{self.host}:{self.peer_port}", *more]
 
     def start(self, *more):
+        if THROUGH_EDGE and "--init" in more:
+            self.replica = Node(self.data.parent, "replica").launch("--init", *{"--api-only"}.intersection(more))
+            self.replica.ready()
+            token = self.replica.data / "join-token"
+            self.replica.until(token.exists)
+            more = [flag for flag in more if flag != "--init"]
+            more += ["--join", f"{self.replica.host}:{self.replica.peer_port}", "--token-file", str(token)]
+        return self.launch(*more, *["--edge"] * THROUGH_EDGE)
+
+    def launch(self, *more):
         if self.process is not None and self.process.poll() is None:
             raise AssertionError(f"{self.name} runs already, and nobody would end it")
         with open(self.log, "ab") as log:
@@ -96,6 +108,8 @@ class Node:
         if self.process is not None and self.process.poll() is None:
             self.process.send_signal(number)
             self.process.wait(PATIENCE_S)
+        if self.replica is not None:
+            self.replica.end(number)
         return self.process.returncode if self.process else None
 
 
