@@ -170,7 +170,7 @@ struct AttachedVolume {
   # A volume that is attached to a node.
   name @0 :Text $Api.proto(1) $Api.always $Api.required;
   # Name of the volume.
-  devicePath @1 :Text $Api.proto(2) $Api.always $Api.required;
+  devicePath @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # Path of the device on the node.
 }
 

@@ -94,12 +94,17 @@ bool reports_ready(const core::Node& node) {
   });
 }
 
+bool is_out_of_service(const core::Node& node) {
+  return std::ranges::any_of(node.spec.taints, [](const auto& taint) {
+    return taint.key == "node.kubernetes.io/out-of-service";
+  });
+}
+
 bool may_detach(const std::string& unique, const OnNode& on, const Inputs& inputs,
                 objects::Plan& plan) {
   if (on.node) {
     if (!std::ranges::count(on.node->status.volumesInUse, unique)) return true;
-    for (const auto& taint : on.node->spec.taints)
-      if (taint.key == "node.kubernetes.io/out-of-service") return true;
+    if (is_out_of_service(*on.node)) return true;
   }
   const std::string& fact = on.attachment->metadata.uid;
   if (on.node && reports_ready(*on.node)) return inputs.times->forget(fact), false;
@@ -173,7 +178,7 @@ void wake_for_node(const ObjectChange& seen, const View& view, std::vector<Objec
     const auto& node = box->as<core::Node>();
     for (const auto& unique : node.status.volumesInUse) ++mentions[unique];
     for (const auto& volume : node.status.volumesAttached) ++mentions[volume.name];
-    healthy = healthy && reports_ready(node) && node.spec.taints.empty();
+    healthy = healthy && reports_ready(node) && !is_out_of_service(node);
   }
   for (const auto& [unique, count] : mentions)
     if (count != 4 || !healthy) wake_volume(view, unique, out);
