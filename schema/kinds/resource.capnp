@@ -371,7 +371,7 @@ struct ResourceClaimTemplate
   # claim of its own.
   metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
   # Standard metadata of the object: name, namespace, labels, annotations and owners.
-  spec @1 :ResourceClaimTemplateSpec $Api.proto(2) $Api.always;
+  spec @1 :ResourceClaimTemplateSpec $Api.proto(2) $Api.always $Api.immutable;
   # Describes the claims. Cannot be changed.
 }
 
