@@ -6,6 +6,9 @@
 
 #include "actors/scheduler/storage.hpp"
 
+namespace shoal::cel {
+class Value;
+}
 namespace shoal::resource {
 struct DeviceClass;
 struct DeviceTaintRule;
@@ -21,6 +24,7 @@ struct Slice {
   std::shared_ptr<const resource::ResourceSlice> object;
   // A cache of Selector: by the hash of an expression, its result for each device.
   mutable std::map<std::string, std::vector<int8_t>> selected = {};
+  mutable std::vector<std::shared_ptr<const cel::Value>> values = {};  // the devices in CEL
 };
 
 // The slices of a pool's newest generation.

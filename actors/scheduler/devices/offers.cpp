@@ -65,11 +65,17 @@ bool is_selected_by(const resource::DeviceTaintRule& rule, const Offer& offer) {
 
 template <class Request>
 Status add_alternative(const Inventory& inventory, const Request& request, const std::string& name,
-                       bool admin_access, Demand& demand) {
+                       bool admin_access, Demand& demand, int64_t& bytes) {
   const auto* device_class = inventory.classes.find(request.deviceClassName);
   if (!device_class)
     return {Code::not_found,
             "request " + name + ": device class " + request.deviceClassName + " does not exist"};
+  bytes += demand_part_bytes;
+  for (const auto* selectors : {&device_class->spec.selectors, &request.selectors})
+    for (const auto& selector : *selectors)
+      bytes += demand_part_bytes + (selector.cel ? std::ssize(selector.cel->expression) : 0);
+  if (bytes > demand_bytes_max)
+    return {Code::too_large, "the claims of the pod have too many requests and selectors"};
   Alternative made{.name = name,
                    .device_class = device_class,
                    .takes_all = request.allocationMode == "All",
@@ -156,14 +162,15 @@ bool Alternative::tolerates(const Inventory& inventory, const Offer& offer) cons
 }
 
 Status add_demands(const Inventory& inventory, const resource::ResourceClaim& claim,
-                   std::vector<Demand>& demands) {
+                   std::vector<Demand>& demands, int64_t& bytes) {
   for (const auto& request : claim.spec.devices.requests) {
     Demand& demand = demands.emplace_back(Demand{&claim, {}});
     if (const auto& exactly = request.exactly)
-      SHOAL_TRY(
-          add_alternative(inventory, *exactly, request.name, exactly->adminAccess == true, demand));
+      SHOAL_TRY(add_alternative(inventory, *exactly, request.name, exactly->adminAccess == true,
+                                demand, bytes));
     for (const auto& each : request.firstAvailable)
-      SHOAL_TRY(add_alternative(inventory, each, request.name + "/" + each.name, false, demand));
+      SHOAL_TRY(
+          add_alternative(inventory, each, request.name + "/" + each.name, false, demand, bytes));
   }
   return {};
 }

@@ -53,8 +53,13 @@ struct Demand {
   std::vector<Alternative> alternatives;  // the preferred one first
 };
 
-// Adds a Demand for each request. Returns an error if a DeviceClass is missing.
+// Limits the work to prepare the requests of a pod. Each selector counts with its length. Each
+// selector and each alternative also counts with demand_part_bytes.
+inline constexpr int64_t demand_bytes_max = 128 << 10, demand_part_bytes = 128;
+
+// Adds a Demand for each request, and its size to `bytes`. Returns an error if a DeviceClass is
+// missing or the limit is exceeded.
 Status add_demands(const Inventory& inventory, const resource::ResourceClaim& claim,
-                   std::vector<Demand>& demands);
+                   std::vector<Demand>& demands, int64_t& bytes);
 
 }  // namespace shoal::scheduler

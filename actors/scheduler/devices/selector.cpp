@@ -55,8 +55,11 @@ Result<bool> Selector::selects(const Slice& slice, size_t device, int64_t& budge
   if (slice.selected.size() == cached_selectors_max && !slice.selected.contains(hash_))
     slice.selected.clear();
   auto& known = slice.selected.try_emplace(hash_, spec.devices.size(), unknown).first->second;
-  if (known[device] != unknown) return known[device] == 1;
-  const cel::Variable variable{"device", cel_value_of(spec.devices[device], spec.driver)};
+  if (--budget > 0 && known[device] != unknown) return known[device] == 1;
+  slice.values.resize(spec.devices.size());
+  auto& value = slice.values[device];
+  if (!value) value = std::make_shared<cel::Value>(cel_value_of(spec.devices[device], spec.driver));
+  const cel::Variable variable{"device", *value};
   cel::Evaluation evaluation;
   const cel::Value result = evaluation.run(*expression_, {&variable, 1}, budget);
   budget -= evaluation.cost();

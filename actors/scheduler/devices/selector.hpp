@@ -12,7 +12,7 @@ class Selector {
  public:
   explicit Selector(const std::string& text);
   // `device` is a position in the slice. The cost of the evaluation is subtracted from `budget`;
-  // results that the slice has cached are free.
+  // a result that the slice has cached costs one unit.
   Result<bool> selects(const Slice& slice, size_t device, int64_t& budget) const;
 
  private:

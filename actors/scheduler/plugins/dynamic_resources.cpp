@@ -16,9 +16,10 @@ constexpr size_t claim_consumers_max = 256;
 // Requires that unusable_resource_claim() has found no fault, except for missing classes.
 Result<std::vector<Demand>> demands_of(const Inventory& inventory, const PodClass& pod) {
   std::vector<Demand> demands;
+  int64_t bytes = 0;
   for (const auto& use : pod.resource_claims)
     if (const auto* claim = inventory.claim(use.key); !claim->status.allocation)
-      SHOAL_TRY(add_demands(inventory, *claim, demands));
+      SHOAL_TRY(add_demands(inventory, *claim, demands, bytes));
   return demands;
 }
 
