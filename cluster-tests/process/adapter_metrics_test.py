@@ -61,7 +61,11 @@ class AdapterMetrics(ProxyCase):
         self.autoscale("external", "External", metric={"name": "load", "selector": {"matchLabels": {"queue": "mail"}}})
         self.autoscale("garbage", "External", metric={"name": "garbage"})
         self.autoscale("injected", "External", metric={"name": "a b\r\nX-Remote-User: admin"})
-        for text in ("New size: 3; reason: pods metric load", "New size: 2; reason: Ingress metric load",
+        self.autoscale("wasteful", "External")
+        self.patch(f"{AUTOSCALERS}/wasteful", {"spec": {"metrics": [{"type": "External", "external": {
+            "metric": {"name": f"m{number}"}, "target": {"type": "Value", "value": "1"}}} for number in range(256)]}})
+        self.autoscale("youngest", "External", metric={"name": "one-too-many"})
+        for text in ("more than 256 metrics", "New size: 3; reason: pods metric load", "New size: 2; reason: Ingress metric load",
                      "New size: 4; reason: external metric load", "returned an invalid value",
                      "/a%20b%0D%0AX-Remote-User%3A%20admin?labelSelector=: status 404"):
             self.await_true(text, lambda: text in str(self.client.get(f"{CORE}/events")))

@@ -12,7 +12,7 @@ namespace {
 constexpr Duration measure_every = 5s;
 constexpr size_t rounds_max = 4;
 constexpr Duration ask_every = 15s, adapter_timeout = 10s, readings_age_max = 60s;
-constexpr size_t queries_inflight_max = 16;
+constexpr size_t queries_inflight_max = 16, queries_per_namespace_max = 256;
 
 usage::Namespaces namespaces_with_autoscalers(const objects::View& view) {
   usage::Namespaces namespaces;
@@ -48,28 +48,36 @@ void UsageActor::update_queries(const usage::Namespaces& namespaces) {
   const auto needs_adapter = [](auto& metric) {
     return metric.pods || metric.object || metric.external;
   };
+  const MonoTime now = context().now();
   auto before = std::exchange(queries_, {});
+  queue_.clear();
   for (const auto& namespace_ : namespaces) {
+    size_t count = 0;
     const auto view = setup_->view();
     for (const auto& autoscaler : view.list<AutoscalerController::Primary>(namespace_)) {
       if (std::ranges::none_of(autoscaler->spec.metrics, needs_adapter)) continue;
       const auto observed =
           AutoscalerController::observe(view, {{}, namespace_, autoscaler->metadata.name});
-      for (const auto& path : observed.adapter_paths)
-        if (path.ok() && !path->empty()) queries_.try_emplace(*path, std::move(before[*path]));
+      for (const auto& path : observed.adapter_paths) {
+        if (!path.ok() || path->empty() || queries_.contains(*path)) continue;
+        Query& query = queries_[*path];
+        query = before.contains(*path) ? std::move(before[*path]) : Query{.due = now};
+        if (++count <= queries_per_namespace_max)
+          queue_.emplace(query.due, *path);
+        else
+          query = {Status(Code::too_large, "the namespace uses more than 256 metrics"), now, now};
+      }
     }
   }
 }
 
-// The query that has been due longest comes first.
 void UsageActor::ask_adapters() {
-  while (queries_inflight_ < queries_inflight_max && !queries_.empty()) {
-    const auto next =
-        std::ranges::min_element(queries_, {}, [](auto& each) { return each.second.due; });
-    if (next->second.due > context().now()) return;
-    next->second.due = context().now() + ask_every;
+  while (queries_inflight_ < queries_inflight_max && !queue_.empty()) {
+    if (queue_.begin()->first > context().now()) return;
+    const std::string path = queue_.extract(queue_.begin()).mapped();
+    queries_.at(path).due = context().now() + ask_every;
     ++queries_inflight_;
-    const auto done = [this, path = next->first](const Result<std::string>& body) {
+    const auto done = [this, path](const Result<std::string>& body) {
       --queries_inflight_;
       if (const auto found = queries_.find(path); found != queries_.end()) {
         found->second.answered = context().now();
@@ -78,7 +86,7 @@ void UsageActor::ask_adapters() {
       }
       ask_adapters();
     };
-    setup_->ask_adapter(next->first, reply_here<std::string>(adapter_timeout, done));
+    setup_->ask_adapter(path, reply_here<std::string>(adapter_timeout, done));
   }
 }
 

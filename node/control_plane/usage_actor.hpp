@@ -48,9 +48,10 @@ class UsageActor final : public Actor<UsageActor, MeasureUsage> {
   };
 
   const std::shared_ptr<const UsageSetup> setup_;
-  std::vector<usage::Samples> rounds_;    // oldest first
-  usage::Namespaces measured_;            // in the last round
-  std::map<std::string, Query> queries_;  // by path
+  std::vector<usage::Samples> rounds_;          // oldest first
+  usage::Namespaces measured_;                  // in the last round
+  std::map<std::string, Query> queries_;        // by path
+  std::multimap<MonoTime, std::string> queue_;  // their paths, by the time at which they are due
   size_t queries_inflight_ = 0;
 };
 
