@@ -92,33 +92,47 @@ class Drivers(DriverTest):
     def test_a_restart_of_shoald(self):
         self.claim("kept")
         for name in ("stays", "goes"):
-            self.cluster.create(user(name, "kept", nodeName="n2"))
+            manifest = user(name, "kept", "echo started >> /data/$HOSTNAME; until rm /data/exit 2>&-; do sleep 0.2; done", nodeName="n2")
+            manifest["spec"]["volumes"].append({"name": "late", "configMap": {"name": "late", "optional": True}})
+            self.cluster.create(manifest)
         self.attach("n2")
         self.cluster.wait_ready("stays"), self.cluster.wait_ready("goes")
         with self.failing("NodeUnpublishVolume", "INTERNAL"):
             self.cluster.api.call("DELETE", f"{PODS}/goes?gracePeriodSeconds=0")
-            self.cluster.shoal("kill", "--process", "n2")
+            with self.failing("NodeStageVolume", "INTERNAL"):
+                self.cluster.shoal("kill", "--process", "n2")
+                self.cluster.wait_event("stays", "FailedMount", "on fire")
+                self.post(f"{DEFAULT}/configmaps", "late", data={"new": ""})
+                until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/data/pods/*/volumes/late/new")))
             until("the calls repeated", lambda: self.methods("kept"), "Stage Publish Publish Stage Publish".__eq__)
         until("the deleted pod released", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish"))
         self.cluster.shoal("kill", "n2/machine/drivers")
         until("the calls repeated", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish Stage Publish"))
         self.assertEqual(self.cluster.wait_ready("stays")["status"]["containerStatuses"][0]["restartCount"], 0)
+        (self.disks / "kept/exit").touch()
+        until("the next container has the volume", (self.disks / "kept/stays").read_text, "started\nstarted\n".__eq__)
 
-    def test_a_call_is_undone_unless_it_has_failed_for_certain(self):
-        for code, undone in (("INTERNAL", "Stage Unstage"), ("ABORTED", "Stage Unpublish Unstage")):
-            name = code.lower()
-            self.claim(name)
-            with self.failing("NodePublishVolume", code):
-                self.cluster.create(user(name, name, nodeName="n1"))
-                self.attach("n1")
-                self.cluster.wait_event(name, "FailedMount", "NodePublishVolume: the disk is on fire")
-                self.tearDown()
-            self.assertRegex(self.methods(name), undone + "$")
+    def test_a_call_that_has_failed_halfway_is_undone(self):
+        self.claim("halfway")
+        with self.failing("NodePublishVolume", "INTERNAL"):
+            self.cluster.create(user("halfway", "halfway", nodeName="n1"))
+            self.attach("n1")
+            self.cluster.wait_event("halfway", "FailedMount", "NodePublishVolume: the disk is on fire")
+            self.tearDown()
+        self.assertRegex(self.methods("halfway"), "Unpublish Unstage$")
+
+    def test_a_volume_that_the_driver_refuses_does_not_keep_its_pod(self):
+        self.claim("refused")
+        with self.failing("NodeStageVolume", "INVALID_ARGUMENT"), self.failing("NodeUnstageVolume", "INVALID_ARGUMENT"):
+            self.cluster.create(user("refused", "refused", nodeName="n1"))
+            self.attach("n1")
+            self.cluster.wait_event("refused", "FailedMount", "NodeStageVolume: the disk is on fire")
+            self.tearDown()
 
     def test_an_inline_volume(self):
         source = {"driver": DRIVER, "nodePublishSecretRef": {"name": "key"},
                   "volumeAttributes": {"csi.storage.k8s.io/pod.name": "forged", "size": "1"}}
-        self.assertEqual(self.cluster.output(user("inline", {"csi": source}, "touch /data/file")), "")
+        self.assertEqual(self.cluster.output(user("inline", {"csi": source}, "touch /data/file", securityContext={"runAsUser": 1000, "fsGroup": 0})), "")
         call, = (call for call in self.calls() if "size" in call.get("context", {}))
         context = {key.split("/")[-1]: value for key, value in call["context"].items()}
         self.assertEqual([context["pod.name"], context["ephemeral"], call["secrets"]], ["inline", "true", {"password": "sesame"}])
@@ -156,6 +170,8 @@ class Drivers(DriverTest):
 
     def test_devices(self):
         create = self.create_device_template(DRIVER)
+        with self.assertRaisesRegex(Refused, "422"):
+            self.merge(f"{RESOURCE}/namespaces/default/resourceclaimtemplates/gpu", spec={"metadata": {"labels": {"a": "b"}}})
         first = create("train")
         self.cluster.wait_event("train", "FailedScheduling", "2 cannot allocate all claims")
         self.post(f"{RESOURCE}/resourceslices", "n2", spec={

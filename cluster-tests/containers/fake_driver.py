@@ -79,6 +79,8 @@ class Driver(grpc.GenericRpcHandler):
 
         def handle(data, context):
             if (FOLDER / method).exists():
+                if method == "NodePublishVolume":  # it fails halfway
+                    self.NodePublishVolume(Message(data), {})
                 context.abort(grpc.StatusCode[(FOLDER / method).read_text()], "the disk is on fire")
             call = {"method": method, "node": NODE}
             if method.endswith("Volume"):

@@ -46,6 +46,7 @@ class UpstreamDrivers(DriverTest):
 
     def test_dra(self):
         self.cluster.kubectl("create", "clusterrolebinding", "dra", "--clusterrole=cluster-admin", "--serviceaccount=default:default")
+        self.cluster.on_node("mkdir -p /var/lib/kubelet/plugins/test-driver.cdi.k8s.io")
         self.start_driver("dra", "test-driver kubelet-plugin --node-name n1 --num-devices 1 --cdi-dir /var/lib/kubelet/cdi")
         self.create_device_template("test-driver.cdi.k8s.io")("train")
         self.cluster.wait_ready("train")

@@ -11,17 +11,22 @@
 namespace shoal::agent {
 
 void PodActor::ask_drivers(const core::Pod& pod, const objects::View& view) {
-  waits_for_drivers_ = false;
+  const bool waited = std::exchange(waits_for_drivers_, false);
   const auto may_be_csi = [](auto& each) {
     return each.csi || each.persistentVolumeClaim || each.ephemeral;
   };
   if (!setup().drivers) return;
   if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_be_csi)) return;
   const bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
-  if (ended ? shown_ || memory_.sandbox_starting : !plugins::needs_drivers(view, pod)) return;
+  if (ended ? shown_ || memory_.sandbox_starting : !waited && !plugins::needs_drivers(view, pod))
+    return;
   auto notify = [this, back = context().reentry()] { back.post([this] { look(); }, "drivers"); };
   const auto answer =
       setup().drivers->ask(name_->uid, {view.revision(), ended, context().now(), notify});
+  if (answer.prepared && !prepared_) {
+    volume_plans_.clear();  // they lack the paths, so no container may start with them
+    volumes_stale_ = true;
+  }
   prepared_ = answer.prepared;
   waits_for_drivers_ = ended ? !answer.released : !prepared_;
   if (!answer.problem.message.empty()) {
@@ -32,6 +37,11 @@ void PodActor::ask_drivers(const core::Pod& pod, const objects::View& view) {
 
 Status PodActor::plan_claim(const core::Pod& pod, const core::Volume& volume,
                             const objects::View& view, VolumePlan& plan) const {
+  // After a restart, a running pod needs new tokens and files even if its driver does not answer.
+  if (waits_for_drivers_) {
+    plan.kind = VolumePlan::Kind::host_path;
+    return {};
+  }
   if (!prepared_ || !prepared_->volumes.contains(volume.name))
     return plan_claimed_volume(view, pod, volume, setup().volumes_dir, plan);
   const auto& published = prepared_->volumes.at(volume.name);

@@ -88,7 +88,7 @@ Result<SyncSpec> drivers_of(const agent::AgentSetup& agent, const Options& optio
     return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
   };
   return plugins::driver_sync({agent.node, folder, agent.pods_dir, agent.drivers, plan,
-                               agent.propose, agent.tokens, &clock});
+                               agent.propose, agent.tokens, &clock, agent.runtime.get()});
 }
 
 }  // namespace

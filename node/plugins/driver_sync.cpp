@@ -1,14 +1,11 @@
 #include "node/plugins/driver_sync.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/objects/operation.hpp"
-#include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/plugins/operations.hpp"
 #include "node/plugins/pod_requests.hpp"
 #include "node/plugins/registry.hpp"
@@ -73,6 +70,7 @@ class DriverSync final : public node::Sync {
   void driver_changed(const DriverName& driver);
   Status accept(const objects::View& view, const core::Node& node, const Plugin& plugin) const;
   void serve_pods(Round& round);
+  void release_deleted(Round& round, const std::set<Uid>& deleted);
   PodAnswer prepare(Round& round, const core::Pod& pod, const PodRequest& request);
   Status set_up(Round& round, const core::Pod& pod, const Need& need);
   Status start_set_up(Round& round, const core::Pod& pod, const Need& need, int64_t expand_bytes);
@@ -88,6 +86,8 @@ class DriverSync final : public node::Sync {
   Ledger ledger_;
   bool restored_ = false, announcing_ = false, waiting_ = false, writing_ = false;
   Status write_error_;
+  std::set<Uid> stopped_;  // deleted pods without a sandbox
+  bool listing_ = false;
   std::optional<MonoTime> remove_slices_at_;
   Jobs jobs_;  // the last member, because jobs use the others
 };
@@ -150,11 +150,24 @@ void DriverSync::serve_pods(Round& round) {
       setup_.requests->answer(uid, prepare(round, *round.pods[uid], request));
     }
   }
-  // The agent removes the folder of a deleted pod after its containers have ended.
-  for (const Uid& uid : deleted) {
-    waiting_ = true;
-    if (access(agent::pod_folder(folders_.pods, uid).c_str(), F_OK) != 0) (void)release(round, uid);
-  }
+  release_deleted(round, deleted);
+}
+
+// These pods may have no actor that says when their containers have ended.
+void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
+  std::erase_if(stopped_, [&](const Uid& uid) { return !deleted.contains(uid); });
+  for (const Uid& uid : stopped_) (void)release(round, uid);
+  if (stopped_ == deleted) return;
+  waiting_ = true;
+  if (std::exchange(listing_, true)) return;
+  setup_.runtime->list([this, deleted, hand_in = jobs_.hand_in()](auto sandboxes) {
+    hand_in([this, deleted, sandboxes] {
+      listing_ = false;
+      if (!sandboxes.ok()) return;
+      stopped_ = deleted;
+      for (const auto& sandbox : *sandboxes) stopped_.erase(sandbox.uid);
+    });
+  });
 }
 
 PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodRequest& request) {
@@ -246,7 +259,8 @@ Status DriverSync::tear_down(Round& round, const Ledger::Entry& entry) {
   const Operation operation{jobs_, folders_, use,
                             registered ? round.plugins[use.driver] : Plugin()};
   const bool last = ledger_.sharing(use).size() == 1;
-  const auto calls = plan_tear_down(use, operation.plugin, entry.last.progress, last);
+  const auto calls = registered ? plan_tear_down(use, operation.plugin, entry.last.progress, last)
+                                : std::vector<Call>();
   start(use, true,
         [operation, calls, last] { return JobResult{operation.tear_down(calls, last)}; });
   return unfinished(&entry);

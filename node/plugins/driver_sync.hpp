@@ -3,6 +3,7 @@
 // the pods have ended. After a restart it repeats the calls, which drivers must tolerate.
 
 #include "actors/objects/plan.hpp"
+#include "node/runtime/runtime.hpp"
 #include "node/sync/sync.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/outcome.hpp"
@@ -26,6 +27,7 @@ struct DriverSetup {
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   std::shared_ptr<const api::Tokens> tokens;
   const Clock* clock = nullptr;
+  runtime::Runtime* runtime = nullptr;  // it and the clock must outlive the Sync
 };
 
 node::SyncSpec driver_sync(DriverSetup setup);

@@ -98,7 +98,8 @@ Status Operation::tear_down(const std::vector<Call>& calls, bool last) const {
     return {Code::unavailable, "a subPath of the pod is still mounted"};
   for (const Call& call : calls) {
     const Status status = call_driver(*this, call).status();
-    if (status.code() != Code::not_found) SHOAL_TRY(status);
+    if (status.code() != Code::not_found && !call.may_fail) SHOAL_TRY(status);
+    SHOAL_TRY(remove_mount_point(use.target_path, 0));  // never unstage below a mounted target
   }
   const bool block = !use.target_path.ends_with("/mount");
   SHOAL_TRY(remove_mount_point(use.target_path, block ? 1 : 4));

@@ -49,7 +49,8 @@ Status prepare_persistent_folder(const VolumePlan& plan) {
   const std::string root = path + "/.";
   struct stat facts {};
   if (stat(root.c_str(), &facts) != 0) return failure();
-  if (!plan.group || plan.read_only || geteuid() != 0 || facts.st_gid == *plan.group) return {};
+  if (!plan.group || plan.read_only || geteuid() != 0) return {};
+  if (facts.st_gid == *plan.group && (facts.st_mode & 02770) == 02770) return {};
   return share_with_group(root, *plan.group, 0) ? Status() : failure();
 }
 

@@ -190,12 +190,13 @@ std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress 
   };
   const bool is_claim = use.driver.type == DriverType::dra;
   std::vector<Call> calls;
-  if (!is_claim && progress == Progress::published)
-    calls.push_back({"NodeUnpublishVolume", request(use.target_path)});
-  if (!last || progress == Progress::nothing) return calls;
-  if (is_claim) calls.push_back({"NodeUnprepareResources", claim_request(use)});
-  if (!staging_path(use, plugin).empty())
-    calls.push_back({"NodeUnstageVolume", request(use.staging_path)});
+  const auto add = [&](const char* method, std::string bytes, Progress undoes) {
+    calls.push_back({.method = method, .request = std::move(bytes), .may_fail = progress < undoes});
+  };
+  if (!is_claim) add("NodeUnpublishVolume", request(use.target_path), Progress::published);
+  if (last && is_claim) add("NodeUnprepareResources", claim_request(use), Progress::staged);
+  if (last && !staging_path(use, plugin).empty())
+    add("NodeUnstageVolume", request(use.staging_path), Progress::staged);
   return calls;
 }
 

@@ -13,6 +13,7 @@ struct Call {
   std::string request;
   Progress reaches = Progress::nothing;
   std::string folder = {};  // must exist before the call
+  bool may_fail = false;    // it undoes a call that has failed, but may have left something behind
 };
 
 struct SetUp {

@@ -45,8 +45,10 @@ TEST(Ledger, lets_a_pod_that_never_started_unstage_what_another_has_staged) {
   ledger.finish(first, {}, {});
   const auto calls =
       plan_tear_down(second, {.stages = true}, ledger.find(second)->last.progress, true);
-  ASSERT_EQ(calls.size(), 1u);
-  EXPECT_EQ(calls[0].method, "NodeUnstageVolume");
+  ASSERT_EQ(calls.size(), 2u);
+  EXPECT_TRUE(calls[0].may_fail);
+  EXPECT_EQ(calls[1].method, "NodeUnstageVolume");
+  EXPECT_FALSE(calls[1].may_fail);
 }
 
 TEST(Messages, damaged_bytes_never_become_another_record_or_a_path) {
