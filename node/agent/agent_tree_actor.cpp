@@ -55,7 +55,7 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
   const std::string id = name.id();
   auto entry = parts->table->find(id);
   PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
-  // Before its actor starts, which reads it there.
+  // Add the entry first, because the actor reads it when it starts.
   parts->table->put(
       id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
   auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),

@@ -116,11 +116,11 @@ void SyncActor::finish(const Status& status, Duration took, bool again) {
 Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
   auto& durations = setup.metrics->histograms(
       "shoal_node_sync_duration_seconds",
-      "Time of one update of this node's routes, Services, policies, DNS or volumes", {"part"},
+      "Time of one update of a part of this node, such as routes or drivers", {"part"},
       metrics::disk_seconds);
   auto& failures = setup.metrics->counters(
       "shoal_node_sync_failures_total",
-      "Failed updates of this node's routes, Services, policies, DNS or volumes", {"part"});
+      "Failed updates of a part of this node, such as routes or drivers", {"part"});
   for (auto& spec : specs) {
     auto& worker = *workers_.emplace_back(std::make_unique<SyncWorker>());
     for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));

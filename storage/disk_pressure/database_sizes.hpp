@@ -12,8 +12,8 @@ struct DatabaseSizes {
   uint64_t first_level;      // rewritten whole by the compaction of new files
   uint64_t compaction;       // at most read by one compaction, as far as that can be chosen
   uint64_t write_ahead_log;  // of the log
-  // Objects have so many times as many new files, and a first level that is so much larger. They
-  // are then rewritten less often.
+  // Multiplies the number of new files and the size of the first level for objects, so that they
+  // are rewritten less often.
   uint64_t objects_factor;
 };
 

@@ -84,7 +84,7 @@ struct ContainerMemory {
 
 struct PodMemory {
   MonoTime active_since{};                 // activeDeadlineSeconds is measured from here
-  std::optional<Eviction> eviction;        // the pod ends, and has failed then
+  std::optional<Eviction> eviction;        // if set, the pod stops and becomes Failed
   bool report_failed = false;              // the last status could not be written
   std::optional<MonoTime> stopping_since;  // when the grace period of the pod began
   bool sandbox_starting = false;

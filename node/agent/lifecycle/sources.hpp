@@ -38,7 +38,7 @@ struct Sources {
   std::function<std::shared_ptr<const core::ConfigMap>(const std::string& name)> config_map;
   std::function<std::shared_ptr<const core::Secret>(const std::string& name)> secret;
   ServiceList services;      // null: none
-  bool runs_images = false;  // whether the runtime does
+  bool runs_images = false;  // false for the process and simulated runtimes
   // The volumes exist already, so one whose source is missing does not hold up the others.
   bool volumes_exist = false;
   std::string node_ip;
