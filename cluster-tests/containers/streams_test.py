@@ -164,6 +164,13 @@ class Streams(ContainerTest):
         self.assertEqual(b"first\n", self.run_kubectl("logs", "logs", "-f", "--previous", "--since=1h", "--tail=5"))
         self.assertEqual(b"2\n3\n", self.run_kubectl("logs", "logs", "--since=1h", "--tail=2"))
 
+    def test_stats_summary(self):
+        summary = json.loads(self.run_kubectl("get", "--raw", f"/api/v1/nodes/{self.host}/proxy/stats/summary"))
+        far, = (each for each in summary["pods"] if each["podRef"]["name"] == "far")
+        for part, figure in ("cpu", "usageCoreNanoSeconds"), ("memory", "workingSetBytes"):
+            self.assertTrue(0 < far["containers"][0][part][figure] < summary["node"][part][figure], summary)
+        self.assertGreater(summary["node"]["fs"]["availableBytes"], 0)
+
     def test_top(self):
         self.assertRegex(self.run_kubectl("top", "pod", "far"), rb"\nfar +\d+m +\d+Mi")
         self.assertEqual(len(re.findall(rb"\nn\d +[1-9]\d*m +\d+% +[1-9]\d+Mi", self.run_kubectl("top", "node"))), 3)

@@ -1,4 +1,4 @@
-"""metrics.k8s.io, with pods whose usage the simulated runtime takes from annotations.
+"""metrics.k8s.io and the kubelet API, with pods whose usage the simulated runtime takes from annotations.
 
     metrics_api_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -24,6 +24,29 @@ class MetricsApi(ProxyCase):
         self.await_top(r"n2 +5\d\dm +\d+% +550Mi.*\n", "node", "n2")
         self.await_top(r"small +main +1\d\dm +150Mi *\n", "pod", "--containers", "-l", "size=small")
         self.assertEqual(self.client.get(METRICS + "/namespaces/kube-system/pods")["items"], [])
+
+    def test_the_kubelet_api_of_another_node(self):
+        self.grow(2, "--simulated-nodes", "1")
+        for node in ("n2", "n2-sim-0"):
+            self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+                "metadata": {"name": node, "annotations": {"shoal.dev/simulated-memory-mib": "1"}},
+                "spec": {"nodeName": node, "containers": [{"name": "main", "image": "none"}]}}))
+            proxy = f"/api/v1/nodes/{node}:10250/proxy"
+            pod, = group.await_true("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
+            self.assertEqual([pod["podRef"]["name"], pod["memory"]["workingSetBytes"]], [node, 1 << 20])
+            self.assertEqual([each["metadata"]["name"] for each in self.client.get(proxy + "/pods/")["items"]], [node])
+            for page in ("resource", "cadvisor"):
+                self.assertRegex(self.ask(f"{proxy}/metrics/{page}").text,
+                                 rf'\ncontainer_memory_working_set_bytes{{container="main",.*pod="{node}"}} 1048576 \d{{13}}\n')
+        for path, status, text in (("n2/proxy/healthz", 200, "ok"), ("https:n1:/proxy/metrics", 200, "shoal_build_info"),
+                                   ("n2/proxy/../../../secrets", 404, "/stats/summary"), ("n2/proxy", 404, "/pods"),
+                                   ("n2:22/proxy/pods", 404, "port 10250"), ("n9/proxy/pods", 404, "not found")):
+            response = self.ask("/api/v1/nodes/" + path)
+            self.assertEqual((response.status, text in response.text), (status, True), path)
+        self.assertEqual(self.ask(proxy + "/pods", "POST").status, 405)
+        self.assert_refused(self.ask(proxy + "/pods", headers={"Impersonate-User": "eve"}), 403, "nodes/proxy")
+        self.nodes["n2"].end()
+        self.assert_refused(self.ask(proxy + "/healthz"), 503, "node n2-sim-0")
 
     def test_bad_requests_and_a_metrics_server_that_takes_over(self):
         for path, status in (("/namespaces/default/pods/none", 404), ("/namespaces/default/nodes", 404),

@@ -5,6 +5,6 @@ shoal_module(assembly
              process_runtime cri_runtime http_client control_plane_actor
              keys_actor supervision_actor watchdog fencing fencing_actor logging scheduler_config
              network node_volumes node_ingress node_sync_actor
-             node_plugins api_streams aggregator aggregator_actor metrics_api_actor
+             node_plugins api_streams aggregator aggregator_actor metrics_api_actor kubelet_api_actor
              EXTERNAL fmt TEST_LINKS assembly_testing)
 shoal_subfolders()

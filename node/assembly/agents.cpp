@@ -286,11 +286,16 @@ const agent::AgentRef* Agents::find(const std::string& node) const {
   return found == simulated_by_name_.end() ? nullptr : &found->second;
 }
 
-std::shared_ptr<runtime::Runtime> Agents::runtime_of(const std::string& node) const {
-  if (own_.setup->node == node) return own_.setup->runtime;
+std::shared_ptr<const agent::AgentSetup> Agents::setup_of(const std::string& node) const {
+  if (own_.setup->node == node) return own_.setup;
   for (const auto& hosted : simulated_)
-    if (hosted.setup->node == node) return hosted.setup->runtime;
+    if (hosted.setup->node == node) return hosted.setup;
   return nullptr;
+}
+
+std::shared_ptr<runtime::Runtime> Agents::runtime_of(const std::string& node) const {
+  const auto setup = setup_of(node);
+  return setup ? setup->runtime : nullptr;
 }
 
 }  // namespace shoal::node

@@ -47,7 +47,8 @@ class Agents {
   const agent::AgentSetup& own_setup() const { return *own_.setup; }
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
-  // Returns the runtime of a node that this process represents, or null.
+  // These return null unless this process represents the node.
+  std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
   std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
   // Convert the uids of pods, which differ for a static pod and its mirror pod.
   Uid runtime_uid(const Uid& in_api) const;

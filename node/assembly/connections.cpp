@@ -25,10 +25,25 @@ runtime::StreamRequest stream_request(const api::PodSession& session, const Uid&
 
 }  // namespace
 
+void Node::answer_kubelet(const api::KubeletRequest& request,
+                          std::shared_ptr<http::Exchange> exchange) {
+  const auto node = options_.api_only ? nullptr : agents_->setup_of(request.node);
+  if (!node)
+    return pass_on(request.node, {.target = request.forwarded_url(), .repeatable = true},
+                   "error trying to reach service", std::move(exchange));
+  const auto done = [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); };
+  const auto* metrics = request.node == options_.name ? &metrics_ : nullptr;
+  if (refs_.kubelet.send(kubelet::ReadPage{request.page, node, metrics, done}) !=
+      Delivery::accepted)
+    done(api::status_answer({Code::too_many_requests, "the kubelet API is busy; try again"}, {}));
+}
+
 void Node::connect(const api::Call& call, const api::Connection& connection,
                    std::shared_ptr<http::Exchange> exchange) {
   if (const auto* target = std::get_if<api::ProxyTarget>(&connection.to))
     return streams::proxy_to_pod(*proxy_, *target, *call.request, std::move(exchange));
+  if (const auto* request = std::get_if<api::KubeletRequest>(&connection.to))
+    return answer_kubelet(*request, std::move(exchange));
   const auto& session = std::get<api::PodSession>(connection.to);
   const auto runtime = agents_->runtime_of(session.node);
   if (!runtime)

@@ -1,4 +1,4 @@
-// Connects the aggregator and the metrics API with the rest of the node.
+// Connects the aggregator, the metrics API and the kubelet API with the rest of the node.
 
 #include "actors/apiserver/aggregator/availability_actor.hpp"
 #include "actors/apiserver/server/answer.hpp"
@@ -38,6 +38,7 @@ std::shared_ptr<api::Extensions> Node::make_extensions() {
     };
     extension_actors_.push_back(worker<usage::MetricsActor>(
         "metrics-api", actor, usage::MetricsSetup{setup.view, collect}));
+    extension_actors_.push_back(worker<kubelet::KubeletActor>("kubelet-api", refs_.kubelet));
     for (const auto* served : usage::metrics_versions)
       setup.built_in.push_back(metrics_api(served, actor));
   }

@@ -20,6 +20,7 @@
 #include "node/assembly/renewed.hpp"
 #include "node/assembly/state.hpp"
 #include "node/control_plane/control_plane.hpp"
+#include "node/kubelet_api/kubelet_actor.hpp"
 #include "node/options/options.hpp"
 #include "node/sync/sync.hpp"
 #include "schema/metrics/metrics.hpp"
@@ -39,6 +40,7 @@ struct Refs {
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
   Ref<keys::KeysActor::Mail> keys = make_ref<keys::KeysActor>();
+  Ref<kubelet::KubeletActor::Mail> kubelet = make_ref<kubelet::KubeletActor>();
   api::ApiActors api = api::make_api_actors();
 };
 
@@ -92,6 +94,7 @@ class Node {
   Status stream_log(const api::Call& call, std::shared_ptr<http::Exchange> exchange);
   void connect(const api::Call& call, const api::Connection& connection,
                std::shared_ptr<http::Exchange> exchange);
+  void answer_kubelet(const api::KubeletRequest& request, std::shared_ptr<http::Exchange> exchange);
   // Forwards a request to the process that runs the pods of `node`. Errors begin with `failure`.
   void pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
                std::shared_ptr<http::Exchange> exchange);

@@ -85,8 +85,7 @@ static NodeName host_of(const objects::View& view, const std::string& node) {
 
 void Node::pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
                    std::shared_ptr<http::Exchange> exchange) {
-  const auto refuse =
-      streams::report_unreachable(failure + ": node " + node + " of the pod", exchange);
+  const auto refuse = streams::report_unreachable(failure + ": node " + node, exchange);
   auto members = cluster_->members();
   auto found = members.find(host_of(state_->view(), node));
   if (found == members.end()) return refuse({Code::not_found, "it is not a member of the cluster"});

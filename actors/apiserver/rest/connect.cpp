@@ -12,9 +12,6 @@
 namespace shoal::api {
 namespace {
 
-// Marks a session that another node has admitted, and names the uid of its pod.
-constexpr std::string_view admitted_parameter = "admittedPod";
-
 // Only the certificates of members have both groups. Members of system:masters can remove every
 // webhook anyway.
 bool is_admitted(const Call& call) {
@@ -186,6 +183,10 @@ Result<Connection> plan_connect(const Call& call, const objects::View& view,
   if (!proxies) {
     SHOAL_ASSIGN(auto session, locate_session(call, session_of(options), view));
     return Connection{std::move(session), std::move(planned.warnings)};
+  }
+  if (target.plural == "nodes") {
+    SHOAL_ASSIGN(auto page, find_kubelet_page(call, view, options.as<core::ProxyOptions>().path));
+    return Connection{std::move(page), std::move(planned.warnings)};
   }
   SHOAL_ASSIGN(auto server, find_proxy_target(call, view, context.seed));
   server.prefix = proxy_prefix(target);

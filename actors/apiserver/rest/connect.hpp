@@ -1,6 +1,6 @@
 #pragma once
-// Subresources that connect a client with a pod or a Service: exec, attach, portforward and proxy.
-// These functions check and admit such a request, and find out where it leads. Pure.
+// Subresources that connect a client with a pod, a Service or a node: exec, attach, portforward and
+// proxy. These functions check and admit such a request, and find out where it leads. Pure.
 
 #include <variant>
 
@@ -15,6 +15,9 @@ struct Pod;
 namespace shoal::api {
 
 struct WriteContext;
+
+// Marks a request that another node has admitted. For a session, its value is the uid of the pod.
+inline constexpr std::string_view admitted_parameter = "admittedPod";
 
 // A session that the container runtime of a pod's node serves.
 struct PodSession {
@@ -41,8 +44,18 @@ struct ProxyTarget {
   std::string path;    // what follows it, decoded; empty or beginning with a slash
 };
 
+// A read-only endpoint of the kubelet API, which the process of the node answers itself.
+struct KubeletRequest {
+  enum class Page : uint8_t { health, pods, summary, metrics, resource_metrics, cadvisor_metrics };
+  std::string node;
+  Page page = Page::health;
+
+  // The URL with which another node passes the admitted request on.
+  std::string forwarded_url() const;
+};
+
 struct Connection {
-  std::variant<PodSession, ProxyTarget> to;
+  std::variant<PodSession, ProxyTarget, KubeletRequest> to;
   std::vector<std::string> warnings;  // of admission
 };
 
@@ -61,6 +74,10 @@ std::string proxy_prefix(const Target& target);
 // Finds the server for the proxy subresource of a pod or a Service, without prefix and path.
 // `choice` selects one of several endpoints.
 Result<ProxyTarget> find_proxy_target(const Call& call, const objects::View& view, uint64_t choice);
+
+// Checks a request for the proxy subresource of a node. `path` is what follows the subresource.
+Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& view,
+                                         std::string_view path);
 
 // Returns 0 unless the text is a number from 1 to 65535.
 uint16_t port_number(std::string_view text);

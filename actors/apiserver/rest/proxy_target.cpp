@@ -1,4 +1,4 @@
-// Finds the pod that a request for the proxy subresource leads to.
+// Finds the pod or the page of a node that a request for the proxy subresource leads to.
 
 #include <algorithm>
 #include <charconv>
@@ -12,6 +12,10 @@
 
 namespace shoal::api {
 namespace {
+
+// In the order of KubeletRequest::Page.
+constexpr std::string_view kubelet_paths[] = {
+    "/healthz", "/pods", "/stats/summary", "/metrics", "/metrics/resource", "/metrics/cadvisor"};
 
 // [SCHEME:]NAME[:PORT], the form in which the path names the object.
 struct ProxiedName {
@@ -117,12 +121,32 @@ Result<ProxyTarget> find_proxy_target(const Call& call, const objects::View& vie
     return bad_request("invalid " + std::string(call.kind->singular) + " request \"" + target.name +
                        "\"");
   if (target.plural == "pods") return pod_target(target, *wanted, view);
-  if (target.plural == "services") return service_target(target, *wanted, view, choice);
+  return service_target(target, *wanted, view, choice);
+}
+
+Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& view,
+                                         std::string_view path) {
+  const auto wanted = parse_proxied_name(call.target.name);
+  if (!wanted) return bad_request("invalid node request \"" + call.target.name + "\"");
   if (!view.get(*call.kind, "", wanted->name))
     return not_found({"", "nodes", "Node"}, wanted->name);
-  return Status(
-      Code::unavailable,
-      "shoal nodes have no kubelet API; read /metrics on the API port of the node instead");
+  // Some clients copy the port from status.daemonEndpoints, where it is 0.
+  if (!wanted->port.empty() && wanted->port != "10250" && wanted->port != "0")
+    return Status(Code::not_found, "the proxy of a node reaches only the kubelet API (port 10250)");
+  if (path.ends_with('/')) path.remove_suffix(1);
+  const auto* found = std::ranges::find(kubelet_paths, path);
+  if (found == std::end(kubelet_paths)) {
+    std::string message = "shoal serves only these paths of the kubelet API:";
+    for (const auto each : kubelet_paths) (message += " ") += each;
+    return Status(Code::not_found, message);
+  }
+  if (call.method != "GET") return method_not_allowed();
+  return KubeletRequest{wanted->name, KubeletRequest::Page(found - kubelet_paths)};
+}
+
+std::string KubeletRequest::forwarded_url() const {
+  return "/api/v1/nodes/" + node + "/proxy" + std::string(kubelet_paths[size_t(page)]) + "?" +
+         std::string(admitted_parameter) + "=";
 }
 
 }  // namespace shoal::api

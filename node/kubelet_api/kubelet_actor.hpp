@@ -1,0 +1,43 @@
+#pragma once
+// KubeletActor answers the kubelet API for the nodes of this process. It measures a node only when
+// a client asks, and at most once a second.
+
+#include "actors/apiserver/rest/connect.hpp"
+#include "node/kubelet_api/node_stats.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+struct AgentSetup;
+}
+namespace shoal::metrics {
+class Registry;
+}
+
+namespace shoal::kubelet {
+
+struct ReadPage {
+  api::KubeletRequest::Page page{};
+  std::shared_ptr<const agent::AgentSetup> node;
+  const metrics::Registry* metrics = nullptr;  // null: the node has no process of its own
+  std::function<void(api::Answer)> done;
+};
+
+class KubeletActor final : public Actor<KubeletActor, ReadPage> {
+ public:
+  explicit KubeletActor(Context& context) : Actor(context) {}
+  void on(const ReadPage& m);
+
+ private:
+  struct Measurements {
+    NodeStats last, next;
+    size_t missing_parts = 0;       // of `next`
+    std::vector<ReadPage> waiting;  // for `next`
+  };
+  void measure_machine(const agent::AgentSetup& setup, Measurements& node);
+  void measure_pods(const agent::AgentSetup& setup, Measurements& node);
+  void finish_part(Measurements& node);
+
+  std::map<std::string, Measurements> nodes_;  // entries are never removed
+};
+
+}  // namespace shoal::kubelet

@@ -1,0 +1,206 @@
+#include "node/kubelet_api/node_stats.hpp"
+
+#include <fmt/format.h>
+
+#include "schema/json/value.hpp"
+#include "schema/json/writer.hpp"
+#include "schema/kinds/pod.hpp"
+
+namespace shoal::kubelet {
+namespace {
+
+using agent::Signal;
+using json::Members;
+using json::Value;
+
+void add_containers(const PodStats& pod, Usage& sum) {
+  for (const auto& [name, each] : pod.containers) {
+    sum.cpu_ns += each.cpu_ns;
+    sum.nano_cores += each.nano_cores;
+    sum.memory_bytes += each.memory_bytes;
+  }
+}
+
+Usage usage_of(const PodStats& pod) {
+  Usage sum{pod.started_s};
+  add_containers(pod, sum);
+  return sum;
+}
+
+Usage usage_of(const NodeStats& node) {
+  Usage sum;
+  for (const auto& [uid, pod] : node.pods) add_containers(pod, sum);
+  return node.machine.value_or(sum);
+}
+
+Value summary_of(json::Member identity, const Usage& used, const std::string& time) {
+  const auto started = api::Time::from_unix_s(used.started_s);
+  return Members{std::move(identity),
+                 {"startTime", used.started_s > 0 ? Value(started.to_string()) : Value()},
+                 {"cpu", Members{{"time", time},
+                                 {"usageNanoCores", used.nano_cores},
+                                 {"usageCoreNanoSeconds", used.cpu_ns}}},
+                 {"memory", Members{{"time", time}, {"workingSetBytes", used.memory_bytes}}}};
+}
+
+Value node_summary(const NodeStats& node, const std::string& time) {
+  const Usage used = usage_of(node);
+  Value out = summary_of({"nodeName", node.name}, used, time);
+  out.find("memory")->set("availableBytes",
+                          std::max<int64_t>(node.memory_capacity_bytes - used.memory_bytes, 0));
+  const auto add_disk = [&](Signal signal, const char* all, const char* free, const char* taken) {
+    const auto level = node.levels.of.find(signal);
+    if (level == node.levels.of.end()) return;
+    Value& disk = out.find("fs") ? *out.find("fs") : out.set("fs", Members{{"time", time}});
+    disk.set(all, level->second.capacity);
+    disk.set(free, level->second.available);
+    disk.set(taken, level->second.capacity - level->second.available);
+  };
+  add_disk(Signal::node_bytes, "capacityBytes", "availableBytes", "usedBytes");
+  add_disk(Signal::node_inodes, "inodes", "inodesFree", "inodesUsed");
+  return out;
+}
+
+// Prometheus' text format. Unlike metrics::Registry, it prints the time of each sample, which
+// metrics-server requires.
+class MetricsPage {
+ public:
+  using Labels = std::map<std::string_view, std::string_view>;
+  explicit MetricsPage(WallTime time) : time_ms_(to_unix_ns(time) / 1'000'000) {}
+
+  void add(const std::string& name, std::string_view help, const Labels& labels, auto value) {
+    std::string& family = families_[name];
+    if (family.empty())
+      family = fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help,
+                           name.ends_with("_total") ? "counter" : "gauge");
+    family += fmt::format("{}{} {} {}\n", name, print_labels(labels), value, time_ms_);
+  }
+
+  void add_usage(const std::string& of, const Labels& labels, const Usage& used) {
+    add(of + "_cpu_usage_seconds_total", "CPU time since the start", labels,
+        double(used.cpu_ns) / 1e9);
+    add(of + "_memory_working_set_bytes", "Memory in use", labels, used.memory_bytes);
+    if (of == "container")
+      add("container_start_time_seconds", "Unix time of the start", labels, used.started_s);
+  }
+
+  std::string text() const {
+    std::string all;
+    for (const auto& [name, family] : families_) all += family;
+    return all;
+  }
+
+ private:
+  static std::string print_labels(const Labels& labels) {
+    std::string out;
+    for (const auto& [name, value] : labels) {
+      out += fmt::format("{}{}=\"", out.empty() ? '{' : ',', name);
+      for (const char c : value) {
+        if (c == '"' || c == '\\' || c == '\n') out += '\\';
+        out += c == '\n' ? 'n' : c;
+      }
+      out += '"';
+    }
+    return out.empty() ? out : out + "}";
+  }
+
+  const int64_t time_ms_;
+  std::map<std::string, std::string> families_;
+};
+
+constexpr std::string_view scrape_error_help = "1 if some pods could not be measured";
+
+}  // namespace
+
+void NodeStats::add(const core::Pod& pod, const std::vector<runtime::ContainerStats>& measured) {
+  const auto& status = pod.status;
+  PodStats stats{pod.metadata.namespace_, pod.metadata.name, status.startTime.unix_s()};
+  for (const auto* list : {&status.containerStatuses, &status.initContainerStatuses,
+                           &status.ephemeralContainerStatuses})
+    for (const auto& known : *list)
+      for (const auto& each : measured) {
+        if (each.name != known.name || !each.running || !known.state.running) continue;
+        const Usage used{known.state.running->startedAt.unix_s(), int64_t(each.cpu_usage_ns), 0,
+                         int64_t(each.memory_working_set_bytes)};
+        stats.containers[each.name] = {used, known.image, each.id, int64_t(each.layer_bytes),
+                                       int64_t(each.layer_inodes)};
+      }
+  if (!stats.containers.empty()) pods[pod.metadata.uid] = std::move(stats);
+}
+
+void NodeStats::set_rates(const NodeStats& earlier) {
+  const auto set = [&](Usage& now, const Usage* before) {
+    const bool continues =
+        before && before->started_s == now.started_s && before->cpu_ns <= now.cpu_ns;
+    const double seconds = continues ? std::chrono::duration<double>(read - earlier.read).count()
+                                     : double(to_unix_ns(time)) / 1e9 - double(now.started_s);
+    now.nano_cores =
+        int64_t(double(now.cpu_ns - (continues ? before->cpu_ns : 0)) / std::max(seconds, 1.0));
+  };
+  if (machine) set(*machine, earlier.machine ? &*earlier.machine : nullptr);
+  for (auto& [uid, pod] : pods) {
+    const auto old = earlier.pods.find(uid);
+    for (auto& [container, now] : pod.containers) {
+      const bool known = old != earlier.pods.end() && old->second.containers.contains(container);
+      set(now, known ? &old->second.containers.at(container) : nullptr);
+    }
+  }
+}
+
+std::string print_summary(const NodeStats& node) {
+  const std::string time = api::Time::from_unix_ns(to_unix_ns(node.time)).to_string();
+  json::Array pods;
+  for (const auto& [uid, pod] : node.pods) {
+    json::Array containers;
+    for (const auto& [name, each] : pod.containers) {
+      auto& container = containers.emplace_back(summary_of({"name", name}, each, time));
+      if (each.layer_inodes > 0)
+        container.set("rootfs", Members{{"time", time},
+                                        {"usedBytes", each.layer_bytes},
+                                        {"inodesUsed", each.layer_inodes}});
+    }
+    const Members reference{{"name", pod.name}, {"namespace", pod.namespace_}, {"uid", uid}};
+    pods.push_back(summary_of({"podRef", reference}, usage_of(pod), time));
+    pods.back().set("containers", std::move(containers));
+  }
+  return json::print(Value(Members{{"node", node_summary(node, time)}, {"pods", std::move(pods)}}));
+}
+
+std::string print_resource_metrics(const NodeStats& node) {
+  MetricsPage page(node.time);
+  page.add("resource_scrape_error", scrape_error_help, {}, int(node.incomplete));
+  page.add_usage("node", {}, usage_of(node));
+  for (const auto& [uid, pod] : node.pods) {
+    MetricsPage::Labels labels{{"namespace", pod.namespace_}, {"pod", pod.name}};
+    page.add_usage("pod", labels, usage_of(pod));
+    for (const auto& [name, each] : pod.containers) {
+      labels["container"] = name;
+      page.add_usage("container", labels, each);
+    }
+  }
+  return page.text();
+}
+
+std::string print_cadvisor_metrics(const NodeStats& node) {
+  MetricsPage page(node.time);
+  page.add("container_scrape_error", scrape_error_help, {}, int(node.incomplete));
+  page.add("machine_cpu_cores", "Logical processors", {}, node.cores);
+  page.add("machine_memory_bytes", "Installed memory", {}, node.memory_capacity_bytes);
+  if (node.machine) page.add_usage("container", {{"id", "/"}}, *node.machine);
+  for (const auto& [uid, pod] : node.pods) {
+    for (const auto& [name, each] : pod.containers) {
+      const MetricsPage::Labels labels{{"container", name},
+                                       {"image", each.image},
+                                       {"name", each.id},
+                                       {"namespace", pod.namespace_},
+                                       {"pod", pod.name}};
+      page.add_usage("container", labels, each);
+      if (each.layer_inodes > 0)
+        page.add("container_fs_usage_bytes", "Size of the writable layer", labels,
+                 each.layer_bytes);
+    }
+  }
+  return page.text();
+}
+
+}  // namespace shoal::kubelet

@@ -1,0 +1,52 @@
+#pragma once
+// One measurement of a node and its pods, and the formats in which a kubelet reports it. Figures
+// that shoal does not measure are omitted. Pure.
+
+#include "node/agent/eviction/pressure.hpp"
+#include "node/runtime/runtime.hpp"
+
+namespace shoal::core {
+struct Pod;
+}
+
+namespace shoal::kubelet {
+
+struct Usage {
+  int64_t started_s = 0;     // Unix time
+  int64_t cpu_ns = 0;        // since the start
+  int64_t nano_cores = 0;    // see set_rates()
+  int64_t memory_bytes = 0;  // the working set
+};
+
+struct ContainerStats : Usage {
+  std::string image, id;
+  int64_t layer_bytes = 0, layer_inodes = 0;
+};
+
+struct PodStats {
+  std::string namespace_, name;
+  int64_t started_s = 0;
+  std::map<std::string, ContainerStats> containers;  // those that run, by name
+};
+
+struct NodeStats {
+  std::string name;
+  WallTime time{};
+  MonoTime read{};
+  int64_t cores = 0, memory_capacity_bytes = 0;
+  std::optional<Usage> machine;  // without it, the node uses the sum of its pods
+  agent::Levels levels;
+  std::map<Uid, PodStats> pods;
+  bool incomplete = false;  // the runtime has not answered for some pod
+
+  // Adds the containers that run according to both the runtime and the status of the pod.
+  void add(const core::Pod& pod, const std::vector<runtime::ContainerStats>& measured);
+  // Averages the CPU usage since `earlier`, or since the start of what has started later.
+  void set_rates(const NodeStats& earlier);
+};
+
+std::string print_summary(const NodeStats& node);           // /stats/summary
+std::string print_resource_metrics(const NodeStats& node);  // /metrics/resource
+std::string print_cadvisor_metrics(const NodeStats& node);  // /metrics/cadvisor
+
+}  // namespace shoal::kubelet
