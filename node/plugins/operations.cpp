@@ -88,8 +88,9 @@ JobResult Operation::set_up(const SetUp& plan) const {
   if (!use.target_path.empty() && access(use.target_path.c_str(), F_OK) != 0)
     result.status = disk_error("the driver has not created " + use.target_path);
   else if (plan.group)
-    result.status =
-        agent::prepare_persistent_folder({.host_path = use.target_path, .group = plan.group});
+    result.status = agent::prepare_persistent_folder({.host_path = use.target_path,
+                                                      .group = plan.group,
+                                                      .check_all_files = plan.check_all_files});
   return result;
 }
 

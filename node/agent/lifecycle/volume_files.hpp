@@ -32,7 +32,8 @@ struct VolumePlan {
   bool in_memory = false;         // an emptyDir with the medium Memory
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
   bool read_only = false;
-  std::string outdated = {};  // why the files cannot be updated and stay as they are
+  std::string outdated = {};     // why the files cannot be updated and stay as they are
+  bool check_all_files = false;  // for their group, even if the top folder has it
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume

@@ -29,9 +29,11 @@ bool share_with_group(const std::string& path, gid_t group, int depth) {
       ok = share_with_group(at->path(), group, depth + 1);
     ok = ok && !error;
   }
-  if (ok && (folder || S_ISREG(facts.st_mode)))
+  const mode_t needed = folder ? 02770 : 0660;
+  const bool is_shared = facts.st_gid == group && (facts.st_mode & needed) == needed;
+  if (ok && !is_shared && (folder || S_ISREG(facts.st_mode)))
     ok = chown(pinned.c_str(), uid_t(-1), group) == 0 &&
-         chmod(pinned.c_str(), (facts.st_mode & 01777) | (folder ? 02770 : 0660)) == 0;
+         chmod(pinned.c_str(), (facts.st_mode & 01777) | needed) == 0;
   close(fd);
   return ok;
 }
@@ -50,7 +52,8 @@ Status prepare_persistent_folder(const VolumePlan& plan) {
   struct stat facts {};
   if (stat(root.c_str(), &facts) != 0) return failure();
   if (!plan.group || plan.read_only || geteuid() != 0) return {};
-  if (facts.st_gid == *plan.group && (facts.st_mode & 02770) == 02770) return {};
+  if (!plan.check_all_files && facts.st_gid == *plan.group && (facts.st_mode & 02770) == 02770)
+    return {};
   return share_with_group(root, *plan.group, 0) ? Status() : failure();
 }
 

@@ -93,6 +93,31 @@ TEST_F(Volumes, an_empty_folder_keeps_what_a_container_wrote) {
   EXPECT_TRUE(fs::exists(dir_ + "/volumes/scratch/file"));
 }
 
+TEST_F(Volumes, follow_the_change_policy_only_before_the_pod_starts) {
+  ASSERT_EQ(geteuid(), 0u) << "this test needs root";
+  core::Pod pod;
+  pod.spec.volumes.emplace_back().persistentVolumeClaim.emplace();
+  pod.spec.securityContext.emplace().fsGroup = 77;
+  Sources sources;
+  sources.plan_claim = [&](const auto&, const auto&, VolumePlan& plan) {
+    plan = {VolumePlan::Kind::persistent, "v", dir_};
+    return Status();
+  };
+  fs::create_directories(dir_ + "/private");
+  const auto shares = [&](std::optional<std::string> policy) {
+    fs::permissions(dir_ + "/private", fs::perms::owner_all);
+    pod.spec.securityContext->fsGroupChangePolicy = policy;
+    EXPECT_EQ(write_volumes(*plan_volumes(pod, sources), dir_), Status());
+    return fs::status(dir_ + "/private").permissions() == fs::perms(02770);
+  };
+  EXPECT_TRUE(shares("OnRootMismatch"));
+  EXPECT_FALSE(shares("OnRootMismatch"));
+  EXPECT_TRUE(shares("Always"));
+  EXPECT_TRUE(shares({}));
+  sources.volumes_exist = true;
+  EXPECT_FALSE(shares("Always"));
+}
+
 TEST_F(Volumes, a_host_path_must_be_what_it_claims) {
   VolumePlan plan;
   plan.kind = VolumePlan::Kind::host_path;

@@ -180,6 +180,8 @@ Result<SetUp> plan_set_up(const SetUpInput& in) {
     SHOAL_ASSIGN(plan.calls.emplace_back(), expand_call(in));
   }
   if (node_applies_group(in)) plan.group = fs_group(in.pod);
+  plan.check_all_files = plan.group && in.pod.status.phase != "Running" &&
+                         in.pod.spec.securityContext->fsGroupChangePolicy != "OnRootMismatch";
   return plan;
 }
 

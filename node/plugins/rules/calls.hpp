@@ -19,6 +19,7 @@ struct Call {
 struct SetUp {
   std::vector<Call> calls;
   std::optional<uint32_t> group;  // the node must give the files to this group afterwards
+  bool check_all_files = false;   // even if the top folder has the group
 };
 
 struct DriverToken {
