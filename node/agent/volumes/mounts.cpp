@@ -74,7 +74,7 @@ Status mount_tmpfs(const VolumePlan& plan, const std::string& path) {
       stat((path + "/..").c_str(), &parent) != 0)
     return {Code::unavailable, shim::with_errno(path)};
   if (own.st_dev != parent.st_dev) return {};
-  std::string options = plan.group ? "mode=2777,gid=" + std::to_string(*plan.group) : "mode=777";
+  std::string options = plan.group ? "mode=3777,gid=" + std::to_string(*plan.group) : "mode=1777";
   if (plan.size_limit_bytes > 0) options += ",size=" + std::to_string(plan.size_limit_bytes);
   if (mount("tmpfs", path.c_str(), "tmpfs", MS_NODEV | MS_NOSUID, options.c_str()) == 0) return {};
   return {Code::unavailable,

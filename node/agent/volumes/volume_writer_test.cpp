@@ -118,6 +118,16 @@ TEST_F(Volumes, follow_the_change_policy_only_before_the_pod_starts) {
   EXPECT_FALSE(shares("Always"));
 }
 
+TEST_F(Volumes, in_memory_have_the_sticky_bit) {
+  EXPECT_EQ(
+      mount_memory_volumes(
+          {{.name = "a", .in_memory = true}, {.name = "b", .group = 77, .in_memory = true}}, dir_),
+      Status());
+  EXPECT_EQ(fs::status(dir_ + "/volumes/a").permissions(), fs::perms(01777));
+  EXPECT_EQ(fs::status(dir_ + "/volumes/b").permissions(), fs::perms(03777));
+  EXPECT_TRUE(unmount_below(dir_));
+}
+
 TEST_F(Volumes, a_host_path_must_be_what_it_claims) {
   VolumePlan plan;
   plan.kind = VolumePlan::Kind::host_path;
