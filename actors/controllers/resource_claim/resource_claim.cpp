@@ -14,6 +14,7 @@ constexpr std::string_view entry_annotation = "resource.kubernetes.io/pod-claim-
 // The scheduler adds it when it allocates devices.
 constexpr std::string_view allocation_finalizer = "resource.kubernetes.io/delete-protection";
 constexpr size_t claim_prefix_max = 52;  // with the hash, 63 characters
+constexpr size_t consumers_max = 256;    // a limit of the API
 
 bool lacks_claim(const core::Pod& pod, const core::PodResourceClaim& entry) {
   return entry.resourceClaimTemplateName && is_active(pod) &&
@@ -64,9 +65,30 @@ void wake_claims(const ObjectChange& seen, const objects::View&, std::vector<Obj
         out.push_back({&objects::View::kind_of<resource::ResourceClaim>(),
                        seen.metadata().namespace_, *entry.resourceClaimName});
   };
-  if (!seen.before) return;
-  wake(seen.before->as<core::Pod>().spec.resourceClaims);
-  wake(seen.before->as<core::Pod>().status.resourceClaimStatuses);
+  const auto& pod = (seen.after ? seen.after : seen.before)->as<core::Pod>();
+  wake(pod.spec.resourceClaims);
+  wake(pod.status.resourceClaimStatuses);
+  if (seen.before) wake(seen.before->as<core::Pod>().status.resourceClaimStatuses);
+}
+
+// The scheduler reserves a claim when it binds the pod, so these pods have bypassed it.
+void add_bound_pods(const objects::View& view, const meta::ObjectMeta& claim,
+                    std::vector<resource::ResourceClaimConsumerReference>& consumers) {
+  const auto names_claim = [&](const auto& entry) { return entry.resourceClaimName == claim.name; };
+  const auto* owner = controller_of(claim);
+  const bool of_one_pod = owner && owner->kind == "Pod";
+  const auto pods = of_one_pod ? std::vector{view.get<core::Pod>(claim.namespace_, owner->name)}
+                               : view.list<core::Pod>(claim.namespace_);
+  for (const auto& pod : pods) {
+    if (!pod || pod->spec.nodeName.empty() || !is_active(*pod)) continue;
+    const Uid& uid = pod->metadata.uid;
+    const bool uses = std::ranges::any_of(pod->spec.resourceClaims, names_claim) ||
+                      (of_one_pod && owner->uid == uid &&
+                       std::ranges::any_of(pod->status.resourceClaimStatuses, names_claim));
+    if (uses && consumers.size() < consumers_max &&
+        !std::ranges::count(consumers, uid, &resource::ResourceClaimConsumerReference::uid))
+      consumers.push_back({"", "pods", pod->metadata.name, uid});
+  }
 }
 
 }  // namespace
@@ -108,6 +130,8 @@ ResourceClaimController::Observed ResourceClaimController::observe(const objects
   for (const auto& consumer : observed.claim->status.reservedFor)
     if (!consumer.apiGroup.empty() || consumer.resource != "pods" || !has_ended(consumer))
       observed.consumers.push_back(consumer);
+  if (observed.claim->status.allocation && !is_going(observed.claim->metadata))
+    add_bound_pods(view, observed.claim->metadata, observed.consumers);
   const auto* owner = controller_of(observed.claim->metadata);
   observed.owner_ended =
       owner && owner->apiVersion == "v1" && owner->kind == "Pod" && has_ended(*owner);
@@ -126,7 +150,8 @@ objects::Plan ResourceClaimController::reconcile(const Observed& observed, const
   // The finalizer stays until the deletion: a scheduler may have added it for its next allocation.
   if (!(next.status == observed.claim->status)) {
     plan.units.push_back(
-        objects::unit_of(objects::update_status_of(std::move(next)), "release the claim"));
+        objects::unit_of(objects::update_status_of(std::move(next)),
+                         released ? "release the claim" : "update the reservations"));
   } else if (released && is_protected) {
     std::erase(next.metadata.finalizers, allocation_finalizer);
     plan.units.push_back(

@@ -23,15 +23,16 @@ struct ResourceClaimTemplateController {
   static std::vector<Watch> watches();
 };
 
-// Removes pods that have ended from the reservations of a claim. Without reservations, the devices
-// are released, and a claim that was created for such a pod is deleted.
+// Reserves an allocated claim for pods that have got their node without the scheduler, and removes
+// pods that have ended from its reservations. Without reservations, the devices are released, and a
+// claim that was created for such a pod is deleted.
 struct ResourceClaimController {
   static constexpr std::string_view name = "resource-claim";
   using Primary = resource::ResourceClaim;
 
   struct Observed {
     objects::Typed<Primary> claim;
-    std::vector<resource::ResourceClaimConsumerReference> consumers;  // that still need it
+    std::vector<resource::ResourceClaimConsumerReference> consumers;  // that need it
     bool owner_ended = false;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
