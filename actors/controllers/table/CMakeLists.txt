@@ -20,7 +20,7 @@ shoal_module(controller_table PURE
                    persistent_volume
                    pod_garbage
                    replicaset_controller
-                   resource_claim_controller
+                   resource_claim_controller device_taint_controller
                    resource_quota_controller
                    role_aggregation
                    service_account_controller

@@ -7,6 +7,7 @@
 #include "actors/controllers/custom_resource/custom_resource.hpp"
 #include "actors/controllers/daemonset/daemonset.hpp"
 #include "actors/controllers/deployment/deployment.hpp"
+#include "actors/controllers/device_taint/device_taint.hpp"
 #include "actors/controllers/disruption/disruption.hpp"
 #include "actors/controllers/endpoint_slice/endpoint_slice.hpp"
 #include "actors/controllers/endpoint_slice/endpoints.hpp"
@@ -61,43 +62,25 @@ struct LeaseBoundSetController : StatefulSetController {
 std::span<const ControllerRow> all_controllers() {
   static const std::vector<ControllerRow> rows = {
       // clang-format off: one row a line, so that additions can be merged
-      row<AttachDetachController>(),
-      row<AttributesClassProtectionController>(),
-      row<AutoscalerController>(),
-      row<CertificateController>(),
-      row<ClaimProtectionController>(),
-      row<CronJobController>(),
-      row<CustomResourceController>(),
-      row<DaemonSetController>(),
-      row<DeploymentController>(),
-      row<DisruptionController>(),
-      row<EndpointsController>(),
-      row<EndpointSliceController>(),
-      row<EndpointSliceMirror>(),
-      row<EphemeralVolumeController>(),
-      row<FlowSchemaController>(),
-      row<GarbageCollector>(),
-      row<GatewayController>(),
-      row<IngressController>(),
-      row<JobController>(),
-      row<LoadBalancerController>(),
-      row<LocalPathProvisioner>(),
-      row<NamespaceController>(),
-      row<NodeLifecycleController>(),
-      row<OrphanPodController>(),
-      row<PodGarbageController>(),
-      row<ReplicaSetController>(),
-      row<ReplicationController>(),
-      row<ResourceClaimController>(),
-      row<ResourceClaimTemplateController>(),
-      row<ResourceQuotaController>(),
-      row<RoleAggregationController>(),
-      row<RootCertificatePublisher>(),
-      row<ServiceAccountController>(),
-      row<ServiceCidrController>(),
-      row<StatefulSetController>(),
-      row<TokenSecretController>(),
-      row<VolumeBinder>(),
+      row<AttachDetachController>(),     row<AttributesClassProtectionController>(),
+      row<AutoscalerController>(),       row<CertificateController>(),
+      row<ClaimProtectionController>(),  row<CronJobController>(),
+      row<CustomResourceController>(),   row<DaemonSetController>(),
+      row<DeploymentController>(),       row<DeviceTaintController>(),
+      row<DisruptionController>(),       row<EndpointsController>(),
+      row<EndpointSliceController>(),    row<EndpointSliceMirror>(),
+      row<EphemeralVolumeController>(),  row<FlowSchemaController>(),
+      row<GarbageCollector>(),           row<GatewayController>(),
+      row<IngressController>(),          row<JobController>(),
+      row<LoadBalancerController>(),     row<LocalPathProvisioner>(),
+      row<NamespaceController>(),        row<NodeLifecycleController>(),
+      row<OrphanPodController>(),        row<PodGarbageController>(),
+      row<ReplicaSetController>(),       row<ReplicationController>(),
+      row<ResourceClaimController>(),    row<ResourceClaimTemplateController>(),
+      row<ResourceQuotaController>(),    row<RoleAggregationController>(),
+      row<RootCertificatePublisher>(),   row<ServiceAccountController>(),
+      row<ServiceCidrController>(),      row<StatefulSetController>(),
+      row<TokenSecretController>(),      row<VolumeBinder>(),
       row<VolumeProtectionController>(),
       // clang-format on
   };

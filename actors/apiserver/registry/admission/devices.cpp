@@ -28,17 +28,15 @@ Status check_admin_access(const AdmissionRequest& request,
 }
 
 void warn_of_device_fields(const schema::Box& object, std::vector<std::string>& warnings) {
-  const std::string no_eviction = "NoExecute acts like NoSchedule: running pods are not evicted";
   if (object.is<resource::DeviceClass>() &&
       object.as<resource::DeviceClass>().spec.extendedResourceName)
     warnings.emplace_back("spec.extendedResourceName: has no effect: use a ResourceClaim");
-  if (object.is<resource::DeviceTaintRule>() &&
-      object.as<resource::DeviceTaintRule>().spec.taint.effect == "NoExecute")
-    warnings.push_back("spec.taint.effect: " + no_eviction);
   if (!object.is<resource::ResourceSlice>()) return;
   for (const auto& device : object.as<resource::ResourceSlice>().spec.devices)
-    for (const auto& taint : device.taints)
-      if (taint.effect == "NoExecute") return warnings.push_back("spec.devices: " + no_eviction);
+    if (device.allowMultipleAllocations == true || !device.bindingConditions.empty())
+      return warnings.push_back(
+          "spec.devices: devices with allowMultipleAllocations or bindingConditions are not "
+          "allocated");
 }
 
 }  // namespace
