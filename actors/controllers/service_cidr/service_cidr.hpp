@@ -1,6 +1,7 @@
 #pragma once
 // ServiceCidrController maintains the condition Ready of each ServiceCIDR. It is True if Services
-// can get addresses from its ranges. Pure.
+// can get addresses from its ranges. A finalizer keeps the object while Services depend on it.
+// Pure.
 
 #include "actors/controllers/controller.hpp"
 #include "schema/kinds/networking.hpp"
@@ -10,13 +11,15 @@ namespace shoal::controllers {
 struct ServiceCidrController {
   static constexpr std::string_view name = "service-cidrs";
   using Primary = networking::ServiceCIDR;
-  using Observed = objects::Typed<Primary>;
 
-  static Observed observe(const objects::View& view, const ObjectName& object) {
-    return view.get<Primary>("", object.name);
-  }
+  struct Observed {
+    objects::Typed<Primary> cidr;
+    // During a deletion: a Service whose address is in no other ServiceCIDR, as namespace/name.
+    std::string needed_by;
+  };
+  static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
-  static std::vector<Watch> watches() { return {}; }
+  static std::vector<Watch> watches();
 };
 
 }  // namespace shoal::controllers
