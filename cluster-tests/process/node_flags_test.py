@@ -8,6 +8,7 @@ import subprocess
 import api
 import group
 import shoald_node
+from proxy_test import KUBECTL
 
 PODS = "/api/v1/namespaces/default/pods"
 
@@ -33,7 +34,7 @@ class NodeFlagsTest(group.Group):
         client = node.start().ready()
         node.until(lambda: "process://" in str(client.get("/api/v1/nodes/n1")))
 
-    def test_logs_come_from_a_node_with_a_certificate_of_another_ca(self):
+    def test_logs_and_the_kubeconfig_work_with_a_certificate_of_another_ca(self):
         certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=other", "-out", certificate,
                         "-keyout", key], check=True, capture_output=True)
@@ -45,6 +46,10 @@ class NodeFlagsTest(group.Group):
         pod = {"metadata": {"name": "far"}, "spec": {"nodeName": "n2", "containers": [{"name": "app", "image": "any"}]}}
         self.await_true("the pod", lambda: self.client.call("POST", PODS, pod))
         self.await_true("its log", lambda: self.client.get(PODS + "/far/log") is not None)
+        self.nodes["n1"].end()
+        first = self.start("n1", "--init", "--tls-cert-file", certificate, "--tls-private-key-file", key)
+        command = [KUBECTL, "--kubeconfig", first.data / "admin.kubeconfig", "get", "--raw", PODS]
+        self.await_true("kubectl trusts n1", lambda: subprocess.run(command, capture_output=True).returncode == 0)
 
 
 if __name__ == "__main__":

@@ -117,7 +117,10 @@ Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair
                               const Options& options, uint16_t api_port) {
   std::string host =
       options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
-  auto text = print_kubeconfig("shoal", host + ":" + std::to_string(api_port), trusted_pem, admin);
+  // With this name, a node presents a certificate of the cluster's authority instead of the file.
+  const char* name = options.tls_cert_file.empty() ? "" : internal_server_name;
+  auto text =
+      print_kubeconfig("shoal", host + ":" + std::to_string(api_port), trusted_pem, admin, name);
   return tls::write_private_file(options.data_dir + "/admin.kubeconfig", text);
 }
 

@@ -7,8 +7,9 @@
 
 namespace shoal::node {
 
-// `server` is host:port.
+// `server` is host:port. Unless `server_name` is empty, clients ask for its certificate.
 std::string print_kubeconfig(const std::string& cluster_name, const std::string& server,
-                             const std::string& ca_pem, const tls::KeyPair& client);
+                             const std::string& ca_pem, const tls::KeyPair& client,
+                             const std::string& server_name);
 
 }  // namespace shoal::node

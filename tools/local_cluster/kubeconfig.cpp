@@ -29,11 +29,13 @@ Result<std::string> from_base64(const std::string& text) {
   return out;
 }
 
-YAML::Node cluster_entry(const std::string& name, const std::string& ca, uint16_t port) {
+YAML::Node cluster_entry(const std::string& name, const YAML::Node& original, uint16_t port) {
   YAML::Node entry;
   entry["name"] = name;
   entry["cluster"]["server"] = fmt::format("https://127.0.0.1:{}", port);
-  entry["cluster"][ca_key] = ca;
+  entry["cluster"][ca_key] = original[ca_key].as<std::string>();
+  if (const auto server_name = original["tls-server-name"])
+    entry["cluster"]["tls-server-name"] = server_name.as<std::string>();
   return entry;
 }
 
@@ -90,17 +92,17 @@ Status read_server(std::string_view url, Access& access) {
 Result<std::string> host_kubeconfig(const std::string& admin, const ClusterPlan& plan) {
   try {
     YAML::Node from = YAML::Load(admin);
-    std::string ca = from["clusters"][0]["cluster"][ca_key].as<std::string>();
+    const YAML::Node original = from["clusters"][0]["cluster"];
     std::string user = plan.name + "-admin";
     YAML::Node out;
     out["apiVersion"] = "v1";
     out["kind"] = "Config";
     out["current-context"] = plan.name;
-    out["clusters"].push_back(cluster_entry(plan.name, ca, plan.forward_port));
+    out["clusters"].push_back(cluster_entry(plan.name, original, plan.forward_port));
     out["contexts"].push_back(context_entry(plan.name, user));
     for (const auto& node : plan.nodes) {
       std::string name = plan.name + "-" + node.name;
-      out["clusters"].push_back(cluster_entry(name, ca, node.forward_port));
+      out["clusters"].push_back(cluster_entry(name, original, node.forward_port));
       out["contexts"].push_back(context_entry(name, user));
     }
     YAML::Node entry;

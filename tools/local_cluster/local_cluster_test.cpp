@@ -98,7 +98,7 @@ TEST(Launch, simulated_nodes_are_spread_over_all_hosts) {
 }
 
 const char* const admin =
-    "clusters: [{name: x, cluster: {server: 'https://10.77.1.11:6443', "
+    "clusters: [{name: x, cluster: {server: 'https://10.77.1.11:6443', tls-server-name: inner, "
     "certificate-authority-data: Q0E=}}]\n"
     "users: [{name: x, user: {client-certificate-data: Q0VSVA==, client-key-data: S0VZUw==}}]\n";
 
@@ -111,6 +111,7 @@ TEST(Kubeconfig, has_a_context_for_the_cluster_and_one_for_each_node) {
   ASSERT_TRUE(any.ok() && second.ok());
   EXPECT_EQ(any->port, plan->forward_port);
   EXPECT_EQ(second->port, plan->nodes[1].forward_port);
+  EXPECT_EQ(second->server_name, "inner");
   EXPECT_EQ(second->ca_pem, "CA");
   EXPECT_EQ(second->certificate_pem, "CERT");
   EXPECT_EQ(second->key_pem, "KEYS");
