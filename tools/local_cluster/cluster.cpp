@@ -185,7 +185,7 @@ bool has_remains(const ClusterRecord& record) {
   return record.plan.as_root && !others && network_exists(record.plan.network_namespace);
 }
 
-Result<ClusterRecord> new_record(const UpOptions& options) {
+Result<ClusterRecord> new_record(const UpOptions& options, IndexReservation& reservation) {
   ClustersLock lock;
   if (load_record(options.name).ok()) {
     return Status(Code::already_exists,
@@ -195,7 +195,7 @@ Result<ClusterRecord> new_record(const UpOptions& options) {
   }
   SHOAL_ASSIGN(ClusterRecord remains, remains_of(options.name));
   if (has_remains(remains)) SHOAL_TRY(remove_everything(remains));
-  SHOAL_ASSIGN(int index, free_index(options.nodes));
+  SHOAL_ASSIGN(int index, reservation.reserve(options.nodes));
   ClusterRecord record;
   SHOAL_ASSIGN(record.plan, plan_cluster({options.name, index, options.nodes, geteuid() == 0,
                                           cluster_folder(options.name)}));
@@ -235,7 +235,8 @@ Status refresh_kubeconfig(const ClusterRecord& record) {
 
 Result<ClusterRecord> up(const UpOptions& options, const Progress& progress) {
   SHOAL_TRY(check_programs(options));
-  SHOAL_ASSIGN(ClusterRecord record, new_record(options));
+  IndexReservation reservation;
+  SHOAL_ASSIGN(ClusterRecord record, new_record(options, reservation));
   if (Status status = start_all(record, options, progress); !status.ok()) {
     progress("taking it down again");
     (void)remove_everything(record);

@@ -5,6 +5,7 @@
 #include "tools/local_cluster/kubeconfig.hpp"
 #include "tools/local_cluster/launch.hpp"
 #include "tools/local_cluster/processes.hpp"
+#include "tools/local_cluster/record.hpp"
 
 namespace shoal::local {
 namespace {
@@ -69,6 +70,11 @@ TEST(Processes, a_killed_process_has_ended_when_kill_returns) {
     ASSERT_TRUE(kill_marked(marker).ok());
     for (const auto& process : all) EXPECT_FALSE(is_alive(process)) << program_of(process.pid);
   }
+}
+
+TEST(IndexReservation, excludes_an_index_whose_ports_are_not_open_yet) {
+  IndexReservation first, second;
+  EXPECT_NE(*first.reserve(1), *second.reserve(1));
 }
 
 TEST(Launch, the_first_node_makes_the_cluster_and_the_others_join_it) {

@@ -7,6 +7,7 @@
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -167,13 +168,27 @@ ClustersLock::~ClustersLock() {
   if (fd_ >= 0) close(fd_);
 }
 
-Result<int> free_index(int nodes) {
+IndexReservation::~IndexReservation() {
+  if (fd_ >= 0) close(fd_);
+}
+
+// Like a port, the name of an abstract socket belongs to the network namespace, and is released
+// when its process ends.
+bool IndexReservation::lock(int index) {
+  if (fd_ >= 0) close(fd_);
+  fd_ = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  sockaddr_un address{.sun_family = AF_UNIX};
+  fmt::format_to(address.sun_path + 1, "shoal-local-cluster-{}", index);
+  return bind(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
+}
+
+Result<int> IndexReservation::reserve(int nodes) {
   std::vector<bool> used(clusters_max + 1);
   for (const auto& name : cluster_names()) {
     if (auto record = load_record(name); record.ok()) used[record->plan.index] = true;
   }
   for (int index = 1; index <= clusters_max; ++index) {
-    if (used[index]) continue;
+    if (used[index] || !lock(index)) continue;
     SHOAL_ASSIGN(ClusterPlan plan, plan_cluster({"x", index, nodes, geteuid() == 0, ""}));
     bool free = can_listen(plan.forward_port);
     for (const auto& node : plan.nodes) free = free && can_listen(node.forward_port);

@@ -49,9 +49,22 @@ class ClustersLock {
   int fd_;
 };
 
-// Returns an index that no known cluster uses and whose ports are free. The ports are checked
-// because clusters of other users are not known. Returns unavailable if no index is free.
-Result<int> free_index(int nodes);
+// Keeps other commands from choosing an index until the forwarder has opened its ports. Unlike
+// ClustersLock, it also works across users and state folders.
+class IndexReservation {
+ public:
+  IndexReservation() = default;
+  ~IndexReservation();
+  IndexReservation(const IndexReservation&) = delete;
+
+  // Returns an index that no known cluster uses and whose ports are free. The ports are checked
+  // because clusters of other users are not known. Returns unavailable if no index is free.
+  Result<int> reserve(int nodes);
+
+ private:
+  bool lock(int index);
+  int fd_ = -1;
+};
 
 // Replaces a file atomically. Only its owner can read it.
 Status write_private_file(const std::string& path, const std::string& text);
