@@ -1,5 +1,7 @@
 #include "actors/routing/http_route.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "schema/kinds/core.hpp"
@@ -8,6 +10,7 @@ namespace shoal::routing {
 namespace {
 
 constexpr int64_t weight_max = 1'000'000;
+constexpr size_t route_patterns_max = 128, pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
 
 Status unsupported(const std::string& what) {
   return {Code::invalid, what + " is not supported"};
@@ -23,21 +26,48 @@ bool is_printable(std::string_view text, std::string_view forbidden = "") {
          std::ranges::all_of(text, [](uint8_t c) { return c >= ' ' && c != 0x7f; });
 }
 
-Status add_match(const json::Value& from, Rule& rule) {
+// `count` is the number of regular expressions that the route has so far.
+Status compile_pattern(const json::Value& match, size_t& count, Pattern& pattern) {
+  const auto type = text_at(match, "type"), text = text_at(match, "value");
+  if (type != "RegularExpression") return unsupported("the match type " + type);
+  if (++count > route_patterns_max || text.size() > pattern_length_max)
+    return {Code::invalid, "the regular expressions are too many or too long"};
+  RE2::Options options(RE2::Quiet);
+  options.set_max_mem(pattern_bytes_max);
+  // A dot matches any byte. Otherwise, %0a or %ff would let a request bypass the rule.
+  options.set_encoding(RE2::Options::EncodingLatin1);
+  options.set_dot_nl(true);
+  const auto regex = std::make_shared<const RE2>(text, options);
+  if (!regex->ok())
+    return {Code::invalid, "the regular expression " + text + " is too large or not valid for RE2"};
+  pattern = [regex](std::string_view given) {
+    return RE2::FullMatch({given.data(), given.size()}, *regex);
+  };
+  return {};
+}
+
+Status add_match(const json::Value& from, size_t& patterns, Rule& rule) {
   const auto type = text_at(at(from, "path"), "type", "PathPrefix");
-  if (type != "Exact" && type != "PathPrefix") return unsupported("the match type " + type);
-  Match match{type == "Exact" ? Match::Type::exact : Match::Type::prefix,
-              decoded_path(text_at(at(from, "path"), "value", "/")), text_at(from, "method")};
-  if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
+  Match match{.type = Match::Type::pattern, .method = text_at(from, "method")};
   Status status;
+  if (type == "Exact" || type == "PathPrefix") {
+    match.type = type == "Exact" ? Match::Type::exact : Match::Type::prefix;
+    match.path = decoded_path(text_at(at(from, "path"), "value", "/"));
+    if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
+  } else {
+    SHOAL_TRY(compile_pattern(at(from, "path"), patterns, match.pattern));
+    if (rule.url.only_prefix) status = unsupported("ReplacePrefixMatch with a regular expression");
+  }
   for (const bool headers : {true, false}) {
     auto& fields = headers ? match.headers : match.query;
     for (const auto& each : list_at(from, headers ? "headers" : "queryParams")) {
       const auto name = headers ? lower(text_at(each, "name")) : text_at(each, "name");
-      const bool exact = text_at(each, "type", "Exact") == "Exact";
-      if (!exact) status = unsupported("the match type " + text_at(each, "type"));
-      if (std::ranges::count(fields, name, &FieldMatch::name) == 0)
-        fields.push_back({name, exact ? std::optional(text_at(each, "value")) : std::nullopt});
+      if (std::ranges::count(fields, name, &FieldMatch::name) > 0) continue;
+      auto& field = fields.emplace_back(FieldMatch{name});
+      if (text_at(each, "type", "Exact") == "Exact")
+        field.value = text_at(each, "value");
+      else if (Status compiled = compile_pattern(each, patterns, field.pattern); !compiled.ok())
+        status = compiled;
     }
   }
   rule.matches.push_back(std::move(match));
@@ -151,12 +181,13 @@ std::vector<std::string> common_hosts(const Listener& listener, const json::Arra
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
                           const std::string& namespace_) {
   HttpRoute route;
+  size_t patterns = 0;
   for (const auto& from : list_at(spec, "rules")) {
     auto action = read_action(view, from, namespace_, route.unresolved);
     Status status = action.status();
     Rule rule = action.ok() ? std::move(*action) : Rule();
     for (const auto& match : list_at(from, "matches"))
-      if (Status added = add_match(match, rule); !added.ok()) status = added;
+      if (Status added = add_match(match, patterns, rule); !added.ok()) status = added;
     if (list_at(from, "matches").empty()) rule.matches.emplace_back();
     route.supported_rules += status.ok();
     if (!status.ok()) rule = {std::move(rule.matches)};

@@ -20,15 +20,18 @@ char take_character(std::string_view& text) {
 bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted) {
   return std::ranges::all_of(wanted, [&](const FieldMatch& field) {
     const auto found = std::ranges::find(given, field.name, &Field::first);
-    return found != given.end() && (!field.value || found->second == *field.value);
+    return found != given.end() && (!field.value || found->second == *field.value) &&
+           (!field.pattern || field.pattern(found->second));
   });
 }
 
 }  // namespace
 
 bool Match::accepts(const Request& request, std::string_view given) const {
-  const bool same_path = given == path || (type != Type::exact && given.starts_with(path) &&
-                                           given[path.size()] == '/');
+  const bool same_path =
+      pattern ? pattern(given)
+              : given == path ||
+                    (type != Type::exact && given.starts_with(path) && given[path.size()] == '/');
   return same_path && (method.empty() || method == request.method) &&
          has_all(request.headers, headers) && has_all(request.query, query);
 }

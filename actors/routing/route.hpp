@@ -1,6 +1,7 @@
 #pragma once
 // Route is the common form of an HTTPRoute and of the paths of one host of an Ingress. Pure.
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,16 +23,21 @@ struct Request {
   std::span<const Field> headers, query;
 };
 
+// Whether a regular expression matches the whole text. Thread safe.
+using Pattern = std::function<bool(std::string_view)>;
+
 struct FieldMatch {
   std::string name;
   std::optional<std::string> value;  // nothing: any
+  Pattern pattern;                   // null: any
 };
 
 struct Match {
-  enum class Type : uint8_t { fallback, prefix, exact } type = Type::prefix;
+  enum class Type : uint8_t { fallback, prefix, pattern, exact } type = Type::prefix;
   std::string path;    // decoded; a prefix has no final slash
   std::string method;  // empty: any
   std::vector<FieldMatch> headers, query;
+  Pattern pattern;  // for Type::pattern, instead of `path`
 
   bool accepts(const Request& request, std::string_view decoded_path) const;
   bool precedes(const Match& other) const;
