@@ -57,6 +57,7 @@ struct Gateway {
   std::string namespace_;
   Problem rejected;  // also applies to each listener
   std::vector<Listener> listeners;
+  api::Time created;
 };
 
 // Both return nothing if another controller is responsible.

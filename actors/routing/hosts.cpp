@@ -1,7 +1,9 @@
 #include "actors/routing/hosts.hpp"
 
 #include <algorithm>
+#include <set>
 
+#include "actors/routing/http_route.hpp"
 #include "schema/kinds/networking.hpp"
 
 namespace shoal::routing {
@@ -104,6 +106,57 @@ Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listene
   return {Code::conflict, "An older Ingress or listener has another certificate for this host"};
 }
 
+// A host name of an HTTPRoute that is attached to a listener without one.
+struct RouteHost {
+  api::Time since;  // when both the route and the Gateway existed
+  std::string name, gateway_namespace;
+  auto operator<=>(const RouteHost&) const = default;
+};
+
+// `changed` takes the place of the stored Gateway or HTTPRoute with its uid.
+std::set<RouteHost> route_hosts(const objects::View& view, const Resource* changed = nullptr) {
+  const auto newest = [&](const ResourcePtr& stored) -> const Resource& {
+    return changed && changed->metadata.uid == stored->metadata.uid ? *changed : *stored;
+  };
+  Hosts parents;
+  for (const auto& object : list_resources(view, "gateways"))
+    if (auto gateway = read_gateway(view, newest(object)))
+      parents.gateways[object->metadata.namespace_ + "/" + object->metadata.name] = *gateway;
+  std::set<RouteHost> all;
+  if (parents.gateways.empty()) return all;
+  for (const auto& route : list_resources(view, "httproutes")) {
+    const auto spec = json::parse_or_null(newest(route).spec.text());
+    for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_)) {
+      const auto since = std::max(route->metadata.creationTimestamp, parent.gateway->created);
+      for (const auto& [listener, names] : parent.listeners)
+        for (const auto& name : names)
+          if (listener->host.empty() && !name.empty())
+            all.insert({since, name, parent.gateway->namespace_});
+    }
+  }
+  return all;
+}
+
+void reserve(Hosts& hosts, const RouteHost& wanted) {
+  if (const auto host = claim(hosts, wanted.name, wanted.gateway_namespace); host.ok())
+    (*host)->of_http_route = true;
+}
+
+// Returns one of the `added` hosts, which all have the same namespace, or an empty string.
+std::string overlapping_host(const objects::View& view, const Hosts& added) {
+  if (added.all.empty()) return "";
+  const auto is_foreign = [&](const std::string& owner) {
+    return !owner.empty() && owner != added.all.begin()->second.namespace_;
+  };
+  const auto hosts = view.derived<Hosts>();
+  for (const auto& [name, host] : added.all)
+    if (is_foreign(hosts->owner_of(name))) return name;
+  for (const auto& [name, host] : hosts->all)
+    if (const auto over = added.covering(name); !over.empty() && is_foreign(host.namespace_))
+      return over[0]->first;
+  return "";
+}
+
 }  // namespace
 
 Hosts Hosts::derive(const objects::View& view) {
@@ -118,7 +171,13 @@ Hosts Hosts::derive(const objects::View& view) {
   if (const auto kind = view.find_stored_kind(gateway_group, "gateways"))
     view.each(*kind, "", collect);
   Hosts hosts;
-  for (const auto& [created, box] : by_age) hosts.add(view, *box);
+  auto next = by_age.begin();
+  for (const auto& host : route_hosts(view)) {
+    for (; next != by_age.end() && next->first <= host.since; ++next)
+      hosts.add(view, *next->second);
+    reserve(hosts, host);
+  }
+  for (; next != by_age.end(); ++next) hosts.add(view, *next->second);
   return hosts;
 }
 
@@ -140,8 +199,8 @@ std::vector<const Hosts::Entry*> Hosts::covering(const std::string& name) const 
   std::vector<const Entry*> entries;
   for (const auto& pattern : patterns_of(name)) {
     const auto found = all.find(pattern);
-    if (found != all.end() && (found->second.has_listener() || pattern.empty() || pattern == name ||
-                               pattern == wildcard_of(name)))
+    if (found != all.end() && (found->second.has_listener() || found->second.of_http_route ||
+                               pattern.empty() || pattern == name || pattern == wildcard_of(name)))
       entries.push_back(&*found);
   }
   return entries;
@@ -169,25 +228,24 @@ bool may_issue_certificate(const std::string& host) {
          !host.ends_with(".svc") && !host.ends_with(".cluster.local");
 }
 
-std::string contested_host(const objects::View& view, const schema::Box& before,
-                           const schema::Box& after) {
+std::string contested_host(const objects::View& view, std::string_view plural,
+                           const schema::Box& before, const schema::Box& after) {
+  if (after.is<Resource>()) {
+    const auto known = route_hosts(view);
+    std::map<std::string, Hosts> by_namespace;
+    for (const auto& host : route_hosts(view, &after.as<Resource>()))
+      if (!known.contains(host)) reserve(by_namespace[host.gateway_namespace], host);
+    for (const auto& [namespace_, hosts] : by_namespace)
+      if (auto host = overlapping_host(view, hosts); !host.empty()) return host;
+  }
+  if (plural == "httproutes") return "";
   Hosts old, added;
   old.add(view, before);
   added.add(view, after);
   std::erase_if(added.all, [&](const auto& each) {
     return each.first.empty() || old.all.contains(each.first);
   });
-  if (added.all.empty()) return "";
-  const auto is_foreign = [&](const std::string& owner) {
-    return !owner.empty() && owner != added.all.begin()->second.namespace_;
-  };
-  const auto hosts = view.derived<Hosts>();
-  for (const auto& [name, host] : added.all)
-    if (is_foreign(hosts->owner_of(name))) return name;
-  for (const auto& [name, host] : hosts->all)
-    if (const auto over = added.covering(name); !over.empty() && is_foreign(host.namespace_))
-      return over[0]->first;
-  return "";
+  return overlapping_host(view, added);
 }
 
 }  // namespace shoal::routing

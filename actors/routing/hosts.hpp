@@ -1,6 +1,7 @@
 #pragma once
 // Hosts combines all Ingresses and Gateways that shoal serves. Get it with View::derived(). A host
-// name belongs to the namespace of the oldest object that uses it. Pure.
+// name belongs to the namespace of the oldest object that uses it. An HTTPRoute counts for the
+// namespace of its Gateway. Pure.
 
 #include <map>
 
@@ -24,6 +25,7 @@ struct Tls {
 struct Host {
   std::string namespace_;  // empty for the host without a name, which all namespaces share
   bool http_listener = false, https_listener = false;
+  bool of_http_route = false;
   std::optional<Tls> tls;
   // By namespace, the oldest first.
   std::vector<std::pair<std::string, std::shared_ptr<const Route>>> ingress_routes;
@@ -32,16 +34,19 @@ struct Host {
 };
 
 struct Hosts {
-  static constexpr std::string_view sources[] = {
-      "networking.k8s.io/ingresses/", "networking.k8s.io/ingressclasses/",
-      "gateway.networking.k8s.io/gateways/", "gateway.networking.k8s.io/gatewayclasses/",
-      "gateway.networking.k8s.io/referencegrants/"};
+  static constexpr std::string_view sources[] = {"networking.k8s.io/ingresses/",
+                                                 "networking.k8s.io/ingressclasses/",
+                                                 "gateway.networking.k8s.io/gateways/",
+                                                 "gateway.networking.k8s.io/gatewayclasses/",
+                                                 "gateway.networking.k8s.io/referencegrants/",
+                                                 "gateway.networking.k8s.io/httproutes/",
+                                                 "/namespaces/"};
   static Hosts derive(const objects::View& view);
   // Adds an Ingress or a Gateway that is newer than the others.
   void add(const objects::View& view, const schema::Box& object);
 
   // Returns the entries that cover a name, the most specific one first. The wildcard of an Ingress
-  // stands for one label, that of a Gateway for any number.
+  // stands for one label, that of a Gateway or an HTTPRoute for any number.
   using Entry = std::pair<const std::string, Host>;
   std::vector<const Entry*> covering(const std::string& name) const;
   std::string owner_of(const std::string& name) const;  // empty: the name is free
@@ -59,9 +64,9 @@ std::string wildcard_of(const std::string& host);
 // False for names that could also stand for an API server, a node or a Service.
 bool may_issue_certificate(const std::string& host);
 
-// Returns a host that this update of an Ingress or a Gateway adds, and that overlaps with one of
-// another namespace. Empty if there is none.
-std::string contested_host(const objects::View& view, const schema::Box& before,
-                           const schema::Box& after);
+// Returns a host that this update of an Ingress, a Gateway or an HTTPRoute adds, and that overlaps
+// with one of another namespace. Empty if there is none.
+std::string contested_host(const objects::View& view, std::string_view plural,
+                           const schema::Box& before, const schema::Box& after);
 
 }  // namespace shoal::routing

@@ -1,5 +1,6 @@
 #include "actors/routing/table.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "actors/routing/http_route.hpp"
@@ -70,8 +71,12 @@ const Hosts::Entry* Table::find_tls(const std::string& host) const {
 bool Table::redirects_to_https(const std::string& host) const {
   const auto* entry = find_tls(host);
   if (!entry || !entry->second.tls->of_ingress) return false;
-  const Host& closest = hosts_->covering(host)[0]->second;
-  return closest.namespace_ == entry->second.namespace_ && !closest.http_listener;
+  const auto entries = hosts_->covering(host);
+  const auto* closest = *std::ranges::find_if(entries, [](const Hosts::Entry* each) {
+    return each->second.has_listener() || each->second.tls || !each->second.ingress_routes.empty();
+  });
+  return entries[0]->second.namespace_ == entry->second.namespace_ &&
+         !closest->second.http_listener;
 }
 
 int64_t Table::attached_routes(const std::string& gateway, const std::string& name) const {

@@ -8,10 +8,7 @@ namespace shoal::routing {
 
 class Table {
  public:
-  static constexpr std::string_view sources[] = {
-      Hosts::sources[0], Hosts::sources[1], Hosts::sources[2],
-      Hosts::sources[3], Hosts::sources[4], "gateway.networking.k8s.io/httproutes/",
-      "/namespaces/"};
+  static constexpr auto& sources = Hosts::sources;
   static Table derive(const objects::View& view);
 
   // Points into the table. Both are null if no rule matches.

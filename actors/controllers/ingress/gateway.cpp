@@ -50,6 +50,15 @@ Value& entry_in(json::Array& list, const std::string& key, const Value& value) {
   return list.emplace_back(Members{{key, value}});
 }
 
+Problem foreign_host(const routing::Hosts& hosts, const routing::Parent& parent) {
+  for (const auto& [listener, names] : parent.listeners)
+    for (const auto& name : names)
+      if (const auto owner = hosts.owner_of(name);
+          !owner.empty() && owner != parent.gateway->namespace_)
+        return {"HostnameConflict", "The host " + name + " belongs to another namespace"};
+  return {};
+}
+
 class StatusWriter {
  public:
   StatusWriter(const View& view, const routing::Resource& object, WallTime now)
@@ -105,6 +114,8 @@ class StatusWriter {
       require(entry, "ResolvedRefs",
               route.unresolved ? route.unresolved : check_backends(route.rules));
       flag(entry, "PartiallyInvalid", route.unsupported && !rejected, route.unsupported);
+      const auto conflict = foreign_host(*hosts, parent);
+      flag(entry, "Conflicted", bool(conflict), conflict);
     }
     // Another controller may prefer another order.
     if (!std::ranges::is_permutation(before, next)) status.set("parents", std::move(next));
@@ -207,6 +218,15 @@ void wake_gateways_and_routes(const ObjectChange& seen, const View& view,
   wake(stand_ins().routes, "", view, out);
 }
 
+// A host may have got another owner, unless only the status of a Gateway or a route has changed.
+void wake_for_hosts(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+  using routing::Resource;
+  wake_gateways(seen, view, out);
+  if (!seen.before || !seen.after || !seen.after->is<Resource>() ||
+      seen.before->as<Resource>().spec.text() != seen.after->as<Resource>().spec.text())
+    wake(stand_ins().routes, R"("hostnames")", view, out);
+}
+
 void wake_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   const auto& users = seen.kind->plural == "secrets" ? stand_ins().gateways : stand_ins().routes;
   wake(users, '"' + seen.metadata().name + '"', view, out);
@@ -243,14 +263,14 @@ std::vector<Watch> GatewayController::watches() {
   const auto& [classes, gateways, routes, grants] = stand_ins();
   return {{&classes, wake_gateways_and_routes},
           {&grants, wake_gateways_and_routes},
-          {&gateways, wake_gateways},
+          {&gateways, wake_for_hosts},
           {&gateways, wake_users},
-          {&routes, wake_gateways},
+          {&routes, wake_for_hosts},
           watch<core::Namespace>(wake_gateways_and_routes),
           watch<core::Service>(wake_users),
           watch<core::Secret>(wake_users),
-          watch<networking::Ingress>(wake_gateways),
-          watch<networking::IngressClass>(wake_gateways),
+          watch<networking::Ingress>(wake_for_hosts),
+          watch<networking::IngressClass>(wake_for_hosts),
           watch<core::Node>([](const ObjectChange& seen, const View& view, auto& out) {
             if (routing::serving_address(seen.before) != routing::serving_address(seen.after))
               wake_gateways(seen, view, out);
