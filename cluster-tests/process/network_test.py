@@ -144,6 +144,17 @@ class Network(WithPods):
         for place in ("c", "n1"):
             self.expect(place, ip, 80, REFUSED)
 
+    def test_the_label_headless_counts_on_a_slice_but_not_on_a_service(self):
+        label = {"service.kubernetes.io/headless": ""}
+        service = self.cluster.create(f"{CORE}/services", "marked", {"selector": {"name": "a"}, "ports": PORTS}, labels=label)
+        ip = service["spec"]["clusterIP"]
+        self.cluster.api.call("POST", SLICES, {
+            "metadata": {"name": "marked", "labels": {"kubernetes.io/service-name": "marked"}}, "addressType": "IPv4",
+            "ports": [{"name": "tcp", "port": 8080}], "endpoints": [{"addresses": [self.ips["b"]]}]})
+        until("both answer", lambda: self.servers("c", ip) == {"a", "b"})
+        self.cluster.patch(f"{SLICES}/marked", {"metadata": {"labels": label}})
+        until("only a answers", lambda: self.servers("c", ip, tries=60) == {"a"})
+
     def test_the_service_of_the_api(self):
         self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1")
         self.cluster.tls.check_hostname = True

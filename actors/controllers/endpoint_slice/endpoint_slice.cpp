@@ -14,7 +14,8 @@ using discovery::EndpointSlice;
 void dress(const core::Service& service, EndpointSlice& slice) {
   auto& metadata = slice.metadata;
   api::StringMap<std::string> labels;
-  for (const auto& [key, value] : service.metadata.labels) labels[key] = value;
+  for (const auto& [key, value] : service.metadata.labels)
+    if (key != slice_names::headless) labels[key] = value;
   labels[slice_names::service_name] = service.metadata.name;
   labels[slice_names::managed_by] = slice_names::manager;
   if (service.spec.clusterIP == "None") labels[slice_names::headless] = "";

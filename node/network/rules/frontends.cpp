@@ -21,10 +21,12 @@ size_t combinations_of(const IndexedService& entry) {
 // The endpoints of one port of a Service.
 class Candidates {
  public:
-  Candidates(const IndexedService& entry, const core::ServicePort& port, const LocalNode& node)
+  Candidates(const IndexedService& entry, const core::ServicePort& port, const LocalNode& node,
+             bool with_headless = false)
       : node_(node) {
     for (const auto& [key, slice] : entry.slices)
       for (const auto& offered : slice.ports) {
+        if (slice.headless && !with_headless) continue;
         if (offered.name != port.name || offered.protocol != protocol_name(port.protocol)) continue;
         for (const auto& endpoint : slice.endpoints) all_.emplace_back(&endpoint, offered.number);
       }
@@ -111,7 +113,7 @@ bool is_too_large(const IndexedService& entry) {
 
 std::vector<Address> backends_of(const IndexedService& entry, const core::ServicePort& port,
                                  const LocalNode& node) {
-  return Candidates(entry, port, node)
+  return Candidates(entry, port, node, /*with_headless=*/true)
       .in_cluster(entry.service->spec.trafficDistribution.value_or(""));
 }
 

@@ -8,6 +8,7 @@ namespace {
 
 Slice compact(const discovery::EndpointSlice& from) {
   Slice slice;
+  slice.headless = from.metadata.labels.contains("service.kubernetes.io/headless");
   for (const auto& port : from.ports) {
     const int32_t number = port.port.value_or(0);  // the API does not check its range
     if (number < 1 || number > UINT16_MAX) continue;

@@ -30,6 +30,7 @@ struct Slice {
   };
   std::vector<Port> ports;
   std::vector<Endpoint> endpoints;
+  bool headless = false;  // by its label; then only DNS and Ingresses use it
 };
 
 struct IndexedService {

@@ -160,7 +160,8 @@ HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) 
   std::set<uint32_t> ready;
   for (const auto& [key, slice] : entry.slices)
     for (const auto& endpoint : slice.endpoints)
-      if (endpoint.ready && endpoint.node == node.name) ready.insert(endpoint.ip);
+      if (!slice.headless && endpoint.ready && endpoint.node == node.name)
+        ready.insert(endpoint.ip);
   return {static_cast<uint16_t>(entry.service->spec.healthCheckNodePort), ready.size()};
 }
 
