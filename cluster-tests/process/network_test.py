@@ -385,6 +385,12 @@ class Overlay(WithPods):
         self.cluster.run("n2", "ip", "link", "del", "shoal-vxlan")
         self.expect("a", "b", 8080, ("b", "a"))
 
+    def test_a_host_port_cannot_capture_the_tunnel(self):
+        self.cluster.run("n2", "/usr/sbin/nft", """table ip portmap { chain c { type nat hook prerouting priority -100;
+            fib daddr type local udp dport 4789 dnat to %s; }; }""" % self.ips["c"])
+        self.addCleanup(self.cluster.run, "n2", "/usr/sbin/nft", "delete table ip portmap")
+        until("a reaches b", lambda: self.servers("a", "b", 8080, tries=5) == {"b"})
+
     def test_only_nodes_can_send_into_the_tunnel(self):
         self.expect("a", "b", 8080, ("b", "a"))
         server = self.enterContext(self.open("b", socket.SOCK_DGRAM))

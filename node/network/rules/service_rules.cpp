@@ -58,6 +58,9 @@ Items vxlan_items(const LocalNode& node) {
        tunnel + fmt::format(R"(iifname "{}" drop)", vxlan_device),
        // A pod can reach the port through a Service, masqueraded as its node.
        tunnel + "ct status dnat drop"});
+  // Untracked packets are not translated, so a hostPort cannot divert the tunnel to a pod.
+  items.hook("vxlan-untracked", "type filter hook prerouting priority -300",
+             {tunnel + "ip saddr @nodes ip daddr " + print_ipv4(node.ip) + " notrack"});
   // Pods do not know that the tunnel has a smaller MTU than their own interface.
   items.hook("vxlan-forward", "type filter hook forward priority 0",
              {tunnel + "ip daddr @nodes drop", "tcp flags syn tcp option maxseg size set rt mtu"});
