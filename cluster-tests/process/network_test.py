@@ -337,6 +337,26 @@ class Network(WithPods):
         self.doCleanups()
         self.expect("old", "a", 8080, ("a", "old"))
 
+    def test_policies_for_pods_on_a_bridge(self):
+        self.cluster.run("n1", "sh", "-ec", """ip link add cni0 address 02:00:00:00:00:01 up type bridge
+            ip address add 10.244.1.254/24 dev cni0; echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables""")
+        self.addCleanup(self.cluster.run, "n1", "ip", "link", "del", "cni0")
+        for pod in "de":
+            self.cluster.start_pod(pod, "n1", {"name": pod})
+            self.cluster.run(pod, "sh", "-ec", f"""
+                ip link del eth0
+                ip link add eth0 up type veth peer name veth{pod} netns {os.path.basename(self.cluster.networks['n1'])}
+                ip address add {self.ips[pod]}/24 dev eth0
+                ip route add default via 10.244.1.254""")
+            self.cluster.run("n1", "ip", "link", "set", f"veth{pod}", "up", "master", "cni0")
+        serve(self.cluster.networks["d"], ("", 8080), lambda _, client, __: f"d {client}".encode())
+        self.expect("e", "d", 8080, ("d", "e"))
+        change = self.policy("d")
+        for allowed, denied in ("be", "eb"):
+            change(ingress=[{"from": [{"podSelector": {"matchLabels": {"name": allowed}}}]}])
+            self.expect(denied, "d", 8080, DROPPED)
+            self.expect(allowed, "d", 8080, ("d", allowed))
+
     def test_egress_policy(self):
         change = self.policy("a", policyTypes=["Egress"])
         for address in [("b", 8080), ("n1", 9), (DNS, 53)]:

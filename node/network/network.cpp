@@ -126,16 +126,18 @@ class PolicySync final : public node::Sync {
     if (!last_change_) SHOAL_TRY(runtime_status_);
     last_change_ = last;
     SHOAL_TRY(apply_table(table_, verify));
+    if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
     return runtime_status_;
   }
 
  private:
   Status update(const objects::View& view) {
     auto rules = policy_rules(view, node_);
-    std::map<uint32_t, uint32_t> routed;
+    PodRoutes routed;
     if (!rules.items.all.empty()) {
-      SHOAL_ASSIGN(routed, host_routes());
+      SHOAL_ASSIGN(routed, pod_routes(node_.pod_range));
     }
+    has_bridge_ = routed.bridge != 0;
     table_.put("policies", std::move(rules.items));
     runtime_status_ = {};
     const auto sandboxes = [&] {
@@ -164,6 +166,7 @@ class PolicySync final : public node::Sync {
   node::Writer writer_;
   Table table_{"shoal-policies"};
   PodInterfaces interfaces_;
+  bool has_bridge_ = false;
   std::optional<Revision> last_change_;
   std::set<Revision> too_large_;
 };

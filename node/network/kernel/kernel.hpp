@@ -28,12 +28,13 @@ struct Route {
 // Adds the routes that are missing and deletes others that shoal has added. Never changes routes of
 // other programs. Tries all routes, and returns the first error.
 Status set_routes(std::span<const Route> wanted, uint32_t node_ip);
-// Returns the index of the interface for each address that has a route of its own.
-Result<std::map<uint32_t, uint32_t>> host_routes();
+Result<PodRoutes> pod_routes(const Ipv4Range& pod_range);
 // Creates the VXLAN device and returns its index. Without `node.vxlan`, deletes it and returns 0.
 Result<uint32_t> set_vxlan_device(const LocalNode& node);
 Status add_loopback_address(uint32_t ip);
 Status enable_forwarding();
+// Makes nftables see the packets that bridges forward.
+Status enable_bridge_filter();
 
 // Deletes tracked UDP flows. `is_stale` gets their destination before and after translation.
 Status delete_udp_flows(const std::function<bool(Address original, Address translated)>& is_stale);

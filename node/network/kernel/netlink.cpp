@@ -80,15 +80,19 @@ Result<Interface> interface_with(uint32_t ip) {
   return found;
 }
 
-Result<std::map<uint32_t, uint32_t>> host_routes() {
+Result<PodRoutes> pod_routes(const Ipv4Range& pod_range) {
   Netlink netlink(NETLINK_ROUTE);
-  std::map<uint32_t, uint32_t> interfaces;
+  PodRoutes interfaces;
   netlink.begin(RTM_GETROUTE, NLM_F_DUMP, rtmsg{.rtm_family = AF_INET});
   const int error = netlink.send([&](const nlmsghdr* message) {
     const auto* header = static_cast<const rtmsg*>(mnl_nlmsg_get_payload(message));
     const auto route = Payload::of(message, sizeof(rtmsg));
-    if (header->rtm_dst_len == 32 && header->rtm_table == RT_TABLE_MAIN)
-      interfaces[route[RTA_DST].big_endian()] = route[RTA_OIF].native();
+    const uint32_t to = route[RTA_DST].big_endian();
+    if (header->rtm_table != RT_TABLE_MAIN || !contains(pod_range, to)) return;
+    if (header->rtm_dst_len == 32)
+      interfaces.by_address[to] = route[RTA_OIF].native();
+    else if (header->rtm_dst_len >= pod_range.bits && header->rtm_scope == RT_SCOPE_LINK)
+      interfaces.bridge = route[RTA_OIF].native();
   });
   SHOAL_TRY(outcome(error, "list routes"));
   return interfaces;
@@ -133,11 +137,19 @@ Status add_address(uint32_t interface, uint32_t ip, uint8_t scope) {
   return outcome(error == EEXIST ? 0 : error, "add the address " + print_ipv4(ip));
 }
 
-Status enable_forwarding() {
-  constexpr const char* path = "/proc/sys/net/ipv4/ip_forward";
+static Status enable_setting(const char* path, const std::string& action) {
   if (std::ifstream(path).get() == '1') return {};
   const bool written = std::ofstream(path).put('1').flush().good();
-  return outcome(written ? 0 : errno, "set net.ipv4.ip_forward");
+  return outcome(written ? 0 : errno, action);
+}
+
+Status enable_forwarding() {
+  return enable_setting("/proc/sys/net/ipv4/ip_forward", "set net.ipv4.ip_forward");
+}
+
+Status enable_bridge_filter() {
+  return enable_setting("/proc/sys/net/bridge/bridge-nf-call-iptables",
+                        "apply policies between pods on a bridge (run `modprobe br_netfilter`)");
 }
 
 bool has_rules(const std::string& table, const std::string& chain) {

@@ -2,6 +2,7 @@
 // Addresses as the node's network uses them. All numbers are in host byte order. Pure.
 
 #include <compare>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,16 @@ struct LocalNode {
   uint32_t dns_ip = 0;
   std::vector<uint16_t> own_ports;  // of the API and for peers; no Service can take them over
   bool vxlan = false;
+};
+
+// The indexes of the interfaces through which a node reaches its pods. 0: none.
+struct PodRoutes {
+  std::map<uint32_t, uint32_t> by_address;  // of pods with a route of their own
+  uint32_t bridge = 0;                      // for all others
+
+  uint32_t interface_of(uint32_t ip) const {
+    return by_address.contains(ip) ? by_address.at(ip) : bridge;
+  }
 };
 
 inline constexpr uint16_t vxlan_port = 4789;

@@ -100,8 +100,8 @@ TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {
                     uid = model.view().get<core::Pod>("default", "a")->metadata.uid;
   PodInterfaces interfaces;
   const auto allows = [&](uint32_t index, const Sandbox& sandbox) {
-    std::map<uint32_t, uint32_t> routed;
-    if (index != 0) routed[*parse_ipv4(ip)] = index;
+    PodRoutes routed;
+    if (index != 0) routed.by_address[*parse_ipv4(ip)] = index;
     const auto items =
         interfaces.update(model.view(), node_, routed, [&] { return std::vector{sandbox}; });
     return !items.all.contains({Item::Kind::element, "pods", ip}) ||

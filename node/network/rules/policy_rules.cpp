@@ -262,7 +262,7 @@ PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
 }
 
 Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
-                            const std::map<uint32_t, uint32_t>& routed,
+                            const PodRoutes& routed,
                             const std::function<std::vector<Sandbox>()>& list_sandboxes) {
   const auto before = std::exchange(confirmed_, {});
   blocks_any_ = false;
@@ -280,16 +280,19 @@ Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
   items.hook("input-interfaces", "type filter hook input priority 0", {from});
   items.hook("forward-interfaces", "type filter hook forward priority 0",
              {from, "ip daddr @pods ip daddr . oif != @interfaces drop"});
+  if (routed.bridge != 0)
+    items.hook("bridge-spoofing", "type filter hook prerouting priority -300",
+               {"iif " + std::to_string(routed.bridge) + " fib saddr . iif oif missing drop"});
   for (const auto& [ip, pod] : by_ip(view.by_index<core::Pod>("node", node.name))) {
     if (!contains(node.pod_range, ip)) continue;
     items.element("pods", print_ipv4(ip));
-    const auto route = routed.find(ip);
-    if (route == routed.end() || !owns(*pod, route->second)) {
+    const uint32_t interface = routed.interface_of(ip);
+    if (interface == 0 || !owns(*pod, interface)) {
       blocks_any_ = true;
       continue;
     }
-    confirmed_.emplace(pod->metadata.uid, route->second);
-    items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(route->second));
+    confirmed_.emplace(pod->metadata.uid, interface);
+    items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(interface));
   }
   return items;
 }

@@ -28,14 +28,13 @@ struct Sandbox {
 
 // A new pod can get an address that is still in the status of its predecessor. PodInterfaces allows
 // the address in a pod's status only at the interface of that pod's sandbox, so the new pod has no
-// traffic until the rules are its own.
+// traffic until the rules are its own. Pods on a bridge share one interface, and lack this
+// protection.
 class PodInterfaces {
  public:
-  // `routed` has the index of the interface to which the node routes each address. It must have
-  // been read after the view. `list_sandboxes` is called at most once, and only if the owner of an
-  // interface is not confirmed yet.
-  Items update(const objects::View& view, const LocalNode& node,
-               const std::map<uint32_t, uint32_t>& routed,
+  // `routed` must have been read after the view. `list_sandboxes` is called at most once, and only
+  // if the owner of an interface is not confirmed yet.
+  Items update(const objects::View& view, const LocalNode& node, const PodRoutes& routed,
                const std::function<std::vector<Sandbox>()>& list_sandboxes);
   // Whether the last update has blocked the address of a pod.
   bool blocks_any() const { return blocks_any_; }
