@@ -357,6 +357,19 @@ class Network(WithPods):
             self.expect(denied, "d", 8080, DROPPED)
             self.expect(allowed, "d", 8080, ("d", allowed))
 
+    def test_policies_change_while_the_runtime_hangs(self):
+        shims = api.pids_of(self.cluster.api.get(f"{CORE}/pods/c")["metadata"]["uid"])
+        self.assertTrue(shims)
+        for pid in shims:
+            os.kill(pid, signal.SIGSTOP)
+            self.addCleanup(os.kill, pid, signal.SIGCONT)
+        began = time.monotonic()
+        change = self.policy("b")
+        self.expect("a", "b", 8080, DROPPED)
+        change(ingress=[{"from": [{"podSelector": {"matchLabels": {"name": "c"}}}]}])
+        self.expect("c", "b", 8080, ("b", "c"))
+        self.assertLess(time.monotonic() - began, 28, "the runtime gives up on a shim after 30 s")
+
     def test_egress_policy(self):
         change = self.policy("a", policyTypes=["Egress"])
         for address in [("b", 8080), ("n1", 9), (DNS, 53)]:

@@ -19,9 +19,6 @@
 namespace shoal::node {
 namespace {
 
-// Longer than the process runtime waits for a shim, so that one pod cannot fail the whole list.
-constexpr Duration list_timeout = 35s;
-
 Result<network::LocalNode> local_node(const Options& options, const std::string& pod_cidr) {
   if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
   if (access(network::nft_path, X_OK) != 0)
@@ -61,12 +58,11 @@ Result<T> await_answer(const std::string& who, Duration timeout, const auto& ask
   return Status(Code::timeout, who + " does not answer");
 }
 
-Result<std::vector<network::Sandbox>> running_sandboxes(runtime::Runtime& runtime) {
-  SHOAL_ASSIGN(const auto all,
-               await_answer<std::vector<runtime::SandboxStatus>>(
-                   "the container runtime", list_timeout, [&](auto done) { runtime.list(done); }));
+Result<std::vector<network::Sandbox>> running_sandboxes(
+    const Result<std::vector<runtime::SandboxStatus>>& all) {
+  if (!all.ok()) return all.status();
   std::vector<network::Sandbox> running;
-  for (const auto& each : all)
+  for (const auto& each : *all)
     if (each.ready) running.push_back({each.ip, each.uid, each.pod_namespace, each.name});
   return running;
 }
@@ -102,9 +98,10 @@ Status Node::make_syncs() {
                            &clock_};
   if (options_.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
-    const auto sandboxes = [this] {
+    const auto sandboxes = [this](auto done) {
       const auto runtime = agents_->runtime_of(options_.name);
-      return runtime ? running_sandboxes(*runtime) : std::vector<network::Sandbox>();
+      if (!runtime) return done(std::vector<network::Sandbox>());
+      runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
     };
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer,
                                     sandboxes, [setup] { return current_view(setup); }});

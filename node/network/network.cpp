@@ -13,6 +13,7 @@
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
+#include "node/network/sandbox_query.hpp"
 #include "schema/kinds/networking.hpp"
 
 namespace shoal::network {
@@ -112,40 +113,58 @@ class PolicySync final : public node::Sync {
   static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/"};
 
   explicit PolicySync(const NetworkSetup& setup)
-      : node_(setup.node),
-        list_sandboxes_(setup.list_sandboxes),
-        writer_("network", setup.writer) {}
+      : node_(setup.node), sandboxes_(setup), writer_("network", setup.writer) {}
+
+  bool in_progress() const override { return sandboxes_.is_open() || ask_again_; }
 
   Status run(const objects::View& view, bool verify) override {
     Revision last;
     for (const auto prefix : sources)
       last = std::max(last, view.snapshot().last_change(store::Resources::place_of(prefix)));
-    if (last_change_ != last || (verify && interfaces_.blocks_any())) SHOAL_TRY(update(view));
-    // The rules of the previous process stay in place until the runtime has answered. Otherwise,
-    // all running pods would lose their traffic.
-    if (!last_change_) SHOAL_TRY(runtime_status_);
+    if (last_change_ != last || sandboxes_.has_result() || ask_again_ ||
+        (verify && interfaces_.blocks_any()))
+      SHOAL_TRY(update(view, last));
     last_change_ = last;
+    // The rules of the previous process stay in place until the runtime has answered, because only
+    // they know which pod owns which interface.
+    if (!has_table_ && !knows_interfaces_ && has_policies_ &&
+        has_rules("shoal-policies", "forward-interfaces"))
+      return runtime_status_;
+    has_table_ = true;
     SHOAL_TRY(apply_table(table_, verify));
     if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
     return runtime_status_;
   }
 
  private:
-  Status update(const objects::View& view) {
-    auto rules = policy_rules(view, node_);
+  Status update_interfaces(const objects::View& view, Revision last) {
     PodRoutes routed;
-    if (!rules.items.all.empty()) {
+    if (has_policies_) {
       SHOAL_ASSIGN(routed, pod_routes(node_.pod_range));
     }
     has_bridge_ = routed.bridge != 0;
+    if (!sandboxes_.is_open()) asked_at_ = last;
+    bool asked = false;
+    auto items = interfaces_.update(view, node_, routed, [&] {
+      asked = true;
+      auto all = sandboxes_.poll(routed);
+      if (all) runtime_status_ = all->status();
+      return all && all->ok() ? std::move(**all) : std::vector<Sandbox>();
+    });
+    if (!asked) sandboxes_.cancel(), runtime_status_ = {};
+    const bool answered = !sandboxes_.is_open() && runtime_status_.ok();
+    ask_again_ = answered && interfaces_.blocks_any() && asked_at_ != last;
+    // Before the first answer, these rules would block all running pods.
+    knows_interfaces_ = has_policies_ && (knows_interfaces_ || answered);
+    table_.put("interfaces", knows_interfaces_ ? std::move(items) : Items());
+    return {};
+  }
+
+  Status update(const objects::View& view, Revision last) {
+    auto rules = policy_rules(view, node_);
+    has_policies_ = !rules.items.all.empty();
+    SHOAL_TRY(update_interfaces(view, last));
     table_.put("policies", std::move(rules.items));
-    runtime_status_ = {};
-    const auto sandboxes = [&] {
-      auto all = list_sandboxes_();
-      runtime_status_ = all.status();
-      return all.ok() ? std::move(*all) : std::vector<Sandbox>();
-    };
-    table_.put("interfaces", interfaces_.update(view, node_, routed, sandboxes));
     const auto reported = std::exchange(too_large_, {});
     for (const auto& [namespace_, name] : rules.too_large) {
       const auto policy = view.get<networking::NetworkPolicy>(namespace_, name);
@@ -161,12 +180,15 @@ class PolicySync final : public node::Sync {
   }
 
   const LocalNode node_;
-  const decltype(NetworkSetup::list_sandboxes) list_sandboxes_;
+  SandboxQuery sandboxes_;
+  Revision asked_at_;       // the last change before the query began
+  bool ask_again_ = false;  // its answer may be older than a pod
   Status runtime_status_;
   node::Writer writer_;
   Table table_{"shoal-policies"};
   PodInterfaces interfaces_;
-  bool has_bridge_ = false;
+  bool has_policies_ = false, has_bridge_ = false, knows_interfaces_ = false;
+  bool has_table_ = false;  // this instance has replaced the table of its predecessor
   std::optional<Revision> last_change_;
   std::set<Revision> too_large_;
 };

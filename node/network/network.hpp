@@ -14,7 +14,8 @@ struct NetworkSetup {
   const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
   std::string resolv_conf;                     // a path
   node::WriterSetup writer;
-  std::function<Result<std::vector<Sandbox>>()> list_sandboxes;  // blocks for a limited time
+  // Does not block. Calls its argument once, on any thread.
+  std::function<void(std::function<void(Result<std::vector<Sandbox>>)>)> list_sandboxes;
   // Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
   std::function<std::optional<objects::View>()> current_view;
 };
