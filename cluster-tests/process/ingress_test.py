@@ -316,11 +316,17 @@ class Acme(WithBackend):
         cluster.wait_for_event("taken", "without a wildcard")
         cluster.wait_for_event("elsewhere", "connection refused. Next attempt in 3m0s")
         self.assertRaises(api.Refused, cluster.api.get, f"{CORE}/secrets/elsewhere")
+        pauses = until("the pause is stored", self.long_pauses)
         for node in cluster.nodes:
             cluster.shoal("kill", f"{node}/machine/acme")
         until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/shop")["data"]["tls.key"] != first["tls.key"])
         self.expect(200, host, tls=trusts_pebble)
         self.check_gateway_and_failover(trusts_pebble)
+        self.assertLessEqual(pauses, self.long_pauses(), "no later issuer has repeated the failed order")
+
+    def long_pauses(self):
+        maps = self.cluster.api.get("/api/v1/configmaps?fieldSelector=metadata.name=shoal-acme-pauses")["items"]
+        return {text for each in maps for text in each.get("data", {}).values() if text.endswith(" 3m0s")}
 
     def check_gateway_and_failover(self, trusts_pebble):
         def issuers(name):

@@ -6,6 +6,7 @@
 #include "actors/controllers/testing/story.hpp"
 #include "node/network/acme/certificates.hpp"
 #include "node/network/acme/order.hpp"
+#include "node/network/acme/pauses.hpp"
 #include "schema/walk/fuzz.hpp"
 
 namespace shoal::acme {
@@ -73,6 +74,19 @@ TEST_F(Acme, renews_after_two_thirds_or_when_the_order_changes) {
   EXPECT_LT(*renewal_time(model.view(), {"default", "tls", {"a.test", "b.test"}}, {}), now);
   stage.run("patch secret default/tls\nmetadata: {annotations: null}");
   EXPECT_EQ(plan_secret(model.view(), wanted, {}, *issued).status().code(), Code::conflict);
+}
+
+TEST_F(Acme, limits_stored_pauses_and_ignores_damaged_ones) {
+  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  stage.run(R"(given
+kind: ConfigMap
+metadata: {name: shoal-acme-pauses, namespace: kube-system}
+data: {far: "9999-01-01T00:00:00Z 2000000h", damaged: 3m})");
+  const auto view = stage.world().model().view();
+  const WallTime now(500'000h);
+  EXPECT_EQ(read_pause(view, "far", now).value().until, now + backoff_max);
+  EXPECT_EQ(read_pause(view, "far", now).value().backoff, backoff_max);
+  EXPECT_FALSE(read_pause(view, "damaged", now));
 }
 
 TEST_F(Acme, never_writes_to_another_namespace) {

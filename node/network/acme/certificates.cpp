@@ -12,7 +12,6 @@ constexpr const char* own_name = "shoal-acme";
 // Marks the Secrets of the issuer. Its value is the directory, followed by the hosts.
 constexpr const char* order_annotation = "shoal.dev/acme-order";
 constexpr size_t hosts_max = 50;
-constexpr Duration backoff_max = 6h;
 
 std::string value_in(const auto& map, std::string_view key) {
   const auto* value = map.get(key);

@@ -38,6 +38,7 @@ Result<WallTime> renewal_time(const objects::View& view, const Wanted& wanted,
 Result<objects::Plan> plan_secret(const objects::View& view, const Wanted& wanted,
                                   const Config& config, const tls::KeyPair& issued);
 
+inline constexpr Duration backoff_max = 6h;
 // Doubles the pause after each failure. Servers allow only a few failed orders per hour.
 Duration next_backoff(Duration previous, bool order_was_placed);
 

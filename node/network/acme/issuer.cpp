@@ -7,6 +7,7 @@
 #include "node/logging/logging.hpp"
 #include "node/network/acme/certificates.hpp"
 #include "node/network/acme/order.hpp"
+#include "node/network/acme/pauses.hpp"
 
 namespace shoal::acme {
 namespace {
@@ -31,6 +32,8 @@ struct Job {
   WallTime renew_at{};
   MonoTime not_before{}, deadline{};
   Duration backoff{};
+  std::string pause_key;
+  std::optional<Pause> pause;  // after the last order that has failed
 };
 
 class Issuer final : public node::Sync {
@@ -44,8 +47,8 @@ class Issuer final : public node::Sync {
     epoch_ = view.snapshot().shard_epoch(shard);
     has_written_ = false;
     std::map<std::string, Wanted> all;
-    if (view.snapshot().shard_host(shard) == setup_.node)
-      all = wanted_certificates(*view.derived<routing::Hosts>());
+    const bool is_host = view.snapshot().shard_host(shard) == setup_.node;
+    if (is_host) all = wanted_certificates(*view.derived<routing::Hosts>());
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
     std::erase_if(recent_orders_, [&](const auto& each) { return now_ - each.second > 1h; });
     orders_ = 0;
@@ -58,17 +61,41 @@ class Issuer final : public node::Sync {
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
       if (!status.ok()) fail(view, wanted, status, job);
     }
-    return {};
+    return is_host ? store_pauses(view) : Status();
   }
 
  private:
+  Status store_pauses(const objects::View& view) {
+    if (now_ - pauses_written_ < write_again_after) return {};
+    std::map<std::string, Pause> pauses;
+    for (const auto& [id, job] : jobs_)
+      if (job.pause) pauses[job.pause_key] = *job.pause;
+    const auto plan = plan_pauses(view, pauses);
+    if (plan.empty()) return {};
+    pauses_written_ = now_;
+    return write(view, plan);
+  }
+
+  Job new_job(const objects::View& view, const Wanted& wanted, const Config& config,
+              Revision of_secret) const {
+    Job job{.hosts = wanted.hosts,
+            .config = config,
+            .checked = of_secret,
+            .pause_key = pause_key(wanted, config, of_secret)};
+    const WallTime wall = setup_.clock->wall();
+    job.pause = read_pause(view, job.pause_key, wall);
+    if (!job.pause) return job;
+    job.not_before = now_ + (job.pause->until - wall);
+    job.backoff = job.pause->backoff;
+    return job;
+  }
+
   Status advance(const objects::View& view, const Wanted& wanted, const Status& problem, Job& job) {
     if (job.unsaved) return save(view, wanted, job);
     const auto secret = view.snapshot().get("/secrets/" + wanted.namespace_ + "/" + wanted.secret);
     const auto revision = secret ? secret->revision : Revision();
     // The user may have deleted a Secret that was in the way.
-    if (job.checked != revision && !job.order)
-      job = {.hosts = job.hosts, .config = job.config, .checked = revision};
+    if (job.checked != revision && !job.order) job = new_job(view, wanted, job.config, revision);
     if (now_ < job.not_before) return {};
     SHOAL_TRY(problem);
     if (job.order) return continue_order(job);
@@ -148,6 +175,7 @@ class Issuer final : public node::Sync {
     job.backoff = next_backoff(job.backoff, job.order && job.order->is_placed());
     const Duration pause = std::max(job.backoff, job.order ? job.order->pause() : Duration());
     job.not_before = now_ + pause;
+    if (job.order) job.pause = {setup_.clock->wall() + pause, job.backoff};
     job.order.reset();
     job.response = {};
     report(view, wanted,
@@ -179,7 +207,7 @@ class Issuer final : public node::Sync {
   http::Proxy client_;
   std::map<std::string, Job> jobs_;
   std::multimap<std::string, MonoTime> recent_orders_;  // by namespace
-  MonoTime account_written_{};
+  MonoTime account_written_{}, pauses_written_{};
   // Of the current run.
   MonoTime now_{};
   ShardEpoch epoch_;
