@@ -358,7 +358,8 @@ class Network(WithPods):
             self.expect(allowed, "d", 8080, ("d", allowed))
 
     def test_policies_change_while_the_runtime_hangs(self):
-        shims = api.pids_of(self.cluster.api.get(f"{CORE}/pods/c")["metadata"]["uid"])
+        uid = self.cluster.api.get(f"{CORE}/pods/c")["metadata"]["uid"]
+        shims = api.pids_of(f"{self.cluster.folder}/nodes/n2/data/pods/{uid}/shim")
         self.assertTrue(shims)
         for pid in shims:
             os.kill(pid, signal.SIGSTOP)
@@ -476,6 +477,15 @@ class Overlay(WithPods):
         until("n3 yields to its successor", lambda: senders(0.1) in ({"n1"}, {"n2"}))
         self.assertNotIn("n3", senders(6))
         self.cluster.run("n3", "/usr/sbin/nft", "delete table ip cut")
+        until("n3 has the address again", lambda: senders(0.1) == {"n3"})
+        until("n3 is ready", lambda: "taints" not in self.cluster.api.get("/api/v1/nodes/n3")["spec"])
+        time.sleep(1)  # its successor must have seen an answer
+        # The successor does not wait until n3 is declared dead, which never happens here.
+        self.cluster.run("n3", "/usr/sbin/nft", """table arp deaf {
+            chain o { type filter hook output priority 0; arp saddr ip %s drop; }; }""" % self.ips["n3"])
+        until("the successor answers", lambda: senders(0.1) - {"n3"})
+        self.assertNotIn("taints", self.cluster.api.get("/api/v1/nodes/n3")["spec"])
+        self.cluster.run("n3", "/usr/sbin/nft", "delete table arp deaf")
         until("n3 has the address again", lambda: senders(0.1) == {"n3"})
 
     def test_the_address_of_a_load_balancer_moves_between_nodes(self):

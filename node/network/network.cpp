@@ -195,7 +195,8 @@ class PolicySync final : public node::Sync {
 
 class AnnouncementSync final : public node::Sync {
  public:
-  explicit AnnouncementSync(NetworkSetup setup) : setup_(std::move(setup)) {}
+  AnnouncementSync(NetworkSetup setup, std::function<void()> wake)
+      : setup_(std::move(setup)), wake_(std::move(wake)) {}
 
   Status run(const objects::View& view, bool verify) override {
     if (view.derived<controllers::LoadBalancerAddresses>()->by_service.empty()) {
@@ -203,16 +204,17 @@ class AnnouncementSync final : public node::Sync {
       return {};
     }
     if (!responder_) {
-      SHOAL_ASSIGN(responder_, ArpResponder::start(setup_.node.ip));
+      SHOAL_ASSIGN(responder_, ArpResponder::start(setup_.node.ip, wake_));
+      taken_over_.clear();
       announced_.clear();
     }
-    const auto own = answer_for_own(view);
+    const auto own = answer_for_own(view, false);
     if (verify) announced_.clear();
     if (own == announced_) return {};
     // A node without a leader does not know whether another node has taken over.
     const auto current = setup_.current_view();
     if (!current) return {};
-    for (const auto ip : answer_for_own(*current)) {
+    for (const auto ip : answer_for_own(*current, true)) {
       const Status status = announced_.insert(ip).second ? responder_->announce(ip) : Status();
       if (!status.ok()) responder_.reset();  // the interface may have been replaced
       SHOAL_TRY(status);
@@ -221,18 +223,32 @@ class AnnouncementSync final : public node::Sync {
   }
 
  private:
-  std::set<uint32_t> answer_for_own(const objects::View& view) {
+  // Returns the addresses to announce. Without a leader, it may be this node that is cut off.
+  std::set<uint32_t> answer_for_own(const objects::View& view, bool has_leader) {
     index_.update(view, *setup_.window);
-    auto own = announced_by(setup_.node.name, view, index_);
-    std::erase_if(announced_, [&](uint32_t ip) { return !own.contains(ip); });
-    responder_->answer_for(own);
-    return own;
+    const auto all = announced_by(setup_.node.name, view, index_);
+    std::set<uint32_t> owners, wanted = all.own, answered = all.own;
+    for (const auto& [ip, owner] : all.standby) owners.insert(owner);
+    const auto gone = responder_->watch(owners);
+    for (const auto& [ip, owner] : all.standby) {
+      if (!gone.contains(owner)) continue;
+      wanted.insert(ip);
+      if (has_leader) taken_over_.insert(ip);
+    }
+    std::erase_if(taken_over_, [&](uint32_t ip) { return !all.standby.contains(ip); });
+    std::erase_if(announced_, [&](uint32_t ip) { return !wanted.contains(ip); });
+    answered.insert(taken_over_.begin(), taken_over_.end());
+    responder_->answer_for(std::move(answered));
+    return wanted;
   }
 
   const NetworkSetup setup_;
+  const std::function<void()> wake_;
   ServiceIndex index_;
   std::unique_ptr<ArpResponder> responder_;
   std::set<uint32_t> announced_;
+  // If their owner returns, the responder answers for these until the owner announces them again.
+  std::set<uint32_t> taken_over_;
 };
 
 class DnsSync final : public node::Sync {
@@ -266,6 +282,7 @@ class DnsSync final : public node::Sync {
 }  // namespace
 
 std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
+  const auto wake = std::make_shared<std::function<void()>>();
   return {
       {"routes",
        {cluster::members_prefix, service_ranges_prefix},
@@ -280,8 +297,9 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
       {.name = "announcements",
        .sources = {services_prefix, slices_prefix, cluster::members_prefix,
                    controllers::LoadBalancerAddresses::sources[0]},
-       .make = [=] { return std::make_unique<AnnouncementSync>(setup); },
-       .wait_for_leader = false},
+       .make = [=] { return std::make_unique<AnnouncementSync>(setup, *wake); },
+       .wait_for_leader = false,
+       .wake = wake},
       {.name = "dns",
        .sources = {services_prefix, slices_prefix},
        .make = [=] { return std::make_unique<DnsSync>(setup); },

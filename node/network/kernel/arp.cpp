@@ -13,10 +13,23 @@
 namespace shoal::network {
 namespace {
 
+constexpr auto probe_every = std::chrono::milliseconds(100);
+constexpr uint64_t missed_probes_max = 4, probes_per_broadcast = 10;
+constexpr int packets_at_once_max = 1000;
+constexpr const char* broadcast_mac = "\xff\xff\xff\xff\xff\xff";
+
+struct WatchedMachine {
+  std::string mac;      // empty until it has answered
+  uint64_t probes = 0;  // since its last answer; the newest one is still under way
+  bool is_gone() const { return !mac.empty() && probes > missed_probes_max; }
+};
+
 class PacketResponder final : public ArpResponder {
  public:
-  explicit PacketResponder(const Interface& interface)
-      : mac_(interface.mac),
+  PacketResponder(const Interface& interface, uint32_t node_ip, std::function<void()> on_change)
+      : node_ip_(node_ip),
+        on_change_(std::move(on_change)),
+        mac_(interface.mac),
         link_{.sll_family = AF_PACKET,
               .sll_protocol = htons(ETH_P_ARP),
               .sll_ifindex = int(interface.index),
@@ -29,8 +42,13 @@ class PacketResponder final : public ArpResponder {
       return outcome(errno, "listen for ARP requests");
     thread_ = std::jthread([this] {
       pollfd waits[] = {{stop_.fd, POLLIN}, {socket_.fd, POLLIN}};
-      while (waits[0].revents == 0)
-        if (poll(waits, 2, -1) > 0) answer();
+      auto due = std::chrono::steady_clock::now();
+      while (waits[0].revents == 0) {
+        for (int i = 0; i < packets_at_once_max && receive();) ++i;
+        const auto now = std::chrono::steady_clock::now();
+        if (now >= due) probe(), due = now + probe_every;
+        poll(waits, 2, int(std::chrono::ceil<std::chrono::milliseconds>(due - now).count()));
+      }
     });
     return {};
   }
@@ -44,8 +62,16 @@ class PacketResponder final : public ArpResponder {
   Status announce(uint32_t ip) override {
     std::lock_guard lock(mutex_);
     yielded_.erase(ip);
-    return outcome(send(ARPOP_REQUEST, ip, "\xff\xff\xff\xff\xff\xff", ip),
-                   "announce " + print_ipv4(ip));
+    return outcome(send(ARPOP_REQUEST, ip, broadcast_mac, ip), "announce " + print_ipv4(ip));
+  }
+
+  std::set<uint32_t> watch(const std::set<uint32_t>& machines) override {
+    std::lock_guard lock(mutex_);
+    std::erase_if(watched_, [&](const auto& each) { return !machines.contains(each.first); });
+    std::set<uint32_t> gone;
+    for (const auto ip : machines)
+      if (watched_[ip].is_gone()) gone.insert(ip);
+    return gone;
   }
 
  private:
@@ -53,13 +79,36 @@ class PacketResponder final : public ArpResponder {
     return Payload{{reinterpret_cast<const char*>(bytes), 4}}.big_endian();
   }
 
-  void answer() {
-    ether_arp request{};
-    if (recv(socket_.fd, &request, sizeof request, 0) != sizeof request ||
-        request.arp_op != htons(ARPOP_REQUEST) || request.arp_pro != htons(ETH_P_IP))
-      return;
-    const uint32_t wanted = read_ip(request.arp_tpa), sender = read_ip(request.arp_spa);
+  // Counts requests instead of time, so a delay of this thread makes no machine look gone.
+  void probe() {
     std::lock_guard lock(mutex_);
+    for (auto& [ip, machine] : watched_) {
+      const bool was_gone = machine.is_gone();
+      // The machine may have got another MAC address.
+      if (++machine.probes % probes_per_broadcast == 2)
+        send(ARPOP_REQUEST, node_ip_, broadcast_mac, ip);
+      else if (!machine.mac.empty())
+        send(ARPOP_REQUEST, node_ip_, machine.mac.data(), ip);
+      if (!was_gone && machine.is_gone()) on_change_();
+    }
+  }
+
+  // Returns false if no packet was waiting.
+  bool receive() {
+    ether_arp packet{};
+    const auto size = recv(socket_.fd, &packet, sizeof packet, 0);
+    if (size != sizeof packet || packet.arp_pro != htons(ETH_P_IP)) return size >= 0;
+    std::lock_guard lock(mutex_);
+    if (const auto machine = watched_.find(read_ip(packet.arp_spa)); machine != watched_.end()) {
+      if (machine->second.is_gone()) on_change_();
+      machine->second = {std::string(packet.arp_sha, packet.arp_sha + ETH_ALEN)};
+    }
+    if (packet.arp_op == htons(ARPOP_REQUEST)) answer(packet);
+    return true;
+  }
+
+  void answer(const ether_arp& request) {
+    const uint32_t wanted = read_ip(request.arp_tpa), sender = read_ip(request.arp_spa);
     if (!addresses_.contains(wanted) || yielded_.contains(wanted)) return;
     if (wanted != sender)
       send(ARPOP_REPLY, wanted, request.arp_sha, sender);
@@ -82,22 +131,26 @@ class PacketResponder final : public ArpResponder {
     return sent < 0 && errno != EAGAIN ? errno : 0;
   }
 
+  const uint32_t node_ip_;
+  const std::function<void()> on_change_;
   const std::string mac_;
   const sockaddr_ll link_;
   const OwnedFd stop_{eventfd(0, EFD_CLOEXEC)};
   const OwnedFd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   std::mutex mutex_;
   std::set<uint32_t> addresses_, yielded_;
+  std::map<uint32_t, WatchedMachine> watched_;
   std::jthread thread_;
 };
 
 }  // namespace
 
-Result<std::unique_ptr<ArpResponder>> ArpResponder::start(uint32_t node_ip) {
+Result<std::unique_ptr<ArpResponder>> ArpResponder::start(uint32_t node_ip,
+                                                          std::function<void()> on_change) {
   SHOAL_ASSIGN(const auto interface, interface_with(node_ip));
   if (interface.mac.size() != ETH_ALEN)
     return Status(Code::invalid, "addresses of load balancers can only be announced on Ethernet");
-  auto responder = std::make_unique<PacketResponder>(interface);
+  auto responder = std::make_unique<PacketResponder>(interface, node_ip, std::move(on_change));
   SHOAL_TRY(responder->listen());
   return std::unique_ptr<ArpResponder>(std::move(responder));
 }

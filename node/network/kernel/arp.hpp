@@ -3,6 +3,7 @@
 // an address on the interface, this ends with the process and exposes no port of the node. It has a
 // thread of its own, and needs CAP_NET_RAW.
 
+#include <functional>
 #include <memory>
 #include <set>
 
@@ -12,8 +13,10 @@ namespace shoal::network {
 
 class ArpResponder {
  public:
-  // Answers on the Ethernet interface that has this address.
-  static Result<std::unique_ptr<ArpResponder>> start(uint32_t node_ip);
+  // Answers on the Ethernet interface that has this address. Its thread calls `on_change` when the
+  // result of watch() changes.
+  static Result<std::unique_ptr<ArpResponder>> start(uint32_t node_ip,
+                                                     std::function<void()> on_change);
   virtual ~ArpResponder() = default;
   // Replaces the addresses. The responder stops answering for an address when another machine
   // announces it.
@@ -21,6 +24,10 @@ class ArpResponder {
   // Broadcasts one of the addresses, so that neighbours update their caches, and answers for it
   // again.
   virtual Status announce(uint32_t ip) = 0;
+  // Replaces the machines that get an ARP request every 100 ms. Returns those that once answered,
+  // but have missed the last four requests. The kernel answers, so a busy or restarting program
+  // does not make its machine look gone.
+  virtual std::set<uint32_t> watch(const std::set<uint32_t>& machines) = 0;
 };
 
 }  // namespace shoal::network

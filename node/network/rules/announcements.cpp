@@ -10,23 +10,28 @@ struct LiveNodes {
   static constexpr std::string_view sources[] = {cluster::members_prefix};
   static LiveNodes derive(const objects::View& view) {
     LiveNodes nodes;
-    for (const auto& [name, member] : cluster::members_of(view.snapshot()))
-      if (!member.dead && !member.witness) nodes.names.push_back(name);
+    for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
+      if (member.dead || member.witness) continue;
+      nodes.names.push_back(name);
+      if (const auto ip = parse_ipv4(member.host)) nodes.ips[name] = *ip;
+    }
     return nodes;
   }
   std::vector<NodeName> names;
+  std::map<NodeName, uint32_t> ips;
 };
 
 }  // namespace
 
-std::set<uint32_t> announced_by(const std::string& node, const objects::View& view,
-                                const ServiceIndex& services) {
-  std::set<uint32_t> own;
+Announcements announced_by(const std::string& node, const objects::View& view,
+                           const ServiceIndex& services) {
+  Announcements out;
+  const auto live = view.derived<LiveNodes>();
   const auto assigned = view.derived<controllers::LoadBalancerAddresses>();
   for (const auto& [id, ip] : assigned->by_service) {
     const auto* entry = services.find(id);
     if (!entry) continue;
-    auto candidates = view.derived<LiveNodes>()->names;
+    auto candidates = live->names;
     if (entry->service->spec.externalTrafficPolicy == "Local") {
       std::set<std::string> ready, draining;
       for (const auto& [key, slice] : entry->slices)
@@ -36,9 +41,15 @@ std::set<uint32_t> announced_by(const std::string& node, const objects::View& vi
       const auto& serving = ready.empty() ? draining : ready;
       std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
     }
-    if (cluster::host_of(print_ipv4(ip), candidates) == node) own.insert(ip);
+    if (candidates.empty()) continue;
+    const NodeName owner = cluster::host_of(print_ipv4(ip), candidates);
+    std::erase(candidates, owner);
+    if (owner == node)
+      out.own.insert(ip);
+    else if (live->ips.contains(owner) && cluster::host_of(print_ipv4(ip), candidates) == node)
+      out.standby[ip] = live->ips.at(owner);
   }
-  return own;
+  return out;
 }
 
 }  // namespace shoal::network

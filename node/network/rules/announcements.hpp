@@ -5,9 +5,15 @@
 
 namespace shoal::network {
 
+struct Announcements {
+  std::set<uint32_t> own;
+  // The addresses that move to this node if their node dies, each with the IP address of that node.
+  std::map<uint32_t, uint32_t> standby;
+};
+
 // Returns the addresses of `node`. All nodes that have the same view agree. An address moves only
 // if its node dies or loses the endpoints that it needs, or if a node joins or returns.
-std::set<uint32_t> announced_by(const std::string& node, const objects::View& view,
-                                const ServiceIndex& services);
+Announcements announced_by(const std::string& node, const objects::View& view,
+                           const ServiceIndex& services);
 
 }  // namespace shoal::network
