@@ -31,7 +31,9 @@ class MetricsApi(ProxyCase):
             self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
                 "metadata": {"name": node, "annotations": {"shoal.dev/simulated-memory-mib": "1"}},
                 "spec": {"nodeName": node, "containers": [{"name": "main", "image": "none"}]}}))
-            proxy = f"/api/v1/nodes/{node}:10250/proxy"
+            port = group.await_true("the port", lambda: self.client.get(
+                f"/api/v1/nodes/{node}")["status"]["daemonEndpoints"]["kubeletEndpoint"]["Port"])
+            proxy = f"/api/v1/nodes/{node}:{port}/proxy"
             pod, = group.await_true("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
             self.assertEqual([pod["podRef"]["name"], pod["memory"]["workingSetBytes"]], [node, 1 << 20])
             self.assertEqual([each["metadata"]["name"] for each in self.client.get(proxy + "/pods/")["items"]], [node])

@@ -130,8 +130,7 @@ Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& 
   if (!wanted) return bad_request("invalid node request \"" + call.target.name + "\"");
   if (!view.get(*call.kind, "", wanted->name))
     return not_found({"", "nodes", "Node"}, wanted->name);
-  // Some clients copy the port from status.daemonEndpoints, where it is 0.
-  if (!wanted->port.empty() && wanted->port != "10250" && wanted->port != "0")
+  if (!wanted->port.empty() && wanted->port != "10250")
     return Status(Code::not_found, "the proxy of a node reaches only the kubelet API (port 10250)");
   if (path.ends_with('/')) path.remove_suffix(1);
   const auto* found = std::ranges::find(kubelet_paths, path);
