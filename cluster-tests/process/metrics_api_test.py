@@ -40,7 +40,7 @@ class MetricsApi(ProxyCase):
             for page in ("resource", "cadvisor"):
                 self.assertRegex(self.ask(f"{proxy}/metrics/{page}").text,
                                  rf'\ncontainer_memory_working_set_bytes{{container="main",.*pod="{node}"}} 1048576 \d{{13}}\n')
-        for path, status, text in (("n2/proxy/healthz", 200, "ok"), ("https:n1:/proxy/metrics", 200, "shoal_build_info"),
+        for path, status, text in (("n2/proxy/healthz", 200, "ok"), ("https:n2-sim-0:/proxy/metrics", 200, "shoal_build_info"),
                                    ("n2/proxy/../../../secrets", 404, "/stats/summary"), ("n2/proxy", 404, "/pods"),
                                    ("n2:22/proxy/pods", 404, "port 10250"), ("n9/proxy/pods", 404, "not found")):
             response = self.ask("/api/v1/nodes/" + path)

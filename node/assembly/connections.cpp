@@ -32,8 +32,7 @@ void Node::answer_kubelet(const api::KubeletRequest& request,
     return pass_on(request.node, {.target = request.forwarded_url(), .repeatable = true},
                    "error trying to reach service", std::move(exchange));
   const auto done = [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); };
-  const auto* metrics = request.node == options_.name ? &metrics_ : nullptr;
-  if (refs_.kubelet.send(kubelet::ReadPage{request.page, node, metrics, done}) !=
+  if (refs_.kubelet.send(kubelet::ReadPage{request.page, node, &metrics_, done}) !=
       Delivery::accepted)
     done(api::status_answer({Code::too_many_requests, "the kubelet API is busy; try again"}, {}));
 }

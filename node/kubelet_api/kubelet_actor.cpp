@@ -52,7 +52,7 @@ std::optional<Usage> machine_usage() {
 void KubeletActor::on(const ReadPage& m) {
   if (m.page == Page::health) return m.done({.content_type = "text/plain", .body = "ok"});
   if (m.page == Page::pods) return m.done(pods_answer(*m.node));
-  if (m.page == Page::metrics) return m.done(metrics_answer(m.metrics ? m.metrics->render() : ""));
+  if (m.page == Page::metrics) return m.done(metrics_answer(m.metrics->render()));
   auto& node = nodes_[m.node->node];
   if (context().now() - node.last.read < reuse_for) return m.done(stats_answer(m.page, node.last));
   if (node.waiting.size() >= waiting_requests_max)

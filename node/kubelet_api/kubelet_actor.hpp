@@ -18,7 +18,7 @@ namespace shoal::kubelet {
 struct ReadPage {
   api::KubeletRequest::Page page{};
   std::shared_ptr<const agent::AgentSetup> node;
-  const metrics::Registry* metrics = nullptr;  // null: the node has no process of its own
+  const metrics::Registry* metrics = nullptr;  // of this process; must outlive the actor
   std::function<void(api::Answer)> done;
 };
 
