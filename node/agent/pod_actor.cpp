@@ -77,7 +77,7 @@ void PodActor::on(const PodShown& m) {
   for (const auto& each : memory_.containers) busy = busy || each.starting;
   // The runtime's list may be older than its last answer. If so, ignore it.
   if (!known_ || busy || last_act_ >= m.asked) return;
-  sandbox_limits_.reset();  // systemd resets them when it reloads its configuration
+  sandbox_limits_.reset();  // another program may have changed them
   if (m.shown)
     shown_ = *m.shown;
   else

@@ -14,6 +14,7 @@
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/static_pods/manifest.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
+#include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::agent {
@@ -148,11 +149,13 @@ Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::
   std::map<std::string, api::Quantity> requests = {{pods_cgroup, {}}};
   for (const auto& pod : pods)
     requests[cgroup_parent_of(*pod, pods_cgroup)] += pod_request(pod->spec, "cpu");
-  std::string error;
-  for (const auto& [cgroup, cpu] : requests)
-    make_cgroup(layout, cgroup_folder(driver, cgroup),
-                cgroup == pods_cgroup ? pods_limits : cgroup_limits(cpu, {}, {}), error);
-  return error.empty() ? Status() : Status(Code::internal, error);
+  Status result;
+  for (const auto& [cgroup, cpu] : requests) {
+    const auto limits = cgroup == pods_cgroup ? pods_limits : cgroup_limits(cpu, {}, {});
+    if (auto set = ensure_cgroup(layout, cgroup_folder(driver, cgroup), limits); !set.ok())
+      result = set;
+  }
+  return result;
 }
 
 // On a full disk, the file stays empty.

@@ -7,6 +7,7 @@
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
+#include "node/shim/host/cgroup.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -65,6 +66,7 @@ class Pods {
 
   Client& client_;
   const CriOptions& options_;
+  const shim::CgroupLayout cgroups_ = shim::host_cgroups();
   std::mutex listed_mutex_;
   Listed listed_;
 };

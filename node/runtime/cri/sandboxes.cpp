@@ -2,47 +2,17 @@
 // "config", which CreateContainer needs again, and the file "hosts". The latter is written last;
 // without it, the creation of the sandbox was interrupted.
 
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <filesystem>
 
+#include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/hosts_file.hpp"
-#include "node/shim/host/cgroup.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
-namespace {
-
-Status make_pod_cgroup(const std::string& cgroup, const Resources& limits) {
-  static const shim::CgroupLayout layout = shim::host_cgroups();
-  std::string error;
-  if (cgroup.empty() || shim::make_cgroup(layout, cgroup, limits, error)) return {};
-  return {Code::internal, error};
-}
-
-// systemd starts the slice of a pod with its first container, but keeps it after the last one.
-void stop_slice(const std::string& slice) {
-  const char* command[] = {"systemctl", "stop", "--no-block", "--", slice.c_str(), nullptr};
-  pid_t child = 0;
-  if (posix_spawnp(&child, command[0], nullptr, nullptr, const_cast<char**>(command), environ) == 0)
-    waitpid(child, nullptr, 0);
-}
-
-// runc creates the pod's cgroup in every hierarchy, but removes only those of the containers.
-void remove_pod_cgroup(const std::string& cgroup) {
-  if (cgroup.empty()) return;
-  if (cgroup.ends_with(".slice")) stop_slice(cgroup.substr(cgroup.rfind('/') + 1));
-  shim::remove_dying_cgroup(shim::host_cgroups(), cgroup);
-  std::error_code error;
-  for (const auto& hierarchy : std::filesystem::directory_iterator("/sys/fs/cgroup", error))
-    shim::remove_cgroup({.version = shim::CgroupVersion::v1, .cpu = hierarchy.path()}, cgroup);
-}
-
-}  // namespace
 
 Status write_driver_file(const std::string& folder, const std::string& name,
                          std::string_view content, unsigned mode) {
@@ -99,7 +69,7 @@ Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
                                      options_.cgroup_driver);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
-  SHOAL_TRY(make_pod_cgroup(cgroup_of(config), {}));
+  SHOAL_TRY(ensure_cgroup(cgroups_, cgroup_of(config), {}));
   const Message request = run_sandbox_request(config, spec.handler);
   SHOAL_ASSIGN(const auto created, client_.call("RunPodSandbox", request, change_timeout));
   SandboxSpec addressed = spec;
@@ -110,7 +80,7 @@ Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
 }
 
 Status Pods::limit_sandbox(const Uid& uid, const Resources& limits) const {
-  return make_pod_cgroup(cgroup_of(stored_config(uid)), limits);
+  return ensure_cgroup(cgroups_, cgroup_of(stored_config(uid)), limits);
 }
 
 Status Pods::remove_sandbox(const Uid& uid) {
@@ -120,7 +90,7 @@ Status Pods::remove_sandbox(const Uid& uid) {
     SHOAL_TRY(client_.remove("StopPodSandbox", id_request(sandbox.id)));
     SHOAL_TRY(client_.remove("RemovePodSandbox", id_request(sandbox.id)));
   }
-  remove_pod_cgroup(cgroup_of(stored_config(uid)));
+  SHOAL_TRY(remove_pod_cgroup(cgroups_, cgroup_of(stored_config(uid))));
   std::error_code error;
   std::filesystem::remove_all(folder(uid), error);
   return {};

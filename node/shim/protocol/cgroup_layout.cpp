@@ -22,13 +22,12 @@ bool has_option(std::string_view options, std::string_view wanted) {
   return false;
 }
 
-// Converts cpu.shares of cgroup v1 to cpu.weight of v2: maps [2, 262144] to [1, 10000].
+}  // namespace
+
 int64_t weight_of(int64_t shares) {
   shares = std::clamp<int64_t>(shares, 2, 262144);
   return 1 + (shares - 2) * 9999 / 262142;
 }
-
-}  // namespace
 
 std::vector<std::string> CgroupLayout::roots() const {
   std::vector<std::string> all;

@@ -29,6 +29,9 @@ std::string pod_cgroup(std::string_view parent, std::string_view uid);
 std::string container_cgroup(std::string_view parent, std::string_view uid, std::string_view name,
                              uint32_t attempt);
 
+// Converts cpu.shares of cgroup v1 to cpu.weight of v2: maps [2, 262144] to [1, 10000].
+int64_t weight_of(int64_t shares);
+
 struct CgroupWrite {
   std::string file;
   std::string value;
