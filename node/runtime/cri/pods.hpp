@@ -56,6 +56,7 @@ class Pods {
   Result<std::vector<Sandbox>> sandboxes(const Uid& uid = {}) const;
   Result<std::string> ready_sandbox(const Uid& uid) const;
   Result<std::string> address(const std::string& sandbox_id) const;
+  Status check_cgroup_driver(const std::string& handler) const;
   Result<std::string> create_sandbox(const SandboxSpec& spec);
   Status add_containers(Sandbox& sandbox, const std::vector<ListedContainer>& all, Listed& next);
   Result<std::string> find(const ContainerKey& key) const;

@@ -65,7 +65,21 @@ Result<std::string> Pods::run_sandbox(const SandboxSpec& spec) {
   return created;
 }
 
+// With the other driver, containers either fail or run outside the pod's cgroup, where neither the
+// pod's limits nor its lease apply.
+Status Pods::check_cgroup_driver(const std::string& handler) const {
+  const Message verbose = Message().number(1, true);
+  SHOAL_ASSIGN(const auto status, client_.call("Status", verbose));
+  const auto driver = read_cgroup_driver(status, handler);
+  if (!driver || driver == options_.cgroup_driver) return {};
+  return {Code::internal,
+          driver == CgroupDriver::systemd
+              ? "containerd has SystemdCgroup = true; start shoald with --cgroup-driver systemd"
+              : "containerd has SystemdCgroup = false; start shoald with --cgroup-driver cgroupfs"};
+}
+
 Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
+  SHOAL_TRY(check_cgroup_driver(spec.handler));
   const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
                                      options_.cgroup_driver);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));

@@ -29,6 +29,19 @@ TEST(CriResponses, reasons_of_exits) {
   EXPECT_TRUE(read_container(response(State::exited, "OOMKilled")).status.exit.oom_killed);
 }
 
+TEST(CriResponses, each_handler_has_its_own_cgroup_driver) {
+  const std::string config = R"({"containerd": {"defaultRuntimeName": "a", "runtimes": {
+    "a": {"runtimeType": "io.containerd.runc.v2", "options": {"SystemdCgroup": true}},
+    "b": {"runtimeType": "io.containerd.runc.v2", "options": null},
+    "c": {"runtimeType": "io.containerd.kata.v2"}}}})";
+  const std::string status = Message().map(2, {{"config", config}}).bytes();
+  EXPECT_EQ(read_cgroup_driver(status, ""), CgroupDriver::systemd);
+  EXPECT_EQ(read_cgroup_driver(status, "b"), CgroupDriver::cgroupfs);
+  EXPECT_FALSE(read_cgroup_driver(status, "c"));
+  EXPECT_FALSE(read_cgroup_driver(status, "unknown"));
+  EXPECT_FALSE(read_cgroup_driver("", ""));
+}
+
 TEST(CriResponses, damaged_bytes_give_bounded_values) {
   std::mt19937 random(1);
   const std::string good = response(State::exited, "Error", std::string(5000, 'x'));

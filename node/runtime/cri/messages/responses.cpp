@@ -170,6 +170,21 @@ std::string read_sandbox_image(std::string_view verbose_status) {
   return std::string(verbose_value(verbose_status, "config", "sandboxImage").text_or_empty());
 }
 
+std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
+                                               std::string_view handler) {
+  const json::Value config = verbose_value(verbose_status, "config", "containerd"), missing;
+  const auto at = [&](std::initializer_list<std::string_view> path) -> const json::Value& {
+    const json::Value* value = &config;
+    for (const auto key : path) value = value ? value->find(key) : nullptr;
+    return value ? *value : missing;
+  };
+  if (handler.empty()) handler = at({"defaultRuntimeName"}).text_or_empty();
+  if (at({"runtimes", handler, "runtimeType"}).text_or_empty() != "io.containerd.runc.v2")
+    return std::nullopt;
+  const bool systemd = at({"runtimes", handler, "options", "SystemdCgroup"}) == json::Value(true);
+  return systemd ? CgroupDriver::systemd : CgroupDriver::cgroupfs;
+}
+
 std::pair<std::string, std::string> read_version(std::string_view version) {
   return {Fields(version).text(2), Fields(version).text(3)};
 }

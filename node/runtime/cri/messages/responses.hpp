@@ -1,6 +1,7 @@
 #pragma once
 // Decodes responses of CRI; see requests.hpp. All functions accept any bytes. Pure.
 
+#include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/message.hpp"
 #include "node/runtime/runtime.hpp"
 
@@ -49,6 +50,11 @@ std::vector<StoredImage> read_images(std::string_view list);
 std::string read_pulled_name(std::string_view error);
 std::string read_image_folder(std::string_view image_fs_info);
 std::string read_sandbox_image(std::string_view verbose_status);  // empty if it is not reported
+
+// Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
+// for other runtimes, and for handlers that do not use the shim of runc.
+std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
+                                               std::string_view handler);
 
 // Returns the name and the version of the runtime.
 std::pair<std::string, std::string> read_version(std::string_view version);
