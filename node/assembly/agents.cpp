@@ -147,7 +147,7 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
 ActorSpec fence_pods(agent::AgentSetup& setup) {
   const auto cgroup =
       setup.cgroup_parent.empty() ? "" : setup.cgroup_parent + agent::lease_bound_cgroup;
-  auto leases = std::make_shared<PodLeases>(cgroup_folder(setup.machine->driver, cgroup));
+  auto leases = std::make_shared<PodLeases>(cgroup, setup.machine->driver);
   setup.check_lease = [leases](const Uid& pod) { return leases->check(pod); };
   return worker<LeaseActor>("leases", make_ref<LeaseActor>(),
                             LeaseSetup{setup.node, setup.view, setup.catch_up, leases});

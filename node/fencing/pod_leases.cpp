@@ -24,20 +24,20 @@ Status choose_folder(guard::LeaseTable& table, const std::string& cgroup_parent)
   const std::string root = shim::host_cgroups().pids;
   if (cgroup_parent.empty() || root.empty() || access(root.c_str(), W_OK) != 0)
     return cannot_fence("shoald needs root and a writable pids cgroup");
-  if (cgroup_parent.ends_with(".slice")) return cannot_fence("it needs --cgroup-driver cgroupfs");
   const std::string folder = root + cgroup_parent, before(table.folder());
   if (folder == before) return {};
   if (!before.empty() && rmdir(before.c_str()) != 0 && errno != ENOENT)
-    return cannot_fence("--cgroup-root has changed; delete the pods in " + before +
-                        " and restart shoald");
+    return cannot_fence("--cgroup-root or --cgroup-driver has changed; delete the pods in " +
+                        before + " and restart shoald");
   return table.set_folder(folder) ? Status() : cannot_fence("the guard does not accept " + folder);
 }
 
 }  // namespace
 
-PodLeases::PodLeases(const std::string& cgroup_parent) {
+PodLeases::PodLeases(const std::string& cgroup_parent, runtime::CgroupDriver driver)
+    : cgroup_parent_(cgroup_parent), driver_(driver) {
   if (const char* file = getenv(guard::leases_variable)) table_ = guard::map_leases(file);
-  problem_ = table_ ? choose_folder(*table_, cgroup_parent)
+  problem_ = table_ ? choose_folder(*table_, cgroup_folder(driver, cgroup_parent))
                     : cannot_fence("no guard enforces leases; restart the node without --no-guard");
 }
 
@@ -52,7 +52,9 @@ Status PodLeases::check(const Uid& pod) const {
   if (left <= 0 && table_->count_valid(now) == guard::leases_max)
     return cannot_fence("it has " + std::to_string(guard::leases_max) + " of them already");
   const pid_t fence = table_->fence_pid.load();
-  const std::string limit_file = std::string(table_->folder()) + "/" + pod + "/pids.max";
+  const std::string cgroup = cgroup_folder(driver_, cgroup_parent_ + "/" + pod);
+  const std::string limit_file =
+      std::string(table_->folder()) + cgroup.substr(cgroup.rfind('/')) + "/pids.max";
   if (left < lease_left_min_ns || fence <= 0 || kill(fence, 0) != 0 ||
       shim::read_file(limit_file) == "0\n")
     return {Code::unavailable, "the pod has no lease"};

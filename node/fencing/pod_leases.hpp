@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/guard/lease_table.hpp"
+#include "node/runtime/cgroup_driver.hpp"
 #include "schema/vocab/ids.hpp"
 #include "schema/vocab/status.hpp"
 
@@ -15,13 +16,15 @@ class PodLeases {
  public:
   // `cgroup_parent` contains the cgroups of all lease-bound pods and nothing else. It is relative
   // to the root of the hierarchy; empty: this node has no cgroups.
-  explicit PodLeases(const std::string& cgroup_parent);
+  PodLeases(const std::string& cgroup_parent, runtime::CgroupDriver driver);
 
   void grant(const Uid& pod, int64_t deadline_ns);  // CLOCK_BOOTTIME
   // Whether processes of the pod may start; see AgentSetup::check_lease.
   Status check(const Uid& pod) const;
 
  private:
+  const std::string cgroup_parent_;
+  const runtime::CgroupDriver driver_;
   guard::LeaseTable* table_ = nullptr;  // null without a guard
   Status problem_;
 };

@@ -82,7 +82,7 @@ size_t enforce_leases(const LeaseTable& table, bool reopen) {
   if (folder < 0) return 0;
   size_t killed = 0;
   each_subfolder(folder, [&](std::string_view pod, int cgroup) {
-    if (const int64_t now = boot_now_ns(); table.deadline_of(pod) <= now) {
+    if (const int64_t now = boot_now_ns(); table.deadline_of_cgroup(pod) <= now) {
       write_setting(cgroup, "pids.max", "0");
       write_setting(cgroup, "cgroup.kill", "1");  // exists only in cgroup v2
       killed += kill_tree(cgroup, 0);

@@ -246,6 +246,16 @@ TEST(LeaseTable, only_expired_leases_make_room) {
   EXPECT_EQ(table.deadline_of("0"), 0);
 }
 
+TEST(LeaseTable, slices_have_the_leases_of_their_pods) {
+  static LeaseTable table{};
+  EXPECT_TRUE(table.set_folder("/sys/fs/cgroup/n.slice/n-lease_bound.slice"));
+  table.grant("a-b", 100, 0);
+  EXPECT_EQ(table.deadline_of_cgroup("a-b"), 100);
+  EXPECT_EQ(table.deadline_of_cgroup("n-lease_bound-a_b.slice"), 100);
+  for (const std::string& other : {std::string("n-a_b_c"), {"n-"}, {""}, std::string(200, 'a')})
+    EXPECT_EQ(table.deadline_of_cgroup(other + ".slice"), 0);
+}
+
 TEST(GuardPage, a_long_path_keeps_its_end) {
   static Page page{};
   page.slots[0].begin(std::string(500, 'a') + "/end", 1, 2);

@@ -5,6 +5,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 namespace shoal::guard {
 namespace {
 
@@ -25,7 +27,8 @@ bool put_text(char (&field)[size], std::string_view text) {
 
 std::string_view LeaseTable::folder() const {
   const auto path = text_in(folder_text);
-  return path.starts_with("/sys/fs/cgroup/") && path.ends_with("/lease-bound") ? path : "";
+  const bool named = path.ends_with("/lease-bound") || path.ends_with("-lease_bound.slice");
+  return path.starts_with("/sys/fs/cgroup/") && named ? path : "";
 }
 
 bool LeaseTable::set_folder(std::string_view path) {
@@ -52,6 +55,16 @@ int64_t LeaseTable::deadline_of(std::string_view pod) const {
   for (const Lease& lease : leases)
     if (const int64_t deadline = lease.deadline_ns; text_in(lease.pod) == pod) return deadline;
   return 0;
+}
+
+int64_t LeaseTable::deadline_of_cgroup(std::string_view name) const {
+  constexpr std::string_view suffix = ".slice";
+  if (!name.ends_with(suffix)) return deadline_of(name);
+  name.remove_suffix(suffix.size());
+  char uid[sizeof Lease::pod];
+  const size_t size = name.copy(uid, sizeof uid, name.rfind('-') + 1);
+  std::replace(uid, uid + size, '_', '-');
+  return deadline_of({uid, size});
 }
 
 uint32_t LeaseTable::count_valid(int64_t now_ns) const {

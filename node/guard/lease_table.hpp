@@ -24,15 +24,17 @@ struct LeaseTable {
   char folder_text[lease_folder_bytes_max];
   Lease leases[leases_max];
 
-  // The cgroup folder that has one subfolder for each lease-bound pod, named by its uid. Only a
-  // folder named "lease-bound" below /sys/fs/cgroup is accepted, so that damaged memory cannot make
-  // the guard kill other processes. Empty: there is none.
+  // The cgroup folder that has one subfolder for each lease-bound pod. Only a folder or slice named
+  // "lease-bound" below /sys/fs/cgroup is accepted, so that damaged memory cannot make the guard
+  // kill other processes. Empty: there is none.
   std::string_view folder() const;
   bool set_folder(std::string_view path);
 
   // Never shortens a lease. Returns false if all leases are in use or the uid is too long.
   bool grant(std::string_view pod, int64_t deadline_ns, int64_t now_ns);
   int64_t deadline_of(std::string_view pod) const;  // 0: it has no lease
+  // `name` is a subfolder: the uid "a-b" itself, or the slice "PARENT-a_b.slice".
+  int64_t deadline_of_cgroup(std::string_view name) const;
   uint32_t count_valid(int64_t now_ns) const;
 };
 
