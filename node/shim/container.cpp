@@ -78,8 +78,12 @@ bool Container::start(std::string& error) {
     return false;
   }
   if (!open_log(error)) return false;
-  if (!cgroup().empty() && !make_cgroup(pod_.layout, cgroup(), spec_.resources, error))
-    return false;
+  if (!cgroup().empty()) {
+    if (!make_cgroup(pod_.layout, cgroup(), spec_.resources, error)) return false;
+    for (const auto& [file, value] :
+         container_cgroup_files(pod_.layout, pod_.sandbox.cgroup_parent))
+      write_file(pod_.layout.memory + cgroup() + "/" + file, value);
+  }
   InitSpec init{spec_, pod_.namespaces};
   init.view.folder = pod_.folder;
   init.view.hidden = pod_.hidden;

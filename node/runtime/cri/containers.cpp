@@ -86,7 +86,8 @@ Result<std::string> Pods::create_container(const Uid& uid, ContainerSpec spec,
   SHOAL_TRY(failed_as(Code::bad_request, add_own_mounts(uid, spec)));
   if (!shim::make_folders(spec.log_path.substr(0, spec.log_path.rfind('/')), 0700))
     return Status(Code::bad_request, shim::with_errno("cannot create the folder for the log"));
-  const ContainerPlace place{sandbox_id, stored_config(uid), target_id, options_.seccomp_dir};
+  ContainerPlace place{sandbox_id, stored_config(uid), target_id, options_.seccomp_dir};
+  place.cgroup_files = container_cgroup_files(cgroups_, cgroup_of(place.sandbox_config));
   const auto created =
       client_.call("CreateContainer", create_container_request(spec, place), change_timeout);
   SHOAL_TRY(failed_as(Code::bad_request, created.status()));

@@ -54,6 +54,14 @@ bool make_cgroup(const CgroupLayout& layout, const std::string& cgroup,
   return true;
 }
 
+runtime::Pairs container_cgroup_files(const CgroupLayout& layout, const std::string& parent) {
+  runtime::Pairs files = {{"memory.swap.max", "0"}, {"memory.oom.group", "1"}};
+  std::erase_if(files, [&](const auto& file) {
+    return access((layout.memory + parent + "/" + file.first).c_str(), F_OK) != 0;
+  });
+  return files;
+}
+
 void enter_cgroup(const CgroupLayout& layout, const std::string& cgroup, pid_t pid) {
   for (const std::string& root : layout.roots())
     write_file(root + cgroup + "/cgroup.procs", std::to_string(pid));

@@ -15,6 +15,9 @@ CgroupLayout host_cgroups();  // reads /proc/self/mounts
 // Returns false and sets `error` if a requested limit cannot be set.
 bool make_cgroup(const CgroupLayout& layout, const std::string& cgroup,
                  const runtime::Resources& limits, std::string& error);
+// Returns the files and values for the cgroup of every container. With cgroup v2, a container uses
+// no swap, and an OOM kill ends all its processes. Files that `parent` lacks are left out.
+runtime::Pairs container_cgroup_files(const CgroupLayout& layout, const std::string& parent);
 void enter_cgroup(const CgroupLayout& layout, const std::string& cgroup, pid_t pid);
 bool was_oom_killed(const CgroupLayout& layout, const std::string& cgroup);
 struct CgroupUsage {

@@ -182,7 +182,8 @@ Message create_container_request(const ContainerSpec& spec, const ContainerPlace
   if (spec.message_from_log) annotations.emplace_back(message_from_log_annotation, "true");
   const size_t log_folder_size = std::min(sandbox.text(3).size() + 1, spec.log_path.size());
   Message on_linux, config;
-  on_linux.message(1, linux_resources(spec.resources)).message(2, container_security(spec, place));
+  on_linux.message(1, linux_resources(spec.resources).map(9, place.cgroup_files))
+      .message(2, container_security(spec, place));
   config.message(1, Message().text(1, spec.name).number(2, spec.attempt))
       .message(2, Message().text(1, spec.image_id).text(18, spec.image))
       .texts(3, spec.command)

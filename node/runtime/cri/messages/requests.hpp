@@ -24,6 +24,7 @@ struct ContainerPlace {
   std::string sandbox_config;
   std::string target_id;       // of ContainerSpec::target
   std::string seccomp_folder;  // contains the localhost profiles
+  Pairs cgroup_files = {};     // further files of the container's cgroup, with cgroup v2
 };
 // The log path of the spec must be inside the log folder of the sandbox.
 Message create_container_request(const ContainerSpec& spec, const ContainerPlace& place);
