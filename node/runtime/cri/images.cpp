@@ -46,7 +46,7 @@ Result<ImageDisk> Images::measure() {
   SHOAL_ASSIGN(const auto images, client_.call("ListImages", {}));
   disk.images = read_images(images);
   SHOAL_ASSIGN(const auto containers, client_.call("ListContainers", {}));
-  for (const ListedContainer& each : read_containers(containers)) disk.in_use.insert(each.image);
+  disk.in_use = read_used_images(containers);
   // containerd 1.6 does not pin the image of its sandboxes.
   const Message verbose = Message().number(1, true);
   SHOAL_ASSIGN(const auto status, client_.call("Status", verbose));

@@ -4,6 +4,7 @@
 
 #include <random>
 
+#include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
 
 namespace shoal::runtime::cri {
@@ -52,7 +53,19 @@ TEST(CriResponses, damaged_bytes_give_bounded_values) {
     EXPECT_LE(read_container(bytes).status.exit.message.size(), termination_message_bytes_max);
     for (const auto& each : read_containers(bytes)) EXPECT_LE(each.state, State::unknown);
     read_sandboxes(bytes), read_images(bytes), read_stats(bytes), read_problem(bytes);
+    read_used_images(bytes), read_cgroup_driver(bytes, "");
   }
+}
+
+TEST(UnusedImages, a_container_uses_the_images_of_its_volumes) {
+  ContainerSpec spec;
+  spec.mounts = {{.image = "a"}, {.host_path = "/host"}, {.image = "b"}};
+  const Message request = create_container_request(spec, {});
+  Message listed = Message().text(5, "own");
+  for (const Fields& annotation : Fields(request.bytes()).message(2).repeated(10))
+    listed.text(9, annotation.bytes());
+  EXPECT_EQ(read_used_images(Message().message(1, listed).bytes()),
+            (std::set<std::string>{"a", "b", "own"}));
 }
 
 TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {

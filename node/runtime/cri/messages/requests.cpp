@@ -180,6 +180,9 @@ Message create_container_request(const ContainerSpec& spec, const ContainerPlace
   labels.emplace_back("io.kubernetes.container.name", spec.name);
   Pairs annotations = {{image_annotation, spec.image}};
   if (spec.message_from_log) annotations.emplace_back(message_from_log_annotation, "true");
+  for (size_t count = 0; const Mount& mount : spec.mounts)
+    if (!mount.image.empty())
+      annotations.emplace_back(volume_image_annotation + std::to_string(count++), mount.image);
   const size_t log_folder_size = std::min(sandbox.text(3).size() + 1, spec.log_path.size());
   Message on_linux, config;
   on_linux.message(1, linux_resources(spec.resources).map(9, place.cgroup_files))

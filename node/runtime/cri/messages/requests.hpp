@@ -11,6 +11,8 @@ namespace shoal::runtime::cri {
 inline constexpr const char* node_label = "shoal.dev/node";
 inline constexpr const char* uid_label = "io.kubernetes.pod.uid";
 inline constexpr const char* image_annotation = "shoal.dev/image";
+// Followed by a number. Each value is the id of an image that the container mounts.
+inline constexpr const char* volume_image_annotation = "shoal.dev/volume-image-";
 inline constexpr const char* message_from_log_annotation = "shoal.dev/message-from-log";
 
 // Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/<uid>.

@@ -86,12 +86,22 @@ std::vector<ListedContainer> read_containers(std::string_view list) {
     all.push_back(
         {.id = each.text(1),
          .sandbox_id = each.text(2),
-         .image = each.text(5),
          .key = {each.entry(8, uid_label), metadata.text(1), uint32_t(metadata.number(2))},
          .state = state_of(each.number(6))});
   }
   std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.key < b.key; });
   return all;
+}
+
+std::set<std::string> read_used_images(std::string_view list) {
+  std::set<std::string> images;
+  for (const Fields& container : Fields(list).repeated(1)) {
+    images.insert(container.text(5));
+    for (const Fields& annotation : container.repeated(9))
+      if (annotation.text(1).starts_with(volume_image_annotation))
+        images.insert(annotation.text(2));
+  }
+  return images;
 }
 
 Container read_container(std::string_view container_status) {

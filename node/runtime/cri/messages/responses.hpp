@@ -1,6 +1,8 @@
 #pragma once
 // Decodes responses of CRI; see requests.hpp. All functions accept any bytes. Pure.
 
+#include <set>
+
 #include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/message.hpp"
 #include "node/runtime/runtime.hpp"
@@ -21,11 +23,12 @@ enum class State : uint8_t { created, running, exited, unknown };
 
 struct ListedContainer {
   std::string id, sandbox_id;
-  std::string image;  // an id or a digest
   ContainerKey key;
   State state = State::unknown;
 };
 std::vector<ListedContainer> read_containers(std::string_view list);  // sorted by key
+// Returns ids or digests of the images that the listed containers run or mount.
+std::set<std::string> read_used_images(std::string_view list);
 
 struct Container {
   // Without id and termination message. Only a verbose response has the pid. If the start was
