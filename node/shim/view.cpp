@@ -53,7 +53,7 @@ class View {
 
   bool build(std::string& error) {
     bool built = make_layers() && prepare_points() && mount_root() && mount_others() &&
-                 mount_own() && hide() && mount_volumes() && pivot();
+                 mount_own() && hide() && copy_resolv_conf() && mount_volumes() && pivot();
     if (!built) error = with_errno("cannot make the container's file system: " + step_);
     return built;
   }
@@ -234,6 +234,16 @@ class View {
     for (const std::string& path : view_.hidden)
       if (is_folder(root_ + path) && !bind(fs_ + "/empty", root_ + path, true)) return false;
     return true;
+  }
+
+  // /etc/resolv.conf is often a link into /run, which the container does not share with the host.
+  // Pods cannot reach the loopback address of systemd-resolved, so they get the servers behind it.
+  bool copy_resolv_conf() {
+    const std::string path = resolved("/etc/resolv.conf");
+    if (!below(path, "/run")) return true;
+    const bool is_stub = path == "/run/systemd/resolve/stub-resolv.conf";
+    const std::string text = read_file(is_stub ? "/run/systemd/resolve/resolv.conf" : path);
+    return make_late_point(path, false) && step(path, write_file(root_ + path, text));
   }
 
   bool mount_volumes() {
