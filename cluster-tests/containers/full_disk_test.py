@@ -3,7 +3,7 @@ import subprocess
 import tempfile
 
 from suite import ContainerTest, main
-from containers import pod, until
+from containers import container, pod, until
 
 
 def has_recovered(node):
@@ -19,6 +19,14 @@ class FullDisk(ContainerTest):
         until("no pressure", lambda: self.cluster.api.get("/api/v1/nodes/n1"), has_recovered)
         self.assertEqual("again\n", self.cluster.output(pod("later", "echo again")))
         self.cluster.wait_container("bystander", lambda c: c["ready"] and c["restartCount"] == 0)
+
+    def test_the_layer_of_a_container_that_has_just_stopped_counts(self):
+        self.cluster.create(pod("innocent", "seq 99999; exec sleep 999"))
+        self.cluster.wait_ready("innocent")
+        fill = "fallocate -l $(( $(stat -fc '%a * %S' /) - 30000000 )) /f"
+        self.cluster.create(pod("brief", containers=[container("app", fill), container("idle")], restartPolicy="Never"))
+        self.cluster.wait("brief", lambda status: status["reason"] == "Evicted")
+        self.assertEqual("Running", self.cluster.wait("innocent", bool)["phase"])
 
 
 if __name__ == "__main__":

@@ -14,6 +14,7 @@ constexpr Duration image_call_timeout = 30s;
 constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
 constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
 constexpr Duration reserve_delay = 2s;      // likewise
+constexpr Duration layers_wait_max = 15s;   // containerd measures layers every 10 seconds
 
 }  // namespace
 
@@ -83,6 +84,7 @@ void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
   report_.pressures = history_.conditions();
   publish();
   manage_reserve();
+  if (!shortage_) uncertain_since_.reset();
   if (!shortage_) return void(images_removed_ = false);
   const Signal signal = shortage_->signal;
   if (!was_short)
@@ -158,6 +160,11 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   const PodUsage* chosen = choose_victim(*shortage_, pods);
   const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
   if (!actor) return;
+  if (is_uncertain(*shortage_, pods, *chosen)) {
+    if (!uncertain_since_) uncertain_since_ = context().now();
+    if (context().now() < *uncertain_since_ + layers_wait_max) return;
+  }
+  uncertain_since_.reset();
   parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
   images_removed_ = false;
   await_victim();

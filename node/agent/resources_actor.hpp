@@ -47,6 +47,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   bool images_removed_ = false;       // since the last eviction for the current shortage
   bool has_reserve_ = false;
   std::optional<Victim> victim_;
+  std::optional<MonoTime> uncertain_since_;  // the choice of a victim waits for sizes of layers
 };
 
 }  // namespace shoal::agent

@@ -43,6 +43,8 @@ struct ContainerStats {
   uint64_t layer_bytes = 0, layer_inodes = 0;  // of the writable layer; may be many seconds old
   std::string id = {};                         // the runtime's own, if it has images
   bool running = true;                         // otherwise, only the layer is measured
+  WallTime layer_measured = {};
+  bool layer_outdated = false;  // the container has stopped after that time
 };
 
 struct ImageList {

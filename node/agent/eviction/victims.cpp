@@ -43,6 +43,14 @@ int64_t used_by(const PodUsage& usage, const core::Container& container,
   return resource == storage ? own.layer.bytes + own.logs.bytes : 0;
 }
 
+// The pod with the lowest rank is evicted first.
+auto rank_of(const PodUsage& usage, const Shortage& shortage) {
+  const core::PodSpec& spec = usage.pod->spec;
+  const int64_t spare =
+      pod_request(spec, resource_of(shortage.signal)).value() - used_by(usage, shortage);
+  return std::tuple(is_critical(*usage.pod), spare >= 0, spec.priority.value_or(0), spare);
+}
+
 api::Quantity size_limit(const core::Volume& volume) {
   return volume.emptyDir && volume.emptyDir->sizeLimit ? *volume.emptyDir->sizeLimit
                                                        : api::Quantity();
@@ -75,14 +83,20 @@ std::optional<Rejection> refusal_under(const Pressures& pressures, const core::P
 }
 
 const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods) {
-  const auto rank = [&](const PodUsage& usage) {
-    const core::PodSpec& spec = usage.pod->spec;
-    const int64_t spare =
-        pod_request(spec, resource_of(shortage.signal)).value() - used_by(usage, shortage);
-    return std::tuple(is_critical(*usage.pod), spare >= 0, spec.priority.value_or(0), spare);
-  };
+  const auto rank = [&](const PodUsage& usage) { return rank_of(usage, shortage); };
   const auto first = std::ranges::min_element(pods, {}, rank);
   return first == pods.end() || is_critical(*first->pod) ? nullptr : &*first;
+}
+
+bool is_uncertain(const Shortage& shortage, const std::vector<PodUsage>& pods,
+                  const PodUsage& chosen) {
+  constexpr int64_t huge = int64_t{1} << 60;
+  return std::ranges::any_of(pods, [&](const PodUsage& other) {
+    if (&other == &chosen || !other.layers_outdated) return false;
+    PodUsage worst = other;
+    worst.stopped_layers = {huge, huge};
+    return rank_of(worst, shortage) < rank_of(chosen, shortage);
+  });
 }
 
 Eviction eviction_for(const Shortage& shortage, const PodUsage& victim) {

@@ -22,6 +22,7 @@ struct PodUsage {
   std::map<std::string, ContainerUsage> containers;
   std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
   DiskUsage stopped_layers;                  // count for the ranking, but not for limits
+  bool layers_outdated = false;              // a container has stopped since its layer was measured
 };
 
 // Static pods and pods with a system priority are neither evicted nor refused under pressure.
@@ -30,6 +31,9 @@ std::optional<Rejection> refusal_under(const Pressures& pressures, const core::P
 
 // Returns the pod to evict first, or null if all are critical.
 const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods);
+// Returns true if another pod could come before `chosen` once its layers have been measured again.
+bool is_uncertain(const Shortage& shortage, const std::vector<PodUsage>& pods,
+                  const PodUsage& chosen);
 Eviction eviction_for(const Shortage& shortage, const PodUsage& victim);
 
 // Both concern the sizeLimit of emptyDir volumes and limits of ephemeral-storage.

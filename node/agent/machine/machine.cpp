@@ -77,19 +77,31 @@ DiskUsage usage_below(const std::string& folder, std::optional<dev_t> only_on = 
   return walk.usage;
 }
 
-// With containerd's own figure, a pod that has just filled the disk would look innocent.
-void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
+// Returns the folders of the writable layers that containerd has mounted, by container id.
+std::map<std::string, std::string> mounted_layers() {
   constexpr std::string_view option = ",upperdir=";
+  std::map<std::string, std::string> layers;
   std::ifstream mounts("/proc/self/mounts");
   for (std::string source, target, rest;
        mounts >> source >> target && std::getline(mounts, rest);) {
     const size_t at = rest.find(option), begin = at + option.size();
-    for (auto& [name, container] : usage.containers) {
-      if (at == rest.npos || !target.ends_with("/" + container.id + "/rootfs")) continue;
-      const DiskUsage layer =
-          usage_below(rest.substr(begin, rest.find(',', begin) - begin), only_on);
-      if (layer.inodes > 0) container.layer = layer;
-    }
+    if (at != rest.npos && target.ends_with("/rootfs"))
+      layers.emplace(std::filesystem::path(target).parent_path().filename(),
+                     rest.substr(begin, rest.find_first_of(", ", begin) - begin));
+  }
+  return layers;
+}
+
+// With containerd's own figure, a pod that has just filled the disk would look innocent.
+void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
+  const auto layers = mounted_layers();
+  if (layers.empty()) return;
+  for (auto& [name, container] : usage.containers) {
+    const auto folder = layers.find(container.id);
+    if (folder == layers.end())
+      usage.layers_outdated |= !container.id.empty();  // it has just stopped
+    else if (const DiskUsage layer = usage_below(folder->second, only_on); layer.inodes > 0)
+      container.layer = layer;
   }
 }
 
@@ -243,6 +255,7 @@ void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats
     if (!each.running) {
       usage.stopped_layers.bytes += int64_t(each.layer_bytes);
       usage.stopped_layers.inodes += int64_t(each.layer_inodes);
+      usage.layers_outdated |= each.layer_outdated;
       continue;
     }
     ContainerUsage& container = usage.containers[each.name];

@@ -170,7 +170,14 @@ Result<std::string> Pods::stream_url(const StreamRequest& stream) const {
 Result<std::vector<ContainerStats>> Pods::stats(const Uid& uid) const {
   if (!has_sandbox(uid)) return Status(Code::not_found, "pod " + uid + " has no sandbox");
   SHOAL_ASSIGN(auto list, client_.call("ListContainerStats", list_stats_request(labels(uid))));
-  return read_stats(list);
+  auto all = read_stats(list);
+  for (ContainerStats& each : all) {
+    if (each.running) continue;
+    const auto status = client_.call("ContainerStatus", id_request(each.id));
+    each.layer_outdated =
+        status.ok() && each.layer_measured <= read_container(*status).status.exit.finished;
+  }
+  return all;
 }
 
 }  // namespace shoal::runtime::cri

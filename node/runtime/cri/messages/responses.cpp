@@ -147,7 +147,8 @@ std::vector<ContainerStats> read_stats(std::string_view list) {
                    .layer_bytes = uint64_t(each.message(4).message(3).number(1)),
                    .layer_inodes = uint64_t(each.message(4).message(4).number(1)),
                    .id = attributes.text(1),
-                   .running = !cpu.bytes().empty()});
+                   .running = !cpu.bytes().empty(),
+                   .layer_measured = time_at(each.message(4).number(1))});
   }
   return all;
 }
