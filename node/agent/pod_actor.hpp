@@ -156,6 +156,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::optional<MonoTime> volumes_retry_;             // set while a volume cannot be updated
   std::optional<runtime::Resources> sandbox_limits_;  // as last sent to the runtime
   bool released_ = false;                             // the storage of the ended pod
+  bool rank_recorded_ = false;
   bool measuring_ = false;
   MonoTime measured_{};
   std::string volumes_error_;

@@ -12,6 +12,8 @@ namespace shoal::agent {
 void PodActor::keep_resources(const PodPtr& pod) {
   if (!setup().cgroup_parent.empty()) limit_sandbox(*pod);
   if (!setup().machine) return;
+  if (shown_ && !std::exchange(rank_recorded_, true))
+    setup().files->post([machine = setup().machine, pod] { machine->record_rank(*pod); });
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = parts_->resources->evicted(name_->uid); evicted && !ended) {
     if (!memory_.eviction) {

@@ -43,12 +43,12 @@ int64_t used_by(const PodUsage& usage, const core::Container& container,
   return resource == storage ? own.layer.bytes + own.logs.bytes : 0;
 }
 
-// The pod with the lowest rank is evicted first.
-auto rank_of(const PodUsage& usage, const Shortage& shortage) {
+EvictionRank rank_of(const PodUsage& usage, const Shortage& shortage) {
   const core::PodSpec& spec = usage.pod->spec;
   const int64_t spare =
       pod_request(spec, resource_of(shortage.signal)).value() - used_by(usage, shortage);
-  return std::tuple(is_critical(*usage.pod), spare >= 0, spec.priority.value_or(0), spare);
+  return eviction_rank(is_critical(*usage.pod) ? system_priority_min : spec.priority.value_or(0),
+                       spare);
 }
 
 api::Quantity size_limit(const core::Volume& volume) {
@@ -80,6 +80,10 @@ std::optional<Rejection> refusal_under(const Pressures& pressures, const core::P
     return std::nullopt;
   return Rejection{"Evicted",
                    fmt::format("The node had condition: [{}]. ", fmt::join(pressures, " "))};
+}
+
+EvictionRank eviction_rank(int32_t priority, int64_t spare) {
+  return {priority >= system_priority_min, spare >= 0, priority, spare};
 }
 
 const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods) {

@@ -2,6 +2,7 @@
 // Decides which pods a node evicts or refuses, with the order and messages of the kubelet. Pure.
 
 #include <memory>
+#include <tuple>
 
 #include "node/agent/eviction/pressure.hpp"
 #include "node/agent/lifecycle/memory.hpp"
@@ -28,6 +29,10 @@ struct PodUsage {
 // Static pods and pods with a system priority are neither evicted nor refused under pressure.
 bool is_critical(const core::Pod& pod);
 std::optional<Rejection> refusal_under(const Pressures& pressures, const core::Pod& pod);
+
+// The pod with the lowest rank is evicted first. `spare` is its request minus its usage.
+using EvictionRank = std::tuple<bool, bool, int32_t, int64_t>;
+EvictionRank eviction_rank(int32_t priority, int64_t spare);
 
 // Returns the pod to evict first, or null if all are critical.
 const PodUsage* choose_victim(const Shortage& shortage, const std::vector<PodUsage>& pods);

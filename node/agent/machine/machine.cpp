@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -13,6 +14,8 @@
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/static_pods/manifest.hpp"
+#include "node/agent/volumes/remove_tree.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/shim/host/files.hpp"
@@ -21,6 +24,7 @@ namespace shoal::agent {
 namespace {
 
 constexpr const char* eviction_file = "/evicted";
+constexpr const char* rank_file = "rank";
 
 int64_t number_after(const std::string& text, std::string_view label) {
   const size_t at = text.find(label);
@@ -127,6 +131,29 @@ PodUsage containers_in_cgroups(const Machine& machine, const Uid& uid) {
   return usage;
 }
 
+// Stopping the pod is not enough, because another one may be filling the disk.
+void kill_and_delete_files(const Machine& machine, const Uid& pod) {
+  const auto layers = mounted_layers();
+  const auto containers = containers_in_cgroups(machine, pod).containers;
+  for (int waits_left = 200; const auto& [cgroup, container] : containers)
+    while (kill_cgroup(machine.layout, cgroup) > 0 && waits_left-- > 0) usleep(10'000);
+  std::error_code error;
+  for (const auto& [cgroup, container] : containers) {
+    if (!layers.contains(container.id)) continue;
+    for (std::filesystem::directory_iterator at(layers.at(container.id), error), end;
+         !error && at != end; at.increment(error))
+      remove_tree(at->path());
+  }
+  const std::string folder = pod_folder(machine.pods_dir, pod);
+  core::PodSpec spec;
+  for (const std::string& name : folders_in(folder + "/volumes")) {
+    if (name.find('~') != name.npos) continue;  // CSI volumes, if this is also --kubelet-dir
+    spec.volumes.emplace_back().name = name;
+    spec.volumes.back().emptyDir.emplace();
+  }
+  release_storage(spec, folder, true);
+}
+
 }  // namespace
 
 int64_t pid_capacity() {
@@ -190,14 +217,22 @@ std::map<Uid, Eviction> Machine::recorded_evictions() const {
   return all;
 }
 
+void Machine::record_rank(const core::Pod& pod) const {
+  const int64_t priority = pod.spec.priority.value_or(0),
+                request = pod_request(pod.spec, "ephemeral-storage").value();
+  if (priority == 0 && request == 0) return;
+  shim::write_record(pod_folder(pods_dir, pod.metadata.uid), rank_file,
+                     std::to_string(priority) + " " + std::to_string(request) + "\n", false);
+}
+
 std::optional<Uid> Machine::evict_from_full_disk() const {
   Levels disk;
   const dev_t device = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, disk);
   const auto [available, capacity] = disk.of[Signal::node_bytes];
-  int64_t largest = Thresholds(policy.hard)[Signal::node_bytes].of(capacity);
-  if (pods_cgroup.empty() || available >= std::min<int64_t>(largest, node::disk_reserve_bytes))
+  const int64_t threshold = Thresholds(policy.hard)[Signal::node_bytes].of(capacity);
+  if (pods_cgroup.empty() || available >= std::min<int64_t>(threshold, node::disk_reserve_bytes))
     return {};
-  std::optional<Uid> victim;
+  std::map<EvictionRank, Uid> candidates;
   for (const Uid& pod : folders_in(pods_dir)) {
     if (is_static_uid(pod)) continue;
     PodUsage usage = containers_in_cgroups(*this, pod);
@@ -206,12 +241,15 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
     for (const char* part : {"/volumes", "/logs"})
       bytes += usage_below(pod_folder(pods_dir, pod) + part, device).bytes;
     for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
-    if (bytes > largest) largest = bytes, victim = pod;
+    int32_t priority = 0;
+    int64_t request = 0;
+    std::ifstream(pod_folder(pods_dir, pod) + "/" + rank_file) >> priority >> request;
+    if (bytes > threshold) candidates.emplace(eviction_rank(priority, request - bytes), pod);
   }
-  if (!victim) return {};
-  record_eviction(*victim, {.node_pressure = true});
-  for (const auto& each : containers_in_cgroups(*this, *victim).containers)
-    kill_cgroup(layout, each.first);
+  if (candidates.empty()) return {};
+  const Uid victim = candidates.begin()->second;
+  record_eviction(victim, {.node_pressure = true});
+  kill_and_delete_files(*this, victim);
   return victim;
 }
 

@@ -28,8 +28,10 @@ struct Machine {
   // A file in the pod's folder lets an eviction continue after a restart, if it can be created.
   void record_eviction(const Uid& pod, const Eviction& eviction) const;
   std::map<Uid, Eviction> recorded_evictions() const;
-  // For a disk that is too full to open the replica, so that nothing is known about the pods. Kills
-  // the largest one and records its eviction, if it alone uses more than the hard threshold.
+  // Saves the priority and the storage request in the pod's folder, for evict_from_full_disk().
+  void record_rank(const core::Pod& pod) const;
+  // For a disk that is too full to open the replica. Chooses one of the pods that alone use more
+  // than the hard threshold, kills it, deletes its files and records its eviction.
   std::optional<Uid> evict_from_full_disk() const;
 
   void keep_reserve() const;

@@ -1,0 +1,60 @@
+#include "node/agent/machine/machine.hpp"
+
+#include <gtest/gtest.h>
+#include <sched.h>
+#include <sys/mount.h>
+
+#include <filesystem>
+#include <fstream>
+
+namespace shoal::agent {
+namespace {
+
+// The pods are on a disk of 1000 KiB that only this process sees.
+class FullDisk : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_EQ(unshare(CLONE_NEWNS), 0) << "this test needs root";
+    ASSERT_EQ(mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr), 0);
+    ASSERT_EQ(mount("small", "/tmp", "tmpfs", 0, "size=1000k"), 0);
+  }
+  void add_pod(const Uid& uid, size_t used_kib, int32_t priority, int64_t request_kib = 0) {
+    core::Pod pod;
+    pod.metadata.uid = uid, pod.spec.priority = priority;
+    pod.spec.containers.emplace_back().resources.requests["ephemeral-storage"] =
+        api::Quantity::bytes(request_kib << 10);
+    std::filesystem::create_directories("/tmp/" + uid + "/volumes/v");
+    machine_.record_rank(pod);
+    std::ofstream("/tmp/" + uid + "/volumes/v/file") << std::string(used_kib << 10, 'x');
+  }
+  std::optional<Uid> fill_and_evict() {
+    std::ofstream("/tmp/other") << std::string(1 << 20, 'x');
+    return machine_.evict_from_full_disk();
+  }
+  const Machine machine_{.pods_dir = "/tmp", .pods_cgroup = "/shoal-machine-test"};
+};
+
+TEST_F(FullDisk, large_pods_are_evicted_by_request_and_priority) {
+  add_pod("small", 20, -5);
+  add_pod("normal", 120, 0);
+  add_pod("important", 160, 1000);
+  add_pod("within-request", 180, -5, 200);
+  add_pod("critical", 200, 2'000'000'000);
+  EXPECT_FALSE(machine_.evict_from_full_disk());
+  for (const char* pod : {"normal", "important", "within-request", "critical"})
+    EXPECT_EQ(fill_and_evict(), pod);
+  EXPECT_FALSE(fill_and_evict());
+  EXPECT_EQ(machine_.recorded_evictions().size(), 4u);
+}
+
+TEST_F(FullDisk, files_that_are_mounted_into_a_volume_are_kept) {
+  add_pod("pod", 200, 0);
+  for (const char* folder : {"/tmp/host/data", "/tmp/pod/volumes/v/inner"})
+    std::filesystem::create_directories(folder);
+  ASSERT_EQ(mount("/tmp/host", "/tmp/pod/volumes/v/inner", nullptr, MS_BIND, nullptr), 0);
+  EXPECT_EQ(fill_and_evict(), "pod");
+  EXPECT_TRUE(std::filesystem::exists("/tmp/host/data"));
+}
+
+}  // namespace
+}  // namespace shoal::agent
