@@ -15,8 +15,14 @@
 namespace shoal::shim {
 
 int Shim::run() {
+  const auto has_exited = [](const auto& each) {
+    return each.second.container->status().state == runtime::ContainerState::exited;
+  };
   for (;;) {
     poll_once();
+    // SIGTERM without shoald means that the machine shuts down, which waits for every process.
+    if (!clients_.empty()) terminated_ = false;
+    if (terminated_ && std::ranges::all_of(containers_, has_exited)) return 0;
     if (!ending_ || !containers_.empty() || !execs_.empty()) continue;
     end_pod();
     return 0;
@@ -95,8 +101,8 @@ void Shim::look_at_execs() {
 
 void Shim::reap() {
   signalfd_siginfo drained;
-  while (read(signals_.get(), &drained, sizeof drained) == sizeof drained) {
-  }
+  while (read(signals_.get(), &drained, sizeof drained) == sizeof drained)
+    terminated_ |= drained.ssi_signo == SIGTERM;
   int status = 0;
   for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;)
     for (auto at = containers_.begin(); at != containers_.end(); ++at)

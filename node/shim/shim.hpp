@@ -85,6 +85,7 @@ class Shim {
   std::list<Exec> execs_;
   bool has_sandbox_ = false;
   bool ending_ = false;
+  bool terminated_ = false;  // SIGTERM has arrived, and no client has been connected since
   std::vector<Asker> end_askers_;
   WallTime created_;
 };

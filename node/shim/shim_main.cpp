@@ -63,9 +63,9 @@ Fd child_signals() {
   sigset_t set;
   sigemptyset(&set);
   sigaddset(&set, SIGCHLD);
-  // A shim ends only on request of its clients or with SIGKILL, because it is responsible for
-  // running containers.
-  for (int number : {SIGTERM, SIGINT, SIGHUP, SIGPIPE}) signal(number, SIG_IGN);
+  sigaddset(&set, SIGTERM);
+  // Only SIGKILL ends a shim at once, because it is responsible for running containers.
+  for (int number : {SIGINT, SIGHUP, SIGPIPE}) signal(number, SIG_IGN);
   signal(SIGCHLD, SIG_DFL);
   sigprocmask(SIG_SETMASK, &set, nullptr);
   return Fd(signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
