@@ -83,13 +83,16 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   int alive = std::atoi(number);
   // Neither the shims nor the next guard may inherit this descriptor.
   fcntl(alive, F_SETFD, FD_CLOEXEC);
-  std::thread([alive, data_dir, argc, argv] {
+  // systemd replaces its main process itself, and could not stop a guard that it has not started.
+  const char* main_process = getenv("SYSTEMD_EXEC_PID");
+  const bool supervised = main_process && std::atoi(main_process) == getppid();
+  std::thread([alive, supervised, data_dir, argc, argv] {
     pollfd wait{alive, POLLIN | POLLHUP, 0};
     while (poll(&wait, 1, -1) < 0 && errno == EINTR) {
     }
     unsetenv(guard::page_variable);
     unsetenv(guard::alive_variable);
-    (void)exec_under_guard(data_dir, argc, argv);
+    if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
     _exit(1);
   }).detach();
 }
