@@ -109,7 +109,7 @@ int Netlink::add_address(const std::string& name, uint32_t address, uint8_t pref
 }
 
 int Netlink::add_route(const std::string& name, uint32_t destination, uint8_t prefix,
-                       uint32_t gateway, uint32_t source) {
+                       uint32_t gateway, uint32_t source, uint32_t metric) {
   Request r;
   auto* route = r.begin<rtmsg>(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE);
   route->rtm_family = AF_INET;
@@ -121,6 +121,7 @@ int Netlink::add_route(const std::string& name, uint32_t destination, uint8_t pr
   if (prefix > 0) r.put(RTA_DST, destination);
   if (gateway != 0) r.put(RTA_GATEWAY, gateway);
   if (source != 0) r.put(RTA_PREFSRC, source);
+  r.put(RTA_PRIORITY, metric);
   r.put(RTA_OIF, if_nametoindex(name.c_str()));
   return ask(r.buffer);
 }

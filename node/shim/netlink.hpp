@@ -21,7 +21,7 @@ class Netlink {
   // Routes destination/prefix through the link, replacing an existing route. A gateway or source of
   // 0 means none.
   int add_route(const std::string& name, uint32_t destination, uint8_t prefix, uint32_t gateway,
-                uint32_t source);
+                uint32_t source, uint32_t metric = 0);
 
  private:
   int ask(void* message);

@@ -48,6 +48,9 @@ int make_host_side(const std::string& veth, const std::string& ip, const std::st
   int error = netlink.set_up(veth);
   if (error == 0) error = netlink.add_address(veth, parse_ipv4(gateway_text), 32);
   if (error == 0) error = netlink.add_route(veth, parse_ipv4(ip), 32, 0, parse_ipv4(node_ip));
+  // The kernel deletes that route if the node loses its address, even for a moment.
+  constexpr uint32_t fallback_metric = 1;
+  if (error == 0) error = netlink.add_route(veth, parse_ipv4(ip), 32, 0, 0, fallback_metric);
   return error;
 }
 
