@@ -71,6 +71,9 @@ int Netlink::make_veth(const std::string& name, pid_t peer) {
   Request r;
   r.begin<ifinfomsg>(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
   r.put(IFLA_IFNAME, name);
+  // udev would replace a random address, possibly after the pod has learned it.
+  constexpr unsigned char address[] = {2, 0, 169, 254, 1, 1};
+  r.put(IFLA_ADDRESS, address, sizeof address);
   rtattr* info = r.put(IFLA_LINKINFO, nullptr, 0);
   r.put(IFLA_INFO_KIND, std::string("veth"));
   rtattr* options = r.put(IFLA_INFO_DATA, nullptr, 0);
