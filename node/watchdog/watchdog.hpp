@@ -30,8 +30,9 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv);
 // Returns null without a guard.
 std::unique_ptr<RunningPage> open_running_page();
 
-// Starts a thread that waits until the guard ends and then calls exec_under_guard(). Call this
-// after all signals have been blocked.
+// Starts a thread that waits until the guard ends and then calls exec_under_guard(). If the guard
+// is the main process of a systemd service, it ends this process instead.
+// Call this after all signals have been blocked.
 void replace_lost_guard(const std::string& data_dir, int argc, char** argv);
 
 struct Beat {};
