@@ -1,0 +1,193 @@
+"""What only a whole machine can show: cgroup v2, swap, systemd and reboots. `run` starts these tests."""
+import re
+import unittest
+
+from guest import Guest
+from containers import DEFAULT, IDLE, pod, until
+from installed_node import DATA, SYSTEMD_CGROUP, InstalledNode
+
+MI = 1 << 20
+MOUNT = {"volumeMounts": [{"name": "v", "mountPath": "/v"}]}
+SERVE = "echo hello > /tmp/index.html; busybox httpd -f -p 80 -h /tmp & wait"
+FETCH = "for i in $(seq 20); do busybox wget -qO- http://{} 2>/dev/null && break; sleep 1; done"
+# Each command prints one line for each thing that belongs to a pod.
+REMAINS = f"""sleep 1; set +e
+find /sys/fs/cgroup /run/systemd/transient /run/systemd/system.control -name '*[-_]????[-_]????[-_]????[-_]*' -prune
+systemctl list-units --all --no-legend 'shoal-*_????_*' 'cri-containerd-*'
+find /run/netns {DATA}/pods {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*'
+grep -E '{DATA}/|/run/containerd/' /proc/mounts
+ip -o link show type veth
+pgrep -a 'containerd-shim|shoal-shim'
+true"""
+guest = Guest()
+
+
+def limits(cpu, memory):
+    return {"resources": {"limits": {"cpu": cpu, "memory": memory}}}
+
+
+class AnyRuntime:
+    settings, containerd_settings = [], ""
+    quota_of_705m = 70500
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        memory = int(guest.run("grep MemTotal /proc/meminfo").split()[1]) << 10
+        settings = [f"system-reserved = memory={memory - 400 * MI}", "eviction-hard = memory.available<200Mi",
+                    "eviction-pressure-seconds = 1", *cls.settings]
+        cls.node = InstalledNode(guest, settings, cls.containerd_settings)
+        cls.addClassCleanup(cls.node.api.close)
+
+    def tearDown(self):
+        guest.run("systemctl start containerd shoal")
+        self.node.wait_node()
+        self.node.delete_pods()
+        until("nothing left of the pods", lambda: guest.run(REMAINS), lambda text: not text, 60)
+
+    def folder(self, cgroup):
+        return f"/sys/fs/cgroup/shoal/{cgroup}"
+
+    def read(self, files):
+        """Returns the contents of (cgroup, file) pairs."""
+        paths = " ".join(f"{self.folder(cgroup)}/{file}" for cgroup, file in files)
+        return dict(zip(files, guest.run(f"cat {paths} 2>&1 || true").splitlines()))
+
+    def wait_files(self, wanted):
+        until(f"the cgroups {wanted}", lambda: self.read(wanted), wanted.__eq__, 60)
+
+    def start(self, manifest):
+        return self.node.wait_ready(self.node.create(manifest)["metadata"]["name"])["metadata"]["uid"]
+
+    def expose(self, name):
+        self.addCleanup(self.node.api.call, "DELETE", f"{DEFAULT}/services/{name}")
+        return self.node.create({"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
+                                 "spec": {"selector": {"app": name}, "ports": [{"port": 80}]}})["spec"]["clusterIP"]
+
+    def test_limits_survive_a_reload_of_systemd(self):
+        script = f"cat /proc/self/oom_score_adj; {IDLE}"
+        whole = "pods/" + self.start(pod("whole", script, limits("705m", "64Mi")))
+        part = "pods/burstable/" + self.start(pod("part", app={"resources": {"requests": {"cpu": "250m"}}}))
+        self.start(pod("rest", script))
+        for name, score in ("whole", -997), ("rest", 1000):
+            self.assertEqual(score, int(until("the OOM score", lambda: self.node.logs(name))))
+        wanted = {("pods", "memory.max"): str(400 * MI), ("pods", "cpu.weight"): "39",
+                  ("pods/burstable", "cpu.weight"): "10", ("pods/besteffort", "cpu.weight"): "1",
+                  (whole, "memory.max"): str(64 * MI), (whole, "cpu.max"): f"{self.quota_of_705m} 100000",
+                  (part, "memory.max"): "max", (part, "cpu.weight"): "10"}
+        self.wait_files(wanted)
+        guest.run("systemctl stop shoal; systemctl daemon-reload; systemctl daemon-reexec; systemd-run --wait true")
+        self.assertEqual(wanted, self.read(wanted))
+
+    def test_exceeding_the_memory_limit_kills_the_whole_container(self):
+        script = "sleep 3; dd if=/dev/zero of=/dev/null bs=100M count=1; sleep 5"
+        self.node.create(pod("hog", script, {"resources": {"limits": {"memory": "48Mi"}}}, restartPolicy="Never"))
+        ended = self.node.wait_container("hog", lambda c: c["state"]["terminated"])["state"]["terminated"]
+        self.assertEqual(("OOMKilled", 137), (ended["reason"], ended["exitCode"]))
+
+    def test_top(self):
+        self.start(pod("busy", "exec dd if=/dev/zero of=/dev/null bs=30M", limits("500m", "64Mi")))
+        until("the usage", lambda: self.node.api.get("/apis/metrics.k8s.io/v1beta1/namespaces/default/pods/busy"))
+        until("kubectl top", lambda: self.node.kubectl("top", "pod", "busy", "--no-headers").split(),
+              lambda row: 50 <= int(row[1][:-1]) <= 600 and 30 <= int(row[2][:-2]) <= 40)
+        self.assertRegex(self.node.kubectl("top", "node"), r"n1 +[1-9]\d*m +\d+% +[1-9]\d+Mi")
+
+    def test_eviction_for_memory(self):
+        self.start(pod("bystander"))
+        self.node.create(pod("hog", "dd if=/dev/zero bs=230M count=1 | sleep 999"))
+        status = self.node.wait("hog", lambda status: status["reason"] == "Evicted")
+        self.assertIn("low on resource: memory", status["message"])
+        self.node.wait_node()
+        self.node.wait_container("bystander", lambda c: c["ready"] and c["restartCount"] == 0)
+
+    def test_pods_survive_restarts_of_the_services(self):
+        self.start(pod("web", SERVE))
+        fetch = FETCH.format(self.expose("web"))
+        check = fetch + "; pgrep -of '^busybox httpd'"
+        before = guest.run(check)
+        self.assertIn("hello", before)
+        for command in ("restart shoal", "restart containerd", "kill --kill-whom=main -s KILL shoal",
+                        "restart systemd-networkd", "stop shoal containerd", "start shoal containerd"):
+            self.assertEqual(before, guest.run(f"systemctl {command}; sleep 3; {check}"), command)
+            if command.startswith("stop"):
+                self.assertEqual("", guest.run("pgrep -a 'shoald|shoal-guard' || true"))
+            else:
+                self.node.wait_node()
+        self.assertEqual("hello\n", self.node.output(pod("client", fetch)))
+        self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == 0)
+
+    def test_pods_get_the_name_servers_behind_systemd_resolved(self):
+        self.assertIn("nameserver 10.0.2.3", self.node.output(pod("node", "cat /etc/resolv.conf", dnsPolicy="Default")))
+
+    def test_a_lease_ends_while_the_service_is_stopped(self):
+        manifest = pod("unique", "exec sleep 7777")
+        manifest["metadata"]["annotations"] = {"shoal.dev/lease-bound": "true"}
+        self.start(manifest)
+        count = "pgrep -cf '^sleep 7777' || true"
+        self.assertEqual("1", guest.run(f"sleep 6; {count}"))
+        self.assertEqual("0", guest.run(f"systemctl stop shoal; sleep 6; {count}"))
+        guest.run("systemctl start shoal")
+        self.node.wait_container("unique", lambda c: c["ready"] and c["restartCount"] > 0)
+
+    def test_pods_and_volumes_return_after_a_reboot(self):
+        self.node.create({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
+                          "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}})
+        script = ("test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; sync /v/f; "
+                  f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}")
+        uid = self.start(pod("web", script, {**MOUNT, **limits("900m", "64Mi")},
+                             volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]))
+        fetch = FETCH.format(self.expose("web"))
+        until("the first start", lambda: self.node.logs("web"))
+        earlier = guest.console.stat().st_size
+        for restarts, command in enumerate(("systemctl reboot", "echo b > /proc/sysrq-trigger"), 1):
+            self.node.api.close()
+            guest.reboot(command)
+            self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == restarts)
+            until("the data", lambda: self.node.logs("web"), lambda log: log == "start\nstop\n" + "start\n" * restarts)
+            self.assertEqual("hello\n", self.node.output(pod(f"client-{restarts}", fetch)))
+            self.wait_files({(f"pods/{uid}", "memory.max"): str(64 * MI), ("pods", "memory.max"): str(400 * MI)})
+        self.assertEqual([], re.findall(rb"Waiting for process.*", guest.console.read_bytes()[earlier:]))
+
+
+class Containerd(AnyRuntime):
+    def test_cluster_dns(self):
+        # Only systemd-resolved knows the name _gateway.
+        script = "nslookup -type=a _gateway.; nc -w 9 kubernetes 443 -e true; echo API $?"
+        self.assertRegex(self.node.output(pod("client", script)), r"Address: 10\.0\.2\.2\s+API 0")
+
+    def test_resize(self):
+        cgroup = "pods/" + self.start(pod("app", app=limits("700m", "64Mi")))
+        for cpu, memory in (900, 96), (600, 48):
+            self.node.patch("app/resize", {"spec": {"containers": [{"name": "app", "resources": dict.fromkeys(
+                ("limits", "requests"), {"cpu": f"{cpu}m", "memory": f"{memory}Mi"})}]}})
+            self.node.wait_container("app", lambda c: c["resources"]["limits"]["cpu"] == f"{cpu}m" and c["restartCount"] == 0)
+            self.wait_files({(cgroup, "cpu.max"): f"{cpu}00 100000", (cgroup, "memory.max"): str(memory * MI)})
+        guest.run("systemctl daemon-reload")
+        inside = self.node.kubectl("exec", "app", "--", "sh", "-c", "cd /sys/fs/cgroup; cat cpu.max memory.max memory.swap.max")
+        self.assertEqual(f"60000 100000\n{48 * MI}\n0", inside)
+
+    def test_pods_wait_while_containerd_has_the_other_driver(self):
+        self.node.configure_containerd("" if self.containerd_settings else SYSTEMD_CGROUP)
+        try:
+            self.node.create(pod("early"))
+            self.node.wait_event("early", "FailedCreatePodSandBox", "--cgroup-driver")
+        finally:
+            self.node.configure_containerd(self.containerd_settings)
+        self.node.wait_ready("early")
+
+
+class CgroupfsDriver(Containerd, unittest.TestCase):
+    pass
+
+
+class SystemdDriver(Containerd, unittest.TestCase):
+    settings, containerd_settings = ["cgroup-driver = systemd"], SYSTEMD_CGROUP
+    quota_of_705m = 71000
+
+    def folder(self, cgroup):
+        names = ["shoal", *cgroup.replace("-", "_").split("/")]
+        return "/sys/fs/cgroup" + "".join(f"/{'-'.join(names[:end + 1])}.slice" for end in range(len(names)))
+
+
+class ProcessRuntime(AnyRuntime, unittest.TestCase):
+    settings = ["runtime = process"]
