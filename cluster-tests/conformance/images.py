@@ -34,8 +34,9 @@ def use_bash(root):
 
 
 def busybox(root):
-    tool.fill(root, {})
-    use_bash(root)
+    """Tests that run `sh` need bash (see use_bash), and one that runs /bin/sh expects the messages of busybox."""
+    tool.fill(root, {"folders": ["usr/bin"]})
+    tool.install(shutil.which("bash"), "usr/bin/sh", root)
     return {"Cmd": ["sh"]}
 
 
