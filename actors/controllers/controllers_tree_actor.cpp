@@ -1,6 +1,6 @@
 #include "actors/controllers/controller_actor.hpp"
 #include "actors/controllers/controllers_tree.hpp"
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 
 namespace shoal::controllers {
 
@@ -12,7 +12,7 @@ void ControllersTree::changed(const store::Resources& of) const {
 
 ControllersTree controllers_tree(std::span<const ControllerRow> rows,
                                  std::shared_ptr<const ControllersSetup> setup) {
-  index_pod_labels(setup->cache, setup->changes);
+  index_pods(setup->cache, setup->changes);
   ControllersTree tree;
   std::vector<ActorSpec> branches;
   for (const auto& row : rows) {

@@ -39,4 +39,9 @@ WallTime available_at(const core::Pod& pod, int32_t min_ready_s, FactTimes& time
          std::chrono::seconds(min_ready_s);
 }
 
+std::string claim_of(const core::Pod& pod, const core::Volume& volume) {
+  if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim->claimName;
+  return volume.ephemeral ? pod.metadata.name + "-" + volume.name : "";
+}
+
 }  // namespace shoal::controllers

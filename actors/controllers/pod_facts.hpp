@@ -19,4 +19,7 @@ bool has_run(const core::Pod& pod);  // at least one container was started
 inline constexpr WallTime not_ready = WallTime::max();
 WallTime available_at(const core::Pod& pod, int32_t min_ready_s, FactTimes& times);
 
+// The name of the claim behind a volume of a pod; empty if there is none.
+std::string claim_of(const core::Pod& pod, const core::Volume& volume);
+
 }  // namespace shoal::controllers

@@ -54,7 +54,10 @@ const schema::Kind& pod_outline() {
                                                    "metadata.creationTimestamp",
                                                    "metadata.deletionTimestamp",
                                                    "spec.nodeName",
+                                                   "spec.volumes.name",
                                                    "spec.volumes.ephemeral",
+                                                   "spec.volumes.persistentVolumeClaim",
+                                                   "spec.resourceClaims",
                                                    "spec.hostname",
                                                    "spec.subdomain",
                                                    "status.phase",
@@ -69,9 +72,10 @@ const schema::Kind& pod_outline() {
 }
 
 const schema::Kind& node_outline() {
-  static const auto* partial = new PartialKind(
-      View::kind_of<core::Node>(), {"metadata.name", "metadata.labels", "spec.taints",
-                                    "status.conditions.type", "status.conditions.status"});
+  static const auto* partial =
+      new PartialKind(View::kind_of<core::Node>(),
+                      {"metadata.name", "metadata.labels", "spec.taints", "status.volumesAttached",
+                       "status.conditions.type", "status.conditions.status"});
   return partial->kind();
 }
 

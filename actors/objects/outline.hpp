@@ -5,12 +5,13 @@
 //
 //   Pod   metadata: name, namespace, uid, resourceVersion, labels, annotations, ownerReferences,
 //                   finalizers, creationTimestamp, deletionTimestamp
-//         spec:     nodeName, hostname, subdomain, and the field `ephemeral` of volumes
+//         spec:     nodeName, hostname, subdomain, resourceClaims,
+//                   volumes (name, ephemeral, persistentVolumeClaim)
 //         status:   phase, podIP, conditions (type, status, reason, lastTransitionTime),
 //                   containerStatuses (containerID, restartCount)
 //   Node  metadata: name, resourceVersion, labels
 //         spec:     taints
-//         status:   conditions (type, status)
+//         status:   conditions (type, status), volumesAttached
 
 #include <functional>
 #include <string_view>

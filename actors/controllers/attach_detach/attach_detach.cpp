@@ -5,6 +5,8 @@
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/pod_index.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -51,7 +53,7 @@ struct ListingNodes {
   static constexpr std::string_view sources[] = {"/nodes/"};
   static ListingNodes derive(const View& view) {
     ListingNodes index;
-    for (const auto& node : view.list<core::Node>(""))
+    for (const auto& node : objects::node_outlines(view))
       for (const auto& volume : node->status.volumesAttached)
         index.by_volume.emplace(volume.name, node->metadata.name);
     return index;
@@ -81,7 +83,8 @@ void add_nodes_of_pods(const View& view, const Typed<core::PersistentVolume>& vo
   if (!claim || claim->spec.volumeName != volume->metadata.name ||
       !is_reserved_for(*volume, *claim))
     return;
-  for (const auto& pod : view.list<core::Pod>(reference->namespace_))
+  for (const auto& pod :
+       pods_with_claim(view, reference->namespace_, ClaimKind::volume, reference->name))
     for (const auto& each : pod->spec.volumes)
       if (needs_volumes(*pod) && claim_of(*pod, each) == reference->name &&
           (!each.ephemeral || controlled_by(claim->metadata, pod->metadata.uid)))

@@ -7,7 +7,7 @@
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 #include "schema/kinds/autoscaling.hpp"
 #include "schema/walk/access_path.hpp"
 

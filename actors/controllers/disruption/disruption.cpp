@@ -5,7 +5,7 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "schema/kinds/apps.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 #include "actors/objects/outline.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "schema/kinds/container.hpp"

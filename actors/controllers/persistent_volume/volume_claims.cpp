@@ -4,11 +4,6 @@
 
 namespace shoal::controllers {
 
-std::string claim_of(const core::Pod& pod, const core::Volume& volume) {
-  if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim->claimName;
-  return volume.ephemeral ? pod.metadata.name + "-" + volume.name : "";
-}
-
 std::string storage_class_of(const core::PersistentVolumeClaim& claim) {
   const auto* annotated = claim.metadata.annotations.get(storage_class_key);
   return annotated ? *annotated : claim.spec.storageClassName.value_or("");

@@ -1,6 +1,7 @@
 #pragma once
 // The relations between pods, claims and volumes. Pure.
 
+#include "actors/controllers/pod_facts.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 
@@ -13,9 +14,6 @@ inline constexpr std::string_view provisioner_key = "volume.kubernetes.io/storag
 inline constexpr std::string_view provisioned_by_key = "pv.kubernetes.io/provisioned-by";
 // The predecessor of storageClassName. It takes precedence.
 inline constexpr std::string_view storage_class_key = "volume.beta.kubernetes.io/storage-class";
-
-// The name of the claim behind a volume of a pod; empty if there is none.
-std::string claim_of(const core::Pod& pod, const core::Volume& volume);
 
 std::string storage_class_of(const core::PersistentVolumeClaim& claim);
 // The name that provisioners give to the volume of a claim.

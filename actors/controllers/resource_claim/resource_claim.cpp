@@ -5,6 +5,7 @@
 #include "actors/controllers/name_hash.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/pod_index.hpp"
 #include "actors/controllers/slow_start.hpp"
 
 namespace shoal::controllers {
@@ -77,8 +78,9 @@ void add_bound_pods(const objects::View& view, const meta::ObjectMeta& claim,
   const auto names_claim = [&](const auto& entry) { return entry.resourceClaimName == claim.name; };
   const auto* owner = controller_of(claim);
   const bool of_one_pod = owner && owner->kind == "Pod";
-  const auto pods = of_one_pod ? std::vector{view.get<core::Pod>(claim.namespace_, owner->name)}
-                               : view.list<core::Pod>(claim.namespace_);
+  const auto pods = of_one_pod
+                        ? std::vector{view.get<core::Pod>(claim.namespace_, owner->name)}
+                        : pods_with_claim(view, claim.namespace_, ClaimKind::resource, claim.name);
   for (const auto& pod : pods) {
     if (!pod || pod->spec.nodeName.empty() || !is_active(*pod)) continue;
     const Uid& uid = pod->metadata.uid;
@@ -97,7 +99,8 @@ ResourceClaimTemplateController::Observed ResourceClaimTemplateController::obser
     const objects::View& view, const ObjectName& object) {
   Observed observed{view.get<Primary>(object.namespace_, object.name), {}};
   if (!observed.template_) return observed;
-  observed.pods = view.list<core::Pod>(object.namespace_);
+  observed.pods =
+      pods_with_claim(view, object.namespace_, ClaimKind::resource_template, object.name);
   std::erase_if(observed.pods, [&](const auto& pod) { return !waiting_entry(*pod, object.name); });
   return observed;
 }

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "actors/controllers/pod_index.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/pod.hpp"
 
@@ -83,11 +84,9 @@ ClaimProtectionController::Observed ClaimProtectionController::observe(const obj
                                                                        const ObjectName& object) {
   auto claim = view.get<core::PersistentVolumeClaim>(object.namespace_, object.name);
   if (!claim || !is_going(claim->metadata)) return {};
-  bool used = false;
-  view.each(objects::View::kind_of<core::Pod>(), object.namespace_, [&](const auto& box) {
-    used = uses(box->template as<core::Pod>(), *claim);
-    return !used;
-  });
+  const bool used =
+      std::ranges::any_of(pods_with_claim(view, object.namespace_, ClaimKind::volume, object.name),
+                          [&](const auto& pod) { return uses(*pod, *claim); });
   return {std::move(claim), used};
 }
 

@@ -1,4 +1,4 @@
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "actors/controllers/pod_facts.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/outline.hpp"
 
@@ -16,44 +17,74 @@ using PodNames = std::vector<std::string>;
 
 constexpr std::string_view pods_prefix = "/pods/";
 
-bool requires_value(const schema::LabelRequirement& requirement) {
-  return requirement.op == schema::LabelRequirement::Operator::in;
+// A term is a label ("key=value") or a claim of a pod. A matching pod has at least one term of each
+// list of the query.
+using Terms = std::vector<std::string>;
+using Query = std::vector<Terms>;
+
+// The space distinguishes it from a label.
+std::string claim_term(ClaimKind kind, const std::string& name) {
+  return std::to_string(static_cast<int>(kind)) + ' ' + name;
 }
 
-// The labels of the pods of one namespace.
-class NamespaceLabels {
+std::set<std::string> terms_of(const core::Pod& pod) {
+  std::set<std::string> terms;
+  for (const auto& [key, value] : pod.metadata.labels) terms.insert(key + '=' + value);
+  for (const auto& volume : pod.spec.volumes)
+    if (const auto claim = claim_of(pod, volume); !claim.empty())
+      terms.insert(claim_term(ClaimKind::volume, claim));
+  for (const auto& entry : pod.spec.resourceClaims) {
+    if (entry.resourceClaimName)
+      terms.insert(claim_term(ClaimKind::resource, *entry.resourceClaimName));
+    if (entry.resourceClaimTemplateName)
+      terms.insert(claim_term(ClaimKind::resource_template, *entry.resourceClaimTemplateName));
+  }
+  return terms;
+}
+
+Query query_of(const schema::LabelSelector& selector) {
+  Query query;
+  for (const auto& requirement : selector.requirements()) {
+    if (requirement.op != schema::LabelRequirement::Operator::in) continue;
+    Terms& terms = query.emplace_back();
+    for (const auto& value : requirement.values) terms.push_back(requirement.key + '=' + value);
+  }
+  return query;
+}
+
+// The terms of the pods of one namespace.
+class NamespaceIndex {
  public:
-  NamespaceLabels(const objects::View& view, const std::string& name) : name_(name) {
+  NamespaceIndex(const objects::View& view, const std::string& name) : name_(name) {
     objects::each_pod_outline(view, name, [&](const core::Pod& pod) {
-      add(pod.metadata);
+      add(pod);
       return true;
     });
   }
 
-  NamespaceLabels(NamespaceLabels&&) = default;  // a copy would point into the original
+  NamespaceIndex(NamespaceIndex&&) = default;  // a copy would point into the original
 
   void note_change(std::string_view pod) { changed_.emplace(pod); }
   // If so, it is cheaper to build the index again when it is needed.
-  bool has_changed_entirely() const { return changed_.size() >= labels_.size(); }
+  bool has_changed_entirely() const { return changed_.size() >= terms_.size(); }
 
   // The view must contain exactly the changes that were noted.
   void update(const objects::View& view) {
     for (const auto& name : std::exchange(changed_, {})) {
       remove(name);
-      if (const auto pod = objects::get_pod_outline(view, name_, name)) add(pod->metadata);
+      if (const auto pod = objects::get_pod_outline(view, name_, name)) add(*pod);
     }
   }
 
-  // Adds the pods that have the rarest of the required labels, or whose labels are not known.
-  void add_candidates(const schema::LabelSelector& selector, PodNames& out) const {
+  // Adds the pods that have the rarest of the required terms, or whose terms are not known.
+  void add_candidates(const Query& query, PodNames& out) const {
     std::vector<const Names*> best;
     size_t fewest = SIZE_MAX;
-    for (const auto& requirement : selector.requirements()) {
-      if (!requires_value(requirement)) continue;
+    for (const Terms& terms : query) {
       std::vector<const Names*> lists;
       size_t pods = 0;
-      for (const auto& value : requirement.values)
-        if (const auto found = pods_.find(requirement.key + '=' + value); found != pods_.end())
+      for (const auto& term : terms)
+        if (const auto found = pods_.find(term); found != pods_.end())
           pods += lists.emplace_back(&found->second)->size();
       if (pods >= fewest) continue;
       fewest = pods;
@@ -65,31 +96,31 @@ class NamespaceLabels {
   }
 
  private:
-  using Names = std::set<std::string_view>;  // keys of labels_
-  using PodsByLabel = std::map<std::string, Names>;
+  using Names = std::set<std::string_view>;  // keys of terms_
+  using PodsByTerm = std::map<std::string, Names>;
 
-  void add(const meta::ObjectMeta& pod) {
-    auto& [name, labels] = *labels_.try_emplace(pod.name).first;
-    for (const auto& [key, value] : pod.labels)
-      labels.emplace_back(pods_.try_emplace(key + '=' + value).first)->second.insert(name);
+  void add(const core::Pod& pod) {
+    auto& [name, terms] = *terms_.try_emplace(pod.metadata.name).first;
+    for (const auto& term : terms_of(pod))
+      terms.emplace_back(pods_.try_emplace(term).first)->second.insert(name);
   }
 
   void remove(const std::string& name) {
-    const auto known = labels_.extract(name);
+    const auto known = terms_.extract(name);
     if (!known) return;
-    for (const auto label : known.mapped()) {
-      label->second.erase(name);
-      if (label->second.empty()) pods_.erase(label);
+    for (const auto term : known.mapped()) {
+      term->second.erase(name);
+      if (term->second.empty()) pods_.erase(term);
     }
   }
 
   std::string name_;
-  PodsByLabel pods_;                                                  // by "key=value"
-  std::map<std::string, std::vector<PodsByLabel::iterator>> labels_;  // by the pod's name
+  PodsByTerm pods_;
+  std::map<std::string, std::vector<PodsByTerm::iterator>> terms_;  // by the pod's name
   std::set<std::string> changed_;
 };
 
-class LabelIndex {
+class PodIndex {
  public:
   void follow(ReadChanges changes) {
     std::lock_guard lock(mutex_);
@@ -99,23 +130,23 @@ class LabelIndex {
 
   // Returns the names of all pods that match, and possibly more. Nothing: the index cannot tell.
   std::optional<PodNames> candidates(const objects::View& view, const std::string& namespace_,
-                                     const schema::LabelSelector& selector) {
+                                     const Query& query) {
     std::unique_lock lock(mutex_);
     if (!changes_ || !catch_up(view)) return {};
     PodNames names;
     const auto found = namespaces_.find(namespace_);
     if (found == namespaces_.end()) {
       lock.unlock();  // searches in other namespaces need not wait for this
-      NamespaceLabels labels(view, namespace_);
-      labels.add_candidates(selector, names);
+      NamespaceIndex index(view, namespace_);
+      index.add_candidates(query, names);
       lock.lock();
-      if (each_newer(view, namespace_, [&](auto pod) { labels.note_change(pod); }) &&
-          !labels.has_changed_entirely())
-        namespaces_.emplace(namespace_, std::move(labels));
+      if (each_newer(view, namespace_, [&](auto pod) { index.note_change(pod); }) &&
+          !index.has_changed_entirely())
+        namespaces_.emplace(namespace_, std::move(index));
       return names;
     }
     if (view.revision() == seen_) found->second.update(view);
-    found->second.add_candidates(selector, names);
+    found->second.add_candidates(query, names);
     if (!each_newer(view, namespace_, [&](auto pod) { names.emplace_back(pod); })) return {};
     return names;
   }
@@ -164,29 +195,22 @@ class LabelIndex {
   std::mutex mutex_;
   ReadChanges changes_;
   Revision seen_;  // the namespaces have noted all changes up to here
-  std::map<std::string, NamespaceLabels, std::less<>> namespaces_;
+  std::map<std::string, NamespaceIndex, std::less<>> namespaces_;
 };
 
 // A derived value without sources is created once, and lives as long as the cache.
-struct CachedLabelIndex {
+struct CachedPodIndex {
   static constexpr std::span<const std::string_view> sources{};
-  static CachedLabelIndex derive(const objects::View&) { return {}; }
-  std::unique_ptr<LabelIndex> index = std::make_unique<LabelIndex>();
+  static CachedPodIndex derive(const objects::View&) { return {}; }
+  std::unique_ptr<PodIndex> index = std::make_unique<PodIndex>();
 };
 
-}  // namespace
-
-void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes) {
-  objects::View({}, cache).derived<CachedLabelIndex>()->index->follow(std::move(changes));
-}
-
-std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
-                                                   const std::string& namespace_,
-                                                   const schema::LabelSelector& selector,
-                                                   PodForm form) {
+// Returns sorted names, which include those of all matching pods.
+PodNames candidate_pods(const objects::View& view, const std::string& namespace_,
+                        const Query& query) {
   std::optional<PodNames> names;
-  if (std::ranges::any_of(selector.requirements(), requires_value))
-    names = view.derived<CachedLabelIndex>()->index->candidates(view, namespace_, selector);
+  if (!query.empty())
+    names = view.derived<CachedPodIndex>()->index->candidates(view, namespace_, query);
   if (!names) {
     names.emplace();
     view.snapshot().scan(std::string(pods_prefix) + namespace_ + '/', {}, [&](const auto& pod) {
@@ -196,12 +220,36 @@ std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
   }
   std::ranges::sort(*names);
   names->erase(std::unique(names->begin(), names->end()), names->end());
+  return std::move(*names);
+}
+
+}  // namespace
+
+void index_pods(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes) {
+  objects::View({}, cache).derived<CachedPodIndex>()->index->follow(std::move(changes));
+}
+
+std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
+                                                   const std::string& namespace_,
+                                                   const schema::LabelSelector& selector,
+                                                   PodForm form) {
   std::vector<objects::Typed<core::Pod>> pods;
-  for (const auto& name : *names) {
+  for (const auto& name : candidate_pods(view, namespace_, query_of(selector))) {
     auto pod = form == PodForm::whole ? view.get<core::Pod>(namespace_, name)
                                       : objects::get_pod_outline(view, namespace_, name);
     if (pod && selector.matches(pod->metadata.labels)) pods.push_back(std::move(pod));
   }
+  return pods;
+}
+
+std::vector<objects::Typed<core::Pod>> pods_with_claim(const objects::View& view,
+                                                       const std::string& namespace_,
+                                                       ClaimKind kind, const std::string& claim) {
+  const std::string term = claim_term(kind, claim);
+  std::vector<objects::Typed<core::Pod>> pods;
+  for (const auto& name : candidate_pods(view, namespace_, {Terms{term}}))
+    if (auto pod = view.get<core::Pod>(namespace_, name); pod && terms_of(*pod).contains(term))
+      pods.push_back(std::move(pod));
   return pods;
 }
 

@@ -1,4 +1,4 @@
-#include "actors/controllers/pod_labels.hpp"
+#include "actors/controllers/pod_index.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,15 +8,15 @@
 namespace shoal::controllers {
 namespace {
 
-class PodLabels : public ::testing::Test {
+class IndexedPods : public ::testing::Test {
  protected:
-  PodLabels() {
-    index_pod_labels(model_.cache(),
-                     [this](auto wanted, Revision after, size_t) -> Result<store::Changes> {
-                       if (expired_) return Status(Code::expired, "too old");
-                       if (behind_) return store::Changes{{}, after};
-                       return model_.store().window().changes_of(wanted, after, 3);
-                     });
+  IndexedPods() {
+    index_pods(model_.cache(),
+               [this](auto wanted, Revision after, size_t) -> Result<store::Changes> {
+                 if (expired_) return Status(Code::expired, "too old");
+                 if (behind_) return store::Changes{{}, after};
+                 return model_.store().window().changes_of(wanted, after, 3);
+               });
   }
 
   void put(const std::string& namespace_, const std::string& name, uint64_t app, uint64_t tier) {
@@ -34,7 +34,7 @@ class PodLabels : public ::testing::Test {
   bool expired_ = false, behind_ = false;
 };
 
-TEST_F(PodLabels, find_what_a_scan_finds_in_new_and_old_views) {
+TEST_F(IndexedPods, match_a_scan_in_new_and_old_views) {
   const char* selectors[] = {"app=0", "app in (1,2),tier=1", "app=1,!tier", "tier", "app=9", ""};
   const char* namespaces[] = {"default", "kube-system"};
   Random random(1);
@@ -61,7 +61,7 @@ TEST_F(PodLabels, find_what_a_scan_finds_in_new_and_old_views) {
   }
 }
 
-TEST_F(PodLabels, do_not_read_other_pods_again) {
+TEST_F(IndexedPods, are_found_without_reading_other_pods_again) {
   put("default", "a", 1, 1);
   put("default", "other", 2, 1);
   const auto selector = *schema::LabelSelector::parse("tier=1,app=1");
@@ -75,7 +75,7 @@ TEST_F(PodLabels, do_not_read_other_pods_again) {
   EXPECT_TRUE(other.expired() && outline.expired());
 }
 
-TEST_F(PodLabels, are_indexed_without_decoding_whole_pods) {
+TEST_F(IndexedPods, are_found_without_decoding_whole_pods) {
   put("default", "other", 2, 1);
   const std::weak_ptr other = model_.view().get(pods_, "default", "other");
   model_.cache()->drop_unused();
@@ -83,6 +83,36 @@ TEST_F(PodLabels, are_indexed_without_decoding_whole_pods) {
       select_pods(model_.view(), "default", *schema::LabelSelector::parse("app=1")).empty());
   model_.cache()->drop_unused();
   EXPECT_TRUE(other.expired());
+}
+
+TEST_F(IndexedPods, are_found_by_each_kind_of_claim) {
+  core::Pod pod;
+  pod.metadata.namespace_ = "default";
+  pod.metadata.name = "user";
+  pod.spec.volumes.resize(3);
+  pod.spec.volumes[0].persistentVolumeClaim.emplace().claimName = "data";
+  pod.spec.volumes[1] = pod.spec.volumes[0];  // a pod may use a claim twice
+  pod.spec.volumes[2].name = "scratch";
+  pod.spec.volumes[2].ephemeral.emplace();
+  pod.spec.resourceClaims.emplace_back().resourceClaimName = "gpu";
+  pod.spec.resourceClaims.emplace_back().resourceClaimTemplateName = "nic";
+  model_.put(pods_, schema::Box::of(std::move(pod)));
+  put("default", "other", 1, 1);
+  const std::weak_ptr other = model_.view().get(pods_, "default", "other");
+  const auto users = [&](ClaimKind kind, const char* name) {
+    return pods_with_claim(model_.view(), "default", kind, name).size();
+  };
+  model_.cache()->drop_unused();
+  EXPECT_EQ(users(ClaimKind::volume, "data"), 1u);
+  EXPECT_EQ(users(ClaimKind::volume, "user-scratch"), 1u);
+  EXPECT_EQ(users(ClaimKind::resource, "gpu"), 1u);
+  EXPECT_EQ(users(ClaimKind::resource_template, "nic"), 1u);
+  EXPECT_EQ(users(ClaimKind::resource, "data"), 0u);
+  model_.cache()->drop_unused();
+  EXPECT_TRUE(other.expired());
+
+  model_.drop(pods_, "default", "user");
+  EXPECT_EQ(users(ClaimKind::volume, "data"), 0u);
 }
 
 }  // namespace

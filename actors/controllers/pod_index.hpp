@@ -1,5 +1,5 @@
 #pragma once
-// Finds the pods that a label selector matches, without reading the other pods of their namespace.
+// Finds pods by their labels or claims, without reading the other pods of their namespace.
 //
 // The index exists only in memory, beside the cache of decoded objects, and only for namespaces in
 // which a controller of this node has searched. The first search reads all pods of the namespace.
@@ -20,7 +20,7 @@ namespace shoal::controllers {
 // Enables the index for all views with this cache. `changes` is WatchWindow::changes_of of their
 // store; it is called only during searches.
 using ReadChanges = std::function<Result<store::Changes>(store::Resources, Revision, size_t)>;
-void index_pod_labels(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes);
+void index_pods(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes);
 
 enum class PodForm : uint8_t { whole, outline };  // see actors/objects/outline.hpp
 
@@ -30,5 +30,13 @@ std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,
                                                    const std::string& namespace_,
                                                    const schema::LabelSelector& selector,
                                                    PodForm form = PodForm::whole);
+
+// A PersistentVolumeClaim (also of an ephemeral volume), a ResourceClaim, or its template.
+enum class ClaimKind : uint8_t { volume, resource, resource_template };
+
+// Returns the pods whose spec refers to the claim, in the order of their names.
+std::vector<objects::Typed<core::Pod>> pods_with_claim(const objects::View& view,
+                                                       const std::string& namespace_,
+                                                       ClaimKind kind, const std::string& claim);
 
 }  // namespace shoal::controllers
