@@ -20,7 +20,8 @@ int Shim::run() {
   };
   for (;;) {
     poll_once();
-    // SIGTERM without shoald means that the machine shuts down, which waits for every process.
+    // SIGTERM without shoald means that the machine is shutting down, and systemd waits for every
+    // process.
     if (!clients_.empty()) terminated_ = false;
     if (terminated_ && std::ranges::all_of(containers_, has_exited)) return 0;
     if (!ending_ || !containers_.empty() || !execs_.empty()) continue;

@@ -1,6 +1,6 @@
 #pragma once
 // DeviceTaintController deletes the pods of a ResourceClaim if one of its devices has a NoExecute
-// taint that the claim does not tolerate, or no longer. Pure.
+// taint that the claim does not tolerate, or whose toleration has expired. Pure.
 
 #include "actors/controllers/controller.hpp"
 #include "schema/kinds/pod.hpp"

@@ -23,9 +23,9 @@ struct ResourceClaimTemplateController {
   static std::vector<Watch> watches();
 };
 
-// Reserves an allocated claim for pods that have got their node without the scheduler, and removes
-// pods that have ended from its reservations. Without reservations, the devices are released, and a
-// claim that was created for such a pod is deleted.
+// Reserves an allocated claim for pods that bypassed the scheduler, and removes pods that have
+// ended from its reservations. Without reservations, the devices are released, and a claim that was
+// created for such a pod is deleted.
 struct ResourceClaimController {
   static constexpr std::string_view name = "resource-claim";
   using Primary = resource::ResourceClaim;

@@ -84,7 +84,7 @@ class PacketResponder final : public ArpResponder {
     std::lock_guard lock(mutex_);
     for (auto& [ip, machine] : watched_) {
       const bool was_gone = machine.is_gone();
-      // The machine may have got another MAC address.
+      // The machine's MAC address may have changed.
       if (++machine.probes % probes_per_broadcast == 2)
         send(ARPOP_REQUEST, node_ip_, broadcast_mac, ip);
       else if (!machine.mac.empty())
