@@ -338,6 +338,9 @@ class Network(WithPods):
         self.expect("old", "a", 8080, ("a", "old"))
 
     def test_policies_for_pods_on_a_bridge(self):
+        if not os.path.exists("/proc/sys/net/bridge"):
+            status, output = subprocess.getstatusoutput("modprobe br_netfilter")
+            self.assertEqual(status, 0, f"this test needs the kernel module br_netfilter: {output}")
         self.cluster.run("n1", "sh", "-ec", """ip link add cni0 address 02:00:00:00:00:01 up type bridge
             ip address add 10.244.1.254/24 dev cni0; echo 0 > /proc/sys/net/bridge/bridge-nf-call-iptables""")
         self.addCleanup(self.cluster.run, "n1", "ip", "link", "del", "cni0")
