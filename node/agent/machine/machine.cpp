@@ -250,6 +250,7 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
   const Uid victim = candidates.begin()->second;
   record_eviction(victim, {.node_pressure = true});
   kill_and_delete_files(*this, victim);
+  record_eviction(victim, {.node_pressure = true});  // in case the disk had no room for the record
   return victim;
 }
 

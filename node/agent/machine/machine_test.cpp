@@ -56,5 +56,13 @@ TEST_F(FullDisk, files_that_are_mounted_into_a_volume_are_kept) {
   EXPECT_TRUE(std::filesystem::exists("/tmp/host/data"));
 }
 
+TEST_F(FullDisk, an_eviction_is_recorded_even_if_no_file_could_be_created) {
+  ASSERT_EQ(mount("small", "/tmp", "tmpfs", 0, "size=1000k,nr_inodes=20"), 0);
+  add_pod("pod", 1000, 0);
+  for (int i = 0; i < 20; ++i) std::ofstream("/tmp/empty" + std::to_string(i));
+  EXPECT_EQ(machine_.evict_from_full_disk(), "pod");
+  EXPECT_TRUE(machine_.recorded_evictions().contains("pod"));
+}
+
 }  // namespace
 }  // namespace shoal::agent
