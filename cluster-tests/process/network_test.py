@@ -372,6 +372,7 @@ class Network(WithPods):
         self.expect("a", "b", 8080, DROPPED)
         change(ingress=[{"from": [{"podSelector": {"matchLabels": {"name": "c"}}}]}])
         self.expect("c", "b", 8080, ("b", "c"))
+        self.cluster.run("n2", "nft", "list", "chain", "ip", "shoal-policies", "forward-interfaces")
         self.assertLess(time.monotonic() - began, 28, "the runtime gives up on a shim after 30 s")
 
     def test_egress_policy(self):

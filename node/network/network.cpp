@@ -122,7 +122,7 @@ class PolicySync final : public node::Sync {
     for (const auto prefix : sources)
       last = std::max(last, view.snapshot().last_change(store::Resources::place_of(prefix)));
     if (last_change_ != last || sandboxes_.has_result() || ask_again_ ||
-        (verify && interfaces_.blocks_any()))
+        (verify && interfaces_.has_unconfirmed()))
       SHOAL_TRY(update(view, last));
     last_change_ = last;
     // The rules of the previous process stay in place until the runtime has answered, because only
@@ -149,14 +149,15 @@ class PolicySync final : public node::Sync {
       asked = true;
       auto all = sandboxes_.poll(routed);
       if (all) runtime_status_ = all->status();
-      return all && all->ok() ? std::move(**all) : std::vector<Sandbox>();
+      if (all && all->ok()) return std::optional(std::move(**all));
+      // Before the first answer, an empty list would block all running pods.
+      return knows_interfaces_ ? std::optional(std::vector<Sandbox>()) : std::nullopt;
     });
     if (!asked) sandboxes_.cancel(), runtime_status_ = {};
     const bool answered = !sandboxes_.is_open() && runtime_status_.ok();
-    ask_again_ = answered && interfaces_.blocks_any() && asked_at_ != last;
-    // Before the first answer, these rules would block all running pods.
+    ask_again_ = answered && interfaces_.has_unconfirmed() && asked_at_ != last;
     knows_interfaces_ = has_policies_ && (knows_interfaces_ || answered);
-    table_.put("interfaces", knows_interfaces_ ? std::move(items) : Items());
+    table_.put("interfaces", std::move(items));
     return {};
   }
 

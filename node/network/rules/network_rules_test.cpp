@@ -99,22 +99,29 @@ TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {
   const std::string ip = "10.244.1.2",
                     uid = model.view().get<core::Pod>("default", "a")->metadata.uid;
   PodInterfaces interfaces;
+  bool has_answered = false;
   const auto allows = [&](uint32_t index, const Sandbox& sandbox) {
     PodRoutes routed;
     if (index != 0) routed.by_address[*parse_ipv4(ip)] = index;
-    const auto items =
-        interfaces.update(model.view(), node_, routed, [&] { return std::vector{sandbox}; });
+    const auto items = interfaces.update(model.view(), node_, routed, [&] {
+      return has_answered ? std::optional(std::vector{sandbox}) : std::nullopt;
+    });
     return !items.all.contains({Item::Kind::element, "pods", ip}) ||
            items.all.contains(
                {Item::Kind::element, "interfaces", ip + " . " + std::to_string(index)});
   };
+  EXPECT_TRUE(allows(6, {})) << "before the first answer of the runtime";
+  EXPECT_TRUE(interfaces.has_unconfirmed());
+  EXPECT_FALSE(allows(0, {}));
+  EXPECT_FALSE(allows(5, {})) << "the address was reused";
+  has_answered = true;
   EXPECT_FALSE(allows(0, {})) << "after a reboot";
   EXPECT_FALSE(allows(6, {ip, "other", "default", "a"}));
   EXPECT_FALSE(allows(6, {"10.244.1.3", uid}));
-  EXPECT_TRUE(interfaces.blocks_any());
+  EXPECT_TRUE(interfaces.has_unconfirmed());
   EXPECT_TRUE(allows(7, {ip, uid}));
   EXPECT_TRUE(allows(7, {})) << "while the runtime is down";
-  EXPECT_FALSE(interfaces.blocks_any());
+  EXPECT_FALSE(interfaces.has_unconfirmed());
   EXPECT_FALSE(allows(8, {ip, "other"}));
   EXPECT_TRUE(allows(9, {ip, uid}));
 

@@ -261,16 +261,19 @@ PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
   return PolicyItems(view, node).take();
 }
 
-Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
-                            const PodRoutes& routed,
-                            const std::function<std::vector<Sandbox>()>& list_sandboxes) {
+Items PodInterfaces::update(
+    const objects::View& view, const LocalNode& node, const PodRoutes& routed,
+    const std::function<std::optional<std::vector<Sandbox>>()>& list_sandboxes) {
   const auto before = std::exchange(confirmed_, {});
-  blocks_any_ = false;
+  auto assumed_before = std::exchange(assumed_, {});
+  has_unconfirmed_ = false;
+  bool asked = false;
   std::optional<std::vector<Sandbox>> sandboxes;
   const auto owns = [&](const core::Pod& pod, uint32_t interface) {
     if (before.contains({pod.metadata.uid, interface})) return true;
-    if (!sandboxes) sandboxes = list_sandboxes();
-    return std::ranges::any_of(*sandboxes, [&](const auto& each) { return belongs_to(each, pod); });
+    if (!std::exchange(asked, true)) sandboxes = list_sandboxes();
+    return sandboxes &&
+           std::ranges::any_of(*sandboxes, [&](const auto& each) { return belongs_to(each, pod); });
   };
   Items items;
   if (view.snapshot().count(policies_prefix) == 0) return items;
@@ -287,11 +290,15 @@ Items PodInterfaces::update(const objects::View& view, const LocalNode& node,
     if (!contains(node.pod_range, ip)) continue;
     items.element("pods", print_ipv4(ip));
     const uint32_t interface = routed.interface_of(ip);
-    if (interface == 0 || !owns(*pod, interface)) {
-      blocks_any_ = true;
-      continue;
+    const auto& uid = pod->metadata.uid;
+    if (interface != 0 && owns(*pod, interface)) {
+      confirmed_.emplace(uid, interface);
+    } else {
+      has_unconfirmed_ = true;
+      assumed_.insert(assumed_before.extract(uid));
+      if (interface == 0 || sandboxes) continue;
+      if (assumed_.try_emplace(uid, interface).first->second != interface) continue;
     }
-    confirmed_.emplace(pod->metadata.uid, interface);
     items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(interface));
   }
   return items;

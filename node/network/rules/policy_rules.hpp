@@ -2,6 +2,7 @@
 // Computes the nftables table `shoal-policies`, which enforces NetworkPolicies for the pods of one
 // node. Pure.
 
+#include <map>
 #include <set>
 
 #include "actors/objects/view.hpp"
@@ -33,15 +34,17 @@ struct Sandbox {
 class PodInterfaces {
  public:
   // `routed` must have been read after the view. `list_sandboxes` is called at most once, and only
-  // if the owner of an interface is not confirmed yet.
+  // if the owner of an interface is not confirmed yet. While it returns nothing, a pod is assumed
+  // to own the first interface that its address was routed to.
   Items update(const objects::View& view, const LocalNode& node, const PodRoutes& routed,
-               const std::function<std::vector<Sandbox>()>& list_sandboxes);
-  // Whether the last update has blocked the address of a pod.
-  bool blocks_any() const { return blocks_any_; }
+               const std::function<std::optional<std::vector<Sandbox>>()>& list_sandboxes);
+  // Whether the last update has left the interface of a pod unconfirmed.
+  bool has_unconfirmed() const { return has_unconfirmed_; }
 
  private:
   std::set<std::pair<std::string, uint32_t>> confirmed_;  // uids of pods, with their interfaces
-  bool blocks_any_ = false;
+  std::map<std::string, uint32_t> assumed_;               // likewise
+  bool has_unconfirmed_ = false;
 };
 
 }  // namespace shoal::network
