@@ -134,6 +134,8 @@ struct AgentSetup {
   // Runs file operations for volumes. Null: no volumes are written, and mounts have no source
   // (simulated runtime).
   std::shared_ptr<Executor> files;
+  // Applies fsGroup to persistent volumes, which can take minutes. Required with `files`.
+  std::shared_ptr<Executor> changing_groups;
   // Null for simulated nodes, which are never under pressure. With it come two more executors:
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;

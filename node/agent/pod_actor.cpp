@@ -7,6 +7,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 
 namespace shoal::agent {
@@ -22,6 +23,15 @@ bool has_trouble(const core::PodStatus& status) {
     for (const auto& each : *list)
       if (each.state.waiting && !each.state.waiting->message.empty()) return true;
   return false;
+}
+
+// Creates nothing and stays outside of the pod's folder, so it may overlap with the pod's cleanup.
+Status change_groups(const std::vector<VolumePlan>& plans, const std::weak_ptr<void>& wanted) {
+  for (const auto& plan : plans) {
+    const Status status = prepare_persistent_folder(plan, [&] { return wanted.expired(); });
+    if (!status.ok()) return {status.code(), "volume \"" + plan.name + "\": " + status.message()};
+  }
+  return {};
 }
 
 }  // namespace
@@ -198,7 +208,8 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
     return;
   }
   bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
-  if (volumes_ == Volumes::writing || ended || memory_.eviction) return;
+  if (ended || memory_.eviction) return wants_volumes_.reset();
+  if (volumes_ == Volumes::writing) return;
   renew_certificates(pod, view);
   auto left = tokens_.until_renewal(context().wall());
   if (volumes_retry_) left = *volumes_retry_ - context().now();
@@ -206,7 +217,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
     if (*left > Duration::zero()) look_in(*left);
     if (*left <= Duration::zero()) volumes_stale_ = true;
   }
-  if (volumes_ == Volumes::ready && !volumes_stale_) return;
+  if ((volumes_ == Volumes::ready || volumes_retry_) && !volumes_stale_) return;
   Sources given = sources(view);
   given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
     return token(pod, view, wanted);
@@ -230,19 +241,31 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
     record_problem("FailedMount", plan.outdated);
     volumes_retry_ = context().now() + outdated_volume_retry;
   }
+  send_volumes(std::move(*plans));
+}
+
+void PodActor::send_volumes(std::vector<VolumePlan> plans) {
   auto done = here<Status>(
       [this](Status status) {
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
-        if (status.ok()) return look();
+        if (status.ok()) volumes_backoff_ = {};
+        if (status.ok() || !wants_volumes_) return look();
         volumes_error_ = status.message();
         record_problem("FailedMount", volumes_error_);
-        look_in(1s);
+        volumes_backoff_ = std::clamp<Duration>(2 * volumes_backoff_, 1s, outdated_volume_retry);
+        volumes_retry_ = context().now() + volumes_backoff_;
+        look_in(volumes_backoff_);
       },
       "volumes");
-  setup().files->post([plans = std::move(*plans), done, tmpfs = parts_->runs_images,
-                       folder = pod_folder(setup().pods_dir, name_->uid)] {
-    const Status mounted = tmpfs ? mount_memory_volumes(plans, folder) : Status();
-    done(mounted.ok() ? agent::write_volumes(plans, folder) : mounted);
+  wants_volumes_ = std::make_shared<bool>();
+  setup().files->post([plans = std::move(plans), done, wanted = std::weak_ptr(wants_volumes_),
+                       executor = setup().changing_groups, tmpfs = parts_->runs_images,
+                       folder = pod_folder(setup().pods_dir, name_->uid)]() mutable {
+    const auto changes = split_off_group_changes(plans);
+    Status status = tmpfs ? mount_memory_volumes(plans, folder) : Status();
+    if (status.ok()) status = agent::write_volumes(plans, folder);
+    if (!status.ok() || changes.empty()) return done(status);
+    executor->post([changes, wanted, done] { done(change_groups(changes, wanted)); });
   });
 }
 

@@ -60,6 +60,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void report_locally(bool remove, core::PodStatus status);
   void send_report(bool remove, core::PodStatus status, std::string based_on = "");
   void write_volumes(const core::Pod& pod, const objects::View& view);
+  void send_volumes(std::vector<VolumePlan> plans);
   Result<std::string> token(const core::Pod& pod, const objects::View& view,
                             const core::ServiceAccountTokenProjection& wanted);
   void keep_host_ports(const core::Pod* pod);
@@ -153,7 +154,9 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::vector<std::pair<std::string, std::string>> config_errors_;
   enum class Volumes : uint8_t { missing, writing, ready } volumes_ = Volumes::missing;
   bool volumes_stale_ = false;
-  std::optional<MonoTime> volumes_retry_;             // set while a volume cannot be updated
+  Duration volumes_backoff_{};
+  std::shared_ptr<void> wants_volumes_;    // releasing it cancels a change of their group
+  std::optional<MonoTime> volumes_retry_;  // set while a volume cannot be updated
   std::optional<runtime::Resources> sandbox_limits_;  // as last sent to the runtime
   bool released_ = false;                             // the storage of the ended pod
   bool rank_recorded_ = false;

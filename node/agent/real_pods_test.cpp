@@ -41,6 +41,7 @@ class RealPods : public testing::Test {
     setup->runtime = std::move(*runtime);
     setup->prober = setup->hook_prober = make_prober(2);
     setup->files = replica::make_thread_executor("files");
+    setup->changing_groups = replica::make_thread_executor("fsgroup");
     setup->facts = measure_node(dir_);
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";

@@ -215,6 +215,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
       setup->open_port =
           agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
     setup->files = replica::make_thread_executor("shoal-files");
+    setup->changing_groups = replica::make_thread_executor("shoal-fsgroup");
     setup->generating_keys = replica::make_thread_executor("shoal-pod-keys");
     setup->cgroup_parent = machine_of(options).pods_cgroup;
     SHOAL_TRY(manage_resources(options, *setup));

@@ -219,6 +219,8 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
     const auto& context = pod.spec.securityContext;
     if (context && context->fsGroup && plan.kind != VolumePlan::Kind::host_path)
       set_group(plan, static_cast<uint32_t>(*context->fsGroup));
+    // The tokens of a running pod must not wait for a walk through its persistent volumes.
+    if (sources.volumes_exist && plan.kind == VolumePlan::Kind::persistent) plan.group.reset();
     plan.check_all_files =
         plan.group && !sources.volumes_exist && context->fsGroupChangePolicy != "OnRootMismatch";
     plans.push_back(std::move(plan));

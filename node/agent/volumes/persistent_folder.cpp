@@ -12,10 +12,28 @@ namespace {
 
 constexpr int folder_depth_max = 128;
 
+struct Walk {
+  gid_t group;
+  bool skips_deep_files;
+  const std::function<bool()>& is_cancelled;
+};
+
+bool belongs_to_group(const std::string& folder, gid_t group) {
+  struct stat facts {};
+  return stat(folder.c_str(), &facts) == 0 && facts.st_gid == group &&
+         (facts.st_mode & 02770) == 02770;
+}
+
+bool needs_walk(const VolumePlan& plan) {
+  if (!plan.group || plan.read_only || geteuid() != 0) return false;
+  return plan.check_all_files || !belongs_to_group(plan.host_path, *plan.group);
+}
+
 // Other pods may replace files by links meanwhile, so each file is changed through its descriptor.
 // A folder is changed after its content: if the walk is interrupted, the next attempt repeats it.
-bool share_with_group(const std::string& path, gid_t group, int depth) {
-  if (depth > folder_depth_max) return errno = ELOOP, false;
+bool share_with_group(const std::string& path, const Walk& walk, int depth) {
+  if (walk.is_cancelled && walk.is_cancelled()) return errno = ECANCELED, false;
+  if (depth > folder_depth_max) return errno = ELOOP, walk.skips_deep_files;
   const int fd = open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC);
   if (fd < 0) return errno == ENOENT;
   const std::string pinned = "/proc/self/fd/" + std::to_string(fd);
@@ -26,13 +44,13 @@ bool share_with_group(const std::string& path, gid_t group, int depth) {
     std::error_code error;
     for (std::filesystem::directory_iterator at(pinned, error), end; ok && at != end;
          at.increment(error))
-      ok = share_with_group(at->path(), group, depth + 1);
+      ok = share_with_group(at->path(), walk, depth + 1);
     ok = ok && !error;
   }
   const mode_t needed = folder ? 02770 : 0660;
-  const bool is_shared = facts.st_gid == group && (facts.st_mode & needed) == needed;
+  const bool is_shared = facts.st_gid == walk.group && (facts.st_mode & needed) == needed;
   if (ok && !is_shared && (folder || S_ISREG(facts.st_mode)))
-    ok = chown(pinned.c_str(), uid_t(-1), group) == 0 &&
+    ok = chown(pinned.c_str(), uid_t(-1), walk.group) == 0 &&
          chmod(pinned.c_str(), (facts.st_mode & 01777) | needed) == 0;
   close(fd);
   return ok;
@@ -40,7 +58,8 @@ bool share_with_group(const std::string& path, gid_t group, int depth) {
 
 }  // namespace
 
-Status prepare_persistent_folder(const VolumePlan& plan) {
+Status prepare_persistent_folder(const VolumePlan& plan,
+                                 const std::function<bool()>& is_cancelled) {
   const auto& path = plan.host_path;
   auto failure = [&] { return Status(Code::unavailable, path + ": " + std::strerror(errno)); };
   if (plan.host_path_type == "DirectoryOrCreate" && access(path.c_str(), F_OK) != 0) {
@@ -51,10 +70,19 @@ Status prepare_persistent_folder(const VolumePlan& plan) {
   const std::string root = path + "/.";
   struct stat facts {};
   if (stat(root.c_str(), &facts) != 0) return failure();
-  if (!plan.group || plan.read_only || geteuid() != 0) return {};
-  if (!plan.check_all_files && facts.st_gid == *plan.group && (facts.st_mode & 02770) == 02770)
-    return {};
-  return share_with_group(root, *plan.group, 0) ? Status() : failure();
+  if (!needs_walk(plan)) return {};
+  const Walk walk{*plan.group, belongs_to_group(root, *plan.group), is_cancelled};
+  return share_with_group(root, walk, 0) ? Status() : failure();
+}
+
+std::vector<VolumePlan> split_off_group_changes(std::vector<VolumePlan>& plans) {
+  std::vector<VolumePlan> changes;
+  for (auto& plan : plans) {
+    if (plan.kind != VolumePlan::Kind::persistent || !needs_walk(plan)) continue;
+    changes.emplace_back(plan).host_path_type = "Directory";
+    plan.group.reset();
+  }
+  return changes;
 }
 
 }  // namespace shoal::agent

@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -115,7 +116,32 @@ TEST_F(Volumes, follow_the_change_policy_only_before_the_pod_starts) {
   EXPECT_TRUE(shares("Always"));
   EXPECT_TRUE(shares({}));
   sources.volumes_exist = true;
+  fs::permissions(dir_, fs::perms::owner_all);
   EXPECT_FALSE(shares("Always"));
+}
+
+TEST_F(Volumes, get_their_group_in_a_separate_step_that_can_be_cancelled) {
+  const std::string folder = dir_ + "/claim";
+  std::vector<VolumePlan> plans{{VolumePlan::Kind::persistent, "v", folder, "DirectoryOrCreate"}};
+  plans[0].group = 77;
+  const auto change = split_off_group_changes(plans).at(0);
+  EXPECT_FALSE(prepare_persistent_folder(change).ok()) << "a deleted volume must stay deleted";
+  EXPECT_EQ(write_volumes(plans, dir_), Status());
+  EXPECT_FALSE(prepare_persistent_folder(change, [] { return true; }).ok());
+  EXPECT_EQ(fs::status(folder).permissions(), fs::perms(0777));
+  EXPECT_EQ(prepare_persistent_folder(change), Status());
+  EXPECT_EQ(fs::status(folder).permissions(), fs::perms(02777));
+}
+
+TEST_F(Volumes, may_have_deep_folders_if_they_already_have_their_group) {
+  VolumePlan plan{.host_path = dir_, .group = 77, .check_all_files = true};
+  fs::create_directories(dir_);
+  ASSERT_EQ(prepare_persistent_folder(plan), Status());
+  fs::path deep = dir_;
+  for (int i = 0; i < 130; ++i) fs::create_directory(deep /= "d");
+  EXPECT_EQ(prepare_persistent_folder(plan), Status());
+  plan.group = 78;
+  EXPECT_FALSE(prepare_persistent_folder(plan).ok());
 }
 
 TEST_F(Volumes, in_memory_have_the_sticky_bit) {
