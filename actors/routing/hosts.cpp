@@ -113,7 +113,8 @@ struct RouteHost {
   auto operator<=>(const RouteHost&) const = default;
 };
 
-// `changed` takes the place of the stored Gateway or HTTPRoute with its uid.
+// `changed` takes the place of the stored Gateway or HTTPRoute with its uid. Namespace selectors
+// count as matching. Otherwise, a new label could attach an old route, which would win by its age.
 std::set<RouteHost> route_hosts(const objects::View& view, const Resource* changed = nullptr) {
   const auto newest = [&](const ResourcePtr& stored) -> const Resource& {
     return changed && changed->metadata.uid == stored->metadata.uid ? *changed : *stored;
@@ -122,6 +123,9 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
   for (const auto& object : list_resources(view, "gateways"))
     if (auto gateway = read_gateway(view, newest(object)))
       parents.gateways[object->metadata.namespace_ + "/" + object->metadata.name] = *gateway;
+  for (auto& [id, gateway] : parents.gateways)
+    for (auto& listener : gateway.listeners)
+      if (listener.routes_from == "Selector") listener.routes_from = "All";
   std::set<RouteHost> all;
   if (parents.gateways.empty()) return all;
   for (const auto& route : list_resources(view, "httproutes")) {
