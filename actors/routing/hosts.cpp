@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/routing/http_route.hpp"
+#include "actors/routing/reuse.hpp"
 #include "schema/kinds/networking.hpp"
 
 namespace shoal::routing {
@@ -152,7 +153,7 @@ std::string overlapping_host(const objects::View& view, const Hosts& added) {
   const auto is_foreign = [&](const std::string& owner) {
     return !owner.empty() && owner != added.all.begin()->second.namespace_;
   };
-  const auto hosts = view.derived<Hosts>();
+  const auto hosts = Hosts::of(view);
   for (const auto& [name, host] : added.all)
     if (is_foreign(hosts->owner_of(name))) return name;
   for (const auto& [name, host] : hosts->all)
@@ -163,7 +164,11 @@ std::string overlapping_host(const objects::View& view, const Hosts& added) {
 
 }  // namespace
 
-Hosts Hosts::derive(const objects::View& view) {
+std::shared_ptr<const Hosts> Hosts::of(const objects::View& view) {
+  return view.derived<Reused<Hosts>>()->value;
+}
+
+Hosts Hosts::build(const objects::View& view, const Hosts*) {
   std::multimap<api::Time, objects::BoxPtr> by_age;
   const auto collect = [&](const objects::BoxPtr& box) {
     const auto& metadata = box->is<Resource>() ? box->as<Resource>().metadata
@@ -234,6 +239,7 @@ bool may_issue_certificate(const std::string& host) {
 
 std::string contested_host(const objects::View& view, std::string_view plural,
                            const schema::Box& before, const schema::Box& after) {
+  if (same_for_routing(before, after)) return "";
   if (after.is<Resource>()) {
     const auto known = route_hosts(view);
     std::map<std::string, Hosts> by_namespace;

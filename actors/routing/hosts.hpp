@@ -1,5 +1,5 @@
 #pragma once
-// Hosts combines all Ingresses and Gateways that shoal serves. Get it with View::derived(). A host
+// Hosts combines all Ingresses and Gateways that shoal serves. Get it with Hosts::of(). A host
 // name belongs to the namespace of the oldest object that uses it. An HTTPRoute counts for the
 // namespace of its Gateway. Pure.
 
@@ -41,7 +41,8 @@ struct Hosts {
                                                  "gateway.networking.k8s.io/referencegrants/",
                                                  "gateway.networking.k8s.io/httproutes/",
                                                  "/namespaces/"};
-  static Hosts derive(const objects::View& view);
+  static std::shared_ptr<const Hosts> of(const objects::View& view);  // cached
+  static Hosts build(const objects::View& view, const Hosts* previous);
   // Adds an Ingress or a Gateway that is newer than the others.
   void add(const objects::View& view, const schema::Box& object);
 

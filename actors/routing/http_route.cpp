@@ -11,6 +11,7 @@ namespace {
 
 constexpr int64_t weight_max = 1'000'000;
 constexpr size_t route_patterns_max = 128, pattern_length_max = 4096, pattern_bytes_max = 64 << 10;
+constexpr size_t namespace_patterns_max = 512;
 
 Status unsupported(const std::string& what) {
   return {Code::invalid, what + " is not supported"};
@@ -26,27 +27,41 @@ bool is_printable(std::string_view text, std::string_view forbidden = "") {
          std::ranges::all_of(text, [](uint8_t c) { return c >= ' ' && c != 0x7f; });
 }
 
-// `count` is the number of regular expressions that the route has so far.
-Status compile_pattern(const json::Value& match, size_t& count, Pattern& pattern) {
-  const auto type = text_at(match, "type"), text = text_at(match, "value");
-  if (type != "RegularExpression") return unsupported("the match type " + type);
-  if (++count > route_patterns_max || text.size() > pattern_length_max)
-    return {Code::invalid, "the regular expressions are too many or too long"};
+Pattern compile(const std::string& text) {
   RE2::Options options(RE2::Quiet);
   options.set_max_mem(pattern_bytes_max);
   // A dot matches any byte. Otherwise, %0a or %ff would let a request bypass the rule.
   options.set_encoding(RE2::Options::EncodingLatin1);
   options.set_dot_nl(true);
   const auto regex = std::make_shared<const RE2>(text, options);
-  if (!regex->ok())
-    return {Code::invalid, "the regular expression " + text + " is too large or not valid for RE2"};
-  pattern = [regex](std::string_view given) {
+  if (!regex->ok()) return nullptr;
+  return [regex](std::string_view given) {
     return RE2::FullMatch({given.data(), given.size()}, *regex);
   };
-  return {};
 }
 
-Status add_match(const json::Value& from, size_t& patterns, Rule& rule) {
+struct PatternUse {
+  Patterns& all;
+  size_t& in_namespace;
+  size_t in_route = 0;
+};
+
+Status compile_pattern(const json::Value& match, PatternUse& use, Pattern& pattern) {
+  const auto type = text_at(match, "type"), text = text_at(match, "value");
+  if (type != "RegularExpression") return unsupported("the match type " + type);
+  if (++use.in_route > route_patterns_max || text.size() > pattern_length_max)
+    return {Code::invalid, "the regular expressions are too many or too long"};
+  if (++use.in_namespace > namespace_patterns_max)
+    return {Code::invalid, "the routes of this namespace have too many regular expressions"};
+  auto& compiled = use.all.compiled;
+  compiled.insert(use.all.reusable.extract(text));
+  if (!compiled.contains(text)) compiled[text] = compile(text);
+  pattern = compiled[text];
+  if (pattern) return {};
+  return {Code::invalid, "the regular expression " + text + " is too large or not valid for RE2"};
+}
+
+Status add_match(const json::Value& from, PatternUse& patterns, Rule& rule) {
   const auto type = text_at(at(from, "path"), "type", "PathPrefix");
   Match match{.type = Match::Type::pattern, .method = text_at(from, "method")};
   Status status;
@@ -179,15 +194,15 @@ std::vector<std::string> common_hosts(const Listener& listener, const json::Arra
 }  // namespace
 
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
-                          const std::string& namespace_) {
+                          const std::string& namespace_, Patterns& patterns) {
   HttpRoute route;
-  size_t patterns = 0;
+  PatternUse use{patterns, patterns.count_by_namespace[namespace_]};
   for (const auto& from : list_at(spec, "rules")) {
     auto action = read_action(view, from, namespace_, route.unresolved);
     Status status = action.status();
     Rule rule = action.ok() ? std::move(*action) : Rule();
     for (const auto& match : list_at(from, "matches"))
-      if (Status added = add_match(match, patterns, rule); !added.ok()) status = added;
+      if (Status added = add_match(match, use, rule); !added.ok()) status = added;
     if (list_at(from, "matches").empty()) rule.matches.emplace_back();
     route.supported_rules += status.ok();
     if (!status.ok()) rule = {std::move(rule.matches)};

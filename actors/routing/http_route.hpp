@@ -5,6 +5,12 @@
 
 namespace shoal::routing {
 
+// The regular expressions of the routes that have been read so far.
+struct Patterns {
+  std::map<std::string, Pattern> compiled, reusable;  // by their text; null: not valid
+  std::map<std::string, size_t> count_by_namespace;
+};
+
 struct HttpRoute {
   // A rule with anything that is unsupported has no backends, so that requests cannot bypass a
   // filter. An invalid regular expression accepts any value of a header or query parameter, but no
@@ -14,7 +20,7 @@ struct HttpRoute {
   Problem unsupported, unresolved;  // the first of each
 };
 HttpRoute read_http_route(const objects::View& view, const json::Value& spec,
-                          const std::string& namespace_);
+                          const std::string& namespace_, Patterns& patterns);
 
 // A parentRef that names a Gateway of shoal. Its pointers point into the Hosts.
 struct Parent {

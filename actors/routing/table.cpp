@@ -3,14 +3,20 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/routing/http_route.hpp"
+#include "actors/routing/reuse.hpp"
 
 namespace shoal::routing {
 
-Table Table::derive(const objects::View& view) {
+std::shared_ptr<const Table> Table::of(const objects::View& view) {
+  return view.derived<Reused<Table>>()->value;
+}
+
+Table Table::build(const objects::View& view, const Table* previous) {
   Table table;
-  table.hosts_ = view.derived<Hosts>();
+  table.hosts_ = Hosts::of(view);
+  if (previous) table.patterns_.reusable = previous->patterns_.compiled;
   for (const auto& route : list_resources(view, "httproutes")) table.add(view, *route);
+  table.patterns_.reusable.clear();
   return table;
 }
 
@@ -18,13 +24,15 @@ void Table::add(const objects::View& view, const Resource& object) {
   const auto spec = json::parse_or_null(object.spec.text());
   const auto parents = parents_of(view, *hosts_, spec, object.metadata.namespace_);
   if (parents.empty()) return;
-  auto read = read_http_route(view, spec, object.metadata.namespace_);
-  const auto route = std::make_shared<const Route>(std::move(read.rules));
+  const auto read = std::make_shared<const HttpRoute>(
+      read_http_route(view, spec, object.metadata.namespace_, patterns_));
+  http_routes_[object.metadata.namespace_ + "/" + object.metadata.name] = read;
+  const std::shared_ptr<const Route> route(read, &read->rules);
   std::set<const Listener*> seen;
   for (const auto& parent : parents) {
     for (const auto& [listener, names] : parent.listeners) {
       if (!seen.insert(listener).second) continue;
-      attached_[listener] += read.supported_rules > 0 || !read.unsupported;
+      attached_[listener] += read->supported_rules > 0 || !read->unsupported;
       if (!listener->is_served()) continue;
       for (const auto& name : names)
         routes_[{listener->secure, listener->host, name}].emplace_back(parent.gateway->namespace_,

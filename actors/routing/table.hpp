@@ -1,15 +1,16 @@
 #pragma once
 // Table finds the rule for a request among all Ingresses and HTTPRoutes. Get it with
-// View::derived(). Immutable; pure.
+// Table::of(). Immutable; pure.
 
-#include "actors/routing/hosts.hpp"
+#include "actors/routing/http_route.hpp"
 
 namespace shoal::routing {
 
 class Table {
  public:
   static constexpr auto& sources = Hosts::sources;
-  static Table derive(const objects::View& view);
+  static std::shared_ptr<const Table> of(const objects::View& view);  // cached
+  static Table build(const objects::View& view, const Table* previous);
 
   // Points into the table. Both are null if no rule matches.
   struct Found {
@@ -22,6 +23,8 @@ class Table {
   bool redirects_to_https(const std::string& host) const;
 
   const Hosts& hosts() const { return *hosts_; }
+  // `id` is namespace/name. The route must name a Gateway of shoal as a parent.
+  const HttpRoute& http_route(const std::string& id) const { return *http_routes_.at(id); }
   // `gateway` is namespace/name.
   int64_t attached_routes(const std::string& gateway, const std::string& listener) const;
 
@@ -33,6 +36,8 @@ class Table {
   // By the listener's use of TLS, the listener's host, and the route's host.
   std::map<std::tuple<bool, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
+  std::map<std::string, std::shared_ptr<const HttpRoute>> http_routes_;
+  Patterns patterns_;
 };
 
 }  // namespace shoal::routing

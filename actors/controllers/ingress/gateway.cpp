@@ -4,6 +4,7 @@
 
 #include "actors/objects/operation.hpp"
 #include "actors/routing/http_route.hpp"
+#include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/routing/table.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
@@ -69,7 +70,7 @@ class StatusWriter {
   }
 
   void of_gateway(const std::string& id, Value& status) const {
-    const auto table = view_.derived<routing::Table>();
+    const auto table = routing::Table::of(view_);
     if (!table->hosts().gateways.contains(id)) return;
     const auto& gateway = table->hosts().gateways.at(id);
     const auto nodes = view_.derived<routing::ServingNodes>();
@@ -99,13 +100,13 @@ class StatusWriter {
   void of_route(Value& status) const {
     const auto& namespace_ = object_.metadata.namespace_;
     const auto spec = json::parse_or_null(object_.spec.text());
-    const auto hosts = view_.derived<routing::Hosts>();
-    const auto route = routing::read_http_route(view_, spec, namespace_);
+    const auto table = routing::Table::of(view_);
     const auto& before = list_at(status, "parents");
     json::Array own, next;
     for (const auto& each : before)
       (text_at(each, "controllerName") == routing::gateway_controller ? own : next).push_back(each);
-    for (const auto& parent : routing::parents_of(view_, *hosts, spec, namespace_)) {
+    for (const auto& parent : routing::parents_of(view_, table->hosts(), spec, namespace_)) {
+      const auto& route = table->http_route(namespace_ + "/" + object_.metadata.name);
       auto& entry = next.emplace_back(entry_in(own, "parentRef", parent.reference));
       entry.set("controllerName", routing::gateway_controller);
       const auto& rejected =
@@ -114,7 +115,7 @@ class StatusWriter {
       require(entry, "ResolvedRefs",
               route.unresolved ? route.unresolved : check_backends(route.rules));
       flag(entry, "PartiallyInvalid", route.unsupported && !rejected, route.unsupported);
-      const auto conflict = foreign_host(*hosts, parent);
+      const auto conflict = foreign_host(table->hosts(), parent);
       flag(entry, "Conflicted", bool(conflict), conflict);
     }
     // Another controller may prefer another order.
@@ -208,26 +209,31 @@ void wake(const schema::Kind& kind, const std::string& text, const View& view,
       out.push_back({&kind, each->metadata.namespace_, each->metadata.name});
 }
 
+bool is_irrelevant(const ObjectChange& seen) {
+  return seen.before && seen.after && routing::same_for_routing(*seen.before, *seen.after);
+}
+
 void wake_gateways(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
   wake(stand_ins().gateways, "", view, out);
 }
 
 void wake_gateways_and_routes(const ObjectChange& seen, const View& view,
                               std::vector<ObjectName>& out) {
+  if (is_irrelevant(seen)) return;
   wake_gateways(seen, view, out);
   wake(stand_ins().routes, "", view, out);
 }
 
-// A host may have got another owner, unless only the status of a Gateway or a route has changed.
+// A host's owner may have changed, or the number of regular expressions in a namespace.
 void wake_for_hosts(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
-  using routing::Resource;
+  if (is_irrelevant(seen)) return;
   wake_gateways(seen, view, out);
-  if (!seen.before || !seen.after || !seen.after->is<Resource>() ||
-      seen.before->as<Resource>().spec.text() != seen.after->as<Resource>().spec.text())
-    wake(stand_ins().routes, R"("hostnames")", view, out);
+  for (const auto* text : {R"("hostnames")", R"("RegularExpression")"})
+    wake(stand_ins().routes, text, view, out);
 }
 
 void wake_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+  if (is_irrelevant(seen)) return;
   const auto& users = seen.kind->plural == "secrets" ? stand_ins().gateways : stand_ins().routes;
   wake(users, '"' + seen.metadata().name + '"', view, out);
 }

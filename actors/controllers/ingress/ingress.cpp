@@ -28,7 +28,7 @@ IngressController::Observed IngressController::observe(const objects::View& view
                                                        const ObjectName& object) {
   const auto nodes = view.derived<routing::ServingNodes>();
   if (!nodes->exist) return {};
-  const auto hosts = view.derived<routing::Hosts>();
+  const auto hosts = routing::Hosts::of(view);
   const auto served = hosts->ingresses.find(object.path());
   if (served == hosts->ingresses.end()) return {};
   Observed observed{view.get<networking::Ingress>(object.namespace_, object.name), nodes->addresses,

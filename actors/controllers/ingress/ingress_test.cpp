@@ -13,7 +13,7 @@ namespace {
 
 // "requests [METHOD] [HEADER=VALUE] URL ..." prints what happens to each request.
 std::string requests(const objects::View& view, const std::vector<std::string>& words) {
-  const auto table = view.derived<routing::Table>();
+  const auto table = routing::Table::of(view);
   std::string out, method = "GET";
   std::vector<routing::Field> headers;
   for (const auto& word : words) {
@@ -94,7 +94,7 @@ spec:
     http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: thief}}}]}
 )"),
             "");
-  const auto routes = routing::Table::derive(stage.world().model().view());
+  const auto routes = *routing::Table::of(stage.world().model().view());
   const std::array<std::string, 3> cases[] = {{"www.example.com", "/a", "default/short"},
                                               {"www.example.com", "/a/bc", "default/short"},
                                               {"www.example.com", "/a/b", "default/exact"},
@@ -120,7 +120,9 @@ TEST(HttpRoutes, of_any_content_give_valid_targets) {
        R"({"type":"ReplacePrefixMatch","replacePrefixMatch":"/b"}}}]}]})"},
       {"\\n", "%", " ", "null,", "1,"});
   fuzz.run(20'000, [&](const std::string& text) {
-    const auto route = routing::read_http_route(view, json::parse_or_null(text), "default");
+    routing::Patterns patterns;
+    const auto route =
+        routing::read_http_route(view, json::parse_or_null(text), "default", patterns);
     for (const auto& rule : route.rules)
       for (const auto& match : rule.matches) {
         if (!match.accepts({}, "/a /c")) continue;
@@ -128,6 +130,33 @@ TEST(HttpRoutes, of_any_content_give_valid_targets) {
         ASSERT_TRUE(target.starts_with('/') && target.find_first_of(" \n") == target.npos) << text;
       }
   });
+}
+
+TEST(IngressRoutes, are_not_read_again_after_a_status_update) {
+  testing::Stage stage{std::span<const ControllerRow>()};
+  const auto table_after = [&](const std::string& command) {
+    EXPECT_EQ(stage.run(command), "");
+    return routing::Table::of(stage.world().model().view());
+  };
+  const auto first =
+      table_after("given\nkind: Ingress\nmetadata: {name: a}\nspec: {rules: [{host: a.test}]}");
+  EXPECT_EQ(first, table_after("status ingress default/a\n"
+                               "loadBalancer: {ingress: [{ip: 10.0.0.1}]}"));
+  EXPECT_NE(first, table_after("patch ingress default/a\nspec: {rules: [{host: b.test}]}"));
+}
+
+TEST(HttpRoutes, reuse_regular_expressions_and_have_a_limit_per_namespace) {
+  testing::Stage stage{std::span<const ControllerRow>()};
+  const auto spec = json::parse_or_null(
+      R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":"/a"}}]}]})");
+  routing::Patterns patterns;
+  patterns.reusable["/a"] = [](std::string_view path) { return path == "/reused"; };
+  const auto read = [&](const std::string& namespace_) {
+    return routing::read_http_route(stage.world().model().view(), spec, namespace_, patterns);
+  };
+  for (int i = 0; i < 512; ++i) ASSERT_FALSE(read("a").unsupported);
+  EXPECT_TRUE(read("a").unsupported);
+  EXPECT_TRUE(read("b").rules.at(0).matches.at(0).accepts({}, "/reused"));
 }
 
 // If each reference parsed the grants, this test would parse 200 million of them and time out.

@@ -48,7 +48,7 @@ class Issuer final : public node::Sync {
     has_written_ = false;
     std::map<std::string, Wanted> all;
     const bool is_host = view.snapshot().shard_host(shard) == setup_.node;
-    if (is_host) all = wanted_certificates(*view.derived<routing::Hosts>());
+    if (is_host) all = wanted_certificates(*routing::Hosts::of(view));
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
     std::erase_if(recent_orders_, [&](const auto& each) { return now_ - each.second > 1h; });
     orders_ = 0;

@@ -46,7 +46,7 @@ class IngressSync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     for (const auto& id : index_.update(view, *setup_.window))
       router_.set_service(id, ports_of(id));
-    const auto routes = view.derived<routing::Table>();
+    const auto routes = routing::Table::of(view);
     const auto now =
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
     if (std::exchange(installed_, now) != now || verify)

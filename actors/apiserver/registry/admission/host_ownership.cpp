@@ -12,7 +12,9 @@ Status check_host_ownership(AdmissionRequest& request) {
   const bool has_hosts = (kind.plural == "ingresses" && kind.group == "networking.k8s.io") ||
                          ((kind.plural == "gateways" || kind.plural == "httproutes") &&
                           kind.group == routing::gateway_group);
-  if (!has_hosts || request.action != Action::update || !request.subresource.empty()) return {};
+  if (!has_hosts || request.action != Action::update) return {};
+  // A status update can change annotations, and with them the class of an Ingress.
+  if (!request.subresource.empty() && request.subresource != "status") return {};
   const auto host =
       routing::contested_host(request.view, kind.plural, *request.old, *request.object);
   // Other ingress controllers may let namespaces share a host.
