@@ -327,11 +327,12 @@ void PodActor::send_report(bool remove, core::PodStatus status, std::string base
   report->status = std::move(status);
   report->based_on = std::move(based_on);
   report->remove = remove;
-  report->reply = reply_here<Done>(report_timeout, [this](Result<Done> result) {
+  report->reply = reply_here<Done>(report_timeout, [this, remove](Result<Done> result) {
     reporting_ = false;
     report_after_ = context().now() + status_write_gap;
     memory_.report_failed = !result.ok() && result.status().code() != Code::conflict;
-    if (result.ok()) return look();
+    // The pause prevents a busy loop if the deletion has changed nothing.
+    if (result.ok()) return remove ? look_in(status_write_gap) : look();
     // The write failed because the object has changed or there is no leader. The next check uses
     // the current state.
     look_in(result.status().code() == Code::conflict ? Duration(10ms) : Duration(500ms));

@@ -46,6 +46,8 @@ void mark(const WriteContext& context, const schema::Kind& kind, int64_t grace_s
           meta::ObjectMeta& metadata) {
   auto now_s = to_unix_ns(context.now) / 1'000'000'000;
   auto at = api::Time::from_unix_s(now_s + grace_s);
+  // A node reports in this way that a pod has stopped, which may be after the deadline.
+  if (grace_s == 0) metadata.deletionGracePeriodSeconds = 0;
   if (!metadata.deletionTimestamp.is_zero() && metadata.deletionTimestamp <= at) return;
   if (metadata.deletionTimestamp.is_zero() && kind.generation) ++metadata.generation;
   metadata.deletionTimestamp = at;
