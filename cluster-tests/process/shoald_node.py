@@ -23,17 +23,20 @@ SHOALD = ""
 THROUGH_EDGE = os.environ.get("SHOAL_TEST_EDGE") == "1"
 
 
-def free_port(but=0):
-    """Below those that the kernel gives to outgoing connections: one of these could take it before the node does."""
-    while True:
-        port = random.randrange(10_000, 32_000)
-        with socket.socket() as listener:
+def free_port():
+    """Returns a port below those of outgoing connections, and reserves it until this process ends.
+
+    The reservation is an abstract socket. It keeps other tests from choosing the port while the node is not running."""
+    for port in random.sample(range(10_000, 32_000), 1000):
+        with socket.socket(socket.AF_UNIX) as reservation, socket.socket() as probe:
             try:
-                listener.bind(("127.0.0.1", port))
+                reservation.bind(f"\0shoal-test-port-{port}")
+                probe.bind(("", port))  # nodes use several loopback addresses
             except OSError:
-                continue  # somebody else's
-        if port != but:
+                continue
+            reservation.detach()
             return port
+    raise OSError("found no free port")
 
 
 class Node:
@@ -44,7 +47,7 @@ class Node:
         self.name, self.data = name, pathlib.Path(folder, name)
         self.log = pathlib.Path(folder, name + ".log")
         self.api_port = free_port()
-        self.peer_port = free_port(but=self.api_port)
+        self.peer_port = free_port()
         self.process = self.link = self.replica = None
         self.environment = dict(os.environ)
 
