@@ -84,8 +84,24 @@ class BadInput(unittest.TestCase):
             other.bind(("127.0.0.1", node.api_port))
             other.listen()
             code, said = node.refused("--init")
-        self.assertNotEqual(0, code)
+        self.assertEqual(1, code, said)
         self.assertIn(str(node.api_port), said)
+
+    def test_a_start_that_fails_while_entries_are_applied_reports_its_error(self):
+        node = self.node("n1")
+        node.start("--init").ready().call("POST", MAPS, {"metadata": {"name": "applied-again"}})
+        node.end(signal.SIGKILL)
+        # The node blocks in these pipes until the test closes them: before it applies an entry, and before it serves.
+        applying, certificate = node.data / "apply-fault", node.data / "certificate"
+        os.mkfifo(applying)
+        os.mkfifo(certificate)
+        node.start("--disk-faults", "--tls-cert-file", str(certificate), "--tls-private-key-file", os.devnull)
+        with open(applying, "w"):
+            applying.unlink()
+            certificate.write_text("")
+            time.sleep(1)  # the node shuts down until it has to wait for the entry
+        self.assertEqual(USAGE, node.process.wait(PATIENCE_S))
+        self.assertIn("certificate: cannot be read, or is empty", node.log.read_text())
 
     def test_directories_of_a_newer_level_and_of_another_cluster_are_left_alone(self):
         one, two = self.node("n1"), self.node("n2")

@@ -300,8 +300,8 @@ Node::~Node() {
   if (cluster_) cluster_->close();
   system_.reset();
   if (syncs_) syncs_->stop();
+  if (state_) state_->close();  // until now, its threads notify the agents and the cluster
   agents_.reset();
-  if (state_) state_->close();
   cluster_.reset();
 }
 
