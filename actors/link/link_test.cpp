@@ -170,6 +170,9 @@ TEST(Link, what_is_sent_received_and_lost_is_counted) {
   EXPECT_EQ(count(of_b, "etcd_network_peer_received_bytes_total", "From", "a"), 5u);
   auto& active = of_a.gauges("etcd_network_active_peers", "", {"Local", "Remote"});
   EXPECT_EQ(active.with({"a", "b"}).value(), 1);
+  // The sender updates the gauge after it has written the frame, but before it reads another one.
+  ASSERT_EQ(p.b.links->send("a", frame("back"), LinkClass::control), Sent::queued);
+  p.a.await("frame b back");
   auto& queued = of_a.gauges("shoal_link_queued_bytes", "", {"peer", "lane"});
   EXPECT_EQ(queued.with({"b", "control"}).value(), 0);
   p.b.links.reset();
