@@ -176,10 +176,11 @@ std::optional<Gateway> read_gateway(const objects::View& view, const Resource& o
       get_resource(view, "gatewayclasses", "", text_at(spec, "gatewayClassName"));
   const auto problem = its_class ? check_class(*its_class) : std::nullopt;
   if (!problem) return std::nullopt;
+  const auto created = object.metadata.creationTimestamp;
   Gateway gateway{object.metadata.namespace_,
                   *problem ? *problem : check_gateway(spec),
                   {},
-                  object.metadata.creationTimestamp};
+                  {std::max(created, its_class->metadata.creationTimestamp), created}};
   for (const auto& each : list_at(spec, "listeners")) {
     auto& listener = gateway.listeners.emplace_back(read_listener(view, each, gateway.namespace_));
     if (gateway.rejected) listener.rejected = gateway.rejected;

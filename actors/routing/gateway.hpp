@@ -53,11 +53,18 @@ struct Listener {
   bool is_served() const { return !rejected && !certificate.problem; }
 };
 
+// Orders the claims to a host. The smaller one wins.
+struct Seniority {
+  api::Time served;   // since when both the object and its class have existed
+  api::Time created;  // decides between objects that are older than their class
+  auto operator<=>(const Seniority&) const = default;
+};
+
 struct Gateway {
   std::string namespace_;
   Problem rejected;  // also applies to each listener
   std::vector<Listener> listeners;
-  api::Time created;
+  Seniority since;
 };
 
 // Both return nothing if another controller is responsible.

@@ -10,11 +10,20 @@
 namespace shoal::routing {
 namespace {
 
-bool is_served(const objects::View& view, const networking::Ingress& ingress) {
+// Returns nothing if shoal does not serve the Ingress or Gateway.
+std::optional<Seniority> served_since(const objects::View& view, const schema::Box& object) {
+  if (object.is<Resource>()) {
+    const auto gateway = read_gateway(view, object.as<Resource>());
+    return gateway ? std::optional(gateway->since) : std::nullopt;
+  }
+  const auto& ingress = object.as<networking::Ingress>();
   const auto* annotated = ingress.metadata.annotations.get("kubernetes.io/ingress.class");
   const auto name = annotated ? *annotated : ingress.spec.ingressClassName.value_or("shoal");
   const auto found = view.get<networking::IngressClass>("", name);
-  return found ? found->spec.controller == "shoal.dev/ingress" : name == "shoal";
+  if (found ? found->spec.controller != "shoal.dev/ingress" : name != "shoal") return std::nullopt;
+  const auto created = ingress.metadata.creationTimestamp;
+  if (name == "shoal") return Seniority{created, created};  // this class needs no object
+  return Seniority{std::max(created, found->metadata.creationTimestamp), created};
 }
 
 Result<Host*> claim(Hosts& hosts, const std::string& name, const std::string& namespace_) {
@@ -109,7 +118,7 @@ Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listene
 
 // A host name of an HTTPRoute that is attached to a listener without one.
 struct RouteHost {
-  api::Time since;  // when both the route and the Gateway existed
+  Seniority since;  // when both the route and the Gateway existed
   std::string name, gateway_namespace;
   auto operator<=>(const RouteHost&) const = default;
 };
@@ -132,7 +141,9 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
   for (const auto& route : list_resources(view, "httproutes")) {
     const auto spec = json::parse_or_null(newest(route).spec.text());
     for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_)) {
-      const auto since = std::max(route->metadata.creationTimestamp, parent.gateway->created);
+      const auto created = route->metadata.creationTimestamp;
+      const Seniority since{std::max(created, parent.gateway->since.served),
+                            std::max(created, parent.gateway->since.created)};
       for (const auto& [listener, names] : parent.listeners)
         for (const auto& name : names)
           if (listener->host.empty() && !name.empty())
@@ -169,11 +180,9 @@ std::shared_ptr<const Hosts> Hosts::of(const objects::View& view) {
 }
 
 Hosts Hosts::build(const objects::View& view, const Hosts*) {
-  std::multimap<api::Time, objects::BoxPtr> by_age;
+  std::multimap<Seniority, objects::BoxPtr> by_age;
   const auto collect = [&](const objects::BoxPtr& box) {
-    const auto& metadata = box->is<Resource>() ? box->as<Resource>().metadata
-                                               : box->as<networking::Ingress>().metadata;
-    by_age.emplace(metadata.creationTimestamp, box);
+    if (const auto since = served_since(view, *box)) by_age.emplace(*since, box);
     return true;
   };
   view.each(objects::View::kind_of<networking::Ingress>(), "", collect);
@@ -193,7 +202,7 @@ Hosts Hosts::build(const objects::View& view, const Hosts*) {
 void Hosts::add(const objects::View& view, const schema::Box& object) {
   if (object.is<networking::Ingress>()) {
     const auto& ingress = object.as<networking::Ingress>();
-    if (is_served(view, ingress)) IngressReader(ingress.metadata, *this).add(ingress.spec);
+    if (served_since(view, object)) IngressReader(ingress.metadata, *this).add(ingress.spec);
   } else if (auto gateway = read_gateway(view, object.as<Resource>())) {
     const auto& metadata = object.as<Resource>().metadata;
     for (auto& listener : gateway->listeners) {
@@ -250,7 +259,8 @@ std::string contested_host(const objects::View& view, std::string_view plural,
   }
   if (plural == "httproutes") return "";
   Hosts old, added;
-  old.add(view, before);
+  // A move to an older class strengthens all claims of the object, so they count as new.
+  if (served_since(view, before) <= served_since(view, after)) old.add(view, before);
   added.add(view, after);
   std::erase_if(added.all, [&](const auto& each) {
     return each.first.empty() || old.all.contains(each.first);
