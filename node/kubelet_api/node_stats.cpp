@@ -5,6 +5,7 @@
 #include "schema/json/value.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/kinds/pod.hpp"
+#include "schema/metrics/escape.hpp"
 
 namespace shoal::kubelet {
 namespace {
@@ -95,10 +96,7 @@ class MetricsPage {
     std::string out;
     for (const auto& [name, value] : labels) {
       out += fmt::format("{}{}=\"", out.empty() ? '{' : ',', name);
-      for (const char c : value) {
-        if (c == '"' || c == '\\' || c == '\n') out += '\\';
-        out += c == '\n' ? 'n' : c;
-      }
+      metrics::append_escaped(value, true, out);
       out += '"';
     }
     return out.empty() ? out : out + "}";

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <variant>
 
+#include "schema/metrics/escape.hpp"
 #include "schema/metrics/metrics.hpp"
 #include "schema/vocab/check.hpp"
 
@@ -16,17 +17,6 @@ void append(double value, std::string& out) {
   char text[32];
   auto end = std::to_chars(text, text + sizeof text, value).ptr;
   out.append(text, end);
-}
-
-void append_escaped(std::string_view text, bool quotes, std::string& out) {
-  for (char c : text) {
-    if (c == '\n') {
-      out += "\\n";
-      continue;
-    }
-    if (c == '\\' || (c == '"' && quotes)) out += '\\';
-    out += c;
-  }
 }
 
 // Returns name="value",… without braces. `values` has the format of Family::each().
