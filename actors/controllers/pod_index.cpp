@@ -7,6 +7,7 @@
 #include <set>
 
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/objects/cache_local.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/outline.hpp"
 
@@ -198,19 +199,12 @@ class PodIndex {
   std::map<std::string, NamespaceIndex, std::less<>> namespaces_;
 };
 
-// A derived value without sources is created once, and lives as long as the cache.
-struct CachedPodIndex {
-  static constexpr std::span<const std::string_view> sources{};
-  static CachedPodIndex derive(const objects::View&) { return {}; }
-  std::unique_ptr<PodIndex> index = std::make_unique<PodIndex>();
-};
-
 // Returns sorted names, which include those of all matching pods.
 PodNames candidate_pods(const objects::View& view, const std::string& namespace_,
                         const Query& query) {
   std::optional<PodNames> names;
   if (!query.empty())
-    names = view.derived<CachedPodIndex>()->index->candidates(view, namespace_, query);
+    names = objects::cache_local<PodIndex>(view)->candidates(view, namespace_, query);
   if (!names) {
     names.emplace();
     view.snapshot().scan(std::string(pods_prefix) + namespace_ + '/', {}, [&](const auto& pod) {
@@ -226,7 +220,7 @@ PodNames candidate_pods(const objects::View& view, const std::string& namespace_
 }  // namespace
 
 void index_pods(const std::shared_ptr<objects::Cache>& cache, ReadChanges changes) {
-  objects::View({}, cache).derived<CachedPodIndex>()->index->follow(std::move(changes));
+  objects::cache_local<PodIndex>(objects::View({}, cache))->follow(std::move(changes));
 }
 
 std::vector<objects::Typed<core::Pod>> select_pods(const objects::View& view,

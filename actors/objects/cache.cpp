@@ -101,7 +101,7 @@ Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
   std::lock_guard lock(state_->derived_mutex);
   auto& known = state_->derived[type];
   if (!known.value || known.last_change < last_change) known = {last_change, value};
-  return value;
+  return known.last_change == last_change ? known.value : value;
 }
 
 schema::KindPtr Cache::defined_kind(const store::Snapshot& snapshot, std::string_view group,

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <mutex>
 
-#include "actors/objects/view.hpp"
+#include "actors/objects/cache_local.hpp"
 
 namespace shoal::routing {
 
@@ -25,7 +25,7 @@ struct Reused {
     const auto same = [](const auto& a, const auto& b) {
       return a == b || same_for_routing(*a, *b);
     };
-    const auto last = view.derived<Last>()->state;
+    const auto last = objects::cache_local<State>(view);
     std::lock_guard lock(last->mutex);
     if (!last->value || !std::ranges::equal(inputs, last->inputs, same))
       last->value = std::make_shared<const T>(T::build(view, last->value.get()));
@@ -40,12 +40,6 @@ struct Reused {
     std::mutex mutex;
     std::vector<objects::BoxPtr> inputs;
     std::shared_ptr<const T> value;
-  };
-  // Has no sources, so it lives as long as the cache of the view.
-  struct Last {
-    static constexpr std::span<const std::string_view> sources{};
-    static Last derive(const objects::View&) { return {std::make_shared<State>()}; }
-    std::shared_ptr<State> state;
   };
 };
 
