@@ -64,7 +64,7 @@ TEST(Cluster, the_leader_dies_and_no_acknowledged_write_is_lost) {
   // The other members declare it dead and take over its shards.
   ASSERT_TRUE(eventually([&] { return three[writer].cluster->members().at(dead).dead; }));
   auto declared = std::chrono::steady_clock::now() - killed;
-  EXPECT_LT(declared, 1500ms);
+  EXPECT_LT(declared, 5s);  // rules_test.cpp checks the exact grace period
   ASSERT_TRUE(eventually([&] {
     size_t hosted = 0;
     for (auto* m : {&three.m1, &three.m2, &three.m3})

@@ -54,10 +54,15 @@ struct HeldNode : testing::Test {
     SHOAL_ASSIGN(auto link, ClientLink::open(*options, link_timeout));
     return link->ask(PeerFrame::skip, encode_skip(index), link_timeout);
   }
+  bool has_hash_of_n1(const NodeName& name) {
+    return eventually([&] {
+      return three[name].disk->store().state_hash() == three["n1"].disk->store().state_hash();
+    });
+  }
   bool identical() {
     auto& n1 = *three.nodes.at("n1")->disk;
     for (auto& [name, node] : three.nodes)
-      if (node->disk->store().applied() != n1.store().applied() ||
+      if (node->disk->store().snapshot().applied() != n1.store().snapshot().applied() ||
           node->disk->store().snapshot().revision() != n1.store().snapshot().revision())
         return false;
     return true;
@@ -79,7 +84,8 @@ TEST_F(HeldNode, a_replica_that_crashes_on_an_entry_others_applied_is_rebuilt) {
                                           " kills this replica, and n"),
             std::string::npos)
       << three.m3.rebuild_asked();
-  EXPECT_TRUE(eventually([&] { return three["n3"].disk->store().applied() == index.previous(); }));
+  EXPECT_TRUE(eventually(
+      [&] { return three["n3"].disk->store().snapshot().applied() == index.previous(); }));
   EXPECT_FALSE(three["n3"].leads());
   three.nodes.erase("n3");
   three.m3.wipe();
@@ -117,7 +123,7 @@ TEST_F(HeldNode, all_before_the_same_entry_can_be_read_and_go_on_when_it_is_skip
   EXPECT_TRUE(eventually([&] { return identical(); }));
   for (auto& [name, node] : three.nodes) {
     EXPECT_EQ(node->cluster->held().at, LogIndex{}) << name;
-    EXPECT_EQ(node->disk->store().state_hash(), three["n1"].disk->store().state_hash()) << name;
+    EXPECT_TRUE(has_hash_of_n1(name)) << name;
   }
   for (auto* machine : {&three.m1, &three.m2, &three.m3}) EXPECT_EQ(machine->rebuild_asked(), "");
 }
@@ -186,7 +192,7 @@ TEST_F(HeldNode, a_replica_that_differs_from_the_majority_finds_it_itself_and_is
   ASSERT_NO_FATAL_FAILURE(restart("n3"));
   ASSERT_TRUE(three["n1"].put("demo/k/end", "v").ok());
   EXPECT_TRUE(eventually([&] { return identical(); }));
-  EXPECT_EQ(three["n3"].disk->store().state_hash(), three["n1"].disk->store().state_hash());
+  EXPECT_TRUE(has_hash_of_n1("n3"));
 }
 
 }  // namespace

@@ -17,9 +17,11 @@ uint16_t TestNode::free_port() {
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   socklen_t size = sizeof address;
+  const int reuse = 1;
+  EXPECT_EQ(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &reuse, sizeof reuse), 0);
   EXPECT_EQ(bind(fd, reinterpret_cast<sockaddr*>(&address), size), 0);
   EXPECT_EQ(getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size), 0);
-  close(fd);
+  machine_.port_reservations.push_back(fd);
   return machine_.port = ntohs(address.sin_port);
 }
 
@@ -110,6 +112,7 @@ void TestNode::make_cluster(Identity identity) {
 void TestNode::run() {
   auto setup = std::make_shared<replica::RaftSetup>();
   setup->id = self_.id;
+  setup->timing.election_ticks = 40;  // so that a busy machine causes no elections
   setup->disk = disk.get();
   setup->machine = disk.get();
   setup->peers = &cluster->peers();

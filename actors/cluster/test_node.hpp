@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <chrono>
@@ -44,7 +45,10 @@ struct TestMachine {
     EXPECT_NE(mkdtemp(path.data()), nullptr);
     data_dir = path;
   }
-  ~TestMachine() { std::filesystem::remove_all(data_dir); }
+  ~TestMachine() {
+    for (const int socket : port_reservations) close(socket);
+    std::filesystem::remove_all(data_dir);
+  }
   // Deletes the disks but keeps identity/.
   void wipe() {
     log = std::make_unique<engine::MemoryDisk>(engine::Durability::log);
@@ -60,6 +64,8 @@ struct TestMachine {
       std::make_unique<engine::MemoryDisk>(engine::Durability::log);
   std::unique_ptr<engine::MemoryDisk> state =
       std::make_unique<engine::MemoryDisk>(engine::Durability::state);
+  // Bound but not listening: while the node is down, the kernel gives its port to no other socket.
+  std::vector<int> port_reservations;
   uint16_t port = 0;   // the port of its last start
   log::Levels levels;  // the feature levels of the program at its next start
   std::string zone;

@@ -1,4 +1,5 @@
 // A node that lost its disks rejoins with its name and key, and gets a new member id.
+#include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
 namespace shoal::cluster {
@@ -13,11 +14,19 @@ bool swapped(const Three& three, MemberId gone, MemberId there, size_t count) {
          !group.contains(gone);
 }
 
+// Counts the members that a node remembers after it has lost its disks.
+size_t saved_members(const TestMachine& machine) {
+  const auto text = tls::read_private_file(machine.data_dir + "/identity/members");
+  if (!text.ok()) return 0;
+  const auto members = decode_members(Bytes::copy(*text));
+  return members.ok() ? members->size() : 0;
+}
+
 TEST(WipedNode, bug_22_a_wiped_node_comes_back_under_its_name_and_its_old_id_never_votes) {
   Three three;
   three.three_voters();
   ASSERT_TRUE(three["n1"].put("demo/k/before", "v").ok());
-  ASSERT_TRUE(eventually([&] { return three["n2"].cluster->members().size() == 3; }));
+  ASSERT_TRUE(eventually([&] { return saved_members(three.m2) == 3; }));
   const MemberId old = three["n2"].id();
   three.nodes.erase("n2");
   ASSERT_TRUE(three["n1"].put("demo/k/while-away", "v").ok());
@@ -36,7 +45,7 @@ TEST(WipedNode, bug_22_a_wiped_node_comes_back_under_its_name_and_its_old_id_nev
   EXPECT_EQ(record.generation, 1u);
   EXPECT_EQ(record.pod_cidr, "10.244.1.0/24") << "its pods keep their range";
   // Messages from or to the old member id are dropped, because no member has this id now.
-  EXPECT_EQ(find_member(three["n3"].cluster->members(), old), nullptr);
+  EXPECT_TRUE(eventually([&] { return !find_member(three["n3"].cluster->members(), old); }));
   EXPECT_TRUE(three["n2"].put("demo/k/after", "v").ok());
 }
 
@@ -68,9 +77,7 @@ TEST(WipedNode, a_node_that_lost_only_its_state_stays_the_same_member) {
 TEST(WipedNode, the_founder_comes_back_as_anybody_else) {
   Three three;
   three.three_voters();
-  ASSERT_TRUE(eventually([&] { return three["n1"].cluster->members().size() == 3; }));
-  const auto members = three.m1.data_dir + "/identity/members";
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(members); }));
+  ASSERT_TRUE(eventually([&] { return saved_members(three.m1) == 3; }));
   const MemberId old = three["n1"].id();
   three.nodes.erase("n1");
   three.m1.wipe();

@@ -101,13 +101,12 @@ class Relayed : public testing::Test {
 TEST_F(Relayed, a_slow_reader_stops_the_writer_and_loses_nothing) {
   std::promise<std::shared_ptr<Writer>> started;
   answer = [&](std::shared_ptr<Exchange> exchange) {
-    auto writer = std::make_shared<Writer>(std::move(exchange));
-    writer->start();
-    started.set_value(writer);
+    started.set_value(std::make_shared<Writer>(std::move(exchange)));
   };
   auto call = read();
   call->hold(true);
   auto writer = started.get_future().get();
+  writer->start();
   wait_until_steady(writer->written);
   EXPECT_LT(writer->written, pieces / 2);
   call->hold(false);

@@ -417,14 +417,12 @@ TEST(Link, joins_beyond_the_rate_are_told_to_come_back) {
 
 TEST(Link, a_killed_process_is_evidence_at_once) {
   Pair p;
-  p.a.open(p.pins);
   int ports[2];
   ASSERT_EQ(::pipe(ports), 0);
   pid_t child = ::fork();
   if (child == 0) {
     // The other node runs in its own process, which inherits no threads.
     p.b.open(p.pins);
-    p.b.links->remember(p.a.address());
     uint16_t port = p.b.links->port();
     if (::write(ports[1], &port, sizeof port) != sizeof port) ::_exit(1);
     ::pause();
@@ -432,6 +430,7 @@ TEST(Link, a_killed_process_is_evidence_at_once) {
   }
   uint16_t port = 0;
   ASSERT_EQ(::read(ports[0], &port, sizeof port), static_cast<ssize_t>(sizeof port));
+  p.a.open(p.pins);  // after the fork, so that the child inherits no lock of its thread
   p.a.links->remember({"b", "127.0.0.1", port});
   p.a.await("up b control");
   auto begin = Steady::now();

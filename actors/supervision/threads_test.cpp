@@ -89,7 +89,8 @@ TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again)
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
   });
-  for (int i = 0; i < 2000; ++i) ASSERT_TRUE(ask(echo).get().ok());
+  for (int i = 0; i < 2000 || (i < 2'000'000 && system->find("n1/echo")->restarts == 0); ++i)
+    ASSERT_TRUE(ask(echo).get().ok());
   done = true;
   killer.join();
   EXPECT_GT(system->find("n1/echo")->restarts, 0u);

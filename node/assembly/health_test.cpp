@@ -139,14 +139,14 @@ TEST(NodeHealth, is_served_and_a_disk_that_hangs_makes_a_node_unready_that_lives
   EXPECT_EQ(node.get("/readyz/replica").body.view(), "ok");
   std::ofstream(data + "/log-fault") << "hang";
   // The fault has an effect when something is written. That request gets no answer.
-  (void)node.post("/api/v1/namespaces",
-                  R"({"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a"}})",
-                  std::chrono::milliseconds(100));
-  EXPECT_TRUE(node.until("/readyz", [](const auto& response) { return response.status == 503; }))
-      << node.last();
-  EXPECT_NE(node.last().find("[-]disk failed: the log or the state makes no progress"),
-            std::string::npos)
-      << node.last();
+  EXPECT_TRUE(node.until("/readyz", [&](const auto& response) {
+    (void)node.post("/api/v1/namespaces",
+                    R"({"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a"}})",
+                    std::chrono::milliseconds(100));
+    const auto body = response.body.view();
+    return response.status == 503 &&
+           body.find("[-]disk failed: the log or the state makes no progress") != body.npos;
+  })) << node.last();
   EXPECT_EQ(node.get("/livez").status, 200);
   std::ofstream(data + "/log-fault") << "";
   EXPECT_TRUE(node.until("/readyz", ready)) << node.last();

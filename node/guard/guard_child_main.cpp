@@ -19,6 +19,8 @@ int main(int argc, char** argv) {
   signal(SIGTERM, [](int) { _exit(0); });
   const bool deaf = strcmp(argv[2], "deaf") == 0;
   if (deaf) signal(SIGTERM, SIG_IGN);
+  page->beat();
+  page->slots[3].begin("n1/controllers/deployment/default/web", 4711, shoal::guard::boot_now_ns());
   char line[64];
   int size = snprintf(line, sizeof line, "%d %lld\n", getpid(),
                       static_cast<long long>(shoal::guard::boot_now_ns()));
@@ -26,8 +28,6 @@ int main(int argc, char** argv) {
   if (write(fd, line, size_t(size)) != size) return 2;
   close(fd);
   if (strncmp(argv[2], "exit", 4) == 0) return atoi(argv[2] + 4);
-  page->beat();
-  page->slots[3].begin("n1/controllers/deployment/default/web", 4711, shoal::guard::boot_now_ns());
   for (; deaf || strcmp(argv[2], "live") == 0; page->beat()) usleep(10'000);
   for (;;) pause();
 }

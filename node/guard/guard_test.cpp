@@ -36,8 +36,11 @@ class Guarded : public testing::Test {
     std::filesystem::remove_all(dir_);
   }
   void guard(const std::string& behaviour) {
+    // A limit is short only in the test that exceeds it.
+    const char* watchdog_ms = behaviour == "spin" ? "300" : "60000";
+    const char* stop_ms = behaviour == "deaf" ? "300" : "60000";
     std::vector<std::string> words{SHOAL_GUARD, "--dir",          dir_,     "--watchdog-ms",
-                                   "300",       "--stop-ms",      "300",    "--",
+                                   watchdog_ms, "--stop-ms",      stop_ms,  "--",
                                    GUARD_CHILD, dir_ + "/starts", behaviour};
     std::vector<char*> argv;
     for (std::string& word : words) argv.push_back(word.data());
@@ -72,7 +75,6 @@ class Guarded : public testing::Test {
 TEST_F(Guarded, a_killed_child_is_back_at_once_and_its_death_is_recorded) {
   guard("live");
   ASSERT_EQ(starts(1).size(), 1u);
-  usleep(30'000);
   int64_t killed_ns = boot_now_ns();
   kill(starts()[0].pid, SIGKILL);
   ASSERT_EQ(starts(2).size(), 2u);

@@ -63,6 +63,7 @@ TEST(Processes, a_killed_process_has_ended_when_kill_returns) {
     large.log_file = "/dev/null";
     const auto made = launch(large);
     ASSERT_TRUE(made.ok()) << made.status().to_string();
+    for (int i = 0; i < 3000 && marked_processes(marker).size() < 3; ++i) usleep(10'000);
     usleep(500'000);
     std::vector<ProcessId> all;
     for (pid_t pid : marked_processes(marker)) all.push_back(identify(pid));

@@ -222,11 +222,16 @@ TEST(Server, a_consumer_that_does_not_read_fills_its_buffer_and_draining_is_told
   });
   Bytes chunk = Bytes::copy(std::string(64 * 1024, 'x'));
   int taken = 0;
-  while (taken < 10'000 && exchange->write(chunk)) ++taken;
+  size_t held = 0;  // the server's thread may empty the buffer right after a write was refused
+  while (taken < 10'000 && held == 0) {
+    if (exchange->write(chunk))
+      ++taken;
+    else
+      held = exchange->buffered();
+  }
   // The kernel's buffers accepted some data; then the limit applied.
   ASSERT_LT(taken, 10'000);
-  EXPECT_LE(exchange->buffered(), limits.stream_buffer_bytes);
-  EXPECT_GT(exchange->buffered(), 0u);
+  EXPECT_LE(held, limits.stream_buffer_bytes);
   exchange->finish();
   EXPECT_TRUE(peer.read_until("\r\n0\r\n\r\n").ends_with("\r\n0\r\n\r\n"));
   EXPECT_EQ(drained.get_future().wait_for(60s), std::future_status::ready);
@@ -285,13 +290,13 @@ TEST(Server, half_a_request_and_half_a_handshake_time_out) {
   ServerLimits limits;
   limits.header_timeout = 80ms;
   limits.body_timeout = 80ms;
-  limits.handshake_timeout = 80ms;
   TestServer plain(echo, limits, true);
   RawPeer head(plain.server->port()), body(plain.server->port());
   head.send("GET / HT");
   body.send("PUT / HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\nabc");
   EXPECT_TRUE(head.read_to_close().starts_with("HTTP/1.1 408"));
   EXPECT_TRUE(body.read_to_close().starts_with("HTTP/1.1 408"));
+  limits.handshake_timeout = 80ms;
   TestServer secure(echo, limits);
   RawPeer silent(secure.server->port());
   EXPECT_EQ(silent.read_to_close(), "<closed>");
@@ -369,7 +374,7 @@ TEST(Server, closes_idle_connections_for_new_clients) {
   RawPeer busy(test.server->port());
   busy.send("GET /watch HTTP/1.1\r\nhost: a\r\n\r\n");
   const auto exchange = watch.get_future().get();
-  RawPeer idle(test.server->port()), slow(test.server->port());
+  RawPeer slow(test.server->port()), idle(test.server->port());
   idle.send("GET / HTTP/1.1\r\nhost: a\r\n\r\n");
   slow.send("GET / HT");
   Client client({.port = test.server->port(), .tls = false});
