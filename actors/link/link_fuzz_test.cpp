@@ -33,7 +33,8 @@ bool hello_read(const std::string& bytes) {
   const std::string again = encode(*read);
   const auto back = decode_hello(again);
   EXPECT_TRUE(back.ok()) << back.status().to_string();
-  if (back.ok()) EXPECT_EQ(encode(*back), again);
+  if (!back.ok()) return true;
+  EXPECT_EQ(encode(*back), again);
   return true;
 }
 
@@ -44,7 +45,8 @@ bool answer_read(const std::string& bytes) {
   EXPECT_LE(again.size(), bytes.size() + 64);
   const auto back = decode_answer(again);
   EXPECT_TRUE(back.ok()) << back.status().to_string();
-  if (back.ok()) EXPECT_EQ(encode(*back), again);
+  if (!back.ok()) return true;
+  EXPECT_EQ(encode(*back), again);
   return true;
 }
 

@@ -67,6 +67,10 @@ struct Node {
     };
     callbacks.is_pinned = [pins](const KeyPin& pin) { return pins.owner(pin); };
     callbacks.on_join = [this](JoinHello hello, std::function<void(Result<Bytes>)> answer) {
+      if (hello.token.view() == "later") {
+        pending_join = std::move(answer);
+        return note("pending join");
+      }
       if (hello.token.view() != "let me in") {
         return answer(Status(Code::forbidden, "no such token"));
       }
@@ -102,6 +106,7 @@ struct Node {
   LinkOptions options;
   NodeKey key;
   std::function<void(const NodeName&, Frame)> on_frame;
+  std::function<void(Result<Bytes>)> pending_join;
   std::mutex mutex;
   std::condition_variable changed;
   std::vector<std::string> notes;
@@ -402,6 +407,18 @@ TEST(Link, a_join_brings_a_token_and_gets_an_answer) {
   EXPECT_EQ(join(p.a.key.pin, "guess"), "join Forbidden: no such token");
   EXPECT_EQ(join(p.b.key.pin, "let me in"),
             "join NotFound: the key of the node does not match the token");
+}
+
+TEST(Link, a_join_may_be_answered_after_the_links_are_closed) {
+  Pair p;
+  p.a.open(p.pins);
+  p.b.open({});
+  p.b.links->join(p.a.address(), p.a.key.pin, Bytes::copy("later"), 10s,
+                  [&](Result<Bytes> r) { p.b.note(r.ok() ? "joined" : "join failed"); });
+  p.a.await("pending join");
+  p.a.links.reset();
+  p.a.pending_join(Bytes::copy("membership"));
+  p.b.await("join failed");
 }
 
 TEST(Link, joins_beyond_the_rate_are_told_to_come_back) {

@@ -33,6 +33,24 @@ class PerSecond {
   MonoTime begin_{};
 };
 
+// Lets a callback that may outlive the links post a job to their thread.
+class JobGate {
+ public:
+  explicit JobGate(asio::io_context& io) : io_(&io) {}
+  void post(std::function<void()> job) {
+    std::lock_guard lock(mutex_);
+    if (io_) asio::post(*io_, std::move(job));
+  }
+  void close() {
+    std::lock_guard lock(mutex_);
+    io_ = nullptr;
+  }
+
+ private:
+  std::mutex mutex_;
+  asio::io_context* io_;
+};
+
 void use_key(asio::ssl::context& tls, const NodeKey& key) {
   tls.use_certificate(asio::buffer(key.certificate_pem), asio::ssl::context::pem);
   tls.use_private_key(asio::buffer(key.private_pem), asio::ssl::context::pem);
@@ -102,6 +120,7 @@ class Impl final : public RealLinks {
   size_t clients_ = 0;
   uint64_t next_client_ = 1;
   asio::io_context io_{1};
+  const std::shared_ptr<JobGate> gate_ = std::make_shared<JobGate>(io_);
   asio::ssl::context server_tls_;
   asio::ssl::context client_tls_;
   Tcp::acceptor acceptor_;
@@ -152,6 +171,7 @@ LinkCallbacks Impl::client_callbacks() {
 }
 
 Impl::~Impl() {
+  gate_->close();
   if (!thread_.joinable()) return;
   asio::post(io_, [this] {
     ending_ = true;
@@ -362,7 +382,7 @@ void Impl::let_join(const Guest& guest, const Hello& hello) {
     return refuse(guest, {RefusalReason::busy, "too many joins at once; try again"});
   }
   std::weak_ptr<Connection> weak = guest;
-  auto answer = [this, weak](Result<Bytes> result) {
+  auto answer = [this, weak, gate = gate_](Result<Bytes> result) {
     auto finish = [this, weak, result = std::move(result)] {
       auto g = weak.lock();
       if (!g) return;
@@ -378,7 +398,7 @@ void Impl::let_join(const Guest& guest, const Hello& hello) {
       g->write(Wire::answer, encode(Answer(Joined{*result})));
       g->close_after_write(Connection::CloseReason::local, "joined");
     };
-    asio::post(io_, finish);
+    gate->post(finish);
   };
   callbacks_.on_join(JoinHello{guest->pin(), guest->remote(), hello.token}, std::move(answer));
 }
