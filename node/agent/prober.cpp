@@ -28,20 +28,16 @@ Status carry_out(const NetworkProbe& probe) {
   return http::probe_http(ask);
 }
 
-// Runs each probe on one of several blocking threads. Probes that are still waiting at the end are
-// answered with an error.
-class ProbeThreads {
+// Hands probes to blocking threads. Probes that are still waiting at the end are answered with an
+// error.
+class ProbeQueue {
  public:
-  explicit ProbeThreads(size_t threads) {
-    for (size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { run(); });
-  }
-  ~ProbeThreads() {
+  void close() {
     {
       std::lock_guard lock(mutex_);
       ending_ = true;
     }
     changed_.notify_all();
-    for (auto& thread : threads_) thread.join();
     for (auto& [probe, answer] : waiting_) answer(Status(Code::unavailable, "shutting down"));
   }
   void ask(NetworkProbe probe, std::function<void(Status)> answer) {
@@ -55,9 +51,6 @@ class ProbeThreads {
     }
     answer(Status(Code::unavailable, "too many probes wait"));
   }
-
- private:
-  using Job = std::pair<NetworkProbe, std::function<void(Status)>>;
   void run() {
     std::unique_lock lock(mutex_);
     for (;;) {
@@ -66,16 +59,27 @@ class ProbeThreads {
       Job job = std::move(waiting_.front());
       waiting_.pop_front();
       lock.unlock();
-      job.second(carry_out(job.first));
+      Status result = carry_out(job.first);
       lock.lock();
+      if (!ending_) job.second(std::move(result));
     }
   }
 
+ private:
+  using Job = std::pair<NetworkProbe, std::function<void(Status)>>;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Job> waiting_;
   bool ending_ = false;
-  std::vector<std::thread> threads_;
+};
+
+// The threads are not joined, because a running probe cannot be cancelled and may take a minute.
+struct ProbeThreads {
+  explicit ProbeThreads(size_t count) {
+    for (size_t i = 0; i < count; ++i) std::thread(&ProbeQueue::run, queue).detach();
+  }
+  ~ProbeThreads() { queue->close(); }
+  const std::shared_ptr<ProbeQueue> queue = std::make_shared<ProbeQueue>();
 };
 
 }  // namespace
@@ -83,7 +87,7 @@ class ProbeThreads {
 Prober make_prober(size_t threads) {
   auto shared = std::make_shared<ProbeThreads>(threads);
   return [shared](NetworkProbe probe, std::function<void(Status)> answer) {
-    shared->ask(std::move(probe), std::move(answer));
+    shared->queue->ask(std::move(probe), std::move(answer));
   };
 }
 
