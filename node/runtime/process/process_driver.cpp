@@ -74,14 +74,16 @@ void ProcessDriver::adopt() {
 void ProcessDriver::run() {
   for (;;) {
     std::deque<std::function<void()>> jobs;
+    bool ending = false;
     {
       std::lock_guard lock(mutex_);
       jobs.swap(jobs_);
-      // Jobs that were posted before the end are still carried out; they get the answer
-      // "unavailable".
-      if (ending_ && jobs.empty()) return;
+      ending = ending_;
     }
+    // Jobs that were posted before the end are still carried out; they get the answer
+    // "unavailable".
     for (auto& job : jobs) job();
+    if (ending) return;  // the last wake-up may already have been consumed
     poll_once();
   }
 }
