@@ -5,7 +5,8 @@ namespace {
 
 // The questions of one inquiry. Belongs to the actor.
 struct Round : std::enable_shared_from_this<Round> {
-  std::shared_ptr<Asker> asker;
+  // Not owned: the asker's own thread may release the round, and cannot join itself.
+  Asker* asker = nullptr;
   std::shared_ptr<Inquiry> inquiry;
   Reentry back;
   std::function<void()> then;
@@ -35,10 +36,10 @@ struct Round : std::enable_shared_from_this<Round> {
 
 }  // namespace
 
-void ask_all(std::shared_ptr<Asker> asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
+void ask_all(const std::shared_ptr<Asker>& asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
              std::function<void()> then) {
   auto round = std::make_shared<Round>();
-  round->asker = std::move(asker);
+  round->asker = asker.get();
   round->waiting = inquiry->take_questions();
   round->inquiry = std::move(inquiry);
   round->back = std::move(back);
