@@ -220,8 +220,9 @@ std::vector<api::HealthCheck> Node::health_checks() {
   setup.disk_needed = options_.disk_limits.critical;
   setup.bootstrapped = [this] { return control_plane_->bootstrapped(); };
   setup.stopping = [this] { return stopping_.load(); };
-  setup.later = [this](Duration delay, std::function<void()> job) {
-    system_->timers().schedule(clock_.mono() + delay, std::move(job));
+  // Timers still fire while system_ is being destroyed, when it is already null.
+  setup.later = [this, timers = &system_->timers()](Duration delay, std::function<void()> job) {
+    timers->schedule(clock_.mono() + delay, std::move(job));
   };
   return node_health(setup);
 }
