@@ -49,8 +49,8 @@ void Core::refresh() {
     std::lock_guard lock(heard_mutex_);
     // The list received from another member is newer than this replica's state.
     if (state.revision() < heard_) return;
+    follow(std::move(now));
   }
-  follow(std::move(now));
   const auto members = directory.members();
   for (const auto& [other, member] : *members)
     if (member.witness || leads()) send_members(member);
