@@ -137,7 +137,10 @@ Status make_cgroup(const std::string& path) {
   auto all = hierarchies();
   if (all.empty()) return Status(Code::unavailable, "no cgroup hierarchy is mounted");
   for (const auto& hierarchy : all) {
-    if (Status status = make_in(hierarchy, path + "/daemon"); !status.ok()) return status;
+    // The removal of another cluster can delete the shared parent while it is still empty.
+    Status status = make_in(hierarchy, path + "/daemon");
+    if (!status.ok()) status = make_in(hierarchy, path + "/daemon");
+    if (!status.ok()) return status;
   }
   return {};
 }
