@@ -7,8 +7,9 @@ from pathlib import Path
 import suite
 from api import Refused
 from containers import DEFAULT, IDLE, PODS, pod, until
-from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
+from pod_cluster import KEEP_PODS
 
+from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 DRIVER = "fake.test"
 REMAINS = "cd /var/lib/kubelet; grep /var/lib/kubelet/ /proc/mounts; find pods shoal -mindepth 1; find . -name globalmount"
 
@@ -106,6 +107,7 @@ class Drivers(DriverTest):
                 until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/data/pods/*/volumes/late/new")))
             until("the calls repeated", lambda: self.methods("kept"), "Stage Publish Publish Stage Publish".__eq__)
         until("the deleted pod released", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish"))
+        until("its record removed", lambda: len(self.cluster.on_node("ls /var/lib/kubelet/shoal", "n2").split()) == 1)
         self.cluster.shoal("kill", "n2/machine/drivers")
         until("the calls repeated", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish Stage Publish"))
         self.assertEqual(self.cluster.wait_ready("stays")["status"]["containerStatuses"][0]["restartCount"], 0)
@@ -196,4 +198,4 @@ class Drivers(DriverTest):
 
 
 if __name__ == "__main__":
-    suite.main("drivers", nodes=2)
+    suite.main("drivers", KEEP_PODS, nodes=2)

@@ -59,6 +59,7 @@ class Nodes(ContainerTest):
         self.wait_notes("start a", "end a", "start b", "end b")
         until("no mirror pods", lambda: not cluster.api.get(PODS)["items"])
         until("nothing left of the pod", self.remains, lambda text: not text)
+        until("its copy on n2 has ended", lambda: not cluster.on_node("ctr -n k8s.io tasks ls -q", "n2"))
         (self.folder / "static-n1").unlink()
 
     def test_the_loss_of_one_node_after_another(self):

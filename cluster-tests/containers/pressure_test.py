@@ -35,6 +35,8 @@ class Pressure(ContainerTest):
         return "\n".join(line for line in super().remains().splitlines() if not line.startswith("small "))
 
     def tearDown(self):
+        until("no pressure", lambda: self.cluster.api.get(NODE)["status"]["conditions"],
+              lambda conditions: [each["type"] for each in conditions if each["status"] == "True"] == ["Ready"])
         self.wait_taints()
         self.assertEqual(0, self.cluster.wait_ready("bystander")["status"]["containerStatuses"][0]["restartCount"])
 
@@ -93,6 +95,7 @@ class Pressure(ContainerTest):
         self.cluster.create(pod("job", "trap 'killall sleep; echo stopping; sleep 20; exit 0' TERM; for i in $(seq 220); do sleep 999 & done; wait",
                                 terminationGracePeriodSeconds=30, restartPolicy="Never"))
         until("the signal", lambda: self.cluster.logs("job"))
+        until("the record", lambda: self.cluster.on_node(f"grep -ls pids {self.data()}/pods/*/evicted; true"))
         self.cluster.shoal("kill", "--process", "n1")
         self.evicted("job", "low on resource: pids")
 

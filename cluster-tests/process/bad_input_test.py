@@ -274,6 +274,7 @@ class BadInput(unittest.TestCase):
         node.until(lambda: client.get(SETS)["items"])
         ballast = self.leave(node, FULL_DISK_BYTES // 12)
         scale = client.get(DEPLOYMENTS + "/held/scale")
+        del scale["metadata"]["resourceVersion"]  # the controller may update the status meanwhile
         scale["spec"]["replicas"] = 2
         client.call("PUT", DEPLOYMENTS + "/held/scale", scale)
         node.until(lambda: client.get(SETS)["items"][0]["spec"]["replicas"] == 2)

@@ -17,7 +17,7 @@ import time
 import unittest
 
 import api
-from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
+from pod_cluster import CORE, KEEP_PODS, NETWORKING, SLICES, PodCluster, inside, until
 
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
 ACME = {"kubernetes.io/tls-acme": "true"}
@@ -62,7 +62,7 @@ class WithBackend(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, [
-            "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443"])
+            *KEEP_PODS, "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443"])
         cls.addClassCleanup(cluster.down)
         cls.start_backend("web", "n2")
         authority = cluster.api.get("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt")["data"]["ca.crt"]
@@ -195,10 +195,11 @@ class Ingress(WithBackend):
     def test_bodies_take_bounded_memory(self):
         host = self.publish("full")
         self.expect(200, host)
-        head = f"POST /app HTTP/1.1\r\nHost: {host}\r\nSleep: 300\r\nContent-Length: {1 << 20}\r\n\r\n"
+        head = f"POST /app/held HTTP/1.1\r\nHost: {host}\r\nSleep: 300\r\nContent-Length: {1 << 20}\r\n\r\n"
         with contextlib.ExitStack() as links:
             for _ in range(128):
                 links.enter_context(self.connect(80)).sendall(head.encode() + bytes(1 << 20))
+            until("all are held", lambda: Echo.paths.count("/app/held") == 128)
             self.expect(503, host, body="x" * (1 << 20))
             self.assertEqual(self.ask(host)[0], 200)
         self.expect(200, host, body="x")

@@ -16,7 +16,7 @@ import time
 import unittest
 
 import api
-from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
+from pod_cluster import CORE, KEEP_PODS, NETWORKING, SLICES, PodCluster, inside, until
 
 DNS = "169.254.20.10"
 DOMAIN = "default.svc.cluster.local"
@@ -80,8 +80,7 @@ class WithPods(unittest.TestCase):
         config = cls.enterClassContext(tempfile.NamedTemporaryFile("w"))
         print(f"nameserver {DNS}\nnameserver 127.0.0.54\nnameserver {UPSTREAM}", file=config, flush=True)
         cls.cluster = cluster = PodCluster(SHOAL, "net", cls.NODES, [
-            *cls.FLAGS, "--resolv-conf", config.name, "--default-unreachable-toleration-seconds", "600",
-            "--default-not-ready-toleration-seconds", "600"])
+            *cls.FLAGS, "--resolv-conf", config.name, *KEEP_PODS])
         cls.addClassCleanup(cluster.down)
         cls.ips = cluster.ips
         for name, node, app in [("a", "n1", "web"), ("b", "n2", "web"), ("c", "n2", "client")]:
@@ -483,7 +482,7 @@ class Overlay(WithPods):
         self.cluster.run("n3", "/usr/sbin/nft", "delete table ip cut")
         until("n3 has the address again", lambda: senders(0.1) == {"n3"})
         until("n3 is ready", lambda: "taints" not in self.cluster.api.get("/api/v1/nodes/n3")["spec"])
-        time.sleep(1)  # its successor must have seen an answer
+        time.sleep(3)  # its successor must have seen an answer
         # The successor does not wait until n3 is declared dead, which never happens here.
         self.cluster.run("n3", "/usr/sbin/nft", """table arp deaf {
             chain o { type filter hook output priority 0; arp saddr ip %s drop; }; }""" % self.ips["n3"])

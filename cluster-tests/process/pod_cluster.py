@@ -13,6 +13,8 @@ PATIENCE_S = 120
 CORE = "/api/v1/namespaces/default"
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NETWORKING = "/apis/networking.k8s.io/v1/namespaces/default"
+# Flags that keep the pods of a node which restarts or stalls for more than a few seconds.
+KEEP_PODS = ["--default-unreachable-toleration-seconds=600", "--default-not-ready-toleration-seconds=600"]
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -59,6 +61,7 @@ class PodCluster:
         self.networks = {each: f"/run/netns/shoal-{self.name}-{each}" for each in [*self.nodes, "switch"]}
         self.ips = {each: node["address"] for each, node in self.nodes.items()}
         self.ips["switch"] = self.ips["n1"].rsplit(".", 1)[0] + ".1"
+        until("the default ServiceAccount", lambda: self.api.get(f"{CORE}/serviceaccounts")["items"])
 
     def shoal(self, verb, *words):
         result = subprocess.run([self.program, verb, "--name", self.name, *words], text=True, capture_output=True,

@@ -24,10 +24,10 @@ THROUGH_EDGE = os.environ.get("SHOAL_TEST_EDGE") == "1"
 
 
 def free_port():
-    """Returns a port below those of outgoing connections, and reserves it until this process ends.
+    """Returns a port between those of `shoal up` and of outgoing connections, and reserves it until this process ends.
 
     The reservation is an abstract socket. It keeps other tests from choosing the port while the node is not running."""
-    for port in random.sample(range(10_000, 32_000), 1000):
+    for port in random.sample(range(23_000, 32_000), 1000):
         with socket.socket(socket.AF_UNIX) as reservation, socket.socket() as probe:
             try:
                 reservation.bind(f"\0shoal-test-port-{port}")
