@@ -93,6 +93,8 @@ def fits(expected, printed):
 def printed_lines(output):
     """The lines to compare. An empty line ends a block, so one that is printed is shown as a dot."""
     lines = output.rstrip("\n").splitlines()
+    if "error: timed out waiting" in output:  # kubectl may also log that its own deadline has ended the watch
+        lines = [line for line in lines if "watch ended with error" not in line]
     return [line or "." for line in lines if not CANCELLED_WATCH.match(line)]
 
 
