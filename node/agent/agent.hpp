@@ -92,7 +92,8 @@ struct NetworkProbe {
 };
 using Prober = std::function<void(NetworkProbe, std::function<void(Status)>)>;
 // Returns a prober that runs each probe on one of `threads` blocking threads. The number of waiting
-// probes is limited. An answer must not call the prober. Probes that run while the prober is destroyed get no answer.
+// probes is limited. An answer must not call the prober. Probes that run while the prober is
+// destroyed get no answer.
 Prober make_prober(size_t threads = 4);
 // Returns a prober that succeeds immediately, on the caller's thread. For simulated pods, which
 // have no network.

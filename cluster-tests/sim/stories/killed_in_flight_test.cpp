@@ -96,8 +96,9 @@ TEST_P(KilledInFlight, one_outcome_and_at_most_one_write) {
   });
   if (stage == Stage::batch) cluster.run_for(10ms);
   // In the mailbox it is before anybody has run.
-  if (stage != Stage::mailbox)
+  if (stage != Stage::mailbox) {
     ASSERT_TRUE(cluster.run_until(1s, [&] { return reached(stage, cluster, *node, base); }));
+  }
   ASSERT_EQ(told.answers, 0u);
   // Raft is killed where the write is led; the proposer where it was handed in.
   SimNode& victim = actor == "raft" ? *cluster.leader() : *node;
