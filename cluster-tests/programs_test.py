@@ -5,6 +5,8 @@ import sys
 import tempfile
 import unittest
 
+from process.privileges import needs_root
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCRIPTS = {
     "process/outage": (["--fault", "kill-node"], "outage-writer"),
@@ -16,7 +18,7 @@ SCRIPTS = {
 }
 
 
-@unittest.skipIf(os.geteuid() != 0, "process/outage needs root")
+@needs_root("runs process/outage")
 class Programs(unittest.TestCase):
     def test_a_missing_program_ends_the_script_with_its_name(self):
         for script, (words, program) in SCRIPTS.items():

@@ -17,6 +17,7 @@ import unittest
 
 import api
 import shoald_node
+from privileges import needs_root
 from shoald_node import MAPS, PATIENCE_S, PEERS, USAGE, Node
 
 PODS = "/api/v1/namespaces/default/pods"
@@ -212,7 +213,7 @@ class BadInput(unittest.TestCase):
         ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - free_bytes))
         return ballast
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_a_full_disk_is_told_and_what_was_acknowledged_is_there(self):
         node = self.node("n1")
         self.small_disk(node)
@@ -228,7 +229,7 @@ class BadInput(unittest.TestCase):
         names = {one["metadata"]["name"] for one in client.get(MAPS)["items"]}
         self.assertLessEqual({f"big-{i}" for i in range(kept)}, names)
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_a_start_on_a_full_disk_may_be_tried_again(self):
         node = self.node("n1")
         node.data.mkdir()
@@ -241,7 +242,7 @@ class BadInput(unittest.TestCase):
         self.addCleanup(node.end, signal.SIGKILL)
         node.start("--init").ready()
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_below_the_watermark_nothing_grows_and_deletes_are_taken(self):
         node = self.node("n1")
         self.small_disk(node)
@@ -260,7 +261,7 @@ class BadInput(unittest.TestCase):
         ballast.unlink()
         client.call("POST", MAPS, {"metadata": {"name": "more"}})
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_below_the_watermark_controllers_wait_and_below_the_critical_mark_a_node_is_not_ready(self):
         node = self.node("n1")
         self.small_disk(node)
@@ -291,7 +292,7 @@ class BadInput(unittest.TestCase):
         ballast.unlink()
         node.until(lambda: len(client.get(PODS)["items"]) == 2)
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_the_disk_of_the_leader_counts_on_every_node(self):
         leader, other = self.node("n1"), self.node("n2")
         self.small_disk(leader)

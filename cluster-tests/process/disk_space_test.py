@@ -5,10 +5,10 @@ this test does."""
 import os
 import subprocess
 import time
-import unittest
 
 import api
 import group
+from privileges import needs_root
 from shoald_node import MAPS
 
 DISK = "192m"  # with less, the files of one compaction do not fit between the limits
@@ -22,7 +22,7 @@ RESTARTS_MAX = 4  # of all nodes together
 REFUSED = "Creating objects is refused until space is freed; deleting objects works."
 
 
-@unittest.skipUnless(os.geteuid() == 0, "mounts small disks")
+@needs_root("mounts small disks")
 class DiskSpace(group.Group):
     def start(self, name, *flags):
         data = os.path.join(self.folder, name)

@@ -7,10 +7,10 @@ import os
 import re
 import signal
 import subprocess
-import unittest
 
 import group
 from group import await_true
+from privileges import needs_root
 from shoald_node import DISK_FAILED, MAPS, Node
 
 FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # of false_clock.cpp
@@ -80,7 +80,7 @@ class WrongClocks(group.Group):
             link.get(MAPS)
 
 
-@unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+@needs_root("mounts a small disk")
 class SmallDisk(group.Group):
     def mount(self, node, size):
         options = f"size={size}" if not os.path.ismount(node.data) else f"remount,size={size}"

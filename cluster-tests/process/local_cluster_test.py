@@ -13,6 +13,7 @@ import sys
 import tempfile
 import time
 import unittest
+from privileges import needs_root
 
 HERE = pathlib.Path(__file__).resolve().parent
 STANDIN = ("--programs", HERE / "standin", "--runtime", "process")
@@ -170,7 +171,7 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual(2, self.shoal("kill", check=False).returncode)
 
 
-@unittest.skipUnless(os.geteuid() == 0, "needs root")
+@needs_root("creates network namespaces")
 class AsRoot(LocalCluster):
     def test_each_node_has_a_network_and_groups_of_its_own(self):
         networks = {os.readlink(f"/proc/{node['pid']}/ns/net") for node in self.up["nodes"]}
@@ -194,7 +195,7 @@ class AsRoot(LocalCluster):
         self.assertLess(float(out), 0.9)  # TCP repeats a request that gets no answer after 1 s
 
 
-@unittest.skipUnless(os.geteuid() == 0, "gives up root itself")
+@needs_root("gives up root itself")
 class WithoutRoot(LocalCluster):
     as_nobody = True
 

@@ -3,11 +3,9 @@
     moved_nodes_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
 import os
-import shutil
 import subprocess
 import sys
 import time
-import unittest
 
 import group
 
@@ -20,7 +18,6 @@ def ip(*words):
     subprocess.run(["ip", *words], check=True)
 
 
-@unittest.skipUnless(INSIDE in os.environ, "no network namespace can be made here")
 class MovedNodes(group.Group):
     def setUp(self):
         self.hosts = {}
@@ -99,17 +96,15 @@ class MovedNodes(group.Group):
 
 
 def enter_namespace():
-    """Begins this program anew in a network that it has for itself; without one the tests are skipped."""
-    if INSIDE in os.environ or not shutil.which("unshare"):
+    """Restarts this program in a network namespace of its own."""
+    if INSIDE in os.environ:
         return
     words = ["unshare", "--net", *([] if os.geteuid() == 0 else ["--map-root-user"])]
-    if subprocess.run([*words, "true"], stderr=subprocess.DEVNULL).returncode == 0:
-        os.environ[INSIDE] = "1"
-        os.execvp(words[0], [*words, sys.executable, "-B", *sys.argv])
+    os.environ[INSIDE] = "1"
+    os.execvp(words[0], [*words, sys.executable, "-B", *sys.argv])
 
 
 if __name__ == "__main__":
     enter_namespace()
-    if INSIDE in os.environ:
-        ip("link", "set", "lo", "up")
+    ip("link", "set", "lo", "up")
     group.main()

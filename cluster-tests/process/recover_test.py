@@ -12,10 +12,10 @@ import re
 import shutil
 import signal
 import subprocess
-import unittest
 
 import group
 from group import await_true, shoal
+from privileges import needs_root
 from shoald_node import MAPS, PATIENCE_S, USAGE, Node
 
 ROUNDS = int(os.environ.get("SHOAL_RECOVERY_ROUNDS", "2"))
@@ -189,7 +189,7 @@ class Recover(group.Group):
         self.assertIn("a witness", said.stderr)
         self.assertIn("no state", said.stderr)
 
-    @unittest.skipUnless(os.geteuid() == 0, "mounts a small disk")
+    @needs_root("mounts a small disk")
     def test_without_room_it_says_so_and_what_was_there_is_there(self):
         node = Node(self.folder, "only")
         node.data.mkdir(mode=0o700)

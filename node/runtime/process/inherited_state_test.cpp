@@ -64,7 +64,7 @@ class InheritedState : public RealShims {
 };
 
 TEST_F(InheritedState, a_container_sees_nothing_of_its_nodes_process) {
-  if (!is_root()) GTEST_SKIP() << "without root a limit or priority cannot be raised again";
+  if (!is_root()) FAIL() << "without root a limit or priority cannot be raised again";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell(
       "umask; ulimit -Sn; nice; cat /proc/self/oom_score_adj; ls /proc/self/fd | wc -l;"
@@ -86,7 +86,7 @@ TEST_F(InheritedState, a_container_sees_nothing_of_its_nodes_process) {
 }
 
 TEST_F(InheritedState, a_container_of_another_user_starts_and_can_write) {
-  if (!is_root()) GTEST_SKIP() << "needs root";
+  if (!is_root()) FAIL() << "needs root";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("id -u; id -g; echo out > /dev/stdout; echo tmp > /tmp/x; cat /tmp/x");
   spec.run_as_user = 1234, spec.run_as_group = 5678;

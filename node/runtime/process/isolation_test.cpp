@@ -1,5 +1,4 @@
-// Tests features that require root: private file systems, addresses and limits. Skipped without
-// root.
+// Tests features that require root: private file systems, addresses and limits.
 
 #include <sched.h>
 #include <sys/wait.h>
@@ -17,10 +16,10 @@ namespace {
 class Isolated : public RealShims {
  protected:
   void SetUp() override {
-    if (geteuid() != 0 || unshare(CLONE_NEWNET) != 0) GTEST_SKIP() << "needs root";
+    if (geteuid() != 0 || unshare(CLONE_NEWNET) != 0) FAIL() << "needs root";
     shim::write_file("/proc/sys/net/ipv4/ip_forward", "1");
     RealShims::SetUp();
-    if (!is_root()) GTEST_SKIP() << "needs namespaces";
+    if (!is_root()) FAIL() << "needs namespaces";
   }
   void TearDown() override {
     if (runtime_) RealShims::TearDown();

@@ -196,7 +196,7 @@ TEST_F(RealShims, commands_run_beside_a_container_and_end_in_time) {
 }
 
 TEST_F(RealShims, volumes_work_without_root_where_user_namespaces_do) {
-  if (!runtime_->capabilities().mounts) GTEST_SKIP() << "no namespaces here";
+  if (!runtime_->capabilities().mounts) FAIL() << "no namespaces here";
   std::ofstream(dir_ + "/volume/key") << "value\n";
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("cat /brand/new/key /etc/web/key; cat /etc/hosts | grep -c pod-u1");
