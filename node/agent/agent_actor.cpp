@@ -66,7 +66,8 @@ void AgentActor::look_soon() {
       [this] {
         look_due_ = false;
         const Duration credit = look_gap * (setup().advance ? 0 : look_burst);
-        looked_ = std::clamp(looked_ + look_gap, context().now() - credit, context().now());
+        const MonoTime now = context().now();
+        looked_ = std::clamp(looked_ + look_gap, now - credit, now);
         look();
       },
       "look");
