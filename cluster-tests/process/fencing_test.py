@@ -86,6 +86,7 @@ class Fencing(local_nodes.LocalNodes):
             starts = self.log(node).count("event=serving")
             os.kill(nodes[node][which], signal.SIGKILL)
             self.until(f"{node} has restarted", lambda: self.log(node).count("event=serving") > starts)
+            self.until(f"{node} has caught up", lambda: self.is_ready(node, at=node))  # or the quorum is lost next
         killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
         self.set_port("n3", "down")
