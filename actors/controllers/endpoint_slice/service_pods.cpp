@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/endpoint_slice/service_index.hpp"
 #include "actors/controllers/pod_index.hpp"
 #include "actors/objects/outline.hpp"
 #include "actors/objects/pod_move.hpp"
@@ -19,17 +20,6 @@ std::string_view condition_of(const std::vector<T>& conditions, std::string_view
     if (condition.type == type) return condition.status;
   }
   return {};
-}
-
-using Labels = api::StringMap<std::string>;
-
-// A Service with an empty selector selects no pods, because its endpoints are managed by others.
-bool selects(const core::Service& service, const Labels& labels) {
-  const auto& selector = service.spec.selector;
-  return !selector.empty() && std::all_of(selector.begin(), selector.end(), [&](const auto& want) {
-    const auto* have = labels.get(want.first);
-    return have && *have == want.second;
-  });
 }
 
 std::string zone_of(const core::Node& node) {
@@ -59,14 +49,10 @@ bool same_for_services(const core::Pod& a, const core::Pod& b) {
          condition_of(a.status.conditions, "Ready") == condition_of(b.status.conditions, "Ready");
 }
 
-void push_services(const objects::View& view, const std::string& namespace_, const Labels& labels,
-                   std::vector<ObjectName>& out) {
+void push_services(const objects::View& view, const core::Pod& pod, std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<core::Service>();
-  view.each(kind, namespace_, [&](const objects::BoxPtr& box) {
-    const auto& service = box->as<core::Service>();
-    if (selects(service, labels)) out.push_back({&kind, namespace_, service.metadata.name});
-    return true;
-  });
+  for (auto& name : services_of(view, pod.metadata))
+    out.push_back({&kind, pod.metadata.namespace_, std::move(name)});
 }
 
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
@@ -76,10 +62,9 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
   if (before && before->status.podIP.empty()) before = nullptr;  // it is not an endpoint
   if (after && after->status.podIP.empty()) after = nullptr;
   if (before && after && same_for_services(*before, *after)) return;
-  const auto& namespace_ = seen.metadata().namespace_;
-  if (after) push_services(view, namespace_, after->metadata.labels, out);
+  if (after) push_services(view, *after, out);
   if (before && !(after && after->metadata.labels == before->metadata.labels))
-    push_services(view, namespace_, before->metadata.labels, out);
+    push_services(view, *before, out);
 }
 
 void wake_for_node(const ObjectChange& seen, const objects::View& view,
@@ -90,7 +75,7 @@ void wake_for_node(const ObjectChange& seen, const objects::View& view,
     if (may_serve(before) == may_serve(after) && zone_of(before) == zone_of(after)) return;
   }
   for (const auto& pod : view.by_index<core::Pod>("node", seen.metadata().name))
-    push_services(view, pod->metadata.namespace_, pod->metadata.labels, out);
+    push_services(view, *pod, out);
 }
 
 ServicePod service_pod(const objects::View& view, const objects::Typed<core::Pod>& pod) {
