@@ -217,20 +217,22 @@ void AgentActor::relist() {
 void AgentActor::bring_pods(const objects::View& view) {
   see_own_node(view);
   if (const auto report = parts_->resources->report()) admission_.see_pressures(report->pressures);
-  std::set<std::string> here;
+  std::set<std::string_view> here;  // ids, which point into the snapshot
   std::vector<objects::Typed<core::Pod>> changed;
   const std::string prefix = objects::prefix_of(pods(), "");
   view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
     if (!object->key.starts_with(prefix)) return true;
-    auto parts = objects::split_key(object->key);
-    here.insert(std::string(parts.namespace_) + "/" + std::string(parts.name));
-    if (!is_seen(*object))
+    const auto id = std::string_view(object->key).substr(prefix.size());
+    here.insert(here.end(), id);
+    if (!is_seen(id, *object)) {
+      const auto parts = objects::split_key(object->key);
       if (auto pod = view.get<core::Pod>(parts.namespace_, parts.name)) changed.push_back(pod);
+    }
     return here.size() < pods_per_node_max;
   });
   // Deleted pods make room before new ones are admitted.
-  for (const auto& [id, entry] : parts_->table->all())
-    if (!here.contains(id) && !is_static_uid(entry.uid)) {
+  for (const auto& [id, entry] : parts_->table->all_except(here))
+    if (!is_static_uid(entry.uid)) {
       seen_.erase(id);
       admission_.forget(id);
       (void)entry.ref.send(PodLook{});
@@ -271,9 +273,8 @@ void AgentActor::see_own_node(const objects::View& view) {
   admission_.see_node(node);
 }
 
-bool AgentActor::is_seen(const store::Object& object) const {
-  auto parts = objects::split_key(object.key);
-  auto seen = seen_.find(std::string(parts.namespace_) + "/" + std::string(parts.name));
+bool AgentActor::is_seen(std::string_view id, const store::Object& object) const {
+  auto seen = seen_.find(id);
   return seen != seen_.end() && seen->second.uid == object.uid &&
          seen->second.revision == object.revision;
 }

@@ -53,7 +53,7 @@ class AgentActor final
   void allocate(const core::Pod& pod);
   void relist();
   void bring_pods(const objects::View& view);
-  bool is_seen(const store::Object& object) const;
+  bool is_seen(std::string_view id, const store::Object& object) const;
   void see_pod(const core::Pod& pod, Revision revision);
   void see_mirror(const core::Pod& pod, const std::string& id);
   bool may_be_static(const Uid& uid) const;
@@ -81,7 +81,7 @@ class AgentActor final
   std::map<Uid, Shown> found_;  // pods found by the last adoption whose actors have not started yet
   bool look_due_ = false;
   MonoTime looked_{};
-  std::map<std::string, Seen> seen_;  // by "<namespace>/<name>"
+  std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.
   std::map<std::string, Revision> references_;
   Revision node_seen_;

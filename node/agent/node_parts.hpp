@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 
 #include "actors/supervision/supervisor.hpp"
 #include "node/agent/address_pool.hpp"
@@ -70,6 +71,13 @@ class PodTable {
   std::map<std::string, Entry> all() const {
     std::lock_guard lock(mutex_);
     return entries_;
+  }
+  std::map<std::string, Entry> all_except(const std::set<std::string_view>& ids) const {
+    std::lock_guard lock(mutex_);
+    std::map<std::string, Entry> others;
+    for (const auto& entry : entries_)
+      if (!ids.contains(entry.first)) others.insert(entry);
+    return others;
   }
   std::optional<Entry> find(const std::string& id) const {
     std::lock_guard lock(mutex_);
