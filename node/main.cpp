@@ -33,11 +33,12 @@ int fail(const shoal::Status& status) {
   }
 }
 
-// Blocks until the process receives a signal to stop.
-void wait_for_end(const sigset_t& signals) {
+// Blocks until the process receives a signal to stop, and returns it.
+int wait_for_end(const sigset_t& signals) {
   int signal = 0;
   while (sigwait(&signals, &signal) != 0) {
   }
+  return signal;
 }
 
 // Runs a node or a witness until the process receives a signal to stop.
@@ -46,7 +47,9 @@ int serve(const shoal::node::Options& options, const sigset_t& signals, Say say)
   auto served = T::start(options);
   if (!served.ok()) return fail(served.status());
   shoal::node::log_event(shoal::node::Severity::info, say(**served));
-  wait_for_end(signals);
+  [[maybe_unused]] const int signal = wait_for_end(signals);
+  if constexpr (std::is_same_v<T, shoal::node::Node>)
+    if (signal == SIGPWR) (*served)->stop_pods();
   (*served)->stop();
   return 0;
 }
@@ -65,6 +68,7 @@ int run(int argc, char** argv) {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
+  sigaddset(&signals, SIGPWR);  // the machine shuts down
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 
   auto& options = invocation->options;

@@ -5,7 +5,7 @@ import signal
 
 from suite import ContainerTest, main
 from api import process_runs
-from containers import PODS, pod, until
+from containers import PODS, is_ready, pod, until
 
 # The counter writes only while the file "go" exists, and records how far it is.
 COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"
@@ -89,6 +89,33 @@ class Kills(ContainerTest):
             self.meanwhile()
             self.cluster.start_node("n1")
 
+    def test_a_shutdown_of_the_machine_stops_the_pods_in_order(self):
+        def stopping(name, hook):
+            self.start(name, f"trap 'echo {name} >> /v/order; echo bye; exit' TERM; touch /v/{name}; sleep 999 & wait",
+                       {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", hook]}}}}, terminationGracePeriodSeconds=999,
+                       **({"priorityClassName": "system-node-critical"} if name == "critical" else {}))
+            self.cluster.wait_ready(name)
+            until("the trap", (self.shared / name).exists)
+
+        stopping("critical", "echo hook >> /v/order")
+        stopping("normal", "until test -e /v/go; do sleep 0.1; done")
+        guard = self.program("shoald", self.data())[1]
+        os.kill(guard, signal.SIGPWR)
+        self.cluster.wait("normal", lambda status: not is_ready({"status": status}))
+        until("NotReady", lambda: not is_ready(self.cluster.api.get("/api/v1/nodes/n1")))
+        self.cluster.create(pod("late", nodeName="n1"))
+        self.cluster.wait("late", lambda status: status["reason"] == "NodeShutdown")
+        with self.killed(*self.program("shoald", self.data())):
+            self.assertFalse((self.shared / "order").exists())
+            (self.shared / "go").touch()
+        until("the end of the guard", lambda: not process_runs(guard))
+        order = (self.shared / "order").read_text().split()
+        self.cluster.start_node("n1")
+        self.assertEqual(["normal", "hook", "critical"], order)
+        status = self.cluster.wait("critical", bool)
+        self.assertEqual(("Failed", "Terminated", "bye\n"), (status["phase"], status["reason"], self.cluster.logs("critical")))
+        self.cluster.output(pod("afterwards", "true"))
+
     def test_shoald_while_pods_start(self):
         names = [f"starts-{i}" for i in range(6)]
         for name in names:
@@ -144,4 +171,4 @@ class Kills(ContainerTest):
 
 
 if __name__ == "__main__":
-    main("kills")
+    main("kills", ["--shutdown-max-pod-grace-period=999"])

@@ -134,16 +134,22 @@ class AnyRuntime:
                           "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}})
         script = ("test -s /var/run/secrets/kubernetes.io/serviceaccount/token && echo start >> /v/f; sync /v/f; "
                   f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}")
-        uid = self.start(pod("web", script, {**MOUNT, **limits("900m", "64Mi")},
-                             volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}]))
+        hook = {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "sleep 3; echo hook >> /v/f"]}}}}
+        web = pod("web", script, {**MOUNT, **hook, **limits("900m", "64Mi")}, terminationGracePeriodSeconds=30,
+                  volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}])
+        self.start(web)
         fetch = FETCH.format(self.expose("web"))
         until("the first start", lambda: self.node.logs("web"))
         earlier = guest.console.stat().st_size
-        for restarts, command in enumerate(("systemctl reboot", "echo b > /proc/sysrq-trigger"), 1):
+        for restarts, command in enumerate(("systemctl reboot", "echo b > /proc/sysrq-trigger")):
             self.node.api.close()
             guest.reboot(command)
+            if not restarts:
+                self.node.wait("web", lambda status: status["reason"] == "Terminated")
+                self.node.delete_pods()
+                uid = self.start(web)
             self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == restarts)
-            until("the data", lambda: self.node.logs("web"), lambda log: log == "start\nstop\n" + "start\n" * restarts)
+            until("the data", lambda: self.node.logs("web"), lambda log: log == "start\nhook\nstop\nstart\n" + "start\n" * restarts)
             self.assertEqual("hello\n", self.node.output(pod(f"client-{restarts}", fetch)))
             self.wait_files({(f"pods/{uid}", "memory.max"): str(64 * MI), ("pods", "memory.max"): str(400 * MI)})
         self.assertEqual([], re.findall(rb"Waiting for process.*", guest.console.read_bytes()[earlier:]))

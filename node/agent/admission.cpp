@@ -89,6 +89,11 @@ void Admission::see_node(const core::Node& node) {
   node_.describe(node);
 }
 
+void Admission::see_report(const NodeReport& report) {
+  pressures_ = report.pressures;
+  shutting_down_ = report.shutting_down;
+}
+
 std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
   const std::string id = scheduler::pod_key(pod.metadata.namespace_, pod.metadata.name);
   auto taken = taken_.find(id);
@@ -104,6 +109,7 @@ std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
 }
 
 Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) const {
+  if (shutting_down_) return Rejection{"NodeShutdown", "the node is shutting down."};
   if (!node_.present) return {};
   if (auto no = refusal_under(pressures_, pod)) return no;
   if (auto no = check_resources(cls.requests, node_)) return no;

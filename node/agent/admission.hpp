@@ -8,8 +8,8 @@
 #include <string>
 
 #include "actors/scheduler/node_state.hpp"
-#include "node/agent/eviction/victims.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
+#include "node/agent/resource_state.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::agent {
@@ -17,7 +17,7 @@ namespace shoal::agent {
 class Admission {
  public:
   void see_node(const core::Node& node);
-  void see_pressures(Pressures pressures) { pressures_ = std::move(pressures); }
+  void see_report(const NodeReport& report);
   // The pod as it is now; `runs`: the runtime holds it already. A pod that was admitted, or that
   // has started before, keeps its place until it has finished; any other is held against what those
   // leave free.
@@ -39,6 +39,7 @@ class Admission {
 
   scheduler::NodeState node_;
   Pressures pressures_;
+  bool shutting_down_ = false;
   std::map<std::string, Taken> taken_;  // by id
 };
 

@@ -99,6 +99,7 @@ Prober make_prober(size_t threads = 4);
 // have no network.
 Prober always_answering();
 
+class NodeShutdown;
 class StaticPods;
 struct Machine;
 struct PodMeasures;
@@ -141,6 +142,7 @@ struct AgentSetup {
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
+  std::shared_ptr<NodeShutdown> shutdown;     // required with `machine`
   std::shared_ptr<Executor> generating_keys;  // for certificates of pods; null: they get none
   std::shared_ptr<StaticPods> static_pods;    // null for simulated nodes
 

@@ -216,7 +216,7 @@ void AgentActor::relist() {
 
 void AgentActor::bring_pods(const objects::View& view) {
   see_own_node(view);
-  if (const auto report = parts_->resources->report()) admission_.see_pressures(report->pressures);
+  if (const auto report = parts_->resources->report()) admission_.see_report(*report);
   std::set<std::string_view> here;  // ids, which point into the snapshot
   std::vector<objects::Typed<core::Pod>> changed;
   const std::string prefix = objects::prefix_of(pods(), "");

@@ -124,8 +124,10 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
     set_condition(status, type, holds, "KubeletHas"s + reason, "kubelet has "s + message, now);
   }
   status.images = report.images;
-  const auto problem =
-      runtime.problem.empty() ? "the node's runtime is being adopted" : runtime.problem;
+  ready = ready && !report.shutting_down;
+  const auto problem = report.shutting_down      ? "node is shutting down"
+                       : runtime.problem.empty() ? "the node's runtime is being adopted"
+                                                 : runtime.problem;
   set_condition(status, "Ready", ready, ready ? "KubeletReady" : "KubeletNotReady",
                 ready ? "kubelet is posting ready status" : problem, now);
   status.addresses = {{"InternalIP", facts.internal_ip},
@@ -144,6 +146,10 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
   info.operatingSystem = "linux";
   info.architecture = facts.architecture;
   return status;
+}
+
+bool is_ready(const core::Node& node) {
+  return has_condition(node.status, "Ready");
 }
 
 NodeReport report_in(const core::NodeStatus& status) {

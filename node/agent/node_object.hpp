@@ -23,6 +23,7 @@ void set_resources(const NodeFacts& facts, core::NodeStatus& status);
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,
                              const core::NodeStatus& stored, const NodeReport& report, bool ready,
                              WallTime now);
+bool is_ready(const core::Node& node);
 NodeReport report_in(const core::NodeStatus& status);
 // Returns the 50 largest images with up to 5 names each, in a stable order.
 std::vector<core::ContainerImage> node_images(runtime::ImageList list);

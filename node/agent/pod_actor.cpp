@@ -187,6 +187,7 @@ void PodActor::look() {
   config_errors_.clear();
   volumes_error_.clear();
   if (pod) ask_drivers(*pod, view);
+  if (pod) finish_shutdown(*pod);
   if (pod && (!waits_for_drivers_ || shown_)) write_volumes(*pod, view);
   PodActions actions = decide(input(pod.value.get()));
   carry_out(actions, pod.value.get(), view);

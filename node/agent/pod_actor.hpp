@@ -108,6 +108,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 
   // pod_resources_actor.cpp
   void keep_resources(const PodPtr& pod);
+  void finish_shutdown(const core::Pod& pod);
   void limit_sandbox(const core::Pod& pod);
   void check_storage(const PodPtr& pod);
 

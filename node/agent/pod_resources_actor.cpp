@@ -16,7 +16,8 @@ void PodActor::keep_resources(const PodPtr& pod) {
     setup().files->post([machine = setup().machine, pod] { machine->record_rank(*pod); });
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = parts_->resources->evicted(name_->uid); evicted && !ended) {
-    if (!memory_.eviction) {
+    // A shutdown is not recorded: if the API has not learned of it, the pod starts again.
+    if (!memory_.eviction && !evicted->eviction.for_shutdown()) {
       setup().measuring->post([machine = setup().machine, uid = name_->uid, evicted] {
         machine->record_eviction(uid, evicted->eviction);
       });
@@ -25,6 +26,7 @@ void PodActor::keep_resources(const PodPtr& pod) {
     memory_.eviction = evicted->eviction;
   }
   if (!ended && !memory_.eviction) return check_storage(pod);
+  if (memory_.eviction && memory_.eviction->for_shutdown()) return;
   if (shown_ || memory_.sandbox_starting || std::exchange(released_, true)) return;
   setup().files->post([pod, resources = parts_->resources,
                        logs = memory_.eviction || pod->status.reason == "Evicted",
@@ -32,6 +34,16 @@ void PodActor::keep_resources(const PodPtr& pod) {
     release_storage(pod->spec, folder, logs);
     resources->mark_released(pod->metadata.uid);
   });
+}
+
+// Without a leader, the pod's status cannot be written, and the machine must not wait for that.
+void PodActor::finish_shutdown(const core::Pod& pod) {
+  if (!memory_.eviction || !memory_.eviction->for_shutdown()) return;
+  const PodInput in = input(&pod);
+  const bool done = is_terminal(pod.status.phase)
+                        ? !shown_ && !memory_.sandbox_starting && !waits_for_drivers_
+                        : memory_.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
+  if (done) parts_->resources->mark_released(name_->uid);
 }
 
 void PodActor::limit_sandbox(const core::Pod& pod) {

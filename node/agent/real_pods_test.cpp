@@ -13,6 +13,7 @@
 #include "node/agent/agent_fixture.hpp"
 #include "node/agent/log_reader.hpp"
 #include "node/agent/machine/machine.hpp"
+#include "node/agent/node_shutdown.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "node/shim/host/cgroup.hpp"
 #include "storage/replica/thread_executor.hpp"
@@ -46,6 +47,7 @@ class RealPods : public testing::Test {
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";
     setup->cgroup_parent = "/" + name_;
+    setup->shutdown = std::make_shared<NodeShutdown>();
     setup->machine =
         std::make_shared<Machine>(Machine{{.hard = {}}, setup->pods_dir, setup->cgroup_parent});
     setup->measuring = setup->counting_files = setup->files;

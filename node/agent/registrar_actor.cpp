@@ -38,12 +38,6 @@ Duration next_renewal(const AgentSetup& setup, MonoTime now) {
   return lease_renewal - (now.time_since_epoch() + lease_renewal / groups * group) % lease_renewal;
 }
 
-bool is_ready(const core::Node& node) {
-  for (const auto& each : node.status.conditions)
-    if (each.type == "Ready") return each.status == "True";
-  return false;
-}
-
 }  // namespace
 
 RegistrarActor::RegistrarActor(Context& context, std::shared_ptr<const NodeParts> parts)

@@ -12,6 +12,7 @@ namespace shoal::agent {
 struct NodeReport {
   Pressures pressures;
   std::vector<core::ContainerImage> images;
+  bool shutting_down = false;
   bool operator==(const NodeReport&) const = default;
 };
 

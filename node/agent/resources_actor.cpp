@@ -1,14 +1,17 @@
 #include "node/agent/resources_actor.hpp"
 
+#include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/node_object.hpp"
+#include "node/agent/node_shutdown.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 
 namespace shoal::agent {
 namespace {
 
 constexpr Duration measure_node_every = 1s;
+constexpr Duration check_shutdown_every = 250ms;
 constexpr Duration list_images_every = 10s;
 constexpr Duration image_call_timeout = 30s;
 constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
@@ -26,6 +29,7 @@ Status ResourcesActor::start() {
   for (const auto& condition : report_.pressures) history_.resume(condition, context().now());
   publish();
   list_images();
+  check_shutdown();
   on(MeasureNode{});
   return {};
 }
@@ -169,6 +173,39 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   images_removed_ = false;
   await_victim();
   (void)actor.send(PodLook{});
+}
+
+// Includes pods that have ended because of the shutdown, but still have a sandbox or volumes.
+ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
+  Pods pods = setup().static_pods ? setup().static_pods->all() : Pods();
+  for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
+    if (pod && !is_mirror_pod(*pod)) pods.push_back(std::move(pod.value));
+  std::erase_if(pods, [this](const auto& pod) {
+    const auto state = parts_->resources->evicted(pod->metadata.uid);
+    return state ? state->released : is_terminal(pod->status.phase);
+  });
+  return pods;
+}
+
+void ResourcesActor::check_shutdown() {
+  (void)context().later(
+      check_shutdown_every, [this] { check_shutdown(); }, "check shutdown");
+  const auto began = setup().shutdown->began();
+  if (!began) return;
+  report_.shutting_down = true;
+  publish();
+  const Duration elapsed = context().now() - *began;
+  const Pods pods = pods_to_shut_down();
+  for (auto& [uid, eviction] :
+       shutdown_victims(pods, elapsed, setup().machine->policy.shutdown_grace_max)) {
+    const PodRef actor = parts_->table->find_uid(uid);
+    if (!actor || parts_->resources->evicted(uid)) continue;
+    parts_->resources->evict(uid, std::move(eviction));
+    (void)actor.send(PodLook{});
+  }
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  const bool reported = !node || !is_ready(*node) || elapsed > shutdown_cleanup_max;
+  if (pods.empty() && reported) setup().shutdown->finish();
 }
 
 void ResourcesActor::warn(const char* reason, std::string message) {

@@ -1,7 +1,7 @@
 #pragma once
 // ResourcesActor measures a real node. It tells the registrar about pressure and images, maintains
 // the cgroups of the QoS classes, and evicts one pod at a time while a resource is scarce. See
-// docs/node-resources.md.
+// docs/node-resources.md. It also stops all pods when the machine shuts down.
 
 #include "node/agent/node_parts.hpp"
 #include "schema/actor/actor.hpp"
@@ -35,6 +35,8 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   void collect_stats(Signal signal);
   void measure_pods(Signal signal, std::vector<PodUsage> pods);
   void evict_one(Signal signal, std::vector<PodUsage> pods);
+  Pods pods_to_shut_down() const;
+  void check_shutdown();
   void warn(const char* reason, std::string message);
   const AgentSetup& setup() const { return *parts_->setup; }
 

@@ -8,9 +8,11 @@
 
 #include "actors/routing/node_label.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/machine/machine.hpp"
+#include "node/agent/node_shutdown.hpp"
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 #include "node/fencing/lease_actor.hpp"
@@ -148,6 +150,7 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = replica::make_thread_executor("shoal-measure");
   setup.counting_files = replica::make_thread_executor("shoal-count");
+  setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }
 
@@ -253,6 +256,17 @@ std::vector<std::shared_ptr<runtime::Runtime>> Agents::runtimes() const {
   std::vector all{own_.setup->runtime};
   for (const auto& node : simulated_) all.push_back(node.setup->runtime);
   return all;
+}
+
+void Agents::stop_pods(const Clock& clock) const {
+  const auto& machine = own_.setup->machine;
+  if (!machine || machine->policy.shutdown_grace_max == Duration::zero()) return;
+  log_event(Severity::info, "event=stopping_pods");
+  const Duration timeout = agent::shutdown_time_max(machine->policy.shutdown_grace_max);
+  if (own_.setup->shutdown->run(clock.mono(), timeout))
+    log_event(Severity::info, "event=pods_stopped");
+  else
+    log_event(Severity::warning, "event=pods_not_stopped_in_time");
 }
 
 void Agents::changed(const store::Resources& of, Revision revision) const {

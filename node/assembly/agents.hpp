@@ -45,6 +45,8 @@ class Agents {
   std::vector<ActorSpec> tree();
   std::vector<std::shared_ptr<runtime::Runtime>> runtimes() const;
   const agent::AgentSetup& own_setup() const { return *own_.setup; }
+  // Stops the pods of the real node for good, and blocks until then. The time is bounded.
+  void stop_pods(const Clock& clock) const;
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
   // These return null unless this process represents the node.

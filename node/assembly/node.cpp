@@ -279,6 +279,10 @@ Status Node::serve_api() {
   return {};
 }
 
+void Node::stop_pods() {
+  if (has_agents_) agents_->stop_pods(clock_);
+}
+
 void Node::stop() {
   stopping_.store(true);
   if (system_) hand_over(refs_.raft, state_->leadership(), state_->member(), hand_over_timeout);

@@ -49,6 +49,7 @@ class Node {
   static Result<std::unique_ptr<Node>> start(const Options& options);
   ~Node();
   uint16_t api_port() const { return server_->port(); }
+  void stop_pods();  // call this before stop() if the machine shuts down
   void stop();
 
  private:

@@ -1,8 +1,9 @@
 // shoal-guard --dir FOLDER [--watchdog-ms 2000] [--stop-ms 15000] -- PROGRAM ARGUMENTS...
 //
 // Starts PROGRAM (shoald) and restarts it when it dies. Forwards SIGTERM and SIGINT to it, and
-// kills it if it does not end in time after that. Ends together with PROGRAM if that exits with 0
-// or do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while
+// kills it if it does not end in time after that. SIGPWR means that the machine shuts down; it is
+// forwarded too, and repeated to each later PROGRAM. Ends together with PROGRAM if that exits with
+// 0 or do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while
 // PROGRAM is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it
 // allocates no memory after its start, has no threads, and does not share file descriptors with
 // PROGRAM.
@@ -45,11 +46,13 @@ struct Guard {
   pid_t child = 0;
   int64_t started_ns = 0;
   int64_t stopping_ns = 0;  // when stopping began; 0: not stopping
+  bool machine_shuts_down = false;
   bool spun = false;
   Deaths deaths;
   Watch watch;
 
   bool start();
+  int wait_for_signal(long timeout_ns);
   void tick();
   void fence(int64_t now);
   void record(int status, int64_t now);
@@ -68,12 +71,24 @@ bool Guard::start() {
   child = fork();
   if (child != 0) return child > 0;
   fcntl(alive_read, F_SETFD, 0);
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
+  // SIGPWR stays pending until the program waits for it.
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGPWR);
+  sigprocmask(SIG_SETMASK, &blocked, nullptr);
+  if (machine_shuts_down) kill(getpid(), SIGPWR);
   execvp(program[0], program);
   perror("shoal-guard: cannot run the program");
   _exit(do_not_restart);
+}
+
+int Guard::wait_for_signal(long timeout_ns) {
+  const timespec timeout{0, timeout_ns};
+  const int got = sigtimedwait(&signals, nullptr, &timeout);
+  if (got != SIGPWR) return got;
+  machine_shuts_down = true;
+  if (child > 0) kill(child, SIGPWR);
+  return got;
 }
 
 void Guard::fence(int64_t now) {
@@ -136,8 +151,7 @@ bool Guard::child_ended(int status, int& code) {
   // Written before the restart, because the next shoald reads the file when it starts.
   record(status, now);
   for (int64_t until = now + restart_delay(deaths, now - started_ns); boot_now_ns() < until;) {
-    timespec wait{0, long(std::min(tick_ns, until - boot_now_ns() + 1))};
-    int got = sigtimedwait(&signals, nullptr, &wait);
+    int got = wait_for_signal(long(std::min(tick_ns, until - boot_now_ns() + 1)));
     tick();
     if (got == SIGTERM || got == SIGINT) return true;
   }
@@ -149,8 +163,7 @@ bool Guard::child_ended(int status, int& code) {
 int Guard::run() {
   if (!start()) return 1;
   for (;;) {
-    timespec wait{0, tick_ns};
-    int got = sigtimedwait(&signals, nullptr, &wait);
+    int got = wait_for_signal(tick_ns);
     if (got == SIGTERM || got == SIGINT) {
       if (stopping_ns == 0) stopping_ns = boot_now_ns();
       if (child > 0) kill(child, got);
@@ -192,7 +205,7 @@ bool prepare(Guard& guard, const char* dir) {
   setenv(page_variable, guard.page_file, 1);
   setenv(alive_variable, number, 1);
   sigemptyset(&guard.signals);
-  for (int each : {SIGCHLD, SIGTERM, SIGINT}) sigaddset(&guard.signals, each);
+  for (int each : {SIGCHLD, SIGTERM, SIGINT, SIGPWR}) sigaddset(&guard.signals, each);
   sigprocmask(SIG_SETMASK, &guard.signals, nullptr);
   signal(SIGHUP, SIG_IGN);
   prctl(PR_SET_CHILD_SUBREAPER, 1);

@@ -44,6 +44,9 @@ void add_real_node_flags(po::options_description& flags) {
       "seconds that a pod may take to stop after a soft threshold (default: 30)");
   add("eviction-pressure-seconds", seconds(),
       "how long the Node keeps a pressure condition after the shortage has ended (default: 300)");
+  add("shutdown-max-pod-grace-period", seconds(),
+      "seconds that a pod may take to stop when the machine shuts down; 0: leave the pods to the "
+      "operating system (default: 30)");
 }
 
 Status set_runtime(const po::variables_map& given, RuntimeChoice& runtime) {
@@ -105,6 +108,7 @@ Status set_resource_policy(const po::variables_map& given, agent::ResourcePolicy
   SHOAL_TRY(set_entries(given, "eviction-soft", policy.soft, agent::parse_threshold));
   SHOAL_TRY(set_seconds(given, "eviction-soft-seconds", policy.soft_delay));
   SHOAL_TRY(set_seconds(given, "eviction-max-pod-grace-period", policy.soft_grace_max, 1));
+  SHOAL_TRY(set_seconds(given, "shutdown-max-pod-grace-period", policy.shutdown_grace_max));
   return set_seconds(given, "eviction-pressure-seconds", policy.transition);
 }
 

@@ -3,7 +3,7 @@
 
 #include <sstream>
 
-#include "node/agent/eviction/victims.hpp"
+#include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/network/testing/check_story.hpp"
 #include "node/runtime/cgroup_driver.hpp"
@@ -18,6 +18,7 @@ namespace {
 //   pod NAME MEMORY PIDS LAYER LOGS VOLUME SPEC   a pod whose container "a" and volume "v" use this
 //   hard THRESHOLD, soft THRESHOLD
 //   at SECONDS SIGNAL<AVAILABLE...                a measurement; every capacity is 1000
+//   shutdown SECONDS                              the pods that stop so long after it began
 //   separate-image-disk, rank, admit, cgroups
 class Story {
  public:
@@ -33,6 +34,7 @@ class Story {
       if (verb == "separate-image-disk") separate_ = true;
       if (verb == "at") observe(words);
       if (verb == "rank") rank();
+      if (verb == "shutdown") shut_down(words);
       for (const PodUsage& usage : pods_) {
         if (verb == "cgroups") show_cgroups(*usage.pod);
         if (const auto no = refusal_under(history_.conditions(), *usage.pod); no && verb == "admit")
@@ -49,6 +51,7 @@ class Story {
     ContainerUsage& app = usage.containers["a"];
     words >> pod->metadata.name >> app.memory_bytes >> usage.pids >> app.layer.bytes >>
         app.logs.bytes >> usage.volumes["v"].bytes;
+    pod->metadata.uid = pod->metadata.name;
     usage.memory_bytes = app.memory_bytes;
     std::string spec;
     std::getline(words, spec);
@@ -80,6 +83,15 @@ class Story {
     }
   }
 
+  void shut_down(std::istream& words) {
+    int seconds = 0;
+    words >> seconds;
+    std::vector<std::shared_ptr<const core::Pod>> pods;
+    for (const PodUsage& usage : pods_) pods.push_back(usage.pod);
+    for (const auto& [pod, eviction] : shutdown_victims(pods, seconds * 1s, 30s))
+      out_ += fmt::format("stop {} within {} s\n", pod, eviction.grace / 1s);
+  }
+
   void show_cgroups(const core::Pod& pod) {
     const runtime::SandboxStatus sandbox{.ready = true};
     const auto limits = sandbox_limits({&pod, &sandbox}).value();
@@ -100,7 +112,7 @@ class Story {
 };
 
 TEST(Eviction, follows_the_stories) {
-  for (const std::string name : {"cgroups", "ranking", "thresholds"}) {
+  for (const std::string name : {"cgroups", "ranking", "shutdown", "thresholds"}) {
     Story story;
     network::check_story("testdata/" + name + ".txt",
                          [&](const auto& text) { return story.run(text); });

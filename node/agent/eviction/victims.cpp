@@ -119,7 +119,7 @@ Eviction eviction_for(const Shortage& shortage, const PodUsage& victim) {
     }
   const int64_t grace_s =
       std::min(spec.terminationGracePeriodSeconds.value_or(30), shortage.grace_max / 1s);
-  return {std::move(message), std::chrono::seconds(grace_s), true};
+  return {std::move(message), std::chrono::seconds(grace_s), Eviction::Cause::node_pressure};
 }
 
 bool has_storage_limit(const core::Pod& pod) {

@@ -84,7 +84,8 @@ class Decision {
     if (any && !mains) stop_sidecars();
     if (any || busy()) return;
     // A full disk can prevent the report until the evicted pod has released its files.
-    const bool urgent = in_.memory->eviction && in_.memory->report_failed;
+    const auto& eviction = in_.memory->eviction;
+    const bool urgent = eviction && !eviction->for_shutdown() && in_.memory->report_failed;
     if (in_.shown)
       out_.remove_sandbox = deleting || reported || urgent;
     else

@@ -30,7 +30,8 @@ struct Rejection {
 struct Eviction {
   std::string message;
   Duration grace = 1s;
-  bool node_pressure = false;  // otherwise, the pod has exceeded a limit of its own
+  enum class Cause : uint8_t { own_limit, node_pressure, shutdown } cause = Cause::own_limit;
+  bool for_shutdown() const { return cause == Cause::shutdown; }
 };
 
 struct ProbeMemory {

@@ -66,7 +66,7 @@ PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all)
   if (input.rejection && !input.shown)
     return {"Failed", input.rejection->reason, "Pod was rejected: " + input.rejection->message};
   if (const auto& eviction = input.memory->eviction; eviction && !anything_runs(all))
-    return {"Failed", "Evicted", eviction->message};
+    return {"Failed", eviction->for_shutdown() ? "Terminated" : "Evicted", eviction->message};
   if (past_deadline(input) && !anything_runs(all))
     return {"Failed", "DeadlineExceeded",
             "Pod was active on the node longer than the specified deadline"};

@@ -79,10 +79,14 @@ Verdict judge_containers(const std::vector<ContainerFacts>& all, const std::stri
   return {false, "ContainersNotReady", "containers with unready status: " + join(names)};
 }
 
-Verdict judge_ready(const core::Pod& pod, const Conditions& conditions, const Verdict& containers) {
+Verdict judge_ready(const PodInput& input, const Conditions& conditions,
+                    const Verdict& containers) {
   if (!containers.holds) return containers;
+  // The pod is not being deleted, so nothing else removes it from its Services in time.
+  if (const auto& eviction = input.memory->eviction; eviction && eviction->for_shutdown())
+    return {false, "NodeShutdown", "the node is shutting down"};
   std::string missing;
-  for (const auto& gate : pod.spec.readinessGates)
+  for (const auto& gate : input.pod->spec.readinessGates)
     if (!conditions.holds(gate.conditionType))
       missing += (missing.empty() ? "" : ", ") +
                  std::string("corresponding condition of pod readiness gate \"") +
@@ -104,10 +108,11 @@ void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& al
   Verdict containers = judge_containers(all, status.phase);
   conditions.set("PodReadyToStartContainers", {input.shown && input.shown->ready, "", ""});
   conditions.set("Initialized", judge_initialized(input, all, status.phase));
-  conditions.set("Ready", judge_ready(*input.pod, conditions, containers));
+  conditions.set("Ready", judge_ready(input, conditions, containers));
   conditions.set("ContainersReady", containers);
   conditions.set("PodScheduled", {});
-  if (const auto& eviction = input.memory->eviction; eviction && eviction->node_pressure)
+  if (const auto& eviction = input.memory->eviction;
+      eviction && eviction->cause != Eviction::Cause::own_limit)
     conditions.set("DisruptionTarget", {true, "TerminationByKubelet", eviction->message});
   const auto& pending = input.allocation.pending;
   conditions.set_or_remove(

@@ -15,6 +15,7 @@
 // - stopping C, replacing C: a stop was sent; in the second case because of another image
 // - delete [GRACE]: the object is marked for deletion
 // - config-error C TEXT, volumes-error TEXT, start-error C TEXT
+// - shutdown: the node shuts down, and cannot write the status
 // - store: the reported status becomes the stored one
 // - gone: the object was deleted
 
@@ -134,6 +135,9 @@ class Story {
       words >> name;
       find_memory(memory_, name)->stop_sent = 30s;
       find_memory(memory_, name)->replacing = verb == "replacing";
+    } else if (verb == "shutdown") {
+      memory_.eviction = {"", 20s, Eviction::Cause::shutdown};
+      memory_.report_failed = true;
     } else if (verb == "gone" || verb == "store") {
       gone_ = gone_ || verb == "gone";
       if (verb == "store") pod_.status = status_of(input());

@@ -23,6 +23,8 @@
 namespace shoal::agent {
 namespace {
 
+using Cause = Eviction::Cause;
+
 constexpr const char* eviction_file = "/evicted";
 constexpr const char* rank_file = "rank";
 
@@ -200,8 +202,8 @@ Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::
 // On a full disk, the file stays empty.
 void Machine::record_eviction(const Uid& pod, const Eviction& eviction) const {
   const std::string path = pod_folder(pods_dir, pod) + eviction_file;
-  if (mknod(path.c_str(), S_IFREG | 0600, 0) == 0)
-    shim::write_file(path, (eviction.node_pressure ? "pressure\n" : "limit\n") + eviction.message);
+  const char* cause = eviction.cause == Cause::own_limit ? "limit\n" : "pressure\n";
+  if (mknod(path.c_str(), S_IFREG | 0600, 0) == 0) shim::write_file(path, cause + eviction.message);
 }
 
 std::map<Uid, Eviction> Machine::recorded_evictions() const {
@@ -212,7 +214,7 @@ std::map<Uid, Eviction> Machine::recorded_evictions() const {
     const std::string text = shim::read_file(path), message = text.substr(text.find('\n') + 1);
     all[pod] = {
         .message = message.empty() ? "The node was low on resource: ephemeral-storage. " : message,
-        .node_pressure = !text.starts_with("limit\n")};
+        .cause = text.starts_with("limit\n") ? Cause::own_limit : Cause::node_pressure};
   }
   return all;
 }
@@ -248,9 +250,10 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
   }
   if (candidates.empty()) return {};
   const Uid victim = candidates.begin()->second;
-  record_eviction(victim, {.node_pressure = true});
+  const Eviction eviction{.cause = Cause::node_pressure};
+  record_eviction(victim, eviction);
   kill_and_delete_files(*this, victim);
-  record_eviction(victim, {.node_pressure = true});  // in case the disk had no room for the record
+  record_eviction(victim, eviction);  // in case the disk had no room for the record
   return victim;
 }
 

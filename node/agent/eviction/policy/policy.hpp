@@ -34,6 +34,7 @@ struct ResourcePolicy {
   Duration soft_delay = 90s;      // a soft threshold must be met this long before pods are evicted
   Duration soft_grace_max = 30s;  // limits the grace period of these pods
   Duration transition = 300s;     // a condition stays this long after its threshold was last met
+  Duration shutdown_grace_max = 30s;  // limits grace periods when the machine shuts down
 };
 
 // Each function parses one entry, such as "memory.available<5%" or "cpu=500m", and changes only
