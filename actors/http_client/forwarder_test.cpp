@@ -76,6 +76,29 @@ TEST(Probe, judges_as_kubernetes_does) {
   EXPECT_EQ(probe_tcp("127.0.0.1", port, std::chrono::seconds(5)).code(), Code::unavailable);
 }
 
+TEST(Probe, repairs_the_path_and_follows_redirects_to_the_same_host) {
+  TestServer server(
+      [](Request&& request, std::shared_ptr<Exchange> exchange) {
+        const std::string to =
+            request.path == "/loop" ? "loop" : std::string(request.query.find("to"));
+        if (!to.empty()) return exchange->respond({302, {{"location", to}}, {}});
+        exchange->respond({request.path == "/a/is ok" ? 200 : 500, {}, {}});
+      },
+      {}, true);
+  const uint16_t port = server.server->port();
+  const auto error_of = [port](const std::string& path) {
+    return probe_http({.host = "127.0.0.1", .port = port, .path = path, .timeout = 60s}).message();
+  };
+  const std::string own = "/?to=http://127.0.0.1:" + std::to_string(port);
+  for (const std::string& path :
+       std::vector<std::string>{"a/is ok", "/a/is%20ok#top", "/a/b?to=is%20ok", own + "/a/is%20ok",
+                                "/?to=http://elsewhere.invalid/bad"})
+    EXPECT_EQ(error_of(path), "") << path;
+  for (const std::string& path : {std::string("/a/b?to=/bad"), own + "/bad", own})
+    EXPECT_EQ(error_of(path), "HTTP probe failed with statuscode: 500") << path;
+  EXPECT_EQ(error_of("/loop"), "stopped after 10 redirects");
+}
+
 TEST(LineSplitter, lines_come_whole_and_a_long_one_fails) {
   LineSplitter splitter(5);
   std::string seen;

@@ -1,13 +1,33 @@
 #include "actors/http_client/probe.hpp"
 
+#include "actors/apiserver/http/uri.hpp"
 #include "actors/http_client/client.hpp"
 #include "actors/http_client/client_connection.hpp"
 
+#include <charconv>
 #include <future>
 
 namespace shoal::http {
 
-Status probe_http(const HttpProbe& probe) {
+namespace {
+
+constexpr int requests_max = 10;  // of one probe, if the server redirects it
+
+struct Head {
+  int status = 0;
+  std::string location;
+};
+
+// Users write paths without the first slash, and with characters that must be encoded.
+std::string target_of(std::string_view path) {
+  std::string target = path.starts_with('/') ? "" : "/";
+  for (const char c : path.substr(0, path.find('#')))
+    target += c > ' ' && c < 127 ? std::string(1, c) : percent_encode({&c, 1}, false);
+  return target;
+}
+
+// Only the head matters. A container is not unhealthy because the body is long or slow.
+Result<Head> get_head(const HttpProbe& probe) {
   ClientOptions options;
   options.host = probe.host;
   options.port = probe.port;
@@ -15,27 +35,63 @@ Status probe_http(const HttpProbe& probe) {
   options.insecure = true;
   options.connect_timeout = probe.timeout;
   Client client(std::move(options));
-  auto outcome = std::make_shared<std::promise<Status>>();
+  auto outcome = std::make_shared<std::promise<Result<Head>>>();
   auto answered = std::make_shared<bool>(false);
-  auto settle = [outcome, answered](Status status) {
-    if (!std::exchange(*answered, true)) outcome->set_value(std::move(status));
+  auto settle = [outcome, answered](Result<Head> head) {
+    if (!std::exchange(*answered, true)) outcome->set_value(std::move(head));
   };
   ClientRequest request;
-  request.target = probe.path;
+  request.target = target_of(probe.path);
   request.headers = probe.headers;
   request.timeout = probe.timeout;
   request.response_max = probe_body_bytes_max;
   StreamEvents events;
-  // Only the status matters. A container is not unhealthy because the body is long or slow.
-  events.on_start = [settle, any = probe.any_status](int status, const Headers&) {
-    bool good = any || (status >= 200 && status < 400);
-    settle(good ? Status()
-                : Status(Code::unavailable,
-                         "HTTP probe failed with statuscode: " + std::to_string(status)));
+  events.on_start = [settle](int status, const Headers& headers) {
+    settle(Head{status, std::string(headers.find("location"))});
   };
-  events.on_end = settle;
+  events.on_end = [settle](const Status& status) {
+    settle(status.ok() ? Status(Code::unavailable, "the server sent no response") : status);
+  };
   (void)client.stream(std::move(request), std::move(events));
   return outcome->get_future().get();
+}
+
+// Returns false if the response is no redirect to the same host.
+bool follow_redirect(const Head& head, HttpProbe& probe) {
+  const bool moved =
+      (head.status >= 301 && head.status <= 303) || head.status == 307 || head.status == 308;
+  if (!moved || head.location.empty()) return false;
+  std::string_view to = head.location;
+  const bool tls = to.starts_with("https://") || (probe.tls && !to.starts_with("http://"));
+  if (to.starts_with("http://") || to.starts_with("https://")) to.remove_prefix(to.find('/'));
+  if (to.starts_with("//")) {
+    const std::string_view authority = to.substr(2, to.find_first_of("/?#", 2) - 2);
+    const size_t colon = authority.rfind(':');
+    if (authority.substr(0, colon) != probe.host) return false;
+    probe.port = tls ? 443 : 80;
+    if (colon != to.npos)
+      std::from_chars(authority.begin() + colon + 1, authority.end(), probe.port);
+    probe.tls = tls;
+    probe.path = to.substr(2 + authority.size());
+  } else {
+    const size_t folder_end = probe.path.rfind('/', probe.path.find('?')) + 1;
+    probe.path = probe.path.substr(0, to.starts_with('/') ? 0 : folder_end).append(to);
+  }
+  return true;
+}
+
+}  // namespace
+
+Status probe_http(HttpProbe probe) {
+  const MonoTime deadline = system_clock().mono() + probe.timeout;
+  for (int requests = 0; requests < requests_max; ++requests) {
+    SHOAL_ASSIGN(const Head head, get_head(probe));
+    probe.timeout = deadline - system_clock().mono();
+    if (follow_redirect(head, probe)) continue;
+    if (probe.any_status || (head.status >= 200 && head.status < 400)) return {};
+    return {Code::unavailable, "HTTP probe failed with statuscode: " + std::to_string(head.status)};
+  }
+  return {Code::unavailable, "stopped after " + std::to_string(requests_max) + " redirects"};
 }
 
 Status probe_tcp(const std::string& host, uint16_t port, Duration timeout) {

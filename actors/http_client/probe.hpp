@@ -1,7 +1,7 @@
 #pragma once
 // Probes: does a TCP port accept, an HTTP address answer, a gRPC server serve? What the agent asks
 // of containers, with Kubernetes' rules: a status from 200 to 399 is success, HTTPS is not
-// verified, the body is cut.
+// verified, the body is cut, redirects to the same host are followed.
 
 #include <cstdint>
 #include <functional>
@@ -26,7 +26,7 @@ struct HttpProbe {
 };
 
 // All block for at most the timeout. Ok is success; the message of a failure is fit for an Event.
-Status probe_http(const HttpProbe& probe);
+Status probe_http(HttpProbe probe);
 Status probe_tcp(const std::string& host, uint16_t port, Duration timeout);
 // Asks the gRPC health service whether `service` (empty: the whole server) is SERVING. The host is
 // an address; no TLS.

@@ -25,7 +25,14 @@ Status carry_out(const NetworkProbe& probe) {
     for (char& c : lower) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c + 32 : c);
     ask.headers.add(lower, value);
   }
-  return http::probe_http(ask);
+  // Servers and filters of access logs recognize probes by the user agent.
+  const http::Headers defaults{
+      {"user-agent", "kube-probe/1.37"}, {"accept", "*/*"}, {"connection", "close"}};
+  for (const auto& [name, value] : defaults.fields()) {
+    if (!ask.headers.has(name)) ask.headers.add(name, value);
+    if (ask.headers.find(name).empty()) ask.headers.remove(name);
+  }
+  return http::probe_http(std::move(ask));
 }
 
 // Hands probes to blocking threads. Probes that are still waiting at the end are answered with an

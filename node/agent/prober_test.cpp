@@ -3,28 +3,49 @@
 #include <unistd.h>
 
 #include "node/agent/agent.hpp"
+#include "node/shim/host/files.hpp"
 
 namespace shoal::agent {
 namespace {
 
-TEST(Prober, does_not_wait_for_a_running_probe_when_it_is_destroyed) {
-  const int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
-  socklen_t size = sizeof address;
-  ASSERT_EQ(bind(listener, reinterpret_cast<sockaddr*>(&address), size), 0);
-  ASSERT_EQ(getsockname(listener, reinterpret_cast<sockaddr*>(&address), &size), 0);
-  ASSERT_EQ(listen(listener, 1), 0);
-  auto prober = make_prober(1);
-  prober({.protocol = NetworkProbe::Protocol::http,
-          .host = "127.0.0.1",
-          .port = ntohs(address.sin_port),
-          .path = "/",
-          .timeout = 30s},
-         [](const Status& status) { ADD_FAILURE() << "answered: " << status.to_string(); });
-  const int silent = accept(listener, nullptr, nullptr);
-  prober = nullptr;
-  close(silent);
-  close(listener);
+// A server that accepts connections and never answers.
+class Probing : public testing::Test {
+ protected:
+  void SetUp() override {
+    sockaddr_in address{.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof address;
+    ASSERT_EQ(bind(listener_.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
+    ASSERT_EQ(getsockname(listener_.get(), reinterpret_cast<sockaddr*>(&address), &size), 0);
+    ASSERT_EQ(listen(listener_.get(), 64), 0);
+    probe_.port = ntohs(address.sin_port);
+  }
+  void TearDown() override { prober_ = nullptr; }
+  // Starts a probe, and returns the head of its request.
+  std::string hang() {
+    prober_(probe_,
+            [](const Status& status) { ADD_FAILURE() << "answered: " << status.to_string(); });
+    const int fd = connections_.emplace_back(accept(listener_.get(), nullptr, nullptr)).get();
+    std::string head;
+    for (char c; !head.ends_with("\r\n\r\n") && read(fd, &c, 1) == 1;) head += c;
+    return head;
+  }
+
+  shim::Fd listener_{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  std::vector<shim::Fd> connections_;
+  NetworkProbe probe_{
+      .protocol = NetworkProbe::Protocol::http, .host = "127.0.0.1", .path = "/", .timeout = 60s};
+  Prober prober_ = make_prober();
+};
+
+TEST_F(Probing, does_not_wait_for_a_running_probe_when_it_is_destroyed) {
+  hang();
+}
+
+TEST_F(Probing, sends_the_headers_of_the_kubelet_unless_the_pod_replaces_them) {
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "\nuser-agent: kube-probe/1.37\r\naccept: */*\r",
+                      hang());
+  probe_.headers = {{"User-Agent", "own"}, {"Accept", ""}};
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "\nuser-agent: own\r\nconnection: close\r\n\r", hang());
 }
 
 }  // namespace
