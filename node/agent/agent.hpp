@@ -91,10 +91,10 @@ struct NetworkProbe {
   Duration timeout = 1s;
 };
 using Prober = std::function<void(NetworkProbe, std::function<void(Status)>)>;
-// Returns a prober that runs each probe on one of `threads` blocking threads. The number of waiting
-// probes is limited. An answer must not call the prober. Probes that run while the prober is
+// Returns a prober that runs each probe on a blocking thread. The numbers of running and waiting
+// probes are limited. An answer must not call the prober. Probes that run while the prober is
 // destroyed get no answer.
-Prober make_prober(size_t threads = 4);
+Prober make_prober();
 // Returns a prober that succeeds immediately, on the caller's thread. For simulated pods, which
 // have no network.
 Prober always_answering();

@@ -10,6 +10,8 @@ namespace shoal::agent {
 namespace {
 
 constexpr size_t probes_waiting_max = 4096;
+constexpr size_t probes_running_max = 512;
+constexpr Duration thread_idle_max = 60s;
 
 Status carry_out(const NetworkProbe& probe) {
   if (probe.port == 0) return {Code::invalid, "the probe names no port of the container"};
@@ -35,9 +37,9 @@ Status carry_out(const NetworkProbe& probe) {
   return http::probe_http(std::move(ask));
 }
 
-// Hands probes to blocking threads. Probes that are still waiting at the end are answered with an
-// error.
-class ProbeQueue {
+// Hands probes to blocking threads, which it starts as needed: a probe that hangs must not delay
+// those of other pods. Probes that are still waiting at the end are answered with an error.
+class ProbeQueue : public std::enable_shared_from_this<ProbeQueue> {
  public:
   void close() {
     {
@@ -52,47 +54,57 @@ class ProbeQueue {
       std::lock_guard lock(mutex_);
       if (waiting_.size() < probes_waiting_max) {
         waiting_.emplace_back(std::move(probe), std::move(answer));
+        if (running_ + waiting_.size() > threads_ && threads_ < probes_running_max) add_thread();
         changed_.notify_one();
         return;
       }
     }
     answer(Status(Code::unavailable, "too many probes wait"));
   }
+
+ private:
+  // The threads are not joined, because a running probe cannot be cancelled and may take a minute.
+  void add_thread() {
+    try {
+      std::thread(&ProbeQueue::run, shared_from_this()).detach();
+      ++threads_;
+    } catch (const std::system_error&) {
+      // The probe waits for another thread.
+    }
+  }
   void run() {
     std::unique_lock lock(mutex_);
-    for (;;) {
-      changed_.wait(lock, [this] { return ending_ || !waiting_.empty(); });
-      if (ending_) return;
+    const auto has_work = [this] { return ending_ || !waiting_.empty(); };
+    while (changed_.wait_for(lock, thread_idle_max, has_work) && !ending_) {
       Job job = std::move(waiting_.front());
       waiting_.pop_front();
+      ++running_;
       lock.unlock();
       Status result = carry_out(job.first);
       lock.lock();
+      --running_;
       if (!ending_) job.second(std::move(result));
     }
+    --threads_;
   }
 
- private:
   using Job = std::pair<NetworkProbe, std::function<void(Status)>>;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::deque<Job> waiting_;
+  size_t threads_ = 0, running_ = 0;
   bool ending_ = false;
 };
 
-// The threads are not joined, because a running probe cannot be cancelled and may take a minute.
 struct ProbeThreads {
-  explicit ProbeThreads(size_t count) {
-    for (size_t i = 0; i < count; ++i) std::thread(&ProbeQueue::run, queue).detach();
-  }
   ~ProbeThreads() { queue->close(); }
   const std::shared_ptr<ProbeQueue> queue = std::make_shared<ProbeQueue>();
 };
 
 }  // namespace
 
-Prober make_prober(size_t threads) {
-  auto shared = std::make_shared<ProbeThreads>(threads);
+Prober make_prober() {
+  auto shared = std::make_shared<ProbeThreads>();
   return [shared](NetworkProbe probe, std::function<void(Status)> answer) {
     shared->queue->ask(std::move(probe), std::move(answer));
   };

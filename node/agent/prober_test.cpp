@@ -37,8 +37,8 @@ class Probing : public testing::Test {
   Prober prober_ = make_prober();
 };
 
-TEST_F(Probing, does_not_wait_for_a_running_probe_when_it_is_destroyed) {
-  hang();
+TEST_F(Probing, probes_that_hang_delay_neither_others_nor_the_end_of_the_prober) {
+  for (int i = 0; i < 20; ++i) hang();
 }
 
 TEST_F(Probing, sends_the_headers_of_the_kubelet_unless_the_pod_replaces_them) {

@@ -40,7 +40,7 @@ class RealPods : public testing::Test {
       replica_.propose(std::move(t), r);
     };
     setup->runtime = std::move(*runtime);
-    setup->prober = setup->hook_prober = make_prober(2);
+    setup->prober = setup->hook_prober = make_prober();
     setup->files = replica::make_thread_executor("files");
     setup->changing_groups = replica::make_thread_executor("fsgroup");
     setup->facts = measure_node(dir_);
