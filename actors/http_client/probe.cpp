@@ -94,6 +94,13 @@ Status probe_http(HttpProbe probe) {
   return {Code::unavailable, "stopped after " + std::to_string(requests_max) + " redirects"};
 }
 
+// OpenSSL takes the text "HTTP/" for the header of a record. Its reason depends on the version.
+bool answered_without_tls(const Status& error) {
+  const std::string& text = error.message();
+  return text.starts_with("TLS handshake") &&
+         (text.ends_with("wrong version number") || text.ends_with("record layer failure"));
+}
+
 Status probe_tcp(const std::string& host, uint16_t port, Duration timeout) {
   auto loop = std::make_shared<IoLoop>();
   auto outcome = std::make_shared<std::promise<Status>>();

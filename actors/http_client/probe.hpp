@@ -27,6 +27,8 @@ struct HttpProbe {
 
 // All block for at most the timeout. Ok is success; the message of a failure is fit for an Event.
 Status probe_http(HttpProbe probe);
+// Whether probe_http() has failed with this error because the server does not speak TLS.
+bool answered_without_tls(const Status& error);
 Status probe_tcp(const std::string& host, uint16_t port, Duration timeout);
 // Asks the gRPC health service whether `service` (empty: the whole server) is SERVING. The host is
 // an address; no TLS.

@@ -61,6 +61,18 @@ class Fields(ContainerTest):
         for part in ("cni-", "/rootfs", "/sys/fs/cgroup", "\n10.244.", "veth", "CNI-DN-", "containerd-shim"):
             self.assertIn(part, self.remains(), "the check for leaks does not see a running pod")
 
+    def test_an_https_hook_falls_back_to_http_without_its_password(self):
+        server = r'printf "HTTP/1.0 200 OK\r\n\r\n"; cat >> /tmp/requests'
+        headers = [{"name": "Authorization", "value": "secret"}, {"name": "X-Other", "value": "kept"}]
+        self.cluster.create(pod("plain", f"touch /tmp/requests; exec nc -ll -p 80 -e sh -c '{server}'",
+                                {"readinessProbe": {"tcpSocket": {"port": 80}, "periodSeconds": 1}}))
+        get = {"scheme": "HTTPS", "host": self.cluster.wait_ready("plain")["status"]["podIP"], "port": 80, "httpHeaders": headers}
+        self.cluster.create(pod("hooked", app={"lifecycle": {"postStart": {"httpGet": get}}}))
+        self.cluster.wait_event("hooked", "LifecycleHTTPFallback")
+        self.cluster.wait_container("hooked", lambda c: c["ready"] and c["restartCount"] == 0)
+        read = ("exec", "plain", "--", "strings", "/tmp/requests")
+        self.assertNotIn("secret", until("the request", lambda: self.cluster.kubectl(*read), lambda text: "kept" in text))
+
     def test_a_restricted_container(self):
         own = {"runAsUser": 7, "readOnlyRootFilesystem": True, "allowPrivilegeEscalation": False,
                "capabilities": {"drop": ["ALL"], "add": ["CHOWN"]}}

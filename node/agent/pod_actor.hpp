@@ -121,6 +121,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   // pod_probes_actor.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
                 uint32_t attempt, Duration timeout, const std::function<void(Status)>& then);
+  void repeat_without_tls(NetworkProbe ask, const std::function<void(Status)>& then);
   void post_start(const core::Container& container, uint32_t attempt, const std::string& field);
   void pre_stop(const core::Container& container, const StopContainer& stop,
                 const std::string& field);

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <strings.h>
 
+#include "actors/http_client/probe.hpp"
 #include "node/agent/lifecycle/containers.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
@@ -94,7 +96,30 @@ void PodActor::run_hook(const core::LifecycleHandler& hook, const core::Containe
   NetworkProbe ask = network_probe(container, probe, shown_ ? shown_->ip : "");
   ask.timeout = std::min(timeout, http_hook_time_max);
   ask.any_status = true;
-  setup().hook_prober(std::move(ask), then);
+  if (!ask.tls) return setup().hook_prober(std::move(ask), then);
+  auto answered = [this, ask, then, began = context().now()](const Status& status) mutable {
+    if (!http::answered_without_tls(status)) return then(status);
+    ask.timeout -= context().now() - began;
+    repeat_without_tls(std::move(ask), then);
+  };
+  setup().hook_prober(std::move(ask), here<Status>(answered, "hook"));
+}
+
+// Old versions of Kubernetes ignored the scheme of a hook, and pods still rely on that.
+void PodActor::repeat_without_tls(NetworkProbe ask, const std::function<void(Status)>& then) {
+  ask.tls = false;
+  std::erase_if(ask.headers, [](const auto& header) {
+    return strcasecmp(header.first.c_str(), "authorization") == 0;
+  });
+  const auto answered = [this, then,
+                         host = fmt::format("{}:{}", ask.host, ask.port)](const Status& status) {
+    if (status.ok())
+      record_event(true, "LifecycleHTTPFallback",
+                   "The HTTPS lifecycle hook for " + host +
+                       " got an HTTP response, and succeeded without TLS");
+    then(status);
+  };
+  setup().hook_prober(std::move(ask), here<Status>(answered, "hook"));
 }
 
 void PodActor::post_start(const core::Container& container, uint32_t attempt,
