@@ -165,11 +165,17 @@ class Streams(ContainerTest):
         self.assertEqual(b"2\n3\n", self.run_kubectl("logs", "logs", "--since=1h", "--tail=2"))
 
     def test_stats_summary(self):
-        summary = json.loads(self.run_kubectl("get", "--raw", f"/api/v1/nodes/{self.host}/proxy/stats/summary"))
+        path = f"/api/v1/nodes/{self.host}/proxy/stats/summary"
+        summary = json.loads(self.run_kubectl("get", "--raw", path))
         far, = (each for each in summary["pods"] if each["podRef"]["name"] == "far")
         for part, figure in ("cpu", "usageCoreNanoSeconds"), ("memory", "workingSetBytes"):
             self.assertTrue(0 < far["containers"][0][part][figure] < summary["node"][part][figure], summary)
         self.assertGreater(summary["node"]["fs"]["availableBytes"], 0)
+        self.assertEqual("eth0", far["network"]["name"])
+        self.assertLess(far["network"]["rxBytes"], summary["node"]["network"]["rxBytes"])
+        token, = until("the volumes", lambda: [each for each in self.cluster.api.get(path)["pods"] if each["podRef"]["name"] == "far"],
+                       lambda found: found[0]["volume"])[0]["volume"]
+        self.assertTrue(0 < token["usedBytes"] < token["capacityBytes"], token)
 
     def test_top(self):
         self.assertRegex(self.run_kubectl("top", "pod", "far"), rb"\nfar +\d+m +\d+Mi")

@@ -142,9 +142,10 @@ struct AgentSetup {
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
-  std::shared_ptr<NodeShutdown> shutdown;     // required with `machine`
-  std::shared_ptr<Executor> generating_keys;  // for certificates of pods; null: they get none
-  std::shared_ptr<StaticPods> static_pods;    // null for simulated nodes
+  std::shared_ptr<Executor> measuring_volumes;  // only for statistics; a volume may hang
+  std::shared_ptr<NodeShutdown> shutdown;       // required with `machine`
+  std::shared_ptr<Executor> generating_keys;    // for certificates of pods; null: they get none
+  std::shared_ptr<StaticPods> static_pods;      // null for simulated nodes
 
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.

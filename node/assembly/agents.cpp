@@ -150,6 +150,7 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
   setup.measuring = replica::make_thread_executor("shoal-measure");
   setup.counting_files = replica::make_thread_executor("shoal-count");
+  setup.measuring_volumes = replica::make_thread_executor("shoal-vol-stats");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }

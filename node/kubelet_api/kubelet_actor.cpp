@@ -1,11 +1,16 @@
 #include "node/kubelet_api/kubelet_actor.hpp"
 
 #include "actors/apiserver/rest/print.hpp"
+#include "actors/controllers/pod_facts.hpp"
 #include "actors/usage/machine.hpp"
 #include "node/agent/agent.hpp"
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
+#include "node/plugins/pod_requests.hpp"
 #include "node/shim/host/files.hpp"
+#include "node/volumes/claimed_volume.hpp"
 #include "schema/metrics/metrics.hpp"
 
 namespace shoal::kubelet {
@@ -15,6 +20,8 @@ using Page = api::KubeletRequest::Page;
 
 // The timeout is below the 10 s after which Prometheus gives up by default.
 constexpr Duration reuse_for = 1s, measure_timeout = 5s;
+// Measuring a volume can take long. A request then gets the previous figures.
+constexpr Duration reuse_volumes_for = 60s, volumes_wait_max = 1s;
 constexpr size_t waiting_requests_max = 64;  // for one node
 
 api::Answer metrics_answer(std::string text) {
@@ -47,6 +54,49 @@ std::optional<Usage> machine_usage() {
                int64_t(counters->memory_bytes)};
 }
 
+struct NodePod {
+  objects::Typed<core::Pod> object;
+  Uid runtime_uid;
+};
+
+std::vector<NodePod> active_pods(const agent::AgentSetup& setup) {
+  std::vector<NodePod> pods;
+  for (const auto& pod : setup.view().by_index<core::Pod>("node", setup.node)) {
+    if (!pod || agent::is_terminal(pod->status.phase)) continue;
+    const Uid& uid = pod->metadata.uid;
+    pods.push_back({pod, setup.static_pods ? setup.static_pods->runtime_uid(uid) : uid});
+  }
+  return pods;
+}
+
+struct VolumePlace {
+  Uid pod;
+  std::string name, claim, path;
+};
+
+// As with the kubelet, host paths are not measured.
+std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
+  const objects::View view = setup.view();
+  auto drivers = setup.drivers ? setup.drivers->all() : std::map<Uid, plugins::PodRequest>();
+  std::vector<VolumePlace> places;
+  for (const auto& [pod, uid] : active_pods(setup)) {
+    const auto prepared = drivers[uid].answer.prepared;
+    for (const core::Volume& volume : pod->spec.volumes) {
+      const std::string claim = controllers::claim_of(*pod, volume);
+      agent::VolumePlan plan{.name = volume.name};
+      if (prepared && prepared->volumes.contains(volume.name))
+        plan.host_path = prepared->volumes.at(volume.name).path;
+      else if (!claim.empty() &&
+               !plan_claimed_volume(view, *pod, volume, setup.volumes_dir, plan).ok())
+        continue;
+      if (volume.hostPath || plan.kind == agent::VolumePlan::Kind::host_path) continue;
+      places.push_back({pod->metadata.uid, volume.name, claim,
+                        volume_path(plan, agent::pod_folder(setup.pods_dir, uid))});
+    }
+  }
+  return places;
+}
+
 }  // namespace
 
 void KubeletActor::on(const ReadPage& m) {
@@ -63,7 +113,11 @@ void KubeletActor::on(const ReadPage& m) {
   node.next = {m.node->node, context().wall(), context().now(), m.node->facts.cpu.value(),
                m.node->facts.memory.value()};
   node.missing_parts = 1;
-  if (m.node->machine) measure_machine(*m.node, node);
+  if (m.node->machine) {
+    measure_machine(*m.node, node);
+    measure_networks(*m.node, node);
+    if (m.page == Page::summary) measure_volumes(*m.node, node);
+  }
   measure_pods(*m.node, node);
   finish_part(node);
 }
@@ -79,27 +133,64 @@ void KubeletActor::measure_machine(const agent::AgentSetup& setup, Measurements&
   setup.measuring->post([reply, machine = setup.machine] { reply.answer(machine->levels("")); });
 }
 
+void KubeletActor::measure_networks(const agent::AgentSetup& setup, Measurements& node) {
+  using Networks = std::map<Uid, NetworkStats>;
+  node.next.network = parse_network_counters(shim::read_file("/proc/net/dev"));
+  ++node.missing_parts;
+  const auto reply = reply_here<Networks>(measure_timeout, [this, &node](Result<Networks> all) {
+    if (all.ok()) node.next.pod_networks = std::move(*all);
+    finish_part(node);
+  });
+  setup.measuring->post([reply, machine = setup.machine, pods = active_pods(setup)] {
+    Networks all;
+    for (const auto& [pod, uid] : pods)
+      all[pod->metadata.uid] = parse_network_counters(machine->network_counters(uid));
+    reply.answer(std::move(all));
+  });
+}
+
+void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node) {
+  if (node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for) return;
+  if (std::exchange(node.measuring_volumes, true)) return;
+  ++node.missing_parts;
+  const auto in_time =
+      reply_here<Done>(volumes_wait_max, [this, &node](const Result<Done>&) { finish_part(node); });
+  const auto store = [this, &node, in_time](const VolumesOfPods& all) {
+    node.volumes = all;
+    node.volumes_read = context().now();
+    node.measuring_volumes = false;
+    in_time.answer(Done{});
+  };
+  setup.measuring_volumes->post(
+      [store, back = context().reentry(), places = volume_places(setup), time = context().wall()] {
+        VolumesOfPods all;
+        for (const auto& [pod, name, claim, path] : places)
+          if (const auto usage = agent::measure_volume(path))
+            all[pod].push_back({name, claim, time, *usage});
+        back.post([store, all] { store(all); }, "volumes");
+      });
+}
+
 void KubeletActor::measure_pods(const agent::AgentSetup& setup, Measurements& node) {
   using Stats = std::vector<runtime::ContainerStats>;
-  for (const auto& pod : setup.view().by_index<core::Pod>("node", setup.node)) {
-    if (!pod || pod->status.phase == "Succeeded" || pod->status.phase == "Failed") continue;
+  for (const auto& [pod, uid] : active_pods(setup)) {
     ++node.missing_parts;
-    const auto reply = reply_here<Stats>(measure_timeout, [this, &node, pod](Result<Stats> stats) {
-      if (stats.ok())
-        node.next.add(*pod, *stats);
-      else if (stats.status().code() != Code::not_found)
-        node.next.incomplete = true;
-      finish_part(node);
-    });
-    const Uid& uid = pod->metadata.uid;
-    setup.runtime->stats(setup.static_pods ? setup.static_pods->runtime_uid(uid) : uid,
-                         [reply](Result<Stats> stats) { reply.answer(std::move(stats)); });
+    const auto reply =
+        reply_here<Stats>(measure_timeout, [this, &node, pod = pod](Result<Stats> stats) {
+          if (stats.ok())
+            node.next.add(*pod, *stats);
+          else if (stats.status().code() != Code::not_found)
+            node.next.incomplete = true;
+          finish_part(node);
+        });
+    setup.runtime->stats(uid, [reply](Result<Stats> stats) { reply.answer(std::move(stats)); });
   }
 }
 
 void KubeletActor::finish_part(Measurements& node) {
   if (--node.missing_parts > 0) return;
   node.next.set_rates(node.last);
+  node.next.volumes = node.volumes;
   node.last = std::exchange(node.next, {});
   for (const auto& each : std::exchange(node.waiting, {}))
     each.done(stats_answer(each.page, node.last));

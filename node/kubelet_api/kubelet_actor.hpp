@@ -32,8 +32,13 @@ class KubeletActor final : public Actor<KubeletActor, ReadPage> {
     NodeStats last, next;
     size_t missing_parts = 0;       // of `next`
     std::vector<ReadPage> waiting;  // for `next`
+    VolumesOfPods volumes;          // as last measured
+    std::optional<MonoTime> volumes_read;
+    bool measuring_volumes = false;
   };
   void measure_machine(const agent::AgentSetup& setup, Measurements& node);
+  void measure_networks(const agent::AgentSetup& setup, Measurements& node);
+  void measure_volumes(const agent::AgentSetup& setup, Measurements& node);
   void measure_pods(const agent::AgentSetup& setup, Measurements& node);
   void finish_part(Measurements& node);
 

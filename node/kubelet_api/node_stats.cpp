@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <sstream>
+
+#include "schema/json/parse.hpp"
 #include "schema/json/value.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/kinds/pod.hpp"
@@ -44,6 +48,44 @@ Value summary_of(json::Member identity, const Usage& used, const std::string& ti
                  {"memory", Members{{"time", time}, {"workingSetBytes", used.memory_bytes}}}};
 }
 
+Value interface_summary(const InterfaceStats& stats) {
+  return Members{{"name", stats.name},
+                 {"rxBytes", stats.received_bytes},
+                 {"rxErrors", stats.receive_errors},
+                 {"txBytes", stats.sent_bytes},
+                 {"txErrors", stats.send_errors}};
+}
+
+// The figures of the main interface also appear beside the list.
+void add_network(const NetworkStats& all, const std::string& time, Value& out) {
+  if (all.empty()) return;
+  const auto rank = [](const auto& each) {
+    return std::pair(each.name == "eth0", each.received_bytes);
+  };
+  Value& network = out.set("network", interface_summary(std::ranges::max(all, {}, rank)));
+  json::Array interfaces;
+  for (const InterfaceStats& each : all) interfaces.push_back(interface_summary(each));
+  network.set("time", time);
+  network.set("interfaces", std::move(interfaces));
+}
+
+void add_volumes(const std::vector<VolumeStats>& all, const std::string& namespace_, Value& out) {
+  json::Array volumes;
+  for (const auto& [name, claim, time, usage] : all) {
+    volumes.push_back(Members{{"name", name},
+                              {"time", api::Time::from_unix_ns(to_unix_ns(time)).to_string()},
+                              {"availableBytes", usage.bytes.available},
+                              {"capacityBytes", usage.bytes.capacity},
+                              {"usedBytes", usage.used.bytes},
+                              {"inodesFree", usage.inodes.available},
+                              {"inodes", usage.inodes.capacity},
+                              {"inodesUsed", usage.used.inodes}});
+    if (!claim.empty())
+      volumes.back().set("pvcRef", Members{{"name", claim}, {"namespace", namespace_}});
+  }
+  if (!volumes.empty()) out.set("volume", std::move(volumes));
+}
+
 Value node_summary(const NodeStats& node, const std::string& time) {
   const Usage used = usage_of(node);
   Value out = summary_of({"nodeName", node.name}, used, time);
@@ -59,6 +101,7 @@ Value node_summary(const NodeStats& node, const std::string& time) {
   };
   add_disk(Signal::node_bytes, "capacityBytes", "availableBytes", "usedBytes");
   add_disk(Signal::node_inodes, "inodes", "inodesFree", "inodesUsed");
+  add_network(node.network, time, out);
   return out;
 }
 
@@ -110,6 +153,23 @@ constexpr std::string_view scrape_error_help = "1 if some pods could not be meas
 
 }  // namespace
 
+NetworkStats parse_network_counters(const std::string& text) {
+  NetworkStats all;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    const size_t begin = line.find_first_not_of(' '), colon = line.find(':');
+    if (colon == line.npos) continue;
+    // A pod can give its interfaces any name.
+    const std::string name = json::repair_utf8(line.substr(begin, colon - begin));
+    if (name == "lo" || name.starts_with("veth") || name.starts_with("vh")) continue;
+    std::istringstream numbers(line.substr(colon + 1));
+    int64_t columns[11] = {};
+    for (int64_t& each : columns) numbers >> each;
+    if (numbers) all.push_back({name, columns[0], columns[2], columns[8], columns[10]});
+  }
+  return all;
+}
+
 void NodeStats::add(const core::Pod& pod, const std::vector<runtime::ContainerStats>& measured) {
   const auto& status = pod.status;
   PodStats stats{pod.metadata.namespace_, pod.metadata.name, status.startTime.unix_s()};
@@ -160,6 +220,8 @@ std::string print_summary(const NodeStats& node) {
     const Members reference{{"name", pod.name}, {"namespace", pod.namespace_}, {"uid", uid}};
     pods.push_back(summary_of({"podRef", reference}, usage_of(pod), time));
     pods.back().set("containers", std::move(containers));
+    if (node.pod_networks.contains(uid)) add_network(node.pod_networks.at(uid), time, pods.back());
+    if (node.volumes.contains(uid)) add_volumes(node.volumes.at(uid), pod.namespace_, pods.back());
   }
   return json::print(Value(Members{{"node", node_summary(node, time)}, {"pods", std::move(pods)}}));
 }

@@ -2,12 +2,8 @@
 // One measurement of a node and its pods, and the formats in which a kubelet reports it. Figures
 // that shoal does not measure are omitted. Pure.
 
-#include "node/agent/eviction/pressure.hpp"
+#include "node/agent/eviction/victims.hpp"
 #include "node/runtime/runtime.hpp"
-
-namespace shoal::core {
-struct Pod;
-}
 
 namespace shoal::kubelet {
 
@@ -23,6 +19,21 @@ struct ContainerStats : Usage {
   int64_t layer_bytes = 0, layer_inodes = 0;
 };
 
+struct InterfaceStats {
+  std::string name;
+  int64_t received_bytes = 0, receive_errors = 0, sent_bytes = 0, send_errors = 0;
+};
+using NetworkStats = std::vector<InterfaceStats>;
+// Reads the format of /proc/net/dev. Omits the loopback and the node's ends of the links to pods.
+NetworkStats parse_network_counters(const std::string& text);
+
+struct VolumeStats {
+  std::string name, claim;  // the latter is empty if the volume has no claim
+  WallTime time{};
+  agent::VolumeUsage usage;
+};
+using VolumesOfPods = std::map<Uid, std::vector<VolumeStats>>;
+
 struct PodStats {
   std::string namespace_, name;
   int64_t started_s = 0;
@@ -37,6 +48,9 @@ struct NodeStats {
   std::optional<Usage> machine;  // without it, the node uses the sum of its pods
   agent::Levels levels;
   std::map<Uid, PodStats> pods;
+  NetworkStats network;
+  std::map<Uid, NetworkStats> pod_networks;
+  VolumesOfPods volumes;
   bool incomplete = false;  // the runtime has not answered for some pod
 
   // Adds the containers that run according to both the runtime and the status of the pod.

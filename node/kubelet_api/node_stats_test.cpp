@@ -23,6 +23,22 @@ TEST(NodeStats, the_cpu_rate_begins_again_when_a_container_restarts) {
   EXPECT_EQ(rate({200, 600}), 600) << "the clock was set back";
 }
 
+TEST(NodeStats, the_summary_has_the_interfaces_that_carry_traffic_of_the_node) {
+  NodeStats node;
+  node.network = parse_network_counters(R"(Inter-|   Receive    |  Transmit
+ face |bytes packets errs drop fifo frame compressed multicast|bytes packets errs drop
+    lo: 900 0 0 0 0 0 0 0 900 0 0 0
+  cni0: 1 0 0 0 0 0 0 0 2 0 0 0
+  ens3:100 2 3 4 5 6 7 8 9 10 11 12
+veth12: 900 0 0 0 0 0 0 0 900 0 0 0
+)");
+  EXPECT_EQ(node.network.size(), 2u);
+  EXPECT_PRED_FORMAT2(
+      testing::IsSubstring,
+      R"("network":{"name":"ens3","rxBytes":100,"rxErrors":3,"txBytes":9,"txErrors":11,)",
+      print_summary(node));
+}
+
 TEST(NodeStats, the_name_of_an_image_cannot_forge_samples) {
   EXPECT_PRED_FORMAT2(
       testing::IsSubstring,

@@ -12,6 +12,10 @@ namespace shoal::agent {
 struct DiskUsage {
   int64_t bytes = 0, inodes = 0;
 };
+struct VolumeUsage {
+  DiskUsage used;
+  Level bytes, inodes;  // of the file system that contains the volume
+};
 struct ContainerUsage {
   int64_t memory_bytes = 0;
   DiskUsage layer, logs;

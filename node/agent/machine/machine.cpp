@@ -163,6 +163,20 @@ int64_t pid_capacity() {
                   std::atoll(shim::read_file("/proc/sys/kernel/threads-max").c_str()));
 }
 
+std::optional<VolumeUsage> measure_volume(const std::string& path) {
+  Levels disk, parent;
+  const dev_t device = add_disk(path + "/.", Signal::node_bytes, Signal::node_inodes, disk);
+  if (device == 0) return {};
+  VolumeUsage volume{{}, disk.of[Signal::node_bytes], disk.of[Signal::node_inodes]};
+  struct statvfs own;
+  if (add_disk(path + "/..", Signal::node_bytes, Signal::node_inodes, parent) == device)
+    volume.used = usage_below(path + "/.");
+  else if (statvfs(path.c_str(), &own) == 0)
+    volume.used = {int64_t((own.f_blocks - own.f_bfree) * own.f_frsize),
+                   int64_t(own.f_files - own.f_ffree)};
+  return volume;
+}
+
 Levels Machine::levels(const std::string& image_folder) const {
   Levels all;
   shim::CgroupUsage pods;
@@ -264,6 +278,14 @@ void Machine::keep_reserve() const {
 
 void Machine::release_reserve() const {
   if (!reserve_folder.empty()) node::release_disk_reserve(reserve_folder);
+}
+
+std::string Machine::network_counters(const Uid& pod) const {
+  if (pods_cgroup.empty()) return {};
+  for (const auto& [cgroup, container] : containers_in_cgroups(*this, pod).containers)
+    if (pid_t pid = 0; std::ifstream(layout.pids + cgroup + "/cgroup.procs") >> pid)
+      return shim::read_file("/proc/" + std::to_string(pid) + "/net/dev");
+  return {};
 }
 
 void Machine::measure_cgroup(PodUsage& usage) const {

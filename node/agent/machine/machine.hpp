@@ -11,6 +11,9 @@ namespace shoal::agent {
 
 int64_t pid_capacity();  // the number of processes and threads that the kernel allows
 
+// Returns nothing unless the path is a folder. If it is no mount point, all its files are visited.
+std::optional<VolumeUsage> measure_volume(const std::string& path);
+
 struct Machine {
   ResourcePolicy policy;
   std::string pods_dir;
@@ -37,6 +40,8 @@ struct Machine {
   void keep_reserve() const;
   void release_reserve() const;  // only if the disk is full
 
+  // Returns /proc/PID/net/dev of a process of the pod, or an empty text.
+  std::string network_counters(const Uid& pod) const;
   void measure_cgroup(PodUsage& usage) const;
   void measure_files(
       PodUsage& usage) const;  // visits every file in logs, layers and emptyDir volumes

@@ -47,6 +47,19 @@ TEST_F(FullDisk, large_pods_are_evicted_by_request_and_priority) {
   EXPECT_EQ(machine_.recorded_evictions().size(), 4u);
 }
 
+TEST_F(FullDisk, a_volume_is_measured_by_its_files_unless_it_has_a_file_system_of_its_own) {
+  add_pod("a", 100, 0);
+  add_pod("b", 200, 0);
+  const auto folder = measure_volume("/tmp/a/volumes/v"), whole = measure_volume("/tmp");
+  ASSERT_TRUE(folder && whole);
+  EXPECT_EQ(folder->used.bytes, 100 << 10);
+  EXPECT_EQ(folder->used.inodes, 2);
+  EXPECT_EQ(folder->bytes.available, 700 << 10);
+  EXPECT_EQ(whole->used.bytes, 300 << 10);
+  EXPECT_EQ(whole->bytes.capacity, 1000 << 10);
+  EXPECT_FALSE(measure_volume("/tmp/a/volumes/v/file"));
+}
+
 TEST_F(FullDisk, files_that_are_mounted_into_a_volume_are_kept) {
   add_pod("pod", 200, 0);
   for (const char* folder : {"/tmp/host/data", "/tmp/pod/volumes/v/inner"})
