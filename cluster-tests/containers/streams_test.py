@@ -155,6 +155,15 @@ class Streams(ContainerTest):
             path = f"{DEFAULT}/services/{name}/proxy/hostname"
             until(name, lambda: self.cluster.api.get(path), lambda text: text == "web\n")
 
+    def test_logs_are_followed_to_the_end_when_the_pod_is_deleted(self):
+        self.cluster.create(pod("leaves", "trap 'echo bye; exit' TERM; echo up; sleep 999 & wait",
+                                terminationGracePeriodSeconds=999, nodeName=self.host))
+        until("the start", lambda: self.cluster.logs("leaves"))
+        reader = self.start("logs", "-f", "leaves")
+        self.assertEqual(b"up\n", reader.stdout.readline())
+        self.run_kubectl("delete", "pod", "leaves")
+        self.assertEqual((b"bye\n", 0), (reader.stdout.read(), reader.wait()))
+
     def test_logs_of_the_previous_run_and_of_a_period(self):
         script = "test -e /v/ran || { touch /v/ran; echo first; exit 1; }; seq 3; exec cat"
         self.cluster.create(pod("logs", script, {"volumeMounts": [{"name": "v", "mountPath": "/v"}], "stdin": True},

@@ -32,6 +32,7 @@ struct Session {
   bool last_round = false;  // the container has ended: read once more, for what came before that
   bool over = false;        // nothing more will be read
   Duration pause{};         // before the next read
+  decltype(runtime::LogChunk::read_deleted) read_deleted{};
 };
 
 enum class Handover : uint8_t { complete, reader_busy, reader_gone };
@@ -120,6 +121,7 @@ void AgentActor::read_log(const std::shared_ptr<void>& opaque) {
       read_timeout, [this, session, end](const Result<runtime::LogChunk>& chunk) {
         if (!chunk.ok()) return end(chunk.status());
         session->offset = chunk->next_offset;
+        session->read_deleted = chunk->read_deleted;
         session->text.feed(chunk->bytes, session->text_out);
         if (chunk->at_end) {
           session->text.caught_up(session->text_out);
@@ -130,9 +132,15 @@ void AgentActor::read_log(const std::shared_ptr<void>& opaque) {
         session->over = session->over || session->text.limit_reached();
         read_log(session);
       });
+  // A pod is often deleted right after it has written its last lines.
   setup().runtime->read_log(
       session->place.key, session->place.path, session->offset,
-      [answer](Result<runtime::LogChunk> chunk) { answer.answer(std::move(chunk)); });
+      [answer, read_deleted = session->read_deleted, offset = session->offset,
+       files = setup().files](Result<runtime::LogChunk> chunk) {
+        if (chunk.status().code() != Code::not_found || !read_deleted)
+          return answer.answer(std::move(chunk));
+        files->post([answer, read_deleted, offset] { answer.answer(read_deleted(offset)); });
+      });
 }
 
 }  // namespace shoal::agent

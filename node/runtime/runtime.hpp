@@ -32,6 +32,8 @@ struct LogChunk {
   std::string bytes;         // whole lines in CRI log format (log_format.hpp)
   uint64_t next_offset = 0;  // pass this to continue reading
   bool at_end = false;       // there was no more data when the file was read
+  // Reads on in the same file, even after the log has been deleted. Blocks. May be null.
+  std::function<Result<LogChunk>(uint64_t offset)> read_deleted = {};
 };
 inline constexpr size_t log_chunk_bytes_max = 256 << 10;
 

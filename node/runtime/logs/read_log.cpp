@@ -31,6 +31,13 @@ bool is_at(int fd, const std::string& path) {
   return fstat(fd, &held) == 0 && stat(path.c_str(), &named) == 0 && held.st_ino == named.st_ino;
 }
 
+Result<LogChunk> read_newest(std::shared_ptr<const shim::Fd> file, uint64_t begin,
+                             uint64_t offset) {
+  auto chunk = read_from(file->get(), begin, offset);
+  if (chunk.ok()) chunk->read_deleted = std::bind_front(read_newest, std::move(file), begin);
+  return chunk;
+}
+
 Result<LogChunk> read_full(const LogFile& file, uint64_t offset) {
   shim::Fd fd(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd) return Status(Code::unavailable, "the log was rotated; try again");
@@ -52,7 +59,8 @@ Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset) {
     for (const auto& file : full)
       if (offset >= file.begin && offset < file.end) return read_full(file, offset);
     uint64_t begin = full.empty() ? 0 : full.back().end;
-    if (growing && is_at(growing.get(), path)) return read_from(growing.get(), begin, offset);
+    if (growing && is_at(growing.get(), path))
+      return read_newest(std::make_shared<shim::Fd>(std::move(growing)), begin, offset);
   }
   if (full_log_files(path).empty()) return Status(Code::not_found, "there is no log at " + path);
   return LogChunk{{}, offset, true};  // the log is being rotated
