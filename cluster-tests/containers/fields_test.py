@@ -31,6 +31,13 @@ class Fields(ContainerTest):
         self.cluster.wait_container("crashes", lambda c: c["lastState"]["terminated"]["message"] == "why\n")
         self.assertEqual("why\n", self.cluster.logs("crashes", "previous=true"))
 
+    def test_the_previous_log_of_a_waiting_container_is_that_of_its_last_run(self):
+        self.cluster.create(pod("replaced", f"echo last; {IDLE}"))
+        until("the start", lambda: self.cluster.logs("replaced"))
+        self.cluster.patch("replaced", {"spec": {"containers": [{"name": "app", "image": "local.test/absent:1"}]}})
+        self.waiting("replaced", "ImagePullBackOff")
+        self.assertEqual("last\n", self.cluster.logs("replaced", "previous=true"))
+
     def test_restart_rules_override_the_policy_of_the_pod(self):
         rule = {"action": "Restart", "exitCodes": {"operator": "In", "values": [42]}}
         once = {"restartPolicy": "Never", "restartPolicyRules": [rule], "volumeMounts": [mount("v", "/v")]}

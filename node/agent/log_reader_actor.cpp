@@ -71,11 +71,15 @@ Result<LogPlace> find_log(const AgentSetup& setup, const objects::View& view, co
             "container \"{}\" in pod \"{}\" is waiting to start: {}", name, ask.pod,
             status && status->state.waiting ? status->state.waiting->reason : "ContainerCreating"));
   auto attempt = static_cast<uint32_t>(status->restartCount);
-  if (ask.options.previous && attempt == 0)
+  // While a container waits for its restart, the previous run is the one that has just ended.
+  const auto& last = status->lastState.terminated;
+  const bool earlier = ask.options.previous &&
+                       !(status->state.waiting && last && last->containerID == status->containerID);
+  if (earlier && attempt == 0)
     return Status(
         Code::bad_request,
         fmt::format("previous terminated container \"{}\" in pod \"{}\" not found", name, ask.pod));
-  if (ask.options.previous) --attempt;
+  if (earlier) --attempt;
   LogPlace place;
   place.pod = pod->metadata.uid;
   const Uid uid = setup.static_pods ? setup.static_pods->runtime_uid(place.pod) : place.pod;
