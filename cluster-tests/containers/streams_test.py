@@ -172,6 +172,7 @@ class Streams(ContainerTest):
         until("the lines too old", lambda: self.run_kubectl("logs", "logs", "--since=2s"), lambda text: not text)
         self.assertEqual(b"first\n", self.run_kubectl("logs", "logs", "-f", "--previous", "--since=1h", "--tail=5"))
         self.assertEqual(b"2\n3\n", self.run_kubectl("logs", "logs", "--since=1h", "--tail=2"))
+        self.assertEqual("1\n2\n3\n", self.cluster.logs("logs", f"sinceSeconds={2 ** 63 - 1}"))
 
     def test_stats_summary(self):
         path = f"/api/v1/nodes/{self.host}/proxy/stats/summary"

@@ -1,5 +1,6 @@
 #include "node/agent/log_query.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "actors/apiserver/request/errors.hpp"
@@ -27,14 +28,15 @@ Result<LogOptions> log_options(const api::Query& query, WallTime now) {
   options.tail_lines = number(query, "tailLines");
   options.limit_bytes = number(query, "limitBytes");
   if (auto since = number(query, "sinceSeconds"))
-    options.since = now - std::chrono::seconds(*since);
+    options.since = now - std::chrono::seconds(std::clamp<int64_t>(*since, 0, INT32_MAX));
   auto time = api::query_value(query, "sinceTime");
   if (time.empty()) return options;
   if (options.since)
     return api::bad_request("at most one of `sinceTime` or `sinceSeconds` may be specified");
   auto since = api::Time::parse(time);
   if (!since.ok()) return api::bad_request("sinceTime: " + since.status().message());
-  options.since = wall_from_unix_ns(since->unix_s() * 1'000'000'000);
+  options.since =
+      WallTime(std::chrono::seconds(std::clamp<int64_t>(since->unix_s(), 0, UINT32_MAX)));
   return options;
 }
 

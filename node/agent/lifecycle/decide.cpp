@@ -13,6 +13,11 @@ constexpr Duration retry_after = 5s;
 
 constexpr Duration sidecar_grace_min = 2s;
 
+// The API accepts numbers of seconds that would overflow a Duration.
+Duration grace_of(int64_t seconds) {
+  return std::chrono::seconds(std::clamp<int64_t>(seconds, 0, INT32_MAX));
+}
+
 class Decision {
  public:
   explicit Decision(const PodInput& input) : in_(input), all_(facts_of(input)) {}
@@ -41,8 +46,8 @@ class Decision {
     if (in_.memory->eviction) return in_.memory->eviction->grace;
     const auto& pod = *in_.pod;
     if (pod.metadata.deletionGracePeriodSeconds)
-      return std::chrono::seconds(*pod.metadata.deletionGracePeriodSeconds);
-    return std::chrono::seconds(pod.spec.terminationGracePeriodSeconds.value_or(30));
+      return grace_of(*pod.metadata.deletionGracePeriodSeconds);
+    return grace_of(pod.spec.terminationGracePeriodSeconds.value_or(30));
   }
 
   // The API server deletes such a pod as soon as its last finalizer is removed.
@@ -175,7 +180,7 @@ class Decision {
       const auto* probe = probe_of(*c.spec, kind);
       if (!probe || !c.probe(kind).failed) continue;
       auto grace = probe->terminationGracePeriodSeconds;
-      stop(c, grace ? std::chrono::seconds(*grace) : pod_grace(),
+      stop(c, grace ? grace_of(*grace) : pod_grace(),
            std::string("failed ") + (kind == ProbeKind::startup ? "startup" : "liveness") +
                " probe, will be restarted");
       return true;
