@@ -192,6 +192,7 @@ std::string files(const std::string& yaml) {
 
 TEST(Volumes, files_of_every_source) {
   EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: d/a, mode: 256}]}"), "d/a 400 1;");
+  EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: ./d//a}]}"), "d/a 644 1;");
   EXPECT_EQ(files("secret: {secretName: keys, defaultMode: 288}"), "token 440 hidden;");
   EXPECT_EQ(files("downwardAPI: {items: [{path: l, fieldRef: {fieldPath: metadata.labels}}]}"),
             "l 644 app=\"we\\\"b\"\ntier=\"x\";");
@@ -240,6 +241,8 @@ TEST(Volumes, refusals_say_what_is_missing_and_never_what_is_inside) {
             failed + "references non-existent secret key: nokey");
   EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: ../a}]}"),
             failed + "path leaves the volume: ../a");
+  EXPECT_EQ(files("configMap: {name: map, items: [{key: A, path: ./..data}]}"),
+            failed + "path is reserved: ./..data");
   EXPECT_EQ(files("projected: {sources: [{serviceAccountToken: {path: t, audience: none}}]}"),
             failed + "failed to fetch token: no account");
 }
@@ -251,6 +254,7 @@ spec:
   containers:
   - name: app
     command: [run, $(A)]
+    terminationMessagePath: message
     env: [{name: A, value: x}]
     resources: {limits: {cpu: 500m, memory: 64Mi}}
     volumeMounts:
@@ -271,10 +275,22 @@ spec:
   EXPECT_EQ(spec->mounts[0].host_path, "/pods/u1/volumes/v/x/y");
   EXPECT_EQ(spec->mounts[1].host_path, "/data");
   EXPECT_TRUE(spec->mounts[1].read_only);
-  pod.spec.containers[0].volumeMounts[0].subPathExpr = "../$(A)";
-  EXPECT_EQ(
-      container_spec(pod, pod.spec.containers[0], 2, places, sources(), *plans).status().message(),
-      "subPath leaves the volume: ../x");
+  EXPECT_EQ(spec->termination_message_path, "/message");
+}
+
+TEST(Specs, a_sub_path_is_cleaned_and_needs_all_its_variables) {
+  const auto mounted = [](const std::string& field) {
+    const auto pod = pod_of("spec: {containers: [{volumeMounts: [{name: v, " + field + "}]}]}");
+    const auto mounts =
+        mounts_of(pod.spec.containers[0], {{.name = "v"}}, "", {{"A", "secret"}, {"E", ""}});
+    return mounts.ok() ? mounts->at(0).host_path : mounts.status().message();
+  };
+  EXPECT_EQ(mounted("subPath: ./a//b/"), "/volumes/v/a/b");
+  EXPECT_EQ(mounted("subPath: ./"), "/volumes/v");
+  EXPECT_EQ(mounted("subPathExpr: $$(E)/$(A)/"), "/volumes/v/$(E)/secret");
+  EXPECT_EQ(mounted("subPathExpr: $(A)/$(E)"), "missing value for E");
+  EXPECT_EQ(mounted("subPathExpr: $(OTHER)"), "missing value for OTHER");
+  EXPECT_EQ(mounted("subPathExpr: ../$(A)"), "subPath leaves the volume: ../$(A)");
 }
 
 TEST(Specs, a_sandbox_as_the_runtime_is_asked_for_it) {

@@ -183,6 +183,18 @@ Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Containe
   return Environment(pod, container, sources).make();
 }
 
+std::optional<std::string> first_without_value(std::string_view text,
+                                               const runtime::Pairs& variables) {
+  for (size_t at = text.find('$'); at != text.npos; at = text.find('$', at + 2)) {
+    const size_t close = text.find(')', at);
+    if (!text.substr(at).starts_with("$(") || close == text.npos) continue;
+    const std::string_view name = text.substr(at + 2, close - at - 2);
+    if (const auto* value = find(variables, name); !value || value->empty())
+      return std::string(name);
+  }
+  return std::nullopt;
+}
+
 std::string expand(std::string_view text, const runtime::Pairs& variables) {
   std::string out;
   for (size_t at = 0; at < text.size();) {

@@ -19,5 +19,8 @@ Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Containe
 // Replaces $(NAME) with the value of the variable, and $$ with a dollar sign. Unknown names are not
 // changed.
 std::string expand(std::string_view text, const runtime::Pairs& variables);
+// Returns the first variable that the text refers to and that is unknown or empty.
+std::optional<std::string> first_without_value(std::string_view text,
+                                               const runtime::Pairs& variables);
 
 }  // namespace shoal::agent

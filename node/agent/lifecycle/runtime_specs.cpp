@@ -107,7 +107,8 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   spec.resources.oom_score_adj = oom_score_of(pod, container, places.node_memory_bytes);
   spec.log_path = log_path(places.pods_dir, pod.metadata.uid, container.name, attempt);
   if (!container.terminationMessagePath.empty())
-    spec.termination_message_path = container.terminationMessagePath;
+    spec.termination_message_path = (container.terminationMessagePath.starts_with('/') ? "" : "/") +
+                                    container.terminationMessagePath;
   spec.image = container.image;
   spec.image_id = image.id;
   spec.image_user = image.user;

@@ -9,11 +9,18 @@
 namespace shoal::agent {
 namespace {
 
-// Whether a relative path stays in the folder that it will be appended to.
-bool is_inside(const std::string& path) {
-  if (path.empty() || path.front() == '/' || path.find('\0') != std::string::npos) return false;
-  std::string padded = "/" + path + "/";
-  return padded.find("/../") == std::string::npos && padded.find("//") == std::string::npos;
+// Returns a relative path without empty and "." parts, or nothing if it could leave the folder that
+// it will be appended to.
+std::optional<std::string> inner_path(std::string_view path) {
+  if (path.starts_with('/') || path.find('\0') != path.npos) return std::nullopt;
+  std::string clean;
+  for (size_t begin = 0, end = 0; begin < path.size(); begin = end + 1) {
+    end = std::min(path.find('/', begin), path.size());
+    const std::string_view part = path.substr(begin, end - begin);
+    if (part == "..") return std::nullopt;
+    if (!part.empty() && part != ".") clean.append(clean.empty() ? "" : "/").append(part);
+  }
+  return clean;
 }
 
 // Returns the user of all containers, or nothing if they differ or one of them names none.
@@ -110,10 +117,13 @@ class FilesOf {
   }
   Status put(const std::string& path, std::string content, std::optional<int32_t> mode,
              std::optional<uint32_t> owner = std::nullopt) {
-    if (!is_inside(path)) return {Code::invalid, "path leaves the volume: " + path};
+    const auto inner = inner_path(path);
+    if (!inner) return {Code::invalid, "path leaves the volume: " + path};
+    if (inner->empty() || inner->starts_with(".."))
+      return {Code::invalid, "path is reserved: " + path};
     bytes_ += content.size();
     if (bytes_ > volume_bytes_max) return {Code::too_large, "the volume's files are too large"};
-    VolumeFile file{path, std::move(content),
+    VolumeFile file{*inner, std::move(content),
                     static_cast<uint32_t>(mode.value_or(static_cast<int32_t>(mode_))) & 0777,
                     owner};
     auto at =
@@ -195,12 +205,15 @@ void set_group(VolumePlan& plan, uint32_t group) {
   for (auto& file : plan.files) file.mode |= 0440;
 }
 
+// Variables may be secret, so errors show the expression instead of its value.
 Result<std::string> sub_path(const core::VolumeMount& mount, const runtime::Pairs& environment) {
-  std::string sub =
-      mount.subPathExpr.empty() ? mount.subPath : expand(mount.subPathExpr, environment);
-  if (sub.empty() || sub == ".") return std::string();
-  if (!is_inside(sub)) return Status(Code::invalid, "subPath leaves the volume: " + sub);
-  return "/" + sub;
+  // An empty variable would give the container the folders of all others.
+  if (const auto name = first_without_value(mount.subPathExpr, environment))
+    return Status(Code::invalid, "missing value for " + *name);
+  const auto sub = inner_path(mount.subPath + expand(mount.subPathExpr, environment));
+  if (!sub)
+    return Status(Code::invalid, "subPath leaves the volume: " + mount.subPath + mount.subPathExpr);
+  return sub->empty() ? "" : "/" + *sub;
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ bool is_as_planned(const std::string& version, const std::vector<VolumeFile>& fi
 
 // Replaces a symbolic link atomically.
 Status point(const std::string& link, const std::string& target) {
-  std::string temporary = link + "_tmp";
+  const std::string temporary = fs::path(link).replace_filename("..data_tmp");
   unlink(temporary.c_str());
   if (symlink(target.c_str(), temporary.c_str()) != 0) return refused(temporary);
   if (rename(temporary.c_str(), link.c_str()) != 0) return refused(link);

@@ -44,6 +44,12 @@ TEST_F(Volumes, files_have_their_modes_and_stand_behind_links) {
   EXPECT_TRUE(fs::is_symlink(dir_ + "/volumes/v/a"));
 }
 
+TEST_F(Volumes, a_file_may_have_the_longest_key_as_its_name) {
+  const std::string key(253, 'k');
+  EXPECT_EQ(write({{key, "one"}}), Status());
+  EXPECT_EQ(read(key), "one");
+}
+
 TEST_F(Volumes, any_user_can_pass_through_folders_whatever_the_umask) {
   mode_t before = umask(077);
   Status written = write({{"d/e/b", "two", 0644}});
