@@ -202,6 +202,14 @@ TEST(Volumes, files_of_every_source) {
   EXPECT_EQ(files("configMap: {name: none, optional: true}"), "");
 }
 
+TEST(Volumes, a_host_path_is_checked_only_before_the_pod_starts) {
+  const auto pod = pod_of("spec: {volumes: [{name: h, hostPath: {path: /x, type: Socket}}]}");
+  Sources given = sources();
+  EXPECT_EQ(plan_volumes(pod, given)->at(0).host_path_type, "Socket");
+  given.volumes_exist = true;
+  EXPECT_EQ(plan_volumes(pod, given)->at(0).host_path_type, "");
+}
+
 TEST(Volumes, belong_to_the_group_of_the_pod) {
   auto pod = pod_of(
       "spec: {securityContext: {fsGroup: 77}, volumes: [{name: e, emptyDir: {}}, {name: h, "

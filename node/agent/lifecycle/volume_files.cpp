@@ -234,6 +234,9 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
       set_group(plan, static_cast<uint32_t>(*context->fsGroup));
     // The tokens of a running pod must not wait for a walk through its persistent volumes.
     if (sources.volumes_exist && plan.kind == VolumePlan::Kind::persistent) plan.group.reset();
+    // Nor must they expire because a path of the host has disappeared.
+    if (sources.volumes_exist && plan.kind == VolumePlan::Kind::host_path)
+      plan.host_path_type.clear();
     plan.check_all_files =
         plan.group && !sources.volumes_exist && context->fsGroupChangePolicy != "OnRootMismatch";
     plans.push_back(std::move(plan));

@@ -167,6 +167,8 @@ Status check_host_path(const VolumePlan& plan) {
   if (type.starts_with("Directory") && !fs::is_directory(status)) return wrong("a directory");
   if ((type == "File" || type == "FileOrCreate") && !fs::is_regular_file(status))
     return wrong("a file");
+  if (type == "CharDevice" && !fs::is_character_file(status)) return wrong("a character device");
+  if (type == "BlockDevice" && !fs::is_block_file(status)) return wrong("a block device");
   if (type == "Socket" && !fs::is_socket(status)) return wrong("a socket file");
   return {};
 }

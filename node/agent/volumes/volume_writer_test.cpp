@@ -168,6 +168,11 @@ TEST_F(Volumes, a_host_path_must_be_what_it_claims) {
   plan.host_path_type = "Directory";
   EXPECT_EQ(write_volumes({plan}, dir_).message(),
             "volume \"h\": hostPath type check failed: /etc/passwd is not a directory");
+  plan.host_path = "/dev/null";
+  for (const std::string type : {"CharDevice", "BlockDevice"}) {
+    plan.host_path_type = type;
+    EXPECT_EQ(write_volumes({plan}, dir_).ok(), type == "CharDevice");
+  }
 }
 
 TEST_F(Volumes, the_folder_goes_without_following_links_out_of_it) {
