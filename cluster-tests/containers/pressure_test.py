@@ -115,12 +115,15 @@ class Pressure(ContainerTest):
         self.cluster.create(writer("total", fill("/v/f", 2), app=limit("1Mi")))
         self.cluster.create(pod("layer", containers=[container("app", f"{fill('/f', 2)}; {IDLE}", **limit("1Mi")),
                                                      container("other", **limit("9Mi"))]))
+        for name, file in ("hosts", "/etc/hosts"), ("message", "/dev/termination-log"):
+            self.cluster.create(writer(name, fill(file, 2), app=limit("1Mi")))
         deep = "/v" + "/d" * 300
         self.cluster.create(writer("deep", f"mkdir -p {deep}; {fill(deep + '/f', 2)}", {"sizeLimit": "1Mi"}))
         self.evicted("deep", "exceeds the limit")
         until("the files deleted", lambda: not self.cluster.on_node(f"find {self.data()}/pods -name d -prune"))
         self.evicted("volume", 'Usage of EmptyDir volume "v" exceeds the limit "1Mi"')
-        self.evicted("total", "exceeds the total limit of containers 1Mi")
+        for name in "total", "hosts", "message":
+            self.evicted(name, "exceeds the total limit of containers 1Mi")
         self.evicted("layer", 'Container app exceeded its local ephemeral storage limit "1Mi"')
 
     def test_the_node_lists_its_images(self):

@@ -26,7 +26,7 @@ int64_t used_by(const PodUsage& usage, const Shortage& shortage) {
   if (!is_disk(signal)) return signal == Signal::memory ? usage.memory_bytes : usage.pids;
   const bool bytes = signal == Signal::node_bytes || signal == Signal::image_bytes;
   const auto unit = bytes ? &DiskUsage::bytes : &DiskUsage::inodes;
-  int64_t in_layers = usage.stopped_layers.*unit, on_node = 0;
+  int64_t in_layers = usage.stopped_layers.*unit, on_node = usage.runtime_files.*unit;
   for (const auto& [name, each] : usage.containers)
     in_layers += each.layer.*unit, on_node += each.logs.*unit;
   for (const auto& volume : usage.pod->spec.volumes)

@@ -26,8 +26,9 @@ struct PodUsage {
   int64_t memory_bytes = 0, pids = 0;  // of the pod's cgroup
   std::map<std::string, ContainerUsage> containers;
   std::map<std::string, DiskUsage> volumes;  // its emptyDir volumes
-  DiskUsage stopped_layers;                  // count for the ranking, but not for limits
-  bool layers_outdated = false;              // a container has stopped since its layer was measured
+  DiskUsage runtime_files;   // /etc/hosts and termination messages, which containers can write to
+  DiskUsage stopped_layers;  // count for the ranking, but not for limits
+  bool layers_outdated = false;  // a container has stopped since its layer was measured
 };
 
 // Static pods and pods with a system priority are neither evicted nor refused under pressure.

@@ -154,6 +154,11 @@ void kill_and_delete_files(const Machine& machine, const Uid& pod) {
     spec.volumes.back().emptyDir.emplace();
   }
   release_storage(spec, folder, true);
+  // Containers can write to these files. The runtime still needs them to remove the pod.
+  for (std::filesystem::directory_iterator at(folder + "/cri", error), end; !error && at != end;
+       at.increment(error))
+    if (std::error_code ignored; at->path().filename() != "config")
+      std::filesystem::resize_file(at->path(), 0, ignored);
 }
 
 }  // namespace
@@ -254,7 +259,7 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
     PodUsage usage = containers_in_cgroups(*this, pod);
     measure_layers(usage, device);
     int64_t bytes = 0;
-    for (const char* part : {"/volumes", "/logs"})
+    for (const char* part : {"/volumes", "/logs", "/cri"})
       bytes += usage_below(pod_folder(pods_dir, pod) + part, device).bytes;
     for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
     int32_t priority = 0;
@@ -306,6 +311,7 @@ void Machine::measure_files(PodUsage& usage) const {
     if (volume.emptyDir)
       usage.volumes[volume.name] = usage_below(folder + "/volumes/" + volume.name);
   measure_layers(usage);
+  usage.runtime_files = usage_below(folder + "/cri");
   const auto add_logs = [&](const auto& containers) {
     for (const auto& each : containers)
       usage.containers[each.name].logs = usage_below(folder + "/logs/" + each.name);

@@ -60,6 +60,14 @@ TEST_F(FullDisk, a_volume_is_measured_by_its_files_unless_it_has_a_file_system_o
   EXPECT_FALSE(measure_volume("/tmp/a/volumes/v/file"));
 }
 
+TEST_F(FullDisk, a_pod_cannot_hide_data_in_its_hosts_file) {
+  add_pod("pod", 0, 0);
+  std::filesystem::create_directory("/tmp/pod/cri");
+  std::ofstream("/tmp/pod/cri/hosts") << std::string(200 << 10, 'x');
+  EXPECT_EQ(fill_and_evict(), "pod");
+  EXPECT_EQ(std::filesystem::file_size("/tmp/pod/cri/hosts"), 0u);
+}
+
 TEST_F(FullDisk, files_that_are_mounted_into_a_volume_are_kept) {
   add_pod("pod", 200, 0);
   for (const char* folder : {"/tmp/host/data", "/tmp/pod/volumes/v/inner"})
