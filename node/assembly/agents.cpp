@@ -39,14 +39,6 @@ std::string simulated_cidr(const std::string& host_cidr, uint32_t n) {
   return "10." + std::to_string(128 + i / 256 % 128) + "." + std::to_string(i % 256) + ".0/24";
 }
 
-// Pods cannot reach the loopback address of systemd-resolved, so they get the servers behind it.
-runtime::Resolver node_resolver(const Options& options) {
-  const auto given = agent::parse_resolv_conf(shim::read_file(options.resolv_conf));
-  const auto behind = agent::parse_resolv_conf(shim::read_file("/run/systemd/resolve/resolv.conf"));
-  const bool is_stub = given.servers == std::vector<std::string>{"127.0.0.53"};
-  return is_stub && !behind.servers.empty() ? behind : given;
-}
-
 std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const AgentsSetup& common) {
   auto setup = std::make_shared<agent::AgentSetup>();
   setup->node = options.name;
@@ -66,7 +58,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->pod_cidr = common.pod_cidr;
   setup->publish_pod_cidr = !common.pod_cidr.starts_with("127.");
   setup->cluster_dns = options.cluster_dns;
-  setup->node_resolver = node_resolver(options);
+  setup->node_resolver = agent::parse_resolv_conf(shim::read_resolv_conf(options.resolv_conf));
   setup->seed = entropy();
   return setup;
 }

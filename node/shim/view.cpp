@@ -237,12 +237,10 @@ class View {
   }
 
   // /etc/resolv.conf is often a link into /run, which the container does not share with the host.
-  // Pods cannot reach the loopback address of systemd-resolved, so they get the servers behind it.
   bool copy_resolv_conf() {
     const std::string path = resolved("/etc/resolv.conf");
     if (!below(path, "/run")) return true;
-    const bool is_stub = path == "/run/systemd/resolve/stub-resolv.conf";
-    const std::string text = read_file(is_stub ? "/run/systemd/resolve/resolv.conf" : path);
+    const std::string text = read_resolv_conf(path);
     return make_late_point(path, false) && step(path, write_file(root_ + path, text));
   }
 

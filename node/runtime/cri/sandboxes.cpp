@@ -66,7 +66,8 @@ Result<std::string> Pods::run_sandbox(const SandboxSpec& spec) {
 }
 
 // With the other driver, containers either fail or run outside the pod's cgroup, where neither the
-// pod's limits nor its lease apply.
+// pod's limits nor its lease apply. The answer is not kept, because containerd may be restarted
+// with another configuration at any time.
 Status Pods::check_cgroup_driver(const std::string& handler) const {
   const Message verbose = Message().number(1, true);
   SHOAL_ASSIGN(const auto status, client_.call("Status", verbose));

@@ -83,4 +83,12 @@ std::string with_errno(std::string text) {
   return text;
 }
 
+std::string read_resolv_conf(const std::string& path, const std::string& behind) {
+  constexpr std::string_view server = "\nnameserver";
+  const std::string text = "\n" + read_file(path), other = "\n" + read_file(behind);
+  const bool is_stub = text.find(server) == text.rfind(server) &&
+                       text.find("\nnameserver 127.0.0.53\n") != text.npos;
+  return (is_stub && other.find(server) != other.npos ? other : text).substr(1);
+}
+
 }  // namespace shoal::shim
