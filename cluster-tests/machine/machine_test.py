@@ -136,6 +136,7 @@ class AnyRuntime:
                   f"trap 'trap \"\" TERM; echo stop >> /v/f; exit' TERM; cat /v/f; {SERVE}")
         hook = {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "sleep 3; echo hook >> /v/f"]}}}}
         web = pod("web", script, {**MOUNT, **hook, **limits("900m", "64Mi")}, terminationGracePeriodSeconds=30,
+                  tolerations=[{"operator": "Exists"}],
                   volumes=[{"name": "v", "persistentVolumeClaim": {"claimName": "data"}}])
         self.start(web)
         fetch = FETCH.format(self.expose("web"))
