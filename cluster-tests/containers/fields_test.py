@@ -60,7 +60,8 @@ class Fields(ContainerTest):
 
     def test_probes_and_host_ports_reach_the_pod(self):
         self.cluster.create(pod("web", "exec httpd -f -p 80 -h /etc", {
-            "ports": [{"containerPort": 80, "hostPort": 8080}],
+            "ports": [{"containerPort": 80, "hostPort": 8080}], "env": [{"name": "A", "value": value} for value in "xy"],
+            "startupProbe": {"exec": {"command": ["test", "$(A)", "=", "y"]}, "periodSeconds": 1, "failureThreshold": 999},
             "readinessProbe": {"httpGet": {"port": 80, "path": "/hostname"}, "periodSeconds": 1}}))
         node = self.cluster.wait_ready("web")["status"]["hostIP"]
         self.assertEqual(["web", socket.gethostname()],

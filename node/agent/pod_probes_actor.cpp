@@ -6,6 +6,7 @@
 
 #include "actors/http_client/probe.hpp"
 #include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/lifecycle/environment.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
 
@@ -184,7 +185,8 @@ void PodActor::run_probe(const RunProbe& run, const core::Pod& pod) {
       const Code code = result.status().code();
       (code == Code::unavailable || code == Code::timeout ? errored : ended)(verdict_of(result));
     };
-    return runtime().exec_sync(key(run.container, attempt), probe->exec->command, timeout, answer);
+    return runtime().exec_sync(key(run.container, attempt), probe_command(*container, *probe->exec),
+                               timeout, answer);
   }
   setup().prober(network_probe(*container, *probe, shown_ ? shown_->ip : ""), ended);
 }

@@ -183,6 +183,16 @@ Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Containe
   return Environment(pod, container, sources).make();
 }
 
+std::vector<std::string> probe_command(const core::Container& container,
+                                       const core::ExecAction& exec) {
+  runtime::Pairs variables;  // the last definition counts
+  for (auto each = container.env.rbegin(); each != container.env.rend(); ++each)
+    variables.emplace_back(each->name, each->value);
+  std::vector<std::string> command;
+  for (const std::string& word : exec.command) command.push_back(expand(word, variables));
+  return command;
+}
+
 std::optional<std::string> first_without_value(std::string_view text,
                                                const runtime::Pairs& variables) {
   for (size_t at = text.find('$'); at != text.npos; at = text.find('$', at + 2)) {

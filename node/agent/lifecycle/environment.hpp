@@ -19,6 +19,9 @@ Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Containe
 // Replaces $(NAME) with the value of the variable, and $$ with a dollar sign. Unknown names are not
 // changed.
 std::string expand(std::string_view text, const runtime::Pairs& variables);
+// Expands the command of a probe. As with the kubelet, variables with `valueFrom` are empty there.
+std::vector<std::string> probe_command(const core::Container& container,
+                                       const core::ExecAction& exec);
 // Returns the first variable that the text refers to and that is unknown or empty.
 std::optional<std::string> first_without_value(std::string_view text,
                                                const runtime::Pairs& variables);
