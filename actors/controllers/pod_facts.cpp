@@ -3,6 +3,11 @@
 #include <algorithm>
 
 namespace shoal::controllers {
+namespace {
+
+const std::string readiness_followed = "readiness is followed";
+
+}  // namespace
 
 const core::PodCondition* condition_of(const core::Pod& pod, std::string_view type) {
   for (const auto& condition : pod.status.conditions) {
@@ -30,12 +35,22 @@ bool has_run(const core::Pod& pod) {
                      [](const core::ContainerStatus& each) { return !each.containerID.empty(); });
 }
 
+void follow_readiness(int32_t min_ready_s, FactTimes& times) {
+  if (min_ready_s == 0)
+    times.forget(readiness_followed);
+  else
+    times.seen(readiness_followed);
+}
+
 WallTime available_at(const core::Pod& pod, int32_t min_ready_s, FactTimes& times) {
   const auto* ready = condition_of(pod, "Ready");
   if (!ready || ready->status != "True") return not_ready;
   if (min_ready_s == 0) return WallTime::min();
   if (ready->lastTransitionTime.is_zero()) return not_ready;
-  return times.began("ready " + pod.metadata.uid, wall_of(ready->lastTransitionTime)) +
+  const std::string fact = "ready " + pod.metadata.uid;
+  const WallTime stamp = wall_of(ready->lastTransitionTime);
+  const bool followed_before = !times.starting_with(readiness_followed).empty();
+  return (followed_before ? times.began(fact, stamp) : times.stamped(fact, stamp)) +
          std::chrono::seconds(min_ready_s);
 }
 

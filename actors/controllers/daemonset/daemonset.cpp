@@ -156,6 +156,7 @@ objects::Plan DaemonSetController::reconcile(const Observed& seen, const Inputs&
   const NodeRules rules(set);
   DaemonRound round{
       .set = set, .hash = hash ? *hash : revision.metadata.name, .inputs = inputs, .plan = plan};
+  follow_readiness(set.spec.minReadySeconds, *inputs.times);
   add_nodes(observed, rules, round);
   correct_nodes(round);
   if (!round.changes_pods()) roll_nodes(round);

@@ -165,6 +165,7 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
   if (!going)
     claim(controller_reference(*observed.kind, set.metadata), selector_of(set.spec.selector), true,
           observed.owned, observed.unowned, plan);
+  follow_readiness(set.spec.minReadySeconds, *inputs.times);
   Pods pods = active(observed.owned);
   const Pods stand_ins = going ? Pods() : plan_moves(set, pods, inputs, plan);
   int64_t diff = int64_t{wanted(set)} - int64_t(pods.size());

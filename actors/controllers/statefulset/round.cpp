@@ -55,6 +55,7 @@ std::vector<int64_t> missing_ordinals(const apps::StatefulSet& set,
 void add_members(const StatefulSetController::Pods& pods, Round& round) {
   const Ordinals range = wanted_ordinals(round.set);
   round.unavailable = range.end - range.first;
+  follow_readiness(round.set.spec.minReadySeconds, *round.inputs.times);
   for (const auto& pod : pods) {
     const auto ordinal = ordinal_of(round.set, pod->metadata.name);
     if (!ordinal) continue;
