@@ -5,6 +5,7 @@
 #include "actors/controllers/cronjob/cron_times.hpp"
 #include "actors/controllers/cronjob/job_history.hpp"
 #include "actors/controllers/ownership.hpp"
+#include "actors/controllers/seconds.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -56,7 +57,7 @@ WallTime begin_of_runs(const CronStep& step) {
   if (last > step.inputs.now + clock_error_max) last = times.seen("the clock was wrong");
   WallTime begin = std::max(last, changed);
   if (spec.startingDeadlineSeconds)
-    begin = std::max(begin, step.inputs.now - std::chrono::seconds(*spec.startingDeadlineSeconds));
+    begin = std::max(begin, step.inputs.now - bounded_seconds(*spec.startingDeadlineSeconds));
   return begin;
 }
 

@@ -39,7 +39,7 @@ Plan plan_finished(const batch::Job& job, const Inputs& inputs) {
   if (!job.spec.ttlSecondsAfterFinished || is_going(job.metadata)) return plan;
   const auto* complete = true_condition(job, "Complete");
   const auto* end = complete ? complete : true_condition(job, "Failed");
-  const WallTime ended = inputs.times->began("end", wall_of(end->lastTransitionTime));
+  const WallTime ended = inputs.times->stamped("end", wall_of(end->lastTransitionTime));
   const Duration left =
       ended + std::chrono::seconds(*job.spec.ttlSecondsAfterFinished) - inputs.now;
   if (left > Duration::zero()) {

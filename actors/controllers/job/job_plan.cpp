@@ -5,6 +5,7 @@
 #include "actors/controllers/job/policies.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/seconds.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -28,8 +29,8 @@ bool is_suspended(const batch::Job& job) {
 bool past_deadline(const batch::Job& job, const Inputs& inputs, Plan& plan) {
   if (!job.spec.activeDeadlineSeconds || is_suspended(job) || job.status.startTime.is_zero())
     return false;
-  const WallTime start = inputs.times->began("start", wall_of(job.status.startTime));
-  const Duration left = start + std::chrono::seconds(*job.spec.activeDeadlineSeconds) - inputs.now;
+  const WallTime start = inputs.times->stamped("start", wall_of(job.status.startTime));
+  const Duration left = start + bounded_seconds(*job.spec.activeDeadlineSeconds) - inputs.now;
   if (left > Duration::zero()) look_again_in(left, plan);
   return left <= Duration::zero();
 }

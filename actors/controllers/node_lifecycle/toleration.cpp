@@ -2,13 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/controllers/seconds.hpp"
 #include "schema/kinds/tolerations.hpp"
 
 namespace shoal::controllers {
 namespace {
-
-// Longer tolerations count as unlimited. This avoids an overflow.
-constexpr int64_t toleration_max_s = 100ll * 365 * 24 * 3600;
 
 // Returns until when the pod tolerates the taint. Nothing: forever.
 std::optional<WallTime> borne_until(const std::vector<core::Toleration>& tolerations,
@@ -16,8 +14,8 @@ std::optional<WallTime> borne_until(const std::vector<core::Toleration>& tolerat
   auto found = std::find_if(tolerations.begin(), tolerations.end(),
                             [&](const auto& t) { return tolerates(t, timed.taint); });
   if (found == tolerations.end()) return WallTime{};
-  if (!found->tolerationSeconds || *found->tolerationSeconds > toleration_max_s) return {};
-  return timed.since + std::chrono::seconds(std::max<int64_t>(*found->tolerationSeconds, 0));
+  if (!found->tolerationSeconds || *found->tolerationSeconds > seconds_max) return {};
+  return timed.since + bounded_seconds(*found->tolerationSeconds);
 }
 
 }  // namespace
