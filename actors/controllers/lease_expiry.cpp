@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -27,7 +28,7 @@ void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, co
                         objects::Plan& plan) {
   const auto& metadata = pod.metadata;
   if (!core::is_lease_suspended(pod)) return plan.units.push_back(suspend_lease(pod, inputs.now));
-  if (!leaves || metadata.deletionGracePeriodSeconds == 0) return;
+  if (!leaves || awaits_only_finalizers(pod)) return;
   const WallTime expired =
       inputs.times->seen("lease of " + metadata.uid + " " + metadata.resourceVersion) +
       core::pod_lease_duration + core::pod_lease_margin;
@@ -35,8 +36,7 @@ void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, co
     plan.look_again = std::min(plan.look_again.value_or(left), left);
     return;
   }
-  auto removal = objects::remove_unchanged(objects::View::kind_of<core::Pod>(), metadata);
-  removal.grace_s = 0;
+  auto removal = remove_abandoned(pod, node_is_lost, inputs.now);
   plan.units.push_back(
       objects::unit_of(std::move(removal), "the lease of " + metadata.name + " has expired"));
 }

@@ -4,6 +4,7 @@
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/kinds/certificates.hpp"
+#include "schema/kinds/pod.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::api {
@@ -54,11 +55,11 @@ void mark(const WriteContext& context, const schema::Kind& kind, int64_t grace_s
   metadata.deletionGracePeriodSeconds = grace_s;
 }
 
-}  // namespace
-
-Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
-                                 const schema::Kind& kind, const std::string& namespace_,
-                                 const std::string& name, const RemoveOptions& options) {
+// A pod gets `last_status` in the same write, unless that is null.
+Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::View& view,
+                                   const schema::Kind& kind, const std::string& namespace_,
+                                   const std::string& name, const RemoveOptions& options,
+                                   const core::PodStatus* last_status) {
   auto existing = view.get(kind, namespace_, name);
   if (!existing) return not_found(resource_name(kind), name);
   const Behaviour& behaviour = behaviour_of(kind);
@@ -79,6 +80,7 @@ Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::Vie
   if (behaviour.prepare_remove && metadata.deletionTimestamp.is_zero())
     behaviour.prepare_remove(object, context.now);
   if (options.prepare) options.prepare(object, context.now);
+  if (last_status) object.as<core::Pod>().status = *last_status;
   auto stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
   planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
   bool stays = grace_s > 0 || !metadata.finalizers.empty() || holds_content(object);
@@ -105,8 +107,6 @@ Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::Vie
   planned.object = std::move(object);
   return planned;
 }
-
-namespace {
 
 Result<PlannedWrite> plan_change(const WriteContext& context, const objects::View& view,
                                  const objects::Operation& o, Part part) {
@@ -144,6 +144,12 @@ Result<PlannedWrite> plan_status(const WriteContext& context, const objects::Vie
 
 }  // namespace
 
+Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
+                                 const schema::Kind& kind, const std::string& namespace_,
+                                 const std::string& name, const RemoveOptions& options) {
+  return plan_deletion(context, view, kind, namespace_, name, options, nullptr);
+}
+
 Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::View& view,
                                     const objects::Operation& o) {
   using Verb = objects::Operation::Verb;
@@ -167,7 +173,8 @@ Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::
   options.grace_s = o.grace_s;
   options.dropped_finalizers = o.finalizers;
   if (o.propagation != objects::Propagation::background) options.propagation = o.propagation;
-  return plan_remove(context, view, *o.kind, o.namespace_, o.name, options);
+  const auto* last_status = o.object.is<core::Pod>() ? &o.object.as<core::Pod>().status : nullptr;
+  return plan_deletion(context, view, *o.kind, o.namespace_, o.name, options, last_status);
 }
 
 }  // namespace shoal::api

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -131,7 +132,8 @@ objects::Plan DeviceTaintController::reconcile(const Observed& observed, const I
   }
   if (cause.empty()) return plan;
   for (const auto& pod : observed.pods) {
-    auto& unit = plan.units.emplace_back(objects::unit_of(objects::remove_of(*pod), cause));
+    auto& unit = plan.units.emplace_back(objects::unit_of(
+        remove_disrupted(*pod, {"DeletionByDeviceTaintManager", cause}, inputs.now), cause));
     unit.reports.push_back(
         {false, "DeviceTaintManagerEviction", "Deleted pod " + pod->metadata.name + ": " + cause});
   }

@@ -6,6 +6,7 @@
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "actors/controllers/ownership.hpp"
+#include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
@@ -63,16 +64,18 @@ struct Look {
   std::optional<WallTime> leaves_at(const core::Pod& pod) const {
     bool going = !pod.metadata.deletionTimestamp.is_zero();
     if (!going) return must_leave_at(pod.spec.tolerations, timed);
-    if (!may_force(pod)) return {};
+    if (!may_force(pod) || awaits_only_finalizers(pod)) return {};
     const auto grace = pod.metadata.deletionGracePeriodSeconds.value_or(0);
-    if (grace == 0) return {};
+    if (grace == 0) return now;
     const auto asked = wall_of(pod.metadata.deletionTimestamp) - std::chrono::seconds(grace);
     return times.stamped("deletion of " + pod.metadata.uid, asked) + std::chrono::seconds(grace);
   }
 
   void evict(const core::Pod& pod) {
-    auto operation = objects::remove_of(pod);
-    if (may_force(pod)) operation.grace_s = 0;
+    constexpr Disruption tainted{"DeletionByTaintManager",
+                                 "The pod does not tolerate a NoExecute taint of its node"};
+    auto operation = may_force(pod) ? remove_abandoned(pod, node_is_lost, now)
+                                    : remove_disrupted(pod, tainted, now);
     plan.units.push_back(objects::unit_of(
         std::move(operation), "evict " + pod.metadata.name + " from " + node.metadata.name));
   }

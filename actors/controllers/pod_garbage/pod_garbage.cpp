@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/lease_expiry.hpp"
+#include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/node.hpp"
@@ -15,15 +16,20 @@ void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out)
 }
 
 bool is_absent(const objects::View& view, const NodeName& node) {
-  return !node.empty() &&
-         !view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", node));
+  return !view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", node));
+}
+
+bool is_garbage(const objects::View& view, const core::Pod& pod) {
+  if (awaits_only_finalizers(pod)) return false;
+  return pod.spec.nodeName.empty() ? !pod.metadata.deletionTimestamp.is_zero()
+                                   : is_absent(view, pod.spec.nodeName);
 }
 
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
-  if (is_absent(view, pod.spec.nodeName)) push_namespace(pod.metadata.namespace_, out);
+  if (is_garbage(view, pod)) push_namespace(pod.metadata.namespace_, out);
 }
 
 void wake_for_node(const ObjectChange& seen, const objects::View& view,
@@ -47,14 +53,12 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
   view.snapshot().scan(
       objects::prefix_of(kind, object.name), {}, [&](const store::ObjectPtr& stored) {
         const auto node = std::ranges::find(stored->indexes, "node", &store::IndexKey::index);
-        if (node == stored->indexes.end() || !is_absent(view, node->value)) return true;
+        const bool has_node = node != stored->indexes.end() && !node->value.empty();
+        if (has_node && !is_absent(view, node->value)) return true;
         const auto box = view.get(kind, object.name, objects::split_key(stored->key).name);
         if (!box) return true;
         const auto& pod = box->as<core::Pod>();
-        // Already deleted; only its finalizers keep it.
-        if (!pod.metadata.deletionTimestamp.is_zero() &&
-            pod.metadata.deletionGracePeriodSeconds.value_or(0) == 0)
-          return true;
+        if (!is_garbage(view, pod)) return true;
         observed.more = observed.lost.size() == garbage_pods_at_once_max;
         if (!observed.more) observed.lost.push_back({{box, &pod}, {}});
         return !observed.more;
@@ -65,6 +69,11 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
 objects::Plan PodGarbageController::reconcile(const Observed& observed, const Inputs& inputs) {
   objects::Plan plan;
   for (const auto& pod : observed.lost) {
+    if (pod->spec.nodeName.empty()) {
+      plan.units.push_back(objects::unit_of(remove_abandoned(*pod, {}, inputs.now),
+                                            pod->metadata.name + " will never have a node"));
+      continue;
+    }
     const WallTime since = inputs.times->stamped("creation of " + pod->metadata.uid,
                                                  wall_of(pod->metadata.creationTimestamp));
     Duration left = since + absent_node_grace - inputs.now;
@@ -76,10 +85,9 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
       remove_after_lease(*pod, inputs.now, inputs, plan);
       continue;
     }
-    auto operation = objects::remove_of(*pod);
-    operation.grace_s = 0;
     plan.units.push_back(objects::unit_of(
-        std::move(operation),
+        remove_abandoned(*pod, {"DeletionByPodGC", "The node of the pod does not exist"},
+                         inputs.now),
         pod->metadata.name + " is of node " + pod->spec.nodeName + ", which does not exist"));
   }
   if (observed.more && !plan.units.empty()) plan.look_again = Duration(0);

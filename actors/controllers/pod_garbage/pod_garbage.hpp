@@ -1,7 +1,8 @@
 #pragma once
 // PodGarbageController deletes pods that are bound to a node that does not exist. It checks all
 // pods of a namespace at once. This also finds pods of nodes that were deleted while no node ran
-// the controller. Pure.
+// the controller. It also ends pods that were deleted before they got a node, and that finalizers
+// keep. Pure.
 
 #include <vector>
 
@@ -19,7 +20,7 @@ struct PodGarbageController {
   static constexpr std::string_view name = "pod-garbage-collector";
   using Primary = core::Namespace;
   struct Observed {
-    // Pods of missing nodes, at most as many as one plan deletes.
+    // Pods without an existing node, at most as many as one plan deletes.
     std::vector<objects::Typed<core::Pod>> lost;
     bool more = false;
   };

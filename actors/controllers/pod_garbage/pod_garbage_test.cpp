@@ -17,6 +17,7 @@ TEST(PodGarbage, waits_while_all_pods_that_fit_into_a_plan_are_young) {
   Inputs inputs;
   inputs.times = &times;
   auto pod = std::make_shared<core::Pod>();
+  pod->spec.nodeName = "absent";
   pod->metadata.creationTimestamp = api::Time::from_unix_ns(to_unix_ns(inputs.now));
   const auto plan = PodGarbageController::reconcile({.lost = {{pod, {}}}, .more = true}, inputs);
   EXPECT_TRUE(plan.units.empty());
