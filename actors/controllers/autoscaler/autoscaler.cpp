@@ -84,6 +84,13 @@ class Evaluation {
     unit_.reports.push_back({true, reason, error});
   }
 
+  // A target that somebody else has scaled to zero stays there.
+  bool has_scaled_to_zero() const {
+    return std::ranges::any_of(next_.status.conditions, [](const auto& condition) {
+      return condition.type == "ScaledToZero" && condition.status == "True";
+    });
+  }
+
   void evaluate(ScaleHistory& history) {
     const int32_t current = observed_.target->replicas;
     const int32_t least = next_.spec.minReplicas.value_or(1);
@@ -92,7 +99,7 @@ class Evaluation {
     set("AbleToScale", true, "SucceededGetScale",
         "the HPA controller was able to get the target's current scale");
     history.note_size(current);
-    if (current == 0 && least != 0)
+    if (current == 0 && !has_scaled_to_zero())
       return set("ScalingActive", false, "ScalingDisabled",
                  "scaling is disabled since the replica count of the target is zero");
     if (!observed_.rivals.empty())
@@ -160,6 +167,11 @@ class Evaluation {
     const std::string size = std::to_string(replicas);
     set("AbleToScale", true, "SucceededRescale",
         "the HPA controller was able to update the target scale to " + size);
+    if (replicas == 0)
+      set("ScaledToZero", true, "ScaledToZero", "the HPA controller scaled the workload to zero");
+    else
+      set("ScaledToZero", false, "NotScaledToZero",
+          "the HPA controller did not scale the workload to zero");
     next_.status.desiredReplicas = replicas;
     next_.status.lastScaleTime = now();
     unit_.why = std::string(rescale_why) + size + "; reason: " + reason;
