@@ -68,6 +68,13 @@ Status check_budget(const policy::PodDisruptionBudget& budget) {
   if (status.disruptedPods.size() > disrupted_pods_max)
     return refuse("DisruptedPods map too big - too many evictions not confirmed by PDB controller");
   if (status.disruptionsAllowed > 0) return {};
+  for (const auto& condition : status.conditions)
+    if (condition.reason == "SyncFailed")
+      return too_many_disruptions(
+          "The disruption budget " + name +
+              " does not allow evicting pods currently because it failed sync: " +
+              condition.message,
+          0);
   return too_many_disruptions("The disruption budget " + name + " needs " +
                                   std::to_string(status.desiredHealthy) + " healthy pods and has " +
                                   std::to_string(status.currentHealthy) + " currently",

@@ -41,7 +41,7 @@ std::optional<int64_t> replicas_of(const objects::View& view, const meta::Object
   if (!controller) return std::nullopt;
   if (controller.box->is<apps::ReplicaSet>()) {
     const auto* above = controller_of(controller.metadata());
-    if (above && above->kind == "Deployment")
+    if (above && above->kind == "Deployment" && find_owner(view, controller.metadata(), *above))
       return replicas_of(view, controller.metadata(), *above, counted);
   }
   const schema::Kind& kind = *controller.kind;
@@ -134,6 +134,14 @@ void count_pods(const DisruptionController::Observed& observed, const Needs& nee
                 "");
 }
 
+// Shares are computed from the replicas of controllers, so pods without one are left out.
+bool overlooks_pods(const DisruptionController::Observed& observed) {
+  const auto& spec = observed.budget->spec;
+  return (spec.maxUnavailable || (spec.minAvailable && spec.minAvailable->is_text())) &&
+         std::ranges::any_of(observed.pods,
+                             [](const auto& pod) { return !controller_of(pod->metadata); });
+}
+
 // Looks at the budgets that select the pod before or after the change.
 void wake_budgets(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
@@ -168,13 +176,17 @@ DisruptionController::Observed DisruptionController::observe(const objects::View
 
 objects::Plan DisruptionController::reconcile(const Observed& observed, const Inputs& inputs) {
   objects::Plan plan;
-  if (!observed.budget || is_going(observed.budget->metadata)) return plan;
+  if (!observed.budget) return plan;
   PodDisruptionBudget next = *observed.budget;
   const auto needs = needs_of(observed);
   std::vector<objects::Report> reports;
   if (needs.ok()) {
     count_pods(observed, *needs, inputs, plan, next.status);
     if (observed.pods.empty()) reports.push_back({false, "NoPods", "No matching pods found"});
+    if (overlooks_pods(observed))
+      reports.push_back({true, "UnmanagedPods",
+                         "Some selected pods have no controller, so the number of expected pods is "
+                         "wrong. Set spec.minAvailable to an integer instead."});
   } else {
     const std::string why = needs.status().message();
     next.status.disruptionsAllowed = 0;

@@ -54,6 +54,7 @@ class Requests {
     for (const auto& warning : answer.warnings) out << "warning: " << warning << "\n";
     const auto tree = json::parse(answer.body);
     if (answer.status >= 400) out << find(&*tree, "message")->text() << "\n";
+    if (answer.status == 429) out << find(&*tree, "details.causes.0.message")->text() << "\n";
     for (std::string field; answer.status < 400 && words >> field;) {
       const auto* value = find(&*tree, field);
       out << field << ": " << (value ? json::print(*value) : "-") << "\n";
