@@ -27,6 +27,9 @@ bool may_use_more(const AdmissionRequest& request) {
   if (request.action == Action::create) return request.subresource.empty();
   if (request.action != Action::update) return false;
   if (request.subresource == "resize") return request.object->is<core::Pod>();
+  if (request.updates<core::Pod>())  // a deadline moves a pod to the scope Terminating
+    return request.object->as<core::Pod>().spec.activeDeadlineSeconds.has_value() !=
+           request.old->as<core::Pod>().spec.activeDeadlineSeconds.has_value();
   return request.updates<core::Service>() || request.updates<core::PersistentVolumeClaim>();
 }
 
@@ -119,15 +122,15 @@ Status charge(AdmissionRequest& request, const core::ResourceQuota& quota,
   return {};
 }
 
-// Returns what the new object uses more than the old one.
-Result<Usage> additional_usage(const AdmissionRequest& request) {
+// Returns what the new object uses more of the quota than the old one.
+Result<Usage> additional_usage(const AdmissionRequest& request, const core::ResourceQuota& quota) {
   Usage usage = quota_usage(request.kind, *request.object);
   std::vector<std::string> negative;
   for (const auto& [name, amount] : usage)
     if (amount.sign() < 0) negative.push_back(name);
   if (!negative.empty())
     return refuse(request, "quota usage is negative for resource(s): " + joined(negative));
-  if (request.old)
+  if (request.old && is_in_scope(quota.spec, *request.old))
     for (const auto& [name, amount] : quota_usage(request.kind, *request.old))
       usage[name] -= amount;
   return usage;
@@ -137,15 +140,12 @@ Result<Usage> additional_usage(const AdmissionRequest& request) {
 
 Status charge_quotas(AdmissionRequest& request) {
   if (!may_use_more(request)) return {};
-  std::optional<Usage> more;
   for (const auto& quota : request.view.list<core::ResourceQuota>(request.namespace_)) {
     const auto limited = limited_resources(*quota, request.kind);
     if (limited.empty() || !is_in_scope(quota->spec, *request.object)) continue;
     SHOAL_TRY(check_quota(request, *quota, limited));
-    if (!more) {
-      SHOAL_ASSIGN(more, additional_usage(request));
-    }
-    SHOAL_TRY(charge(request, *quota, limited, *more));
+    SHOAL_ASSIGN(const Usage more, additional_usage(request, *quota));
+    SHOAL_TRY(charge(request, *quota, limited, more));
   }
   return {};
 }
