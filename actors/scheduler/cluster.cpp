@@ -1,5 +1,7 @@
 #include "actors/scheduler/cluster.hpp"
 
+#include <utility>
+
 #include "schema/kinds/node.hpp"
 
 namespace shoal::scheduler {
@@ -83,8 +85,9 @@ void Cluster::reorder() const {
   in_order_ = true;
 }
 
-void Cluster::put_namespace(std::string_view name, const Labels& labels) {
-  namespaces_[std::string(name)] = labels;
+bool Cluster::put_namespace(std::string_view name, const Labels& labels) {
+  const auto [at, added] = namespaces_.try_emplace(std::string(name), labels);
+  return !added && std::exchange(at->second, labels) != labels;
 }
 
 void Cluster::remove_namespace(std::string_view name) {
@@ -113,13 +116,14 @@ void Cluster::count(std::string_view key, const PlacedPod& pod, PodCount pods) {
   drop_if_unused(node);
 }
 
-void Cluster::place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
+bool Cluster::place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
                     int64_t started_unix_s) {
   auto& [stored_key, pod] = *pods_.try_emplace(key).first;
   const bool differs = pod.cls != cls || pod.node != node || pod.leaving != leaving;
   if (differs && pod.cls) count(stored_key, pod, -pod.count());
   pod = {std::move(cls), node, leaving, false, started_unix_s};
   if (differs) count(stored_key, pod, pod.count());
+  return differs;
 }
 
 bool Cluster::nominate(const std::string& key, const ClassPtr& cls, const NodeName& node) {

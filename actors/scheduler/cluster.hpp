@@ -47,11 +47,12 @@ class Cluster {
   // Returns true if something changed that may affect scheduling.
   bool put_node(const core::Node& node);
   bool remove_node(std::string_view name);
-  void put_namespace(std::string_view name, const Labels& labels);
+  bool put_namespace(std::string_view name, const Labels& labels);
   void remove_namespace(std::string_view name);
 
   // Records a pod that was seen on its node, and replaces what was known or assumed about it.
-  void place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
+  // Returns true if that was different.
+  bool place(const std::string& key, ClassPtr cls, const NodeName& node, bool leaving,
              int64_t started_unix_s = INT64_MAX);
   void assume(const std::string& key, ClassPtr cls, const NodeName& node);
   // Returns false if the pod was not on any node.

@@ -35,14 +35,42 @@ Uid controller_of(const core::Pod& pod) {
   return {};
 }
 
-void take_ports(const std::vector<core::Container>& containers, std::vector<HostPort>& out) {
-  for (const auto& container : containers) {
-    for (const auto& port : container.ports) {
-      if (port.hostPort <= 0) continue;
-      out.push_back({port.hostPort, port.protocol.empty() ? "TCP" : port.protocol,
-                     port.hostIP.empty() ? "0.0.0.0" : port.hostIP});
-    }
+void take_ports(const core::Container& container, std::vector<HostPort>& out) {
+  for (const auto& port : container.ports) {
+    if (port.hostPort <= 0) continue;
+    out.push_back({port.hostPort, port.protocol.empty() ? "TCP" : port.protocol,
+                   port.hostIP.empty() ? "0.0.0.0" : port.hostIP});
   }
+}
+
+// Returns the spec with the requests that the containers still have, if a resize is pending.
+std::optional<core::PodSpec> spec_before_resize(const core::Pod& pod) {
+  std::optional<core::PodSpec> before;
+  const auto restore = [&](auto list, const std::vector<core::ContainerStatus>& statuses) {
+    for (size_t i = 0; i < (pod.spec.*list).size(); ++i) {
+      const core::Container& wanted = (pod.spec.*list)[i];
+      const auto status = std::ranges::find(statuses, wanted.name, &core::ContainerStatus::name);
+      if (status == statuses.end() || !status->resources ||
+          status->resources->requests == wanted.resources.requests)
+        continue;
+      if (!before) before = pod.spec;
+      ((*before).*list)[i].resources = *status->resources;
+    }
+  };
+  restore(&core::PodSpec::initContainers, pod.status.initContainerStatuses);
+  restore(&core::PodSpec::containers, pod.status.containerStatuses);
+  return before;
+}
+
+// During a resize, a pod needs room for the old and the new size, unless the node has refused it.
+void add_pending_resize(const core::Pod& pod, Resources& requests) {
+  const auto before = spec_before_resize(pod);
+  if (!before) return;
+  const bool refused = std::ranges::any_of(pod.status.conditions, [](const auto& condition) {
+    return condition.type == "PodResizePending" && condition.reason == "Infeasible";
+  });
+  if (refused) requests = {};
+  requests.raise_to(requests_of(*before));
 }
 
 // An invalid selector matches nothing. For each label in `keys`, the selector also requires the
@@ -105,6 +133,8 @@ void add_spread(const core::PodSpec& spec, PodClass& self) {
     SpreadTerm term;
     term.topology_key = constraint.topologyKey;
     term.pods = selector_of(constraint.labelSelector, constraint.matchLabelKeys, {}, self.labels);
+    // As in Kubernetes, an empty selector counts no pods.
+    if (term.pods.empty()) term.pods = schema::LabelSelector::nothing();
     term.max_skew = constraint.maxSkew;
     term.domains_min = constraint.minDomains.value_or(1);
     term.required = constraint.whenUnsatisfiable != "ScheduleAnyway";
@@ -170,8 +200,11 @@ PodClass cheap_parts(const core::Pod& pod) {
   for (const auto& entry : pod.spec.resourceClaims)
     add_resource_claim(pod, entry, made.resource_claims);
   for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers}) {
-    take_ports(*containers, made.ports);
-    for (const auto& container : *containers) made.images.push_back(container.image);
+    for (const auto& container : *containers) {
+      if (containers == &pod.spec.containers || container.restartPolicy == "Always")
+        take_ports(container, made.ports);
+      made.images.push_back(container.image);
+    }
   }
   for (const auto& volume : pod.spec.volumes) add_volume(volume, pod.metadata, made);
   add_group(pod.metadata, made);
@@ -199,6 +232,7 @@ PodClass class_of(const core::Pod& pod) {
 
 ClassPtr ClassTable::of(const core::Pod& pod) {
   PodClass made = cheap_parts(pod);
+  add_pending_resize(pod, made.requests);
   auto key = class_key(pod, made);
   if (auto known = classes_.find(key); known != classes_.end()) return known->second;
   made.id = next_id_++;

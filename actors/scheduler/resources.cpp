@@ -9,6 +9,16 @@ namespace {
 
 using Amounts = api::StringMap<api::Quantity>;
 
+// Larger amounts count as this one (8 PiB), which no node offers. Sums then do not overflow.
+constexpr int64_t amount_max = int64_t{1} << 53;
+
+Resources bounded(Resources amounts) {
+  for (int64_t* amount : {&amounts.cpu_milli, &amounts.memory_bytes, &amounts.ephemeral_bytes})
+    *amount = std::min(*amount, amount_max);
+  for (auto& [name, amount] : amounts.others) amount = std::min(amount, amount_max);
+  return amounts;
+}
+
 // If a container has only a limit for a resource, the limit is also the request.
 Amounts asked(const core::ResourceRequirements& resources) {
   Amounts amounts = resources.requests;
@@ -21,16 +31,16 @@ bool stays(const core::Container& init) {
   return init.restartPolicy && *init.restartPolicy == "Always";
 }
 
-// Combines the containers of a pod. `measure` returns the resources of one container.
+// Returns what the whole pod needs. `measure` returns the resources of one container.
 template <class Measure>
 Resources sum(const core::PodSpec& spec, Measure measure) {
   Resources total, sidecars, starting;
-  for (const auto& container : spec.containers) total += measure(container);
+  for (const auto& container : spec.containers) total = bounded(total += measure(container));
   for (const auto& init : spec.initContainers) {
     Resources needed = measure(init);
     if (stays(init)) {
-      total += needed;
-      sidecars += needed;
+      total = bounded(total += needed);
+      sidecars = bounded(sidecars += needed);
       starting.raise_to(sidecars);
     } else {
       needed += sidecars;
@@ -38,7 +48,14 @@ Resources sum(const core::PodSpec& spec, Measure measure) {
     }
   }
   total.raise_to(starting);
-  return total;
+  if (spec.resources) {
+    Amounts whole = asked(*spec.resources);
+    Resources amounts = resources_of(whole);
+    if (whole.contains("cpu")) total.cpu_milli = amounts.cpu_milli;
+    if (whole.contains("memory")) total.memory_bytes = amounts.memory_bytes;
+    for (const auto& [name, amount] : amounts.others) total.others[name] = amount;
+  }
+  return total += resources_of(spec.overhead);
 }
 
 }  // namespace
@@ -82,20 +99,11 @@ Resources resources_of(const Amounts& amounts) {
       out.others[name] = amount.value();
     }
   }
-  return out;
+  return bounded(std::move(out));
 }
 
 Resources requests_of(const core::PodSpec& spec) {
-  Resources total =
-      sum(spec, [](const core::Container& c) { return resources_of(asked(c.resources)); });
-  if (spec.resources) {
-    Amounts whole = asked(*spec.resources);
-    Resources amounts = resources_of(whole);
-    if (whole.contains("cpu")) total.cpu_milli = amounts.cpu_milli;
-    if (whole.contains("memory")) total.memory_bytes = amounts.memory_bytes;
-    for (const auto& [name, amount] : amounts.others) total.others[name] = amount;
-  }
-  return total += resources_of(spec.overhead);
+  return sum(spec, [](const core::Container& c) { return resources_of(asked(c.resources)); });
 }
 
 Assumed assumed_requests_of(const core::PodSpec& spec) {
@@ -106,7 +114,6 @@ Assumed assumed_requests_of(const core::PodSpec& spec) {
     if (!amounts.contains("memory")) measured.memory_bytes = assumed_memory_bytes;
     return measured;
   });
-  total += resources_of(spec.overhead);
   return {total.cpu_milli, total.memory_bytes};
 }
 

@@ -140,10 +140,10 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
         now_is ? cluster.put_node(now_is->as<core::Node>()) : cluster.remove_node(parts.name);
     if (differs) queue.wake(now);
   } else if (parts.plural == "namespaces") {
-    if (now_is)
-      cluster.put_namespace(parts.name, now_is->as<core::Namespace>().metadata.labels);
-    else
+    if (!now_is)
       cluster.remove_namespace(parts.name);
+    else if (cluster.put_namespace(parts.name, now_is->as<core::Namespace>().metadata.labels))
+      queue.wake(now);
   } else if (parts.plural == "poddisruptionbudgets") {
     const auto name = pod_key(parts.namespace_, parts.name);
     cluster.budgets.erase(name);
@@ -177,10 +177,14 @@ void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
   const bool new_here = waited || !cluster.knows(key);
   const auto& started = pod.status.startTime;
   cluster.nominate(key, nullptr, {});
-  cluster.place(key, std::move(cls), pod.spec.nodeName, !pod.metadata.deletionTimestamp.is_zero(),
-                started.is_zero() ? INT64_MAX : started.unix_s());
+  const bool leaving = !pod.metadata.deletionTimestamp.is_zero();
+  const bool changed = cluster.place(key, std::move(cls), pod.spec.nodeName, leaving,
+                                     started.is_zero() ? INT64_MAX : started.unix_s());
   queue.drop(key);
-  if (new_here) queue.wake(now, Queue::PodSet::depending_on_other_pods);
+  if (new_here || (changed && leaving))
+    queue.wake(now, Queue::PodSet::depending_on_other_pods);
+  else if (changed)  // it was resized or has other labels
+    queue.wake(now);
 }
 
 // Makes the cluster agree with the nomination in the pod's status.

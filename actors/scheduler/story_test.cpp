@@ -11,6 +11,7 @@
 #include "actors/scheduler/config/config.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
+#include "schema/kinds/core.hpp"
 #include "schema/kinds/resource.hpp"
 
 namespace shoal::scheduler {
@@ -70,8 +71,9 @@ class Story {
 
   std::string namespace_(const std::string& words) {
     auto read = testing::node_of(words);
-    scheduler_state_.cluster.put_namespace(read->metadata.name, read->metadata.labels);
-    return "";
+    core::Namespace object;
+    object.metadata = read->metadata;
+    return put<core::Namespace>(std::move(object));
   }
 
   // `schedule why` also prints the reasons for each node.
