@@ -26,6 +26,7 @@ shoal_module(controller_table PURE
                    service_account_controller
                    service_cidr_controller
                    statefulset_controller
+                   storage_migration_controller
                    token_secret_controller
                    volume_protection
              TEST_LINKS controllers_testing TEST_EXTERNAL jemalloc)

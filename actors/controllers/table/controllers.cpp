@@ -34,6 +34,7 @@
 #include "actors/controllers/service_account/service_account.hpp"
 #include "actors/controllers/service_cidr/service_cidr.hpp"
 #include "actors/controllers/statefulset/statefulset.hpp"
+#include "actors/controllers/storage_migration/storage_migration.hpp"
 #include "actors/controllers/token_secret/token_secret.hpp"
 #include "actors/controllers/volume_protection/volume_protection.hpp"
 #include "schema/kinds/lease_bound.hpp"
@@ -99,6 +100,7 @@ std::span<const ControllerRow> all_controllers() {
       row<ServiceAccountController>(),
       row<ServiceCidrController>(),
       row<StatefulSetController>(),
+      row<StorageMigrationController>(),
       row<TokenSecretController>(),
       row<VolumeBinder>(),
       row<VolumeProtectionController>(),

@@ -1,0 +1,2 @@
+# Answers StorageVersionMigrations.
+shoal_module(storage_migration_controller PURE LINKS controllers kinds objects TEST_LINKS controllers_testing)
