@@ -22,8 +22,9 @@ DiagnosedKind diagnosed() {
 }
 
 std::vector<DiagnosedKind> diagnosed_kinds() {
-  return {diagnosed<core::Pod>(), diagnosed<apps::Deployment>(), diagnosed<apps::StatefulSet>(),
-          diagnosed<batch::Job>(), diagnosed<core::PersistentVolumeClaim>()};
+  return {diagnosed<core::Pod>(),         diagnosed<apps::Deployment>(),
+          diagnosed<apps::StatefulSet>(), diagnosed<apps::DaemonSet>(),
+          diagnosed<batch::Job>(),        diagnosed<core::PersistentVolumeClaim>()};
 }
 
 std::string lower_case(std::string_view text) {
@@ -68,8 +69,9 @@ Result<const schema::Kind*> diagnosed_kind(std::string name) {
     if (wanted == kind->plural || wanted == lower_case(kind->kind) ||
         std::ranges::count(kind->short_names, wanted) > 0)
       return kind;
-  return Status(Code::bad_request,
-                "cannot explain \"" + name + "\"; use pod, deployment, statefulset, job or pvc");
+  return Status(
+      Code::bad_request,
+      "cannot explain \"" + name + "\"; use pod, deployment, statefulset, daemonset, job or pvc");
 }
 
 std::vector<const schema::Kind*> related_kinds(const schema::Kind& kind) {

@@ -10,6 +10,7 @@
 #include "actors/controllers/pod_facts.hpp"
 #include "schema/kinds/apps.hpp"
 #include "schema/kinds/batch.hpp"
+#include "schema/kinds/daemon_set.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/stateful_set.hpp"
 #include "tools/advice/why.hpp"
@@ -20,6 +21,7 @@ Diagnosis why(const objects::View& view, const core::Pod& pod);
 Diagnosis why(const objects::View& view, const core::PersistentVolumeClaim& claim);
 Diagnosis why(const objects::View& view, const apps::Deployment& deployment);
 Diagnosis why(const objects::View& view, const apps::StatefulSet& set);
+Diagnosis why(const objects::View& view, const apps::DaemonSet& set);
 Diagnosis why(const objects::View& view, const batch::Job& job);
 
 Diagnosis why_unscheduled(const objects::View& view, const core::Pod& pod);

@@ -134,10 +134,21 @@ Diagnosis node_problem(const objects::View& view, const core::Pod& pod) {
           .needs_nodes = !has_nodes};
 }
 
+Diagnosis why_not_gone(const core::Pod& pod) {
+  const auto* ready = controllers::condition_of(pod, "Ready");
+  if (!ready || !ready->reason.starts_with("Node") || pod.metadata.deletionGracePeriodSeconds == 0)
+    return why_terminating(pod.metadata);
+  const std::string& node = pod.spec.nodeName;
+  return {"NodeNotReady",
+          "it cannot be stopped, because node " + node + " is not ready",
+          {"Start the node.", "If you are sure that the machine is off: kubectl taint node " +
+                                  node + " node.kubernetes.io/out-of-service:NoExecute"}};
+}
+
 }  // namespace
 
 Diagnosis why(const objects::View& view, const core::Pod& pod) {
-  if (controllers::is_going(pod.metadata)) return why_terminating(pod.metadata);
+  if (controllers::is_going(pod.metadata)) return why_not_gone(pod);
   if (pod.status.phase == "Succeeded") return healthy("it has completed");
   if (pod.status.phase == "Failed") {
     const auto problem = container_problem(view, pod);

@@ -1,5 +1,7 @@
-// Why a Deployment, StatefulSet or Job does not have the pods that it should.
+// Why a Deployment, StatefulSet, DaemonSet or Job does not have the pods that it should.
 
+#include "actors/controllers/job/job_pods.hpp"
+#include "actors/controllers/statefulset/identity.hpp"
 #include "tools/advice/why_parts.hpp"
 
 namespace shoal::advice {
@@ -45,8 +47,13 @@ std::optional<Diagnosis> common_problem(const objects::View& view, PodList pods)
   if (pods.empty()) return std::nullopt;
   pods.resize(std::min(pods.size(), diagnosed_pods_max));
   std::vector<Diagnosis> all;
-  for (const auto& pod : pods)
-    all.push_back(found_in("pod/" + pod->metadata.name, why(view, *pod)));
+  for (const auto& pod : pods) {
+    const std::string& name = pod->metadata.name;
+    auto& summary = all.emplace_back(found_in("pod/" + name, why(view, *pod))).summary;
+    // In the first line, "it" would mean the owner.
+    if (summary.starts_with("it ")) summary.replace(0, 2, "pod " + name);
+    if (summary.starts_with("its ")) summary.replace(0, 3, "pod " + name + "'s");
+  }
   return std::ranges::max(all, {}, [&](const Diagnosis& one) {
     const bool passes = one.cause == "Starting" || one.cause == "Terminating";
     return passes ? 0 : std::ranges::count(all, one.cause, &Diagnosis::cause);
@@ -71,8 +78,9 @@ Diagnosis deployment_problem(const objects::View& view, const apps::Deployment& 
   const bool complete = status.observedGeneration >= deployment.metadata.generation &&
                         status.replicas == wanted && status.updatedReplicas == wanted &&
                         status.availableReplicas == wanted;
-  const auto problem = common_problem(view, std::move(pods));
-  if (problem && !(complete && problem->cause == "Terminating")) return *problem;
+  if (complete)
+    std::erase_if(pods, [](const auto& pod) { return controllers::is_going(pod->metadata); });
+  if (auto problem = common_problem(view, std::move(pods))) return *problem;
   if (complete) return healthy("it is available and up to date");
   if (deployment.spec.paused)
     return {"Paused",
@@ -81,6 +89,34 @@ Diagnosis deployment_problem(const objects::View& view, const apps::Deployment& 
                          deployment.metadata.namespace_, deployment.metadata.name)}};
   const auto error = last_event(view, deployment.metadata, "FailedCreate");
   return error.empty() || status.updatedReplicas > 0 ? in_progress() : refused_creation(error);
+}
+
+// `wanted` pods should be available, of which `updated` have the current template.
+Diagnosis settled(const std::string& strategy, int32_t updated, int32_t wanted) {
+  Diagnosis diagnosis = healthy("it is available");
+  if (strategy == "OnDelete" && updated < wanted)
+    diagnosis.details.push_back(
+        "With the strategy OnDelete, pods are updated when you delete them.");
+  return diagnosis;
+}
+
+std::optional<Diagnosis> taken_name(const objects::View& view, const apps::StatefulSet& set) {
+  for (const auto& pod : view.list<core::Pod>(set.metadata.namespace_)) {
+    const std::string& name = pod->metadata.name;
+    const auto ordinal = controllers::ordinal_of(set, name);
+    if (!ordinal || !controllers::wanted_ordinals(set).contain(*ordinal) ||
+        controllers::controlled_by(pod->metadata, set.metadata.uid))
+      continue;
+    if (controllers::is_going(pod->metadata)) {
+      auto diagnosis = found_in("pod/" + name, why_terminating(pod->metadata));
+      diagnosis.summary = "it waits until an earlier pod " + name + " is gone";
+      return diagnosis;
+    }
+    return Diagnosis{"CreationRefused",
+                     "the name " + name + " is taken by a pod that does not belong to it",
+                     {"Delete this pod, or choose another name for the StatefulSet."}};
+  }
+  return std::nullopt;
 }
 
 Diagnosis set_problem(const objects::View& view, const apps::StatefulSet& set) {
@@ -98,11 +134,29 @@ Diagnosis set_problem(const objects::View& view, const apps::StatefulSet& set) {
     }
     return *problem;
   }
+  if (auto problem = taken_name(view, set)) return *problem;
   const auto error = last_event(view, set.metadata, "FailedCreate");
   if (std::ssize(pods) < wanted && !error.empty()) return refused_creation(error);
   const bool complete = set.status.observedGeneration >= set.metadata.generation &&
                         set.status.availableReplicas == wanted;
-  return complete ? healthy("it is available") : in_progress();
+  if (!complete) return in_progress();
+  return settled(set.spec.updateStrategy.type, set.status.updatedReplicas, wanted);
+}
+
+Diagnosis daemon_problem(const objects::View& view, const apps::DaemonSet& set) {
+  if (auto problem = common_problem(view, view.owned_by<core::Pod>(set.metadata.uid)))
+    return *problem;
+  const auto& status = set.status;
+  const int32_t wanted = status.desiredNumberScheduled;
+  const auto error = last_event(view, set.metadata, "FailedCreate");
+  if (status.currentNumberScheduled < wanted && !error.empty()) return refused_creation(error);
+  if (status.observedGeneration < set.metadata.generation || status.numberAvailable < wanted)
+    return in_progress();
+  if (wanted == 0)
+    return {"NodeSelector",
+            "no node matches its node selector, affinity and tolerations",
+            {"Compare its pod template with the labels and taints of the nodes."}};
+  return settled(set.spec.updateStrategy.type, status.updatedNumberScheduled, wanted);
 }
 
 Diagnosis job_problem(const objects::View& view, const batch::Job& job) {
@@ -121,6 +175,10 @@ Diagnosis job_problem(const objects::View& view, const batch::Job& job) {
   }
   if (job.spec.suspend == true)
     return {"Paused", "it is suspended", {"Set spec.suspend to false."}};
+  if (controllers::is_managed_elsewhere(job))
+    return {"Progressing",
+            "the controller " + *job.spec.managedBy + " manages it",
+            {"If this lasts, check that this controller runs."}};
   if (job.spec.parallelism == 0)
     return {"Paused", "its parallelism is 0", {"Raise spec.parallelism."}};
   if (job.status.active > 0)
@@ -153,6 +211,14 @@ Diagnosis why(const objects::View& view, const apps::StatefulSet& set) {
                                 set.spec.replicas.value_or(1), set.status.updatedReplicas,
                                 set.status.availableReplicas),
                     set_problem(view, set));
+}
+
+Diagnosis why(const objects::View& view, const apps::DaemonSet& set) {
+  if (controllers::is_going(set.metadata)) return why_terminating(set.metadata);
+  return with_state(fmt::format("Pods: {} desired, {} up to date, {} available.",
+                                set.status.desiredNumberScheduled,
+                                set.status.updatedNumberScheduled, set.status.numberAvailable),
+                    daemon_problem(view, set));
 }
 
 Diagnosis why(const objects::View& view, const batch::Job& job) {

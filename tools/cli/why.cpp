@@ -56,7 +56,8 @@ Command why_command() {
   return {
       "why",
       "KIND/NAME [-n NAMESPACE] [-o json]",
-      "Explains why a pod, Deployment, StatefulSet, Job or claim is not ready",
+      "Explains why a pod, a workload or a claim is not ready",
+      "KIND is pod, deployment, statefulset, daemonset, job or pvc.\n"
       "The first line names the most likely cause. The evidence follows, then the reason for\n"
       "each node if a pod fits on none, and then what would fix it. The command only reads.\n"
       "The exit code is 0 whenever there is an answer; scripts can test the fields \"healthy\"\n"
