@@ -1,7 +1,7 @@
 #include "actors/supervision/cell_actor.hpp"
 
 #include <caf/all.hpp>
-#include <deque>
+#include <vector>
 
 #include "actors/supervision/supervisor.hpp"
 
@@ -92,7 +92,13 @@ class Cell : public caf::event_based_actor {
   std::unique_ptr<Context> context_;
   std::unique_ptr<ActorBase> body_;
   std::unique_ptr<Letter> in_hand_;
-  std::deque<HandledMessage> last_;
+  // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
+  struct Recent {
+    std::string_view name;
+    TraceId trace;
+    MonoTime at;
+  };
+  std::vector<Recent> last_;  // oldest first
   bool quarantined_ = false;
   bool ended_ = false;
 };
@@ -171,8 +177,8 @@ void Cell::process() {
 
 bool Cell::handle(const Letter& letter) {
   MonoTime now = world_.clock->mono();
-  if (last_.size() == crash_messages_max) last_.pop_front();
-  last_.push_back({std::string(letter.name), letter.trace, now});
+  if (last_.size() == crash_messages_max) last_.erase(last_.begin());
+  last_.push_back({letter.name, letter.trace, now});
   world_.record->begin(letter.name, now);
   TraceScope scope({letter.trace, letter.id});
   if (!guarded([&] { run(letter); })) return false;
@@ -196,7 +202,7 @@ void Cell::report(const std::string& reason) {
   report.generation = context_ ? context_->generation() : 0;
   report.reason = reason;
   report.at = world_.clock->wall();
-  report.last.assign(last_.begin(), last_.end());
+  for (const auto& [name, trace, at] : last_) report.last.push_back({std::string(name), trace, at});
   report.quarantined = quarantined_;
   world_.record->crashed(report);
   if (*world_.on_crash) (*world_.on_crash)(report);
