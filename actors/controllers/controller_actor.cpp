@@ -5,8 +5,6 @@
 namespace shoal::controllers {
 namespace {
 
-constexpr size_t units_in_turn_max = 64;
-
 // Errors after which the transaction may be in the log, or may still get there.
 bool is_unknown(const Status& status) {
   return status.code() == Code::timeout || status.code() == Code::unavailable;
@@ -114,25 +112,18 @@ void ControllerActor::looked(const ObjectName& name, Result<LookPtr> result) {
     write_events_later();
   }
   if (job.waiting.empty()) return finish(name, job.last.refused > 0);
-  proposing_.push_back(name);
+  proposing_.add(name, job.waiting.size());
   propose_waiting();
 }
 
-// Takes a few units of each object in turn, so that a large plan does not delay small ones. Pods
-// that are created together also start together, which saves reconciles of their owner.
 void ControllerActor::propose_waiting() {
   while (!proposing_.empty() && in_flight_ < world_.setup->bounds.units_in_flight_max) {
-    ObjectName name = std::move(proposing_.front());
-    proposing_.pop_front();
+    const ObjectName name = proposing_.take();
     auto found = jobs_.find(name);
     if (found == jobs_.end() || found->second.waiting.empty()) continue;
     Job& job = found->second;
     Proposal next = std::move(job.waiting.front());
     job.waiting.pop_front();
-    if (job.waiting.size() % units_in_turn_max != 0)
-      proposing_.push_front(name);
-    else if (!job.waiting.empty())
-      proposing_.push_back(name);
     Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;

@@ -19,6 +19,7 @@
 #include <set>
 
 #include "actors/controllers/pending_writes.hpp"
+#include "actors/controllers/plan_order.hpp"
 #include "actors/controllers/workload_actor.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
@@ -109,7 +110,7 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
   std::map<ObjectName, LastPlan> last_;    // of failed objects, until they are looked at again
   std::map<ObjectName, FactTimes> times_;  // of objects about which something is remembered
   std::set<ObjectName> unseen_;            // not looked at since this node hosts the shard
-  std::deque<ObjectName> proposing_;       // jobs with waiting proposals
+  PlanOrder proposing_;                    // jobs with waiting proposals
   size_t in_flight_ = 0;
   PendingWrites under_way_;
   std::optional<MonoTime> pump_at_;

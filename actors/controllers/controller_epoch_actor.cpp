@@ -112,7 +112,7 @@ void ControllerActor::lose() {
   last_.clear();
   times_.clear();
   unseen_.clear();
-  proposing_.clear();
+  proposing_ = {};
   in_flight_ = 0;
   under_way_.clear();
   queue_ = WorkQueue(world_.setup->bounds.queue);
