@@ -87,9 +87,12 @@ struct Inputs {
 };
 
 // A change as watches report it. `before` is null for a new object, `after` for a deleted one.
+// Pods are outlines (actors/objects/outline.hpp), because most nodes see every change of every pod.
 struct ObjectChange {
   schema::KindPtr kind;
   objects::BoxPtr before, after;
+  // Returns the same change with all fields. Unset if no field is missing.
+  std::function<ObjectChange()> whole = {};
   // The metadata of `after`, or of `before` if the object was deleted.
   const meta::ObjectMeta& metadata() const;
 };

@@ -3,6 +3,7 @@
 #include "actors/controllers/controller_actor.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -156,15 +157,14 @@ schema::KindPtr ControllerActor::watched_kind(std::string_view key, const object
 
 void ControllerActor::wake(const store::Change& change, const objects::View& view) {
   const auto& object = change.after ? change.after : change.before;
-  ObjectChange seen;
-  seen.kind = watched_kind(object->key, view);
-  if (!seen.kind) return;
-  const auto& cache = *world_.setup->cache;
-  auto box = [&](const store::ObjectPtr& o) {
-    return o ? const_cast<objects::Cache&>(cache).get(*seen.kind, o) : nullptr;
+  const auto kind = watched_kind(object->key, view);
+  if (!kind) return;
+  const auto decoded_as = [&, &cache = *world_.setup->cache](const schema::Kind& form) {
+    return ObjectChange{kind, cache.get(form, change.before), cache.get(form, change.after)};
   };
-  seen.before = box(change.before);
-  seen.after = box(change.after);
+  const bool is_pod = kind.get() == &objects::whole_kind(objects::pod_outline_kind());
+  ObjectChange seen = decoded_as(is_pod ? objects::pod_outline_kind() : *kind);
+  if (is_pod) seen.whole = [&] { return decoded_as(*kind); };
   if (!seen.before && !seen.after) return;
   for (const auto& name : woken_by(*world_.row, seen, view)) {
     const auto look = looked_ahead_.find(name);

@@ -71,8 +71,8 @@ BoxPtr Cache::get(const schema::Kind& kind, const store::ObjectPtr& object) {
   auto box = std::make_shared<const schema::Box>(std::move(*decoded));
   std::lock_guard lock(shard.mutex);
   if (auto found = shard.table.find(object.get(), kind)) return found;
-  const size_t bytes =
-      store::body_size(*object) * (is_outline(kind) ? 1 : decoded_factor) + entry_overhead_bytes;
+  const size_t factor = &whole_kind(kind) == &kind ? decoded_factor : 1;
+  const size_t bytes = store::body_size(*object) * factor + entry_overhead_bytes;
   shard.table.put({object, &kind, box, static_cast<uint32_t>(bytes)}, state_->shard_bytes_max);
   return box;
 }

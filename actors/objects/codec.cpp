@@ -2,6 +2,7 @@
 
 #include "actors/objects/key.hpp"
 #include "actors/objects/keyring.hpp"
+#include "actors/objects/outline.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions.hpp"
 #include "schema/kinds/behaviour.hpp"
@@ -78,7 +79,7 @@ Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object
     SHOAL_ASSIGN(const schema::Box stored, decode(*kind.stored, object, keys));
     return from_stored(kind, stored);
   }
-  schema::Box value(*kind.structure);
+  schema::Box value(*whole_kind(kind).structure);
   Status status;
   switch (store::encoding_of(object)) {
     case store::Encoding::plain:

@@ -3,6 +3,7 @@
 #include "actors/objects/codec.hpp"
 #include "actors/objects/decoded_table.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/outline.hpp"
 #include "actors/objects/view.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -82,6 +83,21 @@ TEST(Cache, the_same_version_is_decoded_once) {
   ASSERT_TRUE(first);
   EXPECT_EQ(cache.get(pods(), object), first);
   EXPECT_FALSE(cache.get(pods(), nullptr));
+}
+
+TEST(Cache, an_outline_is_a_pod_with_fewer_fields) {
+  auto pod = a_pod();
+  pod.spec.nodeName = "n1";
+  pod.spec.serviceAccountName = "robot";
+  auto encoded = encode(pods(), schema::Box::of(pod));
+  auto object = std::make_shared<store::Object>();
+  object->held_encoding = encoded.encoding;
+  object->held_body = encoded.body;
+  Cache cache;
+  const auto& outline = cache.get(pod_outline_kind(), object)->as<core::Pod>();
+  EXPECT_EQ(outline.spec.nodeName, "n1");
+  EXPECT_EQ(outline.spec.serviceAccountName, "");
+  EXPECT_EQ(cache.get(pods(), object)->as<core::Pod>().spec.serviceAccountName, "robot");
 }
 
 TEST(Cache, objects_that_are_not_used_are_removed) {

@@ -42,36 +42,7 @@ class PartialKind {
 };
 
 // Never destroyed, like other descriptors: a cached value needs its descriptor until the end.
-const schema::Kind& pod_outline() {
-  static const auto* partial =
-      new PartialKind(View::kind_of<core::Pod>(), {"metadata.name",
-                                                   "metadata.namespace",
-                                                   "metadata.uid",
-                                                   "metadata.labels",
-                                                   "metadata.annotations",
-                                                   "metadata.ownerReferences",
-                                                   "metadata.finalizers",
-                                                   "metadata.creationTimestamp",
-                                                   "metadata.deletionTimestamp",
-                                                   "spec.nodeName",
-                                                   "spec.volumes.name",
-                                                   "spec.volumes.ephemeral",
-                                                   "spec.volumes.persistentVolumeClaim",
-                                                   "spec.resourceClaims",
-                                                   "spec.hostname",
-                                                   "spec.subdomain",
-                                                   "status.phase",
-                                                   "status.podIP",
-                                                   "status.conditions.type",
-                                                   "status.conditions.status",
-                                                   "status.conditions.reason",
-                                                   "status.conditions.lastTransitionTime",
-                                                   "status.containerStatuses.containerID",
-                                                   "status.containerStatuses.restartCount"});
-  return partial->kind();
-}
-
-const schema::Kind& node_outline() {
+const schema::Kind& node_outline_kind() {
   static const auto* partial =
       new PartialKind(View::kind_of<core::Node>(),
                       {"metadata.name", "metadata.labels", "spec.taints", "status.volumesAttached",
@@ -82,7 +53,7 @@ const schema::Kind& node_outline() {
 template <class T>
 Typed<T> outline_in(const BoxPtr& box) {
   if (!box) return {};
-  const auto* value = static_cast<const T*>(box->get());
+  const T* value = &box->as<T>();
   return {{box, value}, Revision{std::stoull(value->metadata.resourceVersion)}};
 }
 
@@ -93,19 +64,50 @@ void add_whole(const View& view, const core::Pod& outline, std::vector<Typed<cor
 
 }  // namespace
 
+const schema::Kind& pod_outline_kind() {
+  static const auto* partial =
+      new PartialKind(View::kind_of<core::Pod>(), {"metadata.name",
+                                                   "metadata.namespace",
+                                                   "metadata.uid",
+                                                   "metadata.labels",
+                                                   "metadata.annotations",
+                                                   "metadata.ownerReferences",
+                                                   "metadata.finalizers",
+                                                   "metadata.creationTimestamp",
+                                                   "metadata.deletionTimestamp",
+                                                   "metadata.deletionGracePeriodSeconds",
+                                                   "spec.nodeName",
+                                                   "spec.volumes.name",
+                                                   "spec.volumes.ephemeral",
+                                                   "spec.volumes.persistentVolumeClaim",
+                                                   "spec.resourceClaims",
+                                                   "spec.hostname",
+                                                   "spec.subdomain",
+                                                   "status.phase",
+                                                   "status.podIP",
+                                                   "status.resourceClaimStatuses",
+                                                   "status.conditions.type",
+                                                   "status.conditions.status",
+                                                   "status.conditions.reason",
+                                                   "status.conditions.lastTransitionTime",
+                                                   "status.containerStatuses.containerID",
+                                                   "status.containerStatuses.restartCount"});
+  return partial->kind();
+}
+
 Typed<core::Pod> get_pod_outline(const View& view, std::string_view namespace_,
                                  std::string_view name) {
-  return outline_in<core::Pod>(view.get(pod_outline(), namespace_, name));
+  return outline_in<core::Pod>(view.get(pod_outline_kind(), namespace_, name));
 }
 
 Typed<core::Node> get_node_outline(const View& view, std::string_view name) {
-  return outline_in<core::Node>(view.get(node_outline(), "", name));
+  return outline_in<core::Node>(view.get(node_outline_kind(), "", name));
 }
 
 std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_view owner_uid,
                                                  const OutlineTest& suffices) {
   std::vector<Typed<core::Pod>> pods;
-  view.each_by_index(pod_outline(), "owner", owner_uid, [&](const BoxPtr& box) {
+  view.each_by_index(pod_outline_kind(), "owner", owner_uid, [&](const BoxPtr& box) {
     if (auto pod = outline_in<core::Pod>(box); suffices(*pod))
       pods.push_back(std::move(pod));
     else
@@ -116,7 +118,7 @@ std::vector<Typed<core::Pod>> owned_pod_outlines(const View& view, std::string_v
 }
 
 void each_pod_outline(const View& view, std::string_view namespace_, const OutlineTest& visit) {
-  view.each(pod_outline(), namespace_,
+  view.each(pod_outline_kind(), namespace_,
             [&](const BoxPtr& box) { return visit(*outline_in<core::Pod>(box)); });
 }
 
@@ -132,15 +134,16 @@ std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view
 
 std::vector<Typed<core::Node>> node_outlines(const View& view) {
   std::vector<Typed<core::Node>> nodes;
-  view.each(node_outline(), "", [&](const BoxPtr& box) {
+  view.each(node_outline_kind(), "", [&](const BoxPtr& box) {
     nodes.push_back(outline_in<core::Node>(box));
     return true;
   });
   return nodes;
 }
 
-bool is_outline(const schema::Kind& kind) {
-  return &kind == &pod_outline() || &kind == &node_outline();
+const schema::Kind& whole_kind(const schema::Kind& kind) {
+  if (&kind == &pod_outline_kind()) return View::kind_of<core::Pod>();
+  return &kind == &node_outline_kind() ? View::kind_of<core::Node>() : kind;
 }
 
 }  // namespace shoal::objects

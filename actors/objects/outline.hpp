@@ -4,11 +4,11 @@
 // reconcile reads hundreds of objects. An outline must never be written back. Pure.
 //
 //   Pod   metadata: name, namespace, uid, resourceVersion, labels, annotations, ownerReferences,
-//                   finalizers, creationTimestamp, deletionTimestamp
+//                   finalizers, creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds
 //         spec:     nodeName, hostname, subdomain, resourceClaims,
 //                   volumes (name, ephemeral, persistentVolumeClaim)
 //         status:   phase, podIP, conditions (type, status, reason, lastTransitionTime),
-//                   containerStatuses (containerID, restartCount)
+//                   containerStatuses (containerID, restartCount), resourceClaimStatuses
 //   Node  metadata: name, resourceVersion, labels
 //         spec:     taints
 //         status:   conditions (type, status), volumesAttached
@@ -43,7 +43,9 @@ std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view
                                               const OutlineTest& wanted, size_t max = SIZE_MAX);
 std::vector<Typed<core::Node>> node_outlines(const View& view);
 
-// For the cache, which holds outlines as objects of kinds of their own.
-bool is_outline(const schema::Kind& kind);
+// The cache holds outlines as objects of kinds of their own. Their boxes have the whole type.
+const schema::Kind& pod_outline_kind();
+// Returns the kind that `kind` is an outline of, or else `kind` itself.
+const schema::Kind& whole_kind(const schema::Kind& kind);
 
 }  // namespace shoal::objects

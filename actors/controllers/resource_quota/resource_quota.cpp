@@ -66,6 +66,7 @@ bool is_leaving(const schema::Box& object) {
 // Most changes, such as a pod that becomes ready, cannot change a sum.
 bool changes_usage(const ObjectChange& seen, const core::ResourceQuotaSpec& quota) {
   if (!seen.before || !seen.after || is_leaving(*seen.after)) return true;
+  if (seen.whole) return changes_usage(seen.whole(), quota);
   return api::is_in_scope(quota, *seen.before) != api::is_in_scope(quota, *seen.after) ||
          api::quota_usage(*seen.kind, *seen.before) != api::quota_usage(*seen.kind, *seen.after);
 }
