@@ -34,6 +34,14 @@ TEST_P(EveryController, has_a_scenario_comes_to_rest_and_sees_its_own_writes) {
   EXPECT_FALSE(scenario().text.empty());
   EXPECT_EQ(testing::rest_and_see_own_writes(scenario()), "");
 }
+// Otherwise, the other tests would pass without testing the controller.
+TEST_P(EveryController, is_needed_for_the_result_of_its_scenario) {
+  std::vector<ControllerRow> others(all_controllers().begin(), all_controllers().end());
+  others.erase(others.begin() + std::ptrdiff_t(GetParam()));
+  auto without = scenario();
+  without.rows = others;
+  EXPECT_TRUE(testing::play(without).end_state != testing::play(scenario()).end_state);
+}
 TEST_P(EveryController, may_crash_after_each_write) {
   EXPECT_EQ(testing::crash_after_each_write(scenario()), "");
 }
