@@ -19,6 +19,7 @@ ITEMS = {
         {"describedObject": {"name": "pods-0"}, "value": "29500m"}, {"describedObject": {"name": "other"}, "value": "1k"}],
     f"{CUSTOM}/ingresses.networking.k8s.io/web/load?metricLabelSelector=": [{"describedObject": {"name": "web"}, "value": "20"}],
     f"{EXTERNAL}/load?labelSelector=queue=mail": [{"value": "15"}, {"value": "20"}],
+    f"{EXTERNAL}/idle?labelSelector=": [{"value": "0"}],
     f"{EXTERNAL}/garbage?labelSelector=": [{"value": "many"}],
 }
 
@@ -38,13 +39,14 @@ class AdapterMetrics(ProxyCase):
     def create(self, collection, name, **spec):
         self.client.call("POST", collection, {"metadata": {"name": name}, "spec": spec})
 
-    def autoscale(self, name, kind, **source):
+    def autoscale(self, name, kind, spec=None, **source):
         labels = {"app": name}
         self.create(SETS, name, selector={"matchLabels": labels},
                     template={"metadata": {"labels": labels}, "spec": {"containers": [{"name": "main", "image": "none"}]}})
         self.create(AUTOSCALERS, name, maxReplicas=9, scaleTargetRef={"apiVersion": "apps/v1", "kind": "StatefulSet", "name": name},
                     metrics=[{"type": kind, kind.lower(): {
-                        "metric": {"name": "load"}, "target": {"type": "AverageValue", "averageValue": "10"}, **source}}])
+                        "metric": {"name": "load"}, "target": {"type": "AverageValue", "averageValue": "10"}, **source}}],
+                    **(spec or {}))
 
     def test_each_type_of_metric(self):
         key, certificate = make_certificate(self.folder)
@@ -59,6 +61,8 @@ class AdapterMetrics(ProxyCase):
         self.autoscale("object", "Object", target={"type": "Value", "value": "10"},
                        describedObject={"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "name": "web"})
         self.autoscale("external", "External", metric={"name": "load", "selector": {"matchLabels": {"queue": "mail"}}})
+        self.autoscale("idle", "External", {"minReplicas": 0, "behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}}},
+                       metric={"name": "idle"})
         self.autoscale("garbage", "External", metric={"name": "garbage"})
         self.autoscale("injected", "External", metric={"name": "a b\r\nX-Remote-User: admin"})
         self.autoscale("wasteful", "External")
@@ -66,10 +70,12 @@ class AdapterMetrics(ProxyCase):
             "metric": {"name": f"m{number}"}, "target": {"type": "Value", "value": "1"}}} for number in range(256)]}})
         self.autoscale("youngest", "External", metric={"name": "one-too-many"})
         for text in ("more than 256 metrics", "New size: 3; reason: pods metric load", "New size: 2; reason: Ingress metric load",
-                     "New size: 4; reason: external metric load", "returned an invalid value",
+                     "New size: 4; reason: external metric load", "returned an invalid value", "New size: 0",
                      "/a%20b%0D%0AX-Remote-User%3A%20admin?labelSelector=: status 404"):
             self.await_true(text, lambda: text in str(self.client.get(f"{CORE}/events")))
         self.assertEqual(self.client.get(f"{SETS}/external")["spec"]["replicas"], 4)
+        conditions = self.client.get(f"{AUTOSCALERS}/idle")["status"]["conditions"]
+        self.assertIn(("ScaledToZero", "True"), [(one["type"], one["status"]) for one in conditions])
 
 
 if __name__ == "__main__":
