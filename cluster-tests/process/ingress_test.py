@@ -149,6 +149,15 @@ class Ingress(WithBackend):
             self.assertEqual(link.recv(1000), b"")
         self.expect(200, host)
 
+    def test_connections_wait_while_shoald_restarts(self):
+        host = self.publish("patient")
+        self.expect(200, host, node="n2")
+        with self.cluster.without_shoald("n2"):
+            link = self.enterContext(self.connect(80, "n2"))
+            link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+        self.assertIn(b" 200 ", link.recv(1000))
+        until("n2 is ready", lambda: "taints" not in self.cluster.api.get("/api/v1/nodes/n2")["spec"])
+
     def test_only_safe_requests_are_repeated(self):
         host = self.publish("flaky")
         self.expect(200, host)

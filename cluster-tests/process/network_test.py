@@ -58,6 +58,11 @@ def upstream_answer(request, _, over_tcp):
     return len(response).to_bytes(2, "big") + response if over_tcp else response
 
 
+def address_query(number, name):
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
+    return number.to_bytes(2, "big") + bytes.fromhex("0100 0001 0000 0000 0000") + labels + bytes.fromhex("00 0001 0001")
+
+
 def ask(link, address):
     """The name of the server and the client address that it saw, or REFUSED or DROPPED."""
     try:
@@ -284,6 +289,51 @@ class Network(WithPods):
         self.assertEqual(link.recv(1), b"")
         self.assertEqual(self.dig("+tcp", "+short", f"kubernetes.{DOMAIN}", place="b"), "10.96.0.1\n")
 
+    def test_names_resolve_while_shoald_is_killed(self):
+        def ask_continuously():
+            while not done.wait(0.01):
+                link.send(address_query(len(asked), name))
+                asked.append(name)
+
+        def receive(count):
+            while len(answers) < count:
+                answer = link.recv(512)
+                self.assertEqual(socket.inet_ntoa(answer[-4:]), ip)
+                answers.append(answer)
+
+        ip, name = self.service("steady", None)["clusterIP"], f"steady.{DOMAIN}"
+        self.resolves(name, ip, place="c")
+        link, stream = self.enterContext(self.open("c", socket.SOCK_DGRAM)), self.enterContext(self.open("c"))
+        link.settimeout(60), stream.settimeout(60)
+        link.connect((DNS, 53))
+        asked, answers, done = [], [], threading.Event()
+        threading.Thread(target=ask_continuously, daemon=True).start()
+        self.addCleanup(done.set)
+        receive(10)
+        with self.cluster.without_shoald("n2"):
+            stream.connect((DNS, 53))
+            query, count = address_query(0, name), len(asked)
+            stream.sendall(len(query).to_bytes(2, "big") + query)
+            until("queries wait", lambda: len(asked) > count + 10)
+        self.assertEqual(socket.inet_ntoa(stream.recv(512)[-4:]), ip)
+        receive(len(asked) + 10)
+        guard, shoald = self.cluster.processes("n2")
+        os.kill(guard, signal.SIGKILL)
+        until("shoald has become the guard", lambda: self.cluster.processes("n2")[1] not in (0, shoald))
+        receive(len(asked) + 10)
+        numbers = [int.from_bytes(answer[:2], "big") for answer in answers]
+        self.assertLessEqual(max(numbers) + 1 - len(numbers), 2, "each process can lose the query that it has just read")
+
+    def test_an_absent_name_server_refuses_nothing(self):
+        """This rule stands for a node without shoald and its guard, because no socket has this address."""
+        self.cluster.run("n2", "/usr/sbin/nft", """table ip absent { chain c { type filter hook input priority 0;
+            ip saddr %s tcp dport 53 reject with tcp reset; ip saddr %s udp dport 53 reject; }; }""" % (self.ips["c"], self.ips["c"]))
+        self.addCleanup(self.cluster.run, "n2", "/usr/sbin/nft", "delete table ip absent")
+        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1", place="b")
+        for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
+            with self.open("c", kind) as link:
+                self.assertEqual(ask(link, (DNS, 53)), DROPPED)
+
     def policy(self, pod, **spec):
         """Returns a function that changes the new policy."""
         path = f"{NETWORKING}/networkpolicies"
@@ -394,8 +444,8 @@ class Network(WithPods):
             self.cluster.shoal("kill", f"n2/machine/{actor}")
             self.assertEqual(self.servers("c", ip), {"a"})
         self.resolves(f"kept.{DOMAIN}", ip, place="c")
-        os.kill(self.cluster.nodes["n2"]["pid"], signal.SIGKILL)
-        self.assertEqual(self.servers("c", ip), {"a"})
+        with self.cluster.without_shoald("n2"):
+            self.assertEqual(self.servers("c", ip), {"a"})
         self.resolves(f"kept.{DOMAIN}", ip, place="c")
         self.change("kept", selector={"name": "b"})
         self.expect("c", ip, 80, ("b", "c"))

@@ -3,6 +3,7 @@ import contextlib
 import ctypes
 import json
 import os
+import signal
 import subprocess
 import tempfile
 import time
@@ -76,6 +77,31 @@ class PodCluster:
     def run(self, place, *command, check=True):
         with inside(self.networks[place]):
             return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=check).stdout
+
+    def processes(self, node):
+        """The process IDs of the node's guard and of its shoald."""
+        def find():
+            pids = {}
+            for pid in api.pids_of(f"{self.folder}/nodes/{node}/data"):
+                with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:
+                    _, name, _, parent = file.read().split()[:4]
+                    pids[pid] = name, int(parent)
+            return next(((parent, pid) for pid, (name, parent) in pids.items()
+                         if name == "(shoald)" and pids.get(parent, [""])[0] == "(shoal-guard)"), None)
+
+        return until(f"{node} runs below its guard", find)
+
+    @contextlib.contextmanager
+    def without_shoald(self, node):
+        """Kills shoald, and delays its restart until the end of the block."""
+        guard, shoald = self.processes(node)
+        os.kill(guard, signal.SIGSTOP)
+        try:
+            os.kill(shoald, signal.SIGKILL)
+            until("all threads have ended", lambda: os.listdir(f"/proc/{shoald}/task") == [str(shoald)])
+            yield
+        finally:
+            os.kill(guard, signal.SIGCONT)
 
     def create(self, collection, name, spec, **metadata):
         return self.api.call("POST", collection, {"metadata": {"name": name, **metadata}, "spec": spec})

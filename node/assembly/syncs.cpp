@@ -48,6 +48,13 @@ network::Address listen_address(const Endpoint& endpoint) {
   return {parse_ipv4(endpoint.host).value_or(0), endpoint.port};
 }
 
+std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
+  std::set wanted{listen_address(options.listen_http), listen_address(options.listen_https)};
+  if (options.manage_network)
+    wanted.insert({parse_ipv4(options.cluster_dns).value(), network::dns_port});
+  return std::make_shared<network::KeptSockets>(wanted);
+}
+
 // Passes a callback to `ask`, and blocks until `who` has called it.
 template <class T>
 Result<T> await_answer(const std::string& who, Duration timeout, const auto& ask) {
@@ -96,6 +103,7 @@ Status Node::make_syncs() {
   const WriterSetup writer{options_.name,
                            [send = propose()](log::Transaction each) { send(std::move(each), {}); },
                            &clock_};
+  const auto sockets = kept_sockets(options_);
   if (options_.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options_, own_pod_cidr()));
     const auto sandboxes = [this](auto done) {
@@ -104,7 +112,7 @@ Status Node::make_syncs() {
       runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
     };
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer,
-                                    sandboxes, [setup] { return current_view(setup); }});
+                                    sandboxes, [setup] { return current_view(setup); }, sockets});
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
@@ -117,7 +125,8 @@ Status Node::make_syncs() {
                                            {options_.name, options_.zone},
                                            issue,
                                            &state_->store().window(),
-                                           &clock_}));
+                                           &clock_,
+                                           sockets}));
   }
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)

@@ -5,8 +5,8 @@
 // forwarded too, and repeated to each later PROGRAM. Ends together with PROGRAM if that exits with
 // 0 or do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while
 // PROGRAM is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it
-// allocates no memory after its start, has no threads, and does not share file descriptors with
-// PROGRAM.
+// allocates no memory after its start and has no threads. It keeps the socket store of page.hpp
+// open.
 
 #include <errno.h>
 #include <fcntl.h>
@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -60,6 +61,13 @@ struct Guard {
   bool child_ended(int status, int& code);
   int run();
 };
+
+// Receiving a message without its descriptor closes that descriptor.
+void close_stored_sockets() {
+  char byte;
+  while (recv(store_read_fd, &byte, 1, MSG_DONTWAIT) > 0) {
+  }
+}
 
 bool Guard::start() {
   page->incarnation.fetch_add(1);
@@ -150,7 +158,10 @@ bool Guard::child_ended(int status, int& code) {
   if (asked || stopping_ns != 0) return true;
   // Written before the restart, because the next shoald reads the file when it starts.
   record(status, now);
-  for (int64_t until = now + restart_delay(deaths, now - started_ns); boot_now_ns() < until;) {
+  const int64_t until = now + restart_delay(deaths, now - started_ns);
+  // While shoald keeps failing, clients must be refused, so that they turn to another node.
+  if (until > now) close_stored_sockets();
+  while (boot_now_ns() < until) {
     int got = wait_for_signal(long(std::min(tick_ns, until - boot_now_ns() + 1)));
     tick();
     if (got == SIGTERM || got == SIGINT) return true;
@@ -189,7 +200,21 @@ LeaseTable* open_leases(const char* dir) {
   return table;
 }
 
+// Closes all other inherited descriptors: a shoald that has lost its guard executes this program
+// with its ports still open.
+bool open_store() {
+  const bool inherited = getenv(store_variable) != nullptr;
+  closefrom(inherited ? store_write_fd + 1 : store_read_fd);
+  if (inherited) return true;
+  // The kernel assigns the lowest free numbers, so the standard streams must be open.
+  for (int fd = 0; fd < store_read_fd; ++fd)
+    if (fcntl(fd, F_GETFD) < 0 && open("/dev/null", O_RDWR) != fd) return false;
+  int ends[2];
+  return socketpair(AF_UNIX, SOCK_DGRAM, 0, ends) == 0 && setenv(store_variable, "1", 1) == 0;
+}
+
 bool prepare(Guard& guard, const char* dir) {
+  if (!open_store()) return false;
   guard.leases = open_leases(dir);
   snprintf(guard.page_file, sizeof guard.page_file, "%s/guard.page", dir);
   snprintf(guard.crashes, sizeof guard.crashes, "%s/%s", dir, crashes_file);
@@ -234,8 +259,6 @@ int main(int argc, char** argv) {
     return 2;
   }
   guard.program = argv + i + 1;
-  // A shoald that has lost its guard executes this program with its ports still open.
-  closefrom(3);
   if (!shoal::guard::prepare(guard, dir)) {
     perror("shoal-guard: cannot make its page");
     return 1;

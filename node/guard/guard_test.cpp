@@ -122,6 +122,12 @@ TEST_F(Guarded, a_message_handled_for_ever_is_a_spin) {
   EXPECT_GE(deaths()[0].lived_ms, 300);
 }
 
+TEST_F(Guarded, the_socket_store_is_kept_until_the_backoff_begins) {
+  guard("store");
+  EXPECT_EQ(end(), 0);
+  EXPECT_GT(deaths().size(), fast_deaths_free);
+}
+
 TEST_F(Guarded, a_child_that_fails_immediately_is_restarted_with_backoff) {
   guard("exit5");
   ASSERT_GE(starts(8).size(), 8u);

@@ -257,7 +257,7 @@ class DnsSync final : public node::Sync {
   explicit DnsSync(NetworkSetup setup) : setup_(std::move(setup)) {}
 
   Status run(const objects::View& view, bool verify) override {
-    if (!server_) server_ = dns::make_server(setup_.node.dns_ip);
+    if (!server_) server_ = dns::make_server(setup_.node.dns_ip, setup_.sockets);
     for (const auto& id : index_.update(view, *setup_.window))
       if (const auto* entry = index_.find(id); !server_->put(id, entry))
         report_limit(
@@ -269,8 +269,8 @@ class DnsSync final : public node::Sync {
       server_->set_upstreams(dns::name_servers_in(text.str()));
       SHOAL_TRY(add_loopback_address(setup_.node.dns_ip));
     }
-    // A replica without this Service is still empty. Clients would cache that names do not exist.
-    return index_.find("default/kubernetes") ? server_->listen() : Status();
+    // Clients would cache that names do not exist.
+    return index_.is_of_empty_replica() ? Status() : server_->listen();
   }
 
  private:
@@ -294,17 +294,17 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
       {"policies",
        {std::begin(PolicySync::sources), std::end(PolicySync::sources)},
        [=] { return std::make_unique<PolicySync>(setup); }},
-      // ARP and DNS end with the process, so they cannot wait for a leader.
+      // ARP and DNS end with the process, so they cannot wait long for a leader.
       {.name = "announcements",
        .sources = {services_prefix, slices_prefix, cluster::members_prefix,
                    controllers::LoadBalancerAddresses::sources[0]},
        .make = [=] { return std::make_unique<AnnouncementSync>(setup, *wake); },
-       .wait_for_leader = false,
+       .leader_wait_max = 0s,
        .wake = wake},
       {.name = "dns",
        .sources = {services_prefix, slices_prefix},
        .make = [=] { return std::make_unique<DnsSync>(setup); },
-       .wait_for_leader = false},
+       .leader_wait_max = 2s},
   };
 }
 

@@ -3,6 +3,7 @@
 // place when they stop, so that pods keep their network while shoald restarts.
 
 #include "node/network/rules/policy_rules.hpp"
+#include "node/network/sockets/kept_sockets.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
@@ -18,6 +19,7 @@ struct NetworkSetup {
   std::function<void(std::function<void(Result<std::vector<Sandbox>>)>)> list_sandboxes;
   // Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
   std::function<std::optional<objects::View>()> current_view;
+  std::shared_ptr<KeptSockets> sockets;
 };
 
 // Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.

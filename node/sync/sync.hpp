@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,9 +35,10 @@ struct SyncSpec {
   std::string name;                       // of the actor, and the label of its metrics
   std::vector<std::string_view> sources;  // key prefixes of the resources that it reads
   std::function<std::unique_ptr<Sync>()> make;
-  // A replica that has just started may be far behind. By default, the results of the previous
-  // process stay in place until it has caught up with the leader.
-  bool wait_for_leader = true;
+  // A replica that has just started may be far behind, so the first run waits until it has caught
+  // up with the leader. By default, it waits without a limit, and the results of the previous
+  // process stay in place.
+  std::optional<Duration> leader_wait_max = {};
   Duration poll_gap = std::chrono::milliseconds(50);
   // If not null, it receives a function with which any thread can ask for a run.
   std::shared_ptr<std::function<void()>> wake = {};

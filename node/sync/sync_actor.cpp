@@ -18,12 +18,14 @@ class SyncActor final : public Actor<SyncActor, SourcesChanged> {
 
  private:
   void wait_for_leader();
+  void stop_waiting();
   void verify_regularly();
   void run_if_due();
   void finish(const Status& status, Duration took, bool again);
 
   SyncWorker& worker_;
-  bool busy_ = true;  // waiting for the leader, for the end of a run, or for a retry
+  bool waiting_ = true;  // for the leader
+  bool busy_ = false;    // waiting for the end of a run, or for a retry
   bool verify_ = false;
   Duration backoff_{};
   std::string last_error_;
@@ -55,18 +57,23 @@ Status SyncActor::start() {
     worker.sync.reset();
     worker.sync = worker.spec.make();
   });
-  busy_ = worker_.spec.wait_for_leader;
-  if (busy_) wait_for_leader();
+  if (const auto limit = worker_.spec.leader_wait_max)
+    context().later(*limit, [this] { stop_waiting(); });
+  wait_for_leader();
   verify_regularly();
   return {};
 }
 
 void SyncActor::wait_for_leader() {
   worker_.setup.catch_up(reply_here<Done>(verify_every, [this](const Result<Done>& result) {
-    busy_ = !result.ok();
-    if (busy_) context().later(4 * backoff_min, [this] { wait_for_leader(); });
-    run_if_due();
+    if (result.ok()) return stop_waiting();
+    if (waiting_) context().later(2 * backoff_min, [this] { wait_for_leader(); });
   }));
+}
+
+void SyncActor::stop_waiting() {
+  waiting_ = false;
+  run_if_due();
 }
 
 void SyncActor::verify_regularly() {
@@ -76,7 +83,7 @@ void SyncActor::verify_regularly() {
 }
 
 void SyncActor::run_if_due() {
-  if (busy_ || !(worker_.changed->exchange(false) || verify_)) return;
+  if (waiting_ || busy_ || !(worker_.changed->exchange(false) || verify_)) return;
   busy_ = true;
   worker_.thread->post([this, &worker = worker_, verify = std::exchange(verify_, false),
                         back = context().reentry(), began = context().now()] {

@@ -42,6 +42,11 @@ class GuardedPage final : public RunningPage {
   guard::Page* page_;
 };
 
+void set_store_flags(int flags) {
+  if (!getenv(guard::store_variable)) return;
+  for (const int fd : {guard::store_read_fd, guard::store_write_fd}) fcntl(fd, F_SETFD, flags);
+}
+
 }  // namespace
 
 Status make_private_directory(const std::string& path) {
@@ -83,6 +88,7 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   int alive = std::atoi(number);
   // Neither the shims nor the next guard may inherit this descriptor.
   fcntl(alive, F_SETFD, FD_CLOEXEC);
+  set_store_flags(FD_CLOEXEC);
   // systemd replaces its main process itself, and could not stop a guard that it has not started.
   const char* main_process = getenv("SYSTEMD_EXEC_PID");
   const bool supervised = main_process && std::atoi(main_process) == getppid();
@@ -92,6 +98,7 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
     }
     unsetenv(guard::page_variable);
     unsetenv(guard::alive_variable);
+    set_store_flags(0);  // the next guard inherits it
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
     _exit(1);
   }).detach();

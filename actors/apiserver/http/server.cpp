@@ -90,10 +90,14 @@ Status Server::Impl::listen() {
   tcp::endpoint endpoint(address, options_.port);
   acceptor_ = std::make_unique<tcp::acceptor>(shards_[0]->loop->context());
   accept_timer_ = std::make_unique<asio::steady_timer>(shards_[0]->loop->context());
-  acceptor_->open(endpoint.protocol(), error);
-  if (!error) acceptor_->set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) acceptor_->bind(endpoint, error);
-  if (!error) acceptor_->listen(asio::socket_base::max_listen_connections, error);
+  if (options_.listener >= 0) {
+    acceptor_->assign(tcp::v4(), options_.listener, error);
+  } else {
+    acceptor_->open(endpoint.protocol(), error);
+    if (!error) acceptor_->set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) acceptor_->bind(endpoint, error);
+    if (!error) acceptor_->listen(asio::socket_base::max_listen_connections, error);
+  }
   if (error) {
     return Status(Code::unavailable, "listening on " + options_.address + ":" +
                                          std::to_string(options_.port) + ": " + error.message());

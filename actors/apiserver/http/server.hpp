@@ -54,6 +54,8 @@ struct ServerOptions {
   std::string client_ca_pem;  // if set, clients may use a certificate of this CA
   ServerLimits limits;
   std::shared_ptr<const TlsContext> tls;  // if set, replaces `certificate` and `client_ca_pem`
+  // A listening IPv4 socket, which replaces `address` and `port`. The server closes it.
+  int listener = -1;
 };
 
 struct ServerCounters {

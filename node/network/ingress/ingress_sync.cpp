@@ -1,5 +1,7 @@
 #include "node/network/ingress/ingress_sync.hpp"
 
+#include <sys/socket.h>
+
 #include "actors/apiserver/http/server.hpp"
 #include "node/logging/logging.hpp"
 #include "node/network/acme/certificates.hpp"
@@ -51,6 +53,7 @@ class IngressSync final : public node::Sync {
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
     if (std::exchange(installed_, now) != now || verify)
       router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
+    if (index_.is_of_empty_replica()) return {};  // every request would get status 404
     const Status plain = listen(setup_.http, false, http_);
     SHOAL_TRY(listen(setup_.https, true, https_));
     return plain;
@@ -117,8 +120,8 @@ class IngressSync final : public node::Sync {
 
   Status listen(Address at, bool secure, std::unique_ptr<http::Server>& server) {
     if (server || at.port == 0) return {};
-    http::ServerOptions options{
-        .address = print_ipv4(at.ip), .port = at.port, .plain = !secure, .limits = ingress_limits};
+    http::ServerOptions options{.plain = !secure, .limits = ingress_limits};
+    SHOAL_ASSIGN(options.listener, setup_.sockets->open(at, SOCK_STREAM));
     if (secure)
       options.tls = http::TlsContext::by_server_name([this](const std::string& host) {
         return router_.certificate_for(http::to_lower(host));
@@ -145,7 +148,7 @@ node::SyncSpec ingress_sync(IngressSetup setup) {
   return {.name = "ingress",
           .sources = sources,
           .make = [setup] { return std::make_unique<IngressSync>(setup); },
-          .wait_for_leader = false};
+          .leader_wait_max = 2s};
 }
 
 }  // namespace shoal::network

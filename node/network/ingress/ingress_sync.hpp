@@ -2,7 +2,7 @@
 // Serves the Ingresses and Gateways of the cluster on this node; see docs/ingress.md.
 
 #include "actors/apiserver/tls/certificate.hpp"
-#include "node/network/rules/addresses.hpp"
+#include "node/network/sockets/kept_sockets.hpp"
 #include "node/sync/sync.hpp"
 #include "storage/store/watch_window.hpp"
 
@@ -16,6 +16,7 @@ struct IngressSetup {
   // Both must outlive the Sync.
   const store::WatchWindow* window = nullptr;
   const Clock* clock = nullptr;
+  std::shared_ptr<KeptSockets> sockets;
 };
 
 node::SyncSpec ingress_sync(IngressSetup setup);

@@ -37,6 +37,7 @@ struct PodRoutes {
   }
 };
 
+inline constexpr uint16_t dns_port = 53;
 inline constexpr uint16_t vxlan_port = 4789;
 inline constexpr const char* vxlan_device = "shoal-vxlan";
 

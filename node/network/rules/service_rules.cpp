@@ -44,6 +44,12 @@ Items fixed_items(const LocalNode& node) {
        "ct status dnat ip saddr . ip daddr @hairpins masquerade fully-random",
        // With VXLAN, the network between the nodes never sees the address of a pod.
        "ip saddr " + pods + (node.vxlan ? "" : " ip daddr != @nodes") + " goto leave-cluster"});
+  // While no socket of the name server is open, its clients must ask again instead of failing. A
+  // reset with the sequence number 0 refuses a connection.
+  const std::string from_dns = "ip saddr " + print_ipv4(node.dns_ip);
+  items.hook("dns-refusals", "type filter hook output priority 0",
+             {from_dns + " icmp type destination-unreachable icmp code port-unreachable drop",
+              from_dns + " tcp sport 53 tcp flags rst tcp sequence 0 drop"});
   return items;
 }
 

@@ -27,8 +27,8 @@ using asio::use_awaitable;
 using asio::ip::tcp;
 using asio::ip::udp;
 using boost::system::error_code;
+using network::dns_port;
 
-constexpr uint16_t dns_port = 53;
 constexpr size_t datagram_bytes_max = 4096;
 constexpr std::chrono::milliseconds upstream_timeout(1500), client_timeout(10'000),
     accept_pause(100);
@@ -103,22 +103,16 @@ struct Request {
 
 class AsioServer final : public Server {
  public:
-  explicit AsioServer(uint32_t ip) : address_(asio::ip::address_v4(ip)), zone_(ip) {}
+  AsioServer(uint32_t ip, std::shared_ptr<network::KeptSockets> sockets)
+      : address_(asio::ip::address_v4(ip)), sockets_(std::move(sockets)), zone_(ip) {}
   ~AsioServer() override { io_.stop(); }
 
   Status listen() override {
     std::lock_guard lock(mutex_);
     if (thread_.joinable()) return {};
-    try {
-      udp::socket datagrams(io_, {address_, dns_port});
-      datagrams.non_blocking(true);
-      acceptor_ = tcp::acceptor(io_, {address_, dns_port});
-      datagrams_ = std::move(datagrams);
-    } catch (const boost::system::system_error& error) {
-      return {Code::unavailable,
-              "cannot serve DNS at " + address_.to_string() + ":53: " + error.code().message() +
-                  ". If another name server listens on all addresses, restrict it to its own"};
-    }
+    SHOAL_TRY(open(datagrams_, udp::v4()));
+    SHOAL_TRY(open(acceptor_, tcp::v4()));
+    datagrams_.non_blocking(true);
     spawn(receive_datagrams());
     spawn(accept_connections());
     thread_ = std::jthread([this] { io_.run(); });
@@ -143,6 +137,17 @@ class AsioServer final : public Server {
 
  private:
   using Slot = std::shared_ptr<void>;
+
+  Status open(auto& socket, auto protocol) {
+    if (socket.is_open()) return {};
+    const auto descriptor = sockets_->open({address_.to_v4().to_uint(), dns_port}, protocol.type());
+    if (!descriptor.ok())
+      return {Code::unavailable,
+              descriptor.status().message() +
+                  ". If another name server listens on all addresses, restrict it to its own"};
+    socket.assign(protocol, *descriptor);
+    return {};
+  }
 
   // An exception ends only this coroutine.
   void spawn(awaitable<void> work) { asio::co_spawn(io_, std::move(work), asio::detached); }
@@ -261,6 +266,7 @@ class AsioServer final : public Server {
   }
 
   const asio::ip::address address_;
+  const std::shared_ptr<network::KeptSockets> sockets_;
   std::mutex mutex_;  // for zone_ and upstreams_
   Zone zone_;
   std::vector<asio::ip::address> upstreams_;
@@ -274,8 +280,8 @@ class AsioServer final : public Server {
 
 }  // namespace
 
-std::unique_ptr<Server> make_server(uint32_t ip) {
-  return std::make_unique<AsioServer>(ip);
+std::unique_ptr<Server> make_server(uint32_t ip, std::shared_ptr<network::KeptSockets> sockets) {
+  return std::make_unique<AsioServer>(ip, std::move(sockets));
 }
 
 }  // namespace shoal::dns

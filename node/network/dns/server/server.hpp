@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "node/network/dns/zone.hpp"
+#include "node/network/sockets/kept_sockets.hpp"
 #include "schema/vocab/result.hpp"
 
 namespace shoal::dns {
@@ -25,6 +26,6 @@ class Server {
   virtual void set_upstreams(const std::vector<std::string>& addresses) = 0;
 };
 
-std::unique_ptr<Server> make_server(uint32_t ip);
+std::unique_ptr<Server> make_server(uint32_t ip, std::shared_ptr<network::KeptSockets> sockets);
 
 }  // namespace shoal::dns

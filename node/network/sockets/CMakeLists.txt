@@ -1,0 +1,2 @@
+# Listening sockets that stay open while shoald restarts.
+shoal_module(kept_sockets LINKS vocab network_rules guard_page)
