@@ -40,6 +40,20 @@ Pattern compile(const std::string& text) {
   };
 }
 
+// Stands in for a regular expression that cannot be compiled. It accepts every path that begins
+// with the literal start of the expression: "/admin/" for "/admin/(?!login).*".
+Pattern possible_paths(std::string text) {
+  if (text.starts_with('^')) text.erase(0, 1);
+  size_t end = std::min(text.find_first_of("\\.[]()|^$+*?{"), text.size());
+  if (end > 0 && std::string_view("*?{").find(text[end]) != text.npos) --end;  // it is optional
+  int depth = 0;
+  for (size_t i = 0; i < text.size(); i += text[i] == '\\' ? 2 : 1) {
+    depth += (text[i] == '(') - (text[i] == ')');
+    if (text[i] == '|' && depth <= 0) end = 0;  // an alternative may begin with anything
+  }
+  return [start = text.substr(0, end)](std::string_view path) { return path.starts_with(start); };
+}
+
 struct PatternUse {
   Patterns& all;
   size_t& in_namespace;
@@ -70,7 +84,8 @@ Status add_match(const json::Value& from, PatternUse& patterns, Rule& rule) {
     match.path = decoded_path(text_at(at(from, "path"), "value", "/"));
     if (type != "Exact" && match.path.ends_with('/')) match.path.pop_back();
   } else {
-    SHOAL_TRY(compile_pattern(at(from, "path"), patterns, match.pattern));
+    status = compile_pattern(at(from, "path"), patterns, match.pattern);
+    if (!status.ok()) match.pattern = possible_paths(text_at(at(from, "path"), "value"));
     if (rule.url.only_prefix) status = unsupported("ReplacePrefixMatch with a regular expression");
   }
   for (const bool headers : {true, false}) {

@@ -13,8 +13,8 @@ struct Patterns {
 
 struct HttpRoute {
   // A rule with anything that is unsupported has no backends, so that requests cannot bypass a
-  // filter. An invalid regular expression accepts any value of a header or query parameter, but no
-  // path.
+  // filter. An invalid regular expression accepts any value of a header or query parameter, and
+  // any path that begins like the expression.
   Route rules;
   size_t supported_rules = 0;
   Problem unsupported, unresolved;  // the first of each

@@ -159,6 +159,23 @@ TEST(HttpRoutes, reuse_regular_expressions_and_have_a_limit_per_namespace) {
   EXPECT_TRUE(read("b").rules.at(0).matches.at(0).accepts({}, "/reused"));
 }
 
+TEST(HttpRoutes, with_an_invalid_regular_expression_keep_the_paths_that_it_may_mean) {
+  testing::Stage stage{std::span<const ControllerRow>()};
+  const auto keeps = [&](const std::string& pattern, std::string_view path) {
+    const auto spec = json::parse_or_null(
+        R"({"rules":[{"matches":[{"path":{"type":"RegularExpression","value":")" + pattern +
+        R"("}}]}]})");
+    routing::Patterns patterns;
+    const auto route = routing::read_http_route(stage.world().model().view(), spec, "a", patterns);
+    return route.unsupported && route.rules.at(0).matches.at(0).accepts({}, path);
+  };
+  EXPECT_TRUE(keeps("/ab?(?!x)", "/a"));
+  EXPECT_FALSE(keeps("/ab+(?!x)", "/a"));
+  EXPECT_TRUE(keeps("/a(?!x)|/b", "/b"));
+  EXPECT_FALSE(keeps("/a(?!x|y)", "/b"));
+  EXPECT_TRUE(keeps("*", "/b"));
+}
+
 // If each reference parsed the grants, this test would parse 200 million of them and time out.
 TEST(ReferenceGrants, are_indexed_and_do_not_combine) {
   testing::Stage stage{std::span<const ControllerRow>()};
