@@ -265,6 +265,18 @@ class Network(WithPods):
         self.assertRegex(self.dig("+tcp", f"missing.{DOMAIN}"), r"(?s)status: NXDOMAIN.*SOA\s+ns.dns")
         self.assertIn("BADVERS", self.dig("+tcp", "+edns=1", "+noednsnegotiation", f"named.{DOMAIN}"))
 
+    def test_pods_use_the_name_server(self):
+        ip = self.service("found", None)["clusterIP"]
+        self.resolves(f"found.{DOMAIN}", ip)
+        self.cluster.create(f"{CORE}/pods", "resolver", {
+            "nodeName": "n1", "restartPolicy": "Never", "dnsConfig": {"options": [{"name": "timeout", "value": "30"}]},
+            "containers": [{"name": "main", "image": "none", "command": ["sh", "-c", """
+                (getent ahostsv4 found; cat /etc/resolv.conf) > /dev/termination-log"""]}]})
+        status = until("the pod has ended", lambda: (status := self.cluster.api.get(f"{CORE}/pods/resolver")["status"])
+                       ["phase"] in ("Succeeded", "Failed") and status)
+        self.assertRegex(status["containerStatuses"][0]["state"]["terminated"]["message"],
+                         rf"(?s)^{ip} .*nameserver {DNS}\noptions ndots:5 timeout:30\n$")
+
     def test_a_long_answer_needs_tcp(self):
         ips = [f"192.0.2.{number}" for number in range(1, 201)]
         self.service("many", None, clusterIP="None")

@@ -64,8 +64,8 @@ struct SandboxSpec {
   Pairs labels;
   Pairs annotations;  // the simulated runtime reads its instructions from these
 
+  Resolver resolver;  // without servers: the file of the node
   // Only runtimes with Capabilities::images use the following fields.
-  Resolver resolver;
   std::vector<PortMapping> ports;
   bool share_processes = false;  // the containers have one PID namespace
   bool privileged = false;       // at least one container is privileged

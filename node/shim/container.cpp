@@ -90,7 +90,8 @@ bool Container::start(std::string& error) {
   if (make_message_file())
     init.view.message_file = pod_.folder + "/" + record_file(spec_.name, spec_.attempt, "message");
   if (!pod_.sandbox.host_network || !pod_.sandbox.host_aliases.empty())
-    init.view.hosts_file = pod_.folder + "/hosts";
+    init.view.etc_files.push_back("hosts");
+  if (!pod_.sandbox.resolver.servers.empty()) init.view.etc_files.push_back("resolv.conf");
   init.view.user_namespace = pod_.isolation == Isolation::user;
   init.view.host_pid = pod_.sandbox.host_pid;
   init.isolation = pod_.isolation;

@@ -185,6 +185,7 @@ void Shim::on_sandbox(const Asker& from, const std::string& payload) {
     write_record(pod_.folder, sandbox_file, encode(status()), false);
     write_record(pod_.folder, "spec", encode(pod_.sandbox), false);
     write_hosts();
+    write_resolver();
   }
   answer(from, AnswerCode::ok, {}, pod_.sandbox.ip);
 }
@@ -196,6 +197,22 @@ void Shim::write_hosts() const {
   const auto text = runtime::hosts_file(pod, pod.host_network ? read_file("/etc/hosts") : "");
   write_record(pod_.folder, "hosts", text, false);
   chmod((pod_.folder + "/hosts").c_str(), 0644);
+}
+
+void Shim::write_resolver() const {
+  const runtime::Resolver& resolver = pod_.sandbox.resolver;
+  std::string text;
+  const auto add_line = [&](const char* keyword, const std::vector<std::string>& words) {
+    if (words.empty()) return;
+    text += keyword;
+    for (const std::string& word : words) text += " " + word;
+    text += "\n";
+  };
+  add_line("search", resolver.searches);
+  for (const std::string& server : resolver.servers) add_line("nameserver", {server});
+  add_line("options", resolver.options);
+  write_record(pod_.folder, "resolv.conf", text, false);
+  chmod((pod_.folder + "/resolv.conf").c_str(), 0644);
 }
 
 void Shim::on_start(const Asker& from, const std::string& payload) {

@@ -69,6 +69,7 @@ class Shim {
   void on_exec(const Asker& from, const std::string& payload);
   runtime::SandboxStatus status() const;
   void write_hosts() const;
+  void write_resolver() const;
 
   void reap();
   void container_ended(Held& held, int status);

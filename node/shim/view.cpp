@@ -53,7 +53,7 @@ class View {
 
   bool build(std::string& error) {
     bool built = make_layers() && prepare_points() && mount_root() && mount_others() &&
-                 mount_own() && hide() && copy_resolv_conf() && mount_volumes() && pivot();
+                 mount_own() && hide() && mount_etc_files() && mount_volumes() && pivot();
     if (!built) error = with_errno("cannot make the container's file system: " + step_);
     return built;
   }
@@ -86,7 +86,9 @@ class View {
     for (const runtime::Mount& m : spec_.mounts)
       if (!make_point(resolved(m.container_path), is_folder(m.host_path))) return false;
     if (!view_.message_file.empty() && !make_point(message_path(), false)) return false;
-    if (!view_.hosts_file.empty() && !make_point("/etc/hosts", false)) return false;
+    // The new file also hides a link, which /etc/resolv.conf often is.
+    for (const std::string& name : view_.etc_files)
+      if (!has_volume_at("/etc/" + name) && !make_point("/etc/" + name, false)) return false;
     return spec_.working_dir.empty() || make_point(resolved(spec_.working_dir), true);
   }
 
@@ -114,9 +116,9 @@ class View {
     return step("file " + path, bool(file));
   }
 
-  bool mounts_hosts() const {
+  bool has_volume_at(const std::string& path) const {
     for (const runtime::Mount& m : spec_.mounts)
-      if (m.container_path == "/etc/hosts") return true;
+      if (m.container_path == path) return true;
     return false;
   }
 
@@ -236,12 +238,12 @@ class View {
     return true;
   }
 
-  // /etc/resolv.conf is often a link into /run, which the container does not share with the host.
-  bool copy_resolv_conf() {
-    const std::string path = resolved("/etc/resolv.conf");
-    if (!below(path, "/run")) return true;
-    const std::string text = read_resolv_conf(path);
-    return make_late_point(path, false) && step(path, write_file(root_ + path, text));
+  bool mount_etc_files() {
+    for (const std::string& name : view_.etc_files)
+      if (!has_volume_at("/etc/" + name) &&
+          !bind(view_.folder + "/" + name, root_ + "/etc/" + name, false))
+        return false;
+    return true;
   }
 
   bool mount_volumes() {
@@ -250,9 +252,6 @@ class View {
       if (!make_late_point(point, is_folder(m.host_path))) return false;
       if (!bind(m.host_path, root_ + point, m.read_only)) return false;
     }
-    if (!view_.hosts_file.empty() && !mounts_hosts() &&
-        !bind(view_.hosts_file, root_ + "/etc/hosts", false))
-      return false;
     if (view_.message_file.empty()) return true;
     std::string point = message_path();
     return make_late_point(point, false) && bind(view_.message_file, root_ + point, false);

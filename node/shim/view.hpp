@@ -19,7 +19,8 @@ struct ViewSpec {
   // Paths that appear as empty folders in the container (the node's own data).
   std::vector<std::string> hidden;
   std::string message_file;  // mounted at the termination message path; empty: none
-  std::string hosts_file;    // mounted at /etc/hosts unless a volume is mounted there; empty: none
+  // Names of files in `folder`. Each is mounted in /etc, unless a volume is mounted at its path.
+  std::vector<std::string> etc_files;
   bool user_namespace = false;
   bool host_pid = false;
 };

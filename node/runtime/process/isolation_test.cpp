@@ -95,14 +95,16 @@ TEST_F(Isolated, a_pod_has_its_own_names_and_settings) {
   SandboxSpec pod = sandbox("u1");
   pod.hostname = "front", pod.domain = "shop.default.svc.cluster.local";
   pod.host_aliases = {{"192.0.2.9", "one\ttwo"}};
+  pod.resolver = {{"192.0.2.53"}, {"a.test", "b.test"}};
   pod.sysctls = {{"net.ipv4.ip_unprivileged_port_start", "77"}};
   ASSERT_TRUE(run(pod).ok());
-  ASSERT_EQ(start("u1", shell("grep -E 'front|one' /etc/hosts; cat "
+  ASSERT_EQ(start("u1", shell("grep -E 'front|one' /etc/hosts; cat /etc/resolv.conf "
                               "/proc/sys/net/ipv4/ip_unprivileged_port_start")),
             Status());
   EXPECT_EQ(exit_of().code, 0);
   EXPECT_EQ(said(),
-            "127.0.0.1\tfront.shop.default.svc.cluster.local\tfront\n192.0.2.9\tone\ttwo\n77\n");
+            "127.0.0.1\tfront.shop.default.svc.cluster.local\tfront\n192.0.2.9\tone\ttwo\n"
+            "search a.test b.test\nnameserver 192.0.2.53\n77\n");
   EXPECT_NE(shim::read_file("/proc/sys/net/ipv4/ip_unprivileged_port_start"), "77\n");
   SandboxSpec odd = sandbox("u2");
   odd.sysctls = {{"net.ipv4.no_such_setting", "1"}};

@@ -115,6 +115,7 @@ std::string encode(const SandboxSpec& s) {
   w.text(s.cgroup_parent), w.flag(s.host_network), w.flag(s.host_pid), w.flag(s.host_ipc);
   w.text(s.ip), w.text(s.node_ip), put(w, s.labels), put(w, s.annotations);
   w.text(s.domain), put(w, s.host_aliases), put(w, s.sysctls);
+  put(w, s.resolver.servers), put(w, s.resolver.searches), put(w, s.resolver.options);
   return w.take();
 }
 
@@ -126,6 +127,8 @@ bool decode(std::string_view in, SandboxSpec& s) {
   get(r, s.labels), get(r, s.annotations);
   if (r.done()) return true;  // the record of an older shim
   s.domain = r.text(), get(r, s.host_aliases), get(r, s.sysctls);
+  if (r.done()) return true;
+  get(r, s.resolver.servers), get(r, s.resolver.searches), get(r, s.resolver.options);
   return r.done();
 }
 
