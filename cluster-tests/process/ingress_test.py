@@ -327,12 +327,18 @@ class Acme(WithBackend):
         cluster.wait_for_event("elsewhere", "connection refused. Next attempt in 3m0s")
         self.assertRaises(api.Refused, cluster.api.get, f"{CORE}/secrets/elsewhere")
         pauses = until("the pause is stored", self.long_pauses)
+        orders = self.order_times()
         for node in cluster.nodes:
             cluster.shoal("kill", f"{node}/machine/acme")
         until("the renewal", lambda: cluster.api.get(f"{CORE}/secrets/shop")["data"]["tls.key"] != first["tls.key"])
         self.expect(200, host, tls=trusts_pebble)
+        self.assertLessEqual(orders, self.order_times(), "the new issuer has kept the hourly count")
         self.check_gateway_and_failover(trusts_pebble)
+        self.assertLess(orders, self.order_times())
         self.assertLessEqual(pauses, self.long_pauses(), "no later issuer has repeated the failed order")
+
+    def order_times(self):
+        return set(self.cluster.api.get("/api/v1/namespaces/kube-system/configmaps/shoal-acme-orders")["data"]["default"].split())
 
     def long_pauses(self):
         maps = self.cluster.api.get("/api/v1/configmaps?fieldSelector=metadata.name=shoal-acme-pauses")["items"]

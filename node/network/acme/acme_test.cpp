@@ -89,6 +89,18 @@ data: {far: "9999-01-01T00:00:00Z 2000000h", damaged: 3m})");
   EXPECT_FALSE(read_pause(view, "damaged", now));
 }
 
+TEST_F(Acme, stores_the_times_of_orders) {
+  controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
+  auto& model = stage.world().model();
+  const WallTime now(500'000h);
+  const OrderTimes times{{"a", now}, {"a", now + 1s}, {"b", now}};
+  auto plan = plan_order_times(model.view(), times);
+  auto& write = plan.units.at(0).operations.at(0);
+  model.put(*write.kind, std::move(write.object));
+  EXPECT_EQ(read_order_times(model.view()), times);
+  EXPECT_TRUE(plan_order_times(model.view(), times).empty());
+}
+
 TEST_F(Acme, never_writes_to_another_namespace) {
   routing::Hosts hosts;
   hosts.all["a.test"].tls = {"victim", "tls", true, false, "thief"};

@@ -44,13 +44,17 @@ class Issuer final : public node::Sync {
 
   Status run(const objects::View& view, bool) override {
     now_ = setup_.clock->mono();
-    epoch_ = view.snapshot().shard_epoch(shard);
+    // A new epoch means that another issuer may have begun orders.
+    const auto previous_epoch = std::exchange(epoch_, view.snapshot().shard_epoch(shard));
+    if (previous_epoch != epoch_) recent_orders_ = read_order_times(view);
     has_written_ = false;
     std::map<std::string, Wanted> all;
     const bool is_host = view.snapshot().shard_host(shard) == setup_.node;
     if (is_host) all = wanted_certificates(*routing::Hosts::of(view));
     std::erase_if(jobs_, [&](const auto& each) { return !all.contains(each.first); });
-    std::erase_if(recent_orders_, [&](const auto& each) { return now_ - each.second > 1h; });
+    std::erase_if(recent_orders_, [&](const auto& each) {
+      return std::chrono::abs(setup_.clock->wall() - each.second) > 1h;
+    });
     orders_ = 0;
     for (const auto& [id, job] : jobs_) orders_ += job.order.has_value();
     const auto read = read_config(view);
@@ -61,19 +65,21 @@ class Issuer final : public node::Sync {
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);
       if (!status.ok()) fail(view, wanted, status, job);
     }
-    return is_host ? store_pauses(view) : Status();
+    return is_host ? store_limits(view) : Status();
   }
 
  private:
-  Status store_pauses(const objects::View& view) {
-    if (now_ - pauses_written_ < write_again_after) return {};
+  Status store_limits(const objects::View& view) {
+    if (now_ - limits_written_ < write_again_after) return {};
     std::map<std::string, Pause> pauses;
     for (const auto& [id, job] : jobs_)
       if (job.pause) pauses[job.pause_key] = *job.pause;
-    const auto plan = plan_pauses(view, pauses);
-    if (plan.empty()) return {};
-    pauses_written_ = now_;
-    return write(view, plan);
+    for (const auto& plan : {plan_pauses(view, pauses), plan_order_times(view, recent_orders_)}) {
+      if (plan.empty()) continue;
+      limits_written_ = now_;
+      SHOAL_TRY(write(view, plan));
+    }
+    return {};
   }
 
   Job new_job(const objects::View& view, const Wanted& wanted, const Config& config,
@@ -119,7 +125,7 @@ class Issuer final : public node::Sync {
                       key);
     job.deadline = now_ + order_timeout;
     ++orders_;
-    recent_orders_.emplace(wanted.namespace_, now_);
+    recent_orders_.emplace(wanted.namespace_, setup_.clock->wall());
     return {};
   }
 
@@ -206,8 +212,8 @@ class Issuer final : public node::Sync {
                        {setup_.node, std::bind_front(&Issuer::propose, this), setup_.clock}};
   http::Proxy client_;
   std::map<std::string, Job> jobs_;
-  std::multimap<std::string, MonoTime> recent_orders_;  // by namespace
-  MonoTime account_written_{}, pauses_written_{};
+  OrderTimes recent_orders_;
+  MonoTime account_written_{}, limits_written_{};
   // Of the current run.
   MonoTime now_{};
   ShardEpoch epoch_;
