@@ -123,11 +123,16 @@ class Ingress(WithBackend):
         host = self.publish("plain")
         for node in self.cluster.nodes:
             self.expect(200, host, node=node)
-        headers = {"Authorization": "Bearer x", "X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "https"}
+        headers = {"Authorization": "Bearer x", "X-Forwarded-For": "192.0.2.1", "X-Forwarded-Proto": "https",
+                   "X_Forwarded_For": "192.0.2.1", "Own_Header": "kept"}
         seen = json.loads(self.ask(host, "/app/a%20b?c=d", body="x" * 500_000, headers=headers)[1])
         self.assertEqual([seen[key] for key in ("path", "host", "authorization", "x-forwarded-for", "x-forwarded-proto")],
                          ["/app/a%20b?c=d", host, "Bearer x", self.cluster.ips["switch"], "http"])
         self.assertEqual(len(seen["body"]), 500_000)
+        self.assertEqual([seen.get("x_forwarded_for"), seen.get("own_header")], [None, "kept"])
+        for given, status in {f"{host}.:80": 200, "[::1]:80": 404, f"{host}:@evil.example": 400, f"evil.example/.{host}": 400,
+                              "[::1]@evil.example": 400}.items():
+            self.assertEqual(self.ask(host, headers={"Host": given})[0], status, given)
         for path, status in {"/apple": 404, "/app/../admin": 400, "/app/%2e%2e%2fadmin": 400}.items():
             self.assertEqual(self.ask(host, path)[0], status, path)
         self.assertEqual(self.ask(host, headers={"Content-Length": "2000000"})[0], 413)
@@ -227,7 +232,7 @@ class Ingress(WithBackend):
         rewrite = {"hostname": "inner.example", "path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/v2"}}
         self.create_accepted("namespaces/default/httproutes", "HTTPRoute", parentRefs=[{"name": "main"}], hostnames=[host], rules=[
             rule("/app", {"type": "URLRewrite", "urlRewrite": rewrite},
-                 {"type": "RequestHeaderModifier", "requestHeaderModifier": {"set": pair, "remove": ["Private"]}},
+                 {"type": "RequestHeaderModifier", "requestHeaderModifier": {"set": pair, "remove": ["Is-Admin"]}},
                  {"type": "ResponseHeaderModifier", "responseHeaderModifier": {"add": pair}}),
             rule("/old", {"type": "RequestRedirect", "requestRedirect": {"scheme": "https", "statusCode": 301}}, backends=[]),
             rule("/split", backends=[{"name": "routed", "port": 80, "weight": 3}, {"name": "missing", "port": 80}]),
@@ -235,8 +240,9 @@ class Ingress(WithBackend):
             rule("/", matches=[{"queryParams": pair, "headers": pair}])])
         for node in self.cluster.nodes:
             self.expect(200, host, node=node, tls=self.trusts_cluster)
-        seen = json.loads(self.ask(host, "/app/a?b", headers={"Team": "b", "Private": "x"})[1])
-        self.assertEqual([seen.get(key) for key in ("path", "host", "team", "private")], ["/v2/a?b", "inner.example", "a", None])
+        seen = json.loads(self.ask(host, "/app/a?b", headers={"Team": "b", "Is-Admin": "x", "Is_Admin": "x"})[1])
+        self.assertEqual([seen.get(key) for key in ("path", "host", "team", "is-admin", "is_admin")],
+                         ["/v2/a?b", "inner.example", "a", None, None])
         self.assertEqual(self.last_headers["Team"], "a")
         self.assertEqual(self.ask(host, "/old?a"), (301, f"https://{host}/old?a"))
         self.assertEqual([self.ask(host, f"/?Team={team}", headers={"Team": "a"})[0] for team in "ab"], [200, 404])

@@ -14,7 +14,7 @@ constexpr Duration connect_timeout = std::chrono::milliseconds(1500);  // allows
 constexpr Duration silence_before_retry = 300ms, silence_before_failure = 5s;
 // Longer than the cluster needs to remove the endpoints of a dead node.
 constexpr Duration avoid_for = 5s;
-constexpr size_t host_bytes_max = 254;
+constexpr size_t authority_bytes_max = 260;
 constexpr std::string_view challenge_prefix = "/.well-known/acme-challenge/";
 
 void refuse(http::Exchange& client, int status, const std::string& why) {
@@ -29,15 +29,44 @@ bool has_dot_segments(std::string path) {
   return path.find("/../") != std::string::npos || path.find("/./") != std::string::npos;
 }
 
+// Returns the host in lower case, or nothing unless the text is HOST or HOST:PORT. Backends and
+// redirects build URLs from it, in which "a.test:@b.test" or "b.test/.a.test" would lead to b.test.
+std::optional<std::string> host_of(std::string_view authority) {
+  const bool ipv6 = authority.starts_with('[');
+  const size_t end =
+      std::min(authority.find(':', ipv6 ? authority.find(']') : 0), authority.size());
+  auto host = http::to_lower(std::string(authority.substr(0, end)));
+  const bool valid_host =
+      ipv6 ? host.ends_with(']') &&
+                 host.find_first_not_of("0123456789abcdef:.", 1) + 1 == host.size()
+           : host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-._") == host.npos;
+  const bool valid_port = authority.find_first_not_of("0123456789", end + 1) == authority.npos;
+  if (!valid_host || !valid_port || authority.size() > authority_bytes_max) return std::nullopt;
+  if (host.ends_with('.')) host.pop_back();
+  return host;
+}
+
+// Also removes X_User for X-User, because CGI and its successors do not tell them apart.
+void remove_headers(http::Headers& headers,
+                    const std::function<bool(const std::string&)>& is_unwanted) {
+  http::Headers kept;
+  for (const auto& [name, value] : headers.fields()) {
+    auto with_dashes = name;
+    std::ranges::replace(with_dashes, '_', '-');
+    if (!is_unwanted(name) && !is_unwanted(with_dashes)) kept.add(name, value);
+  }
+  headers = std::move(kept);
+}
+
 http::ClientRequest backend_request(const http::Request& request, bool secure) {
   auto out = http::forwarded_request(request);
-  for (const auto& [name, value] : request.headers.fields()) {
-    if (name == "authorization") out.headers.add(name, value);
-    // Backends trust these, so clients must not set them.
-    if (name.starts_with("x-forwarded-") || name == "forwarded" || name == "x-real-ip" ||
-        name == "proxy")
-      out.headers.remove(name);
-  }
+  for (const auto value : request.headers.find_all("authorization"))
+    out.headers.add("authorization", std::string(value));
+  // Backends trust these, so clients must not set them.
+  remove_headers(out.headers, [](const std::string& name) {
+    return name.starts_with("x-forwarded-") || name == "forwarded" || name == "x-real-ip" ||
+           name == "proxy";
+  });
   out.headers.set("host", request.authority);
   out.headers.set("x-forwarded-for", request.remote_address);
   out.headers.set("x-forwarded-host", request.authority);
@@ -46,7 +75,9 @@ http::ClientRequest backend_request(const http::Request& request, bool secure) {
 }
 
 void change_headers(const routing::HeaderChanges& changes, http::Headers& headers) {
-  for (const auto& name : changes.remove) headers.remove(name);
+  if (!changes.remove.empty())
+    remove_headers(headers,
+                   [&](const auto& name) { return std::ranges::count(changes.remove, name) > 0; });
   for (const auto& [name, value] : changes.add) headers.add(name, value);
 }
 
@@ -121,12 +152,10 @@ void Router::handle(const http::Request& request, bool secure,
                     std::shared_ptr<http::Exchange> client) {
   if (!request.target.starts_with('/') || has_dot_segments(request.path))
     return refuse(*client, 400, "The path must start with / and must not contain . or ..");
-  const size_t colon = request.authority.find(':');
-  auto host = http::to_lower(request.authority.substr(0, colon));
-  if (host.size() > host_bytes_max) return refuse(*client, 400, "The host name is too long");
-  if (host.ends_with('.')) host.pop_back();
+  const auto host = host_of(request.authority);
+  if (!host) return refuse(*client, 400, "The header Host is not valid");
   const routing::Request asked{secure,
-                               host,
+                               *host,
                                request.target,
                                request.method,
                                request.headers.fields(),
@@ -134,7 +163,7 @@ void Router::handle(const http::Request& request, bool secure,
   const auto config = config_.load();
   if (const auto answer = challenge_answer(*config, asked); !answer.empty())
     return client->respond({200, {{"content-type", "text/plain"}}, Bytes::copy(answer)});
-  if (!secure && https_port_ != 0 && config->table->redirects_to_https(host))
+  if (!secure && https_port_ != 0 && config->table->redirects_to_https(*host))
     return client->respond(
         {308,
          {{"location",
@@ -142,8 +171,9 @@ void Router::handle(const http::Request& request, bool secure,
   const auto [rule, match] = config->table->find(asked);
   if (!rule) return refuse(*client, 404, "No Ingress or HTTPRoute matches this request");
   if (rule->url.redirect_status != 0) {
+    const size_t colon = request.authority.find(':', host->size());
     const auto port =
-        colon == host.npos ? 0 : std::strtol(&request.authority[colon + 1], nullptr, 10);
+        colon == host->npos ? 0 : std::strtol(&request.authority[colon + 1], nullptr, 10);
     http::Headers headers{{"location", redirect_location(rule->url, *match, asked, port)}};
     change_headers(rule->response, headers);
     return client->respond({rule->url.redirect_status, std::move(headers)});
