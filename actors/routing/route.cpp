@@ -16,6 +16,14 @@ char take_character(std::string_view& text) {
   return escaped ? char(value) : first;
 }
 
+// Like take_character(), but several slashes count as one, as they do for many backends. Otherwise,
+// a request for //admin would bypass the rule for /admin.
+char take_path_character(std::string_view& text) {
+  const char taken = take_character(text);
+  for (auto rest = text; taken == '/' && !rest.empty() && take_character(rest) == '/';) text = rest;
+  return taken;
+}
+
 // Of a repeated field, only the first value counts.
 bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted) {
   return std::ranges::all_of(wanted, [&](const FieldMatch& field) {
@@ -53,7 +61,8 @@ const Backend* Rule::backend_for(uint64_t random) const {
 
 std::string decoded_path(std::string_view target) {
   std::string path;
-  for (auto rest = target.substr(0, target.find('?')); !rest.empty();) path += take_character(rest);
+  for (auto rest = target.substr(0, target.find('?')); !rest.empty();)
+    path += take_path_character(rest);
   return path;
 }
 
@@ -61,7 +70,7 @@ std::string changed_target(const UrlChange& change, const Match& match, std::str
   if (!change.path) return std::string(target);
   std::string out = *change.path;
   if (change.only_prefix) {
-    for (size_t i = 0; i < match.path.size(); ++i) take_character(target);
+    for (size_t i = 0; i < match.path.size(); ++i) take_path_character(target);
     if (out.ends_with('/')) out.pop_back();
   } else {
     target.remove_prefix(std::min(target.find('?'), target.size()));

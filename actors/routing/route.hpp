@@ -79,7 +79,7 @@ struct Rule {
 
 using Route = std::vector<Rule>;
 
-// Decodes %XX and keeps invalid escapes.
+// Decodes %XX, keeps invalid escapes, and merges slashes.
 std::string decoded_path(std::string_view target);
 // `match` must accept the target. The query and the encoding of the remaining path are kept.
 std::string changed_target(const UrlChange& change, const Match& match, std::string_view target);
