@@ -124,6 +124,11 @@ void H1Protocol::on_head(MonoTime now) {
   }
   size_t hosts = head.headers.find_all("host").size();
   if (hosts > 1 || (hosts == 0 && !http1_0_)) return refuse(400, "one Host header is needed");
+  // A proxy in front of this server might find the end of such a body elsewhere.
+  const auto encodings = head.headers.find_all("transfer-encoding");
+  if (!encodings.empty() &&
+      (http1_0_ || encodings.size() > 1 || to_lower(std::string(encodings[0])) != "chunked"))
+    return refuse(400, "the only supported transfer encoding is chunked");
   std::string_view expect = head.headers.find("expect");
   if (expect.empty() || !head.has_body || http1_0_) return;
   if (expect != "100-continue") return refuse(400, "an unknown expectation");

@@ -269,6 +269,8 @@ TEST(Server, malformed_requests_get_a_clear_refusal) {
            Row{"nonsense\r\n\r\n", "400"},
            Row{"GET / HTTP/1.1\r\n\r\n", "400"},
            Row{"GET / HTTP/1.1\r\nhost: a\r\nhost: b\r\n\r\n", "400"},
+           Row{"POST / HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked, x\r\n\r\n", "400"},
+           Row{"POST / HTTP/1.0\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n", "400"},
            Row{"GET nopath HTTP/1.1\r\nhost: x\r\n\r\n", "400"},
            Row{"GET /%zz HTTP/1.1\r\nhost: x\r\n\r\n", "400"},
            Row{"GET /%00 HTTP/1.1\r\nhost: x\r\n\r\n", "400"},
