@@ -90,7 +90,11 @@ class ProxySession : public std::enable_shared_from_this<ProxySession> {
     client_->on_input([weak = weak_from_this()](std::string_view bytes) {
       if (const auto self = weak.lock()) self->receive(bytes);
     });
-    client_->start(status < 100 ? 502 : status, end_to_end(headers, status == 101));
+    Headers kept = end_to_end(headers, status == 101);
+    // The parser has made sure that the body ends after this number of bytes, or fails.
+    if (headers.has("content-length") && !headers.has("transfer-encoding"))
+      kept.add("content-length", std::string(headers.find("content-length")));
+    client_->start(status < 100 ? 502 : status, std::move(kept));
   }
 
   void receive(std::string_view bytes) {

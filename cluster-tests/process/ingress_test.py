@@ -38,6 +38,9 @@ class Echo(http.server.BaseHTTPRequestHandler):
         body = json.dumps({"pod": self.server.name, "path": self.path, "body": sent, **self.headers}).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
 
+    def do_HEAD(self):
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 7\r\n\r\n")
+
     do_POST = do_GET
 
 
@@ -136,6 +139,10 @@ class Ingress(WithBackend):
         for path, status in {"/apple": 404, "/app/../admin": 400, "/app/%2e%2e%2fadmin": 400}.items():
             self.assertEqual(self.ask(host, path)[0], status, path)
         self.assertEqual(self.ask(host, headers={"Content-Length": "2000000"})[0], 413)
+        self.assertEqual(len(self.ask(host)[1]), int(self.last_headers["Content-Length"]))
+        with self.connect(80) as link:
+            link.sendall(f"HEAD /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+            self.assertIn(b"content-length: 7\r\n", link.recv(1000))
         status = {"loadBalancer": {"ingress": [{"ip": self.cluster.ips[node]} for node in ("n1", "n2")]}}
         until("the status", lambda: self.cluster.api.get(f"{NETWORKING}/ingresses/plain")["status"] == status)
         self.cluster.patch(f"{CORE}/services/plain", {"spec": {"selector": {"app": "none"}}})

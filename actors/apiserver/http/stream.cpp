@@ -1,10 +1,21 @@
 #include "actors/apiserver/http/stream.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "actors/apiserver/http/gzip.hpp"
 
 namespace shoal::http {
+namespace {
+
+std::optional<size_t> announced_size(const Headers& headers) {
+  const auto text = headers.find("content-length");
+  size_t size = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), size);
+  return error == std::errc() && end == text.end() ? std::optional(size) : std::nullopt;
+}
+
+}  // namespace
 
 Stream::Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
                const Request& request)
@@ -68,12 +79,13 @@ void Stream::respond(Response response) {
 }
 
 void Stream::start(int status, Headers headers) {
+  const auto size = status == 101 ? std::nullopt : announced_size(headers);
   {
     std::lock_guard lock(mutex_);
     if (state_ != State::unanswered || closed_) return;
     state_ = State::started;
     bool bodiless = head_request_ || status == 204 || status == 304;
-    head_ = Head{status, std::move(headers), std::nullopt, bodiless};
+    head_ = Head{status, std::move(headers), size, bodiless};
   }
   wake();
 }

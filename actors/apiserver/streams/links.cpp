@@ -75,6 +75,7 @@ class RewritingExchange final : public http::ForwardingExchange {
     if (headers.find("content-type").starts_with("text/html") && !headers.has("content-encoding") &&
         status != 101 && status != 206)
       page_.emplace();
+    if (page_) headers.remove("content-length");
     ForwardingExchange::start(status, std::move(headers));
   }
   // The collected page is the first chunk for the client, which is accepted at any size.
