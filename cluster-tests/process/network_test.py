@@ -5,6 +5,7 @@
 Pod a runs on n1, pods b and c on n2. The switch between the nodes is a client outside the cluster.
 """
 import contextlib
+import errno
 import os
 import signal
 import socket
@@ -99,9 +100,9 @@ class WithPods(unittest.TestCase):
     def tearDown(self):
         self.assertNotRegex(self.cluster.api.get("/metrics"), r"shoal_node_sync_failures_total\S+ [1-9]")
 
-    def open(self, place, kind=socket.SOCK_STREAM):
+    def open(self, place, kind=socket.SOCK_STREAM, family=socket.AF_INET):
         with inside(self.cluster.networks[place]):
-            return socket.socket(type=kind)
+            return socket.socket(family, kind)
 
     def call(self, place, host, port=80):
         with self.open(place) as link:
@@ -446,6 +447,22 @@ class Network(WithPods):
         self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1")
         self.expect("a", "c", 8080, ("c", "a"))
         self.assertEqual(self.call("a", "b", 8080), DROPPED)
+
+    def test_ipv6_does_not_bypass_a_policy(self):
+        def reaches_node():
+            with self.open("c", socket.SOCK_STREAM, socket.AF_INET6) as link:
+                link.settimeout(0.5)
+                return link.connect_ex(("fe80::1", 9, 0, index)) == errno.ECONNREFUSED
+
+        veth = self.cluster.run("n2", "ip", "route", "get", self.ips["c"]).split()[2]
+        setting = f"/proc/sys/net/ipv6/conf/{veth}/disable_ipv6"
+        self.assertEqual(self.cluster.run("n2", "cat", setting), "1\n", "a pod must not become the node's router")
+        # CNI plugins leave IPv6 enabled.
+        self.cluster.run("n2", "sh", "-ec", f"echo 0 > {setting}; ip address add fe80::1/64 dev {veth} nodad")
+        index = int(self.cluster.run("c", "ip", "-oneline", "link", "show", "eth0").split(":")[0])
+        until("c reaches its node", reaches_node)
+        self.policy("c", policyTypes=["Egress"])
+        until("the policy applies", lambda: not any(reaches_node() for _ in range(3)))
 
     def test_the_network_repairs_itself(self):
         ip = self.service("kept", {"name": "a"})["clusterIP"]

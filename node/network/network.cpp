@@ -128,10 +128,11 @@ class PolicySync final : public node::Sync {
     // The rules of the previous process stay in place until the runtime has answered, because only
     // they know which pod owns which interface.
     if (!has_table_ && !knows_interfaces_ && has_policies_ &&
-        has_rules("shoal-policies", "forward-interfaces"))
+        has_rules(table_, "forward-interfaces"))
       return runtime_status_;
     has_table_ = true;
     SHOAL_TRY(apply_table(table_, verify));
+    if (kernel_has_ipv6()) SHOAL_TRY(apply_table(ipv6_table_, verify));
     if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
     return runtime_status_;
   }
@@ -166,6 +167,7 @@ class PolicySync final : public node::Sync {
     has_policies_ = !rules.items.all.empty();
     SHOAL_TRY(update_interfaces(view, last));
     table_.put("policies", std::move(rules.items));
+    ipv6_table_.put("policies", has_policies_ ? ipv6_policy_rules() : Items());
     const auto reported = std::exchange(too_large_, {});
     for (const auto& [namespace_, name] : rules.too_large) {
       const auto policy = view.get<networking::NetworkPolicy>(namespace_, name);
@@ -186,7 +188,7 @@ class PolicySync final : public node::Sync {
   bool ask_again_ = false;  // its answer may be older than a pod
   Status runtime_status_;
   node::Writer writer_;
-  Table table_{"shoal-policies"};
+  Table table_{"shoal-policies"}, ipv6_table_{"shoal-policies", Table::Family::ip6};
   PodInterfaces interfaces_;
   bool has_policies_ = false, has_bridge_ = false, knows_interfaces_ = false;
   bool has_table_ = false;  // this instance has replaced the table of its predecessor

@@ -44,6 +44,8 @@ int make_pod_side(const std::string& ip) {
 // A point-to-point link. Without a bridge, packets do not pass through bridge netfilter. The node
 // has one route for each pod.
 int make_host_side(const std::string& veth, const std::string& ip, const std::string& node_ip) {
+  // Otherwise, a pod could announce itself as the node's IPv6 router. The kernel may lack IPv6.
+  write_file("/proc/sys/net/ipv6/conf/" + veth + "/disable_ipv6", "1");
   Netlink netlink;
   int error = netlink.set_up(veth);
   if (error == 0) error = netlink.add_address(veth, parse_ipv4(gateway_text), 32);

@@ -16,7 +16,7 @@ inline constexpr const char* nft_path = "/usr/sbin/nft";
 // program has flushed or deleted. After an error, the next call replaces the whole table.
 Status apply_table(Table& table, bool verify);
 // Whether this chain exists and is not empty.
-bool has_rules(const std::string& table, const std::string& chain);
+bool has_rules(const Table& table, const std::string& chain);
 
 struct Route {
   Ipv4Range destination;
@@ -32,6 +32,7 @@ Result<PodRoutes> pod_routes(const Ipv4Range& pod_range);
 // Creates the VXLAN device and returns its index. Without `node.vxlan`, deletes it and returns 0.
 Result<uint32_t> set_vxlan_device(const LocalNode& node);
 Status add_loopback_address(uint32_t ip);
+bool kernel_has_ipv6();
 Status enable_forwarding();
 // Makes nftables see the packets that bridges forward.
 Status enable_bridge_filter();

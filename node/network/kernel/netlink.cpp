@@ -152,11 +152,16 @@ Status enable_bridge_filter() {
                         "apply policies between pods on a bridge (run `modprobe br_netfilter`)");
 }
 
-bool has_rules(const std::string& table, const std::string& chain) {
+bool kernel_has_ipv6() {
+  return access("/proc/sys/net/ipv6", F_OK) == 0;
+}
+
+bool has_rules(const Table& table, const std::string& chain) {
+  const uint8_t family = table.family() == Table::Family::ip ? AF_INET : AF_INET6;
   Netlink netlink(NETLINK_NETFILTER);
   auto* request =
-      netlink.begin(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETRULE, NLM_F_DUMP, nfgenmsg{AF_INET});
-  mnl_attr_put_strz(request, NFTA_RULE_TABLE, table.c_str());
+      netlink.begin(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETRULE, NLM_F_DUMP, nfgenmsg{family});
+  mnl_attr_put_strz(request, NFTA_RULE_TABLE, table.name().c_str());
   mnl_attr_put_strz(request, NFTA_RULE_CHAIN, chain.c_str());
   bool found = false;
   // EINTR: a concurrent transaction has interrupted the listing.

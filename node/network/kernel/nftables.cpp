@@ -55,7 +55,7 @@ Status run_nft(const std::string& script) {
 }  // namespace
 
 Status apply_table(Table& table, bool verify) {
-  if (verify && !has_rules(table.name(), Table::probe_chain)) table.reset();
+  if (verify && !has_rules(table, Table::probe_chain)) table.reset();
   const auto elements = table.take_elements(element_changes_max);
   const std::string saved = save_dynamic_sets(table.name(), table.dynamic_sets_to_restore());
   const std::string script = table.take_script() + saved;

@@ -261,6 +261,13 @@ PolicyRules policy_rules(const objects::View& view, const LocalNode& node) {
   return PolicyItems(view, node).take();
 }
 
+Items ipv6_policy_rules() {
+  Items items;
+  items.hook("from-pods", "type filter hook prerouting priority -300",
+             {R"(iifname "vh*" drop)", R"(iifname "veth*" drop)"});
+  return items;
+}
+
 Items PodInterfaces::update(
     const objects::View& view, const LocalNode& node, const PodRoutes& routed,
     const std::function<std::optional<std::vector<Sandbox>>()>& list_sandboxes) {

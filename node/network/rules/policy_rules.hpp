@@ -21,6 +21,8 @@ struct PolicyRules {
 // Empty if the cluster has no policies. Otherwise, reads the pods of this node and those in the
 // namespaces that their policies refer to.
 PolicyRules policy_rules(const objects::View& view, const LocalNode& node);
+// Drops the IPv6 packets of pods, which could otherwise reach their node at its link-local address.
+Items ipv6_policy_rules();
 
 // A running sandbox, as the container runtime reports it.
 struct Sandbox {

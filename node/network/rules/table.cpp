@@ -9,11 +9,12 @@ namespace {
 // the last reference.
 class Script {
  public:
+  // `table` begins with the family.
   explicit Script(const std::string& table) : table_(table) {}
 
   // A null body means that the item does not exist.
   void change(const Item& item, const Items::Body* before, const Items::Body* after) {
-    const std::string target = " ip " + table_ + " " + item.name;
+    const std::string target = " " + table_ + " " + item.name;
     if (item.kind == Item::Kind::element) {
       const std::string element = "element" + target + " { " + item.head;
       if (before) unlink_ += "delete " + element + " }\n";
@@ -60,7 +61,7 @@ void Items::element(std::string map, std::string key, std::string value) {
   all[{Item::Kind::element, std::move(map), std::move(key)}] = {std::move(value)};
 }
 
-Table::Table(std::string name) : name_(std::move(name)) {
+Table::Table(std::string name, Family family) : name_(std::move(name)), family_(family) {
   Items probe;
   probe.chain(probe_chain, {"return"});
   put(probe_chain, std::move(probe));
@@ -93,12 +94,13 @@ void Table::put(const std::string& owner, Items items) {
 }
 
 std::string Table::take_script() {
-  Script script(name_);
+  const std::string full_name = (family_ == Family::ip ? "ip " : "ip6 ") + name_;
+  Script script(full_name);
   const auto touched = std::exchange(before_, {});
   if (std::exchange(replace_, false)) {
     for (const auto& [item, owners] : owners_) script.change(item, nullptr, owners.begin()->second);
     // Deleting a table that does not exist is an error, so it is added first.
-    const std::string table = " table ip " + name_ + "\n";
+    const std::string table = " table " + full_name + "\n";
     return "add" + table + "delete" + table + "add" + table + script.text();
   }
   for (const auto& [item, before] : touched) {

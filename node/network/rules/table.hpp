@@ -44,7 +44,10 @@ class Table {
   // Every table has this chain, with one rule. If that is gone, somebody has flushed the table.
   static constexpr const char* probe_chain = "probe";
 
-  explicit Table(std::string name);
+  enum class Family : uint8_t { ip, ip6 };  // a table for IPv6 must not have sets or maps
+
+  explicit Table(std::string name, Family family = Family::ip);
+  Family family() const { return family_; }
   const std::string& name() const { return name_; }
 
   // Replaces the items of an owner. The time does not depend on the number of other owners.
@@ -65,6 +68,7 @@ class Table {
   void remember(const Item& item);
 
   std::string name_;
+  Family family_;
   bool replace_ = true;
   std::map<std::string, Items> by_owner_;
   std::map<Item, std::map<std::string_view, const Items::Body*>> owners_;  // points into by_owner_
