@@ -176,7 +176,8 @@ class Network(WithPods):
                            {"status": {"loadBalancer": {"ingress": [{"ip": "198.51.100.2"}]}}})
         for address in [("n1", port), ("198.51.100.1", 80), ("198.51.100.2", 80)]:
             self.expect("switch", *address, ("b", "n1"))
-        self.change("outer", loadBalancerSourceRanges=["192.0.2.0/24"])
+        self.cluster.patch(f"{CORE}/services/outer", {"metadata": {"annotations": {
+            "service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/25, 192.0.2.128/25"}}})
         self.expect("switch", "198.51.100.2", 80, DROPPED)
         self.change("outer", loadBalancerSourceRanges=[self.ips["switch"] + "/32"])
         self.expect("switch", "198.51.100.2", 80, ("b", "n1"))

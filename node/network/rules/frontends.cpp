@@ -1,6 +1,7 @@
 #include "node/network/rules/frontends.hpp"
 
 #include <algorithm>
+#include <sstream>
 
 namespace shoal::network {
 namespace {
@@ -9,9 +10,20 @@ constexpr int32_t default_affinity_s = 3 * 60 * 60;
 // Each port, address and endpoint of a Service multiplies its rules.
 constexpr size_t combinations_max = 200'000;
 
+// Older charts use the annotation instead of the field.
+std::vector<std::string> source_ranges_of(const core::Service& service) {
+  auto ranges = service.spec.loadBalancerSourceRanges;
+  const auto* annotated =
+      service.metadata.annotations.get("service.beta.kubernetes.io/load-balancer-source-ranges");
+  if (!ranges.empty() || !annotated) return ranges;
+  std::istringstream list(*annotated);
+  for (std::string text; std::getline(list >> std::ws, text, ',');) ranges.push_back(text);
+  return ranges;
+}
+
 size_t combinations_of(const IndexedService& entry) {
   const auto& spec = entry.service->spec;
-  size_t targets = 1 + spec.loadBalancerSourceRanges.size();
+  size_t targets = 1 + source_ranges_of(*entry.service).size();
   for (const auto& [key, slice] : entry.slices) targets += slice.endpoints.size();
   const size_t addresses =
       2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
@@ -72,10 +84,11 @@ int32_t affinity_of(const core::ServiceSpec& spec) {
   return config->clientIP->timeoutSeconds.value_or(default_affinity_s);
 }
 
-std::optional<std::vector<Ipv4Range>> allowed_sources_of(const core::ServiceSpec& spec) {
-  if (spec.loadBalancerSourceRanges.empty()) return std::nullopt;
+std::optional<std::vector<Ipv4Range>> allowed_sources_of(const core::Service& service) {
+  const auto texts = source_ranges_of(service);
+  if (texts.empty()) return std::nullopt;
   std::vector<Ipv4Range> ranges;
-  for (std::string text : spec.loadBalancerSourceRanges) {
+  for (std::string text : texts) {
     std::erase(text, ' ');  // the API allows padding in this field
     if (const auto range = parse_ipv4_range(text)) ranges.push_back(*range);
   }
@@ -93,7 +106,7 @@ void add_external(const core::Service& service, Frontend frontend, std::vector<F
   };
   for (const auto& ip : service.spec.externalIPs) add(ip);
   frontend.origin = Frontend::load_balancer;
-  frontend.allowed_sources = allowed_sources_of(service.spec);
+  frontend.allowed_sources = allowed_sources_of(service);
   for (const auto& ingress : service.status.loadBalancer.ingress)
     if (ingress.ipMode != "Proxy") add(ingress.ip);
 }
