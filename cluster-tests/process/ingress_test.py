@@ -205,6 +205,18 @@ class Ingress(WithBackend):
         self.cluster.api.call("DELETE", f"{NETWORKING}/ingresses/secure")
         until("the certificate is gone", lambda: "UNRECOGNIZED_NAME" in self.ask(host, tls=self.trusts_cluster)[1])
 
+    def test_many_hosts_take_bounded_memory(self):
+        def resident_kib():
+            with open(f"/proc/{pid}/status") as status:
+                return int(status.read().split("VmRSS:")[1].split()[0])
+
+        pid = self.cluster.processes("n1")[1]
+        before = resident_kib()
+        host = self.publish("many", tls=[{"hosts": ["many.example", *(f"h{n}.example" for n in range(10_000))]}])
+        self.addCleanup(self.cluster.api.call, "DELETE", f"{NETWORKING}/ingresses/many")
+        self.expect(200, host, tls=self.trusts_cluster)
+        self.assertLess(resident_kib() - before, 100_000, "a certificate for each host takes 180 MB")
+
     def test_a_service_cannot_take_over_the_ports(self):
         ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (80, 81)]
         ip = self.cluster.ips["n1"]

@@ -14,6 +14,7 @@ namespace shoal::network {
 namespace {
 
 constexpr Duration reissue_after = std::chrono::hours(1);
+constexpr size_t issued_certificates_max = 1024;  // each takes about 20 KiB
 // Bodies are collected in memory before they are forwarded.
 constexpr http::ServerLimits ingress_limits{.header_bytes_max = 32 * 1024,
                                             .body_bytes_max = 1 << 20,
@@ -29,6 +30,53 @@ std::string acme_thumbprint(const objects::View& view) {
   return thumbprint.ok() ? *thumbprint : "";
 }
 
+Router::Certificate value_or_log(const std::string& host,
+                                 const Result<Router::Certificate>& loaded) {
+  if (loaded.ok()) return *loaded;
+  node::log_event(node::Severity::error,
+                  "event=ingress_certificate_failed host=" + node::quoted_text(host) +
+                      " error=" + node::quoted_text(loaded.status().message()));
+  return nullptr;
+}
+
+Result<Router::Certificate> context_of(const core::Secret& secret) {
+  const auto *certificate = secret.data.get("tls.crt"), *key = secret.data.get("tls.key");
+  if (!certificate || !key) return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
+  return http::TlsContext::server({.certificate_pem = *certificate, .key_pem = *key}, "");
+}
+
+// The certificates of hosts without a Secret. Each is issued when a client first asks for it,
+// because one Ingress can name more hosts than a node has time and memory for. Thread safe.
+class IssuedCertificates {
+ public:
+  explicit IssuedCertificates(const IngressSetup& setup) : setup_(setup) {}
+
+  Router::Certificate of(const std::string& host) {
+    if (!routing::may_issue_certificate(host)) return nullptr;
+    std::lock_guard lock(mutex_);
+    const auto now = setup_.clock->wall();
+    if (by_host_.size() > issued_certificates_max ||
+        std::chrono::abs(now - emptied_) > reissue_after) {
+      by_host_.clear();
+      emptied_ = now;
+    }
+    auto& context = by_host_[host];
+    if (!context) context = value_or_log(host, issue(host));
+    return context;
+  }
+
+ private:
+  Result<Router::Certificate> issue(const std::string& host) const {
+    SHOAL_ASSIGN(const auto issued, setup_.issue(host));
+    return http::TlsContext::server(issued, "");
+  }
+
+  const IngressSetup& setup_;
+  std::mutex mutex_;
+  std::map<std::string, Router::Certificate> by_host_;
+  WallTime emptied_{};
+};
+
 class RouterResponder final : public http::Responder {
  public:
   RouterResponder(Router& router, bool secure) : router_(router), secure_(secure) {}
@@ -43,15 +91,17 @@ class RouterResponder final : public http::Responder {
 
 class IngressSync final : public node::Sync {
  public:
-  explicit IngressSync(IngressSetup setup) : setup_(std::move(setup)), router_(setup_.https.port) {}
+  explicit IngressSync(IngressSetup setup)
+      : setup_(std::move(setup)),
+        router_(setup_.https.port, std::bind_front(&IssuedCertificates::of, &issued_)) {}
 
-  Status run(const objects::View& view, bool verify) override {
+  Status run(const objects::View& view, bool) override {
     for (const auto& id : index_.update(view, *setup_.window))
       router_.set_service(id, ports_of(id));
     const auto routes = routing::Table::of(view);
     const auto now =
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
-    if (std::exchange(installed_, now) != now || verify)
+    if (std::exchange(installed_, now) != now)
       router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
     if (index_.is_of_empty_replica()) return {};  // every request would get status 404
     const Status plain = listen(setup_.http, false, http_);
@@ -61,10 +111,8 @@ class IngressSync final : public node::Sync {
 
  private:
   struct Loaded {
-    Revision secret;
-    WallTime at;
-    std::shared_ptr<const http::TlsContext> context;
-    std::string namespaces;  // of the host and of the Secret
+    Revision revision;
+    Router::Certificate context;
   };
 
   std::vector<Router::Port> ports_of(const std::string& id) const {
@@ -78,44 +126,20 @@ class IngressSync final : public node::Sync {
 
   Router::Certificates certificates(const objects::View& view, const routing::Hosts& hosts) {
     Router::Certificates out;
-    const auto now = setup_.clock->wall();
+    auto before = std::exchange(loaded_, {});
     for (const auto& [name, host] : hosts.all) {
       if (!host.tls) continue;
       const auto secret = view.get<core::Secret>(host.tls->secret_namespace, host.tls->secret);
-      const auto namespaces = host.tls->object_namespace + " " + host.tls->secret_namespace;
-      auto& loaded = loaded_[name];
-      if (loaded.namespaces != namespaces) loaded = {};
-      if (loaded.secret != secret.revision || std::chrono::abs(now - loaded.at) > reissue_after) {
-        const auto context = load(name, secret.value.get());
+      if (!secret) continue;
+      const auto id = host.tls->secret_namespace + "/" + host.tls->secret;
+      loaded_.insert(before.extract(id));
+      auto& loaded = loaded_[id];
+      if (std::exchange(loaded.revision, secret.revision) != secret.revision)
         // A broken update of a Secret does not replace a certificate that works.
-        loaded = {secret.revision, now,
-                  context.ok() ? *context
-                  : secret     ? loaded.context
-                               : nullptr,
-                  namespaces};
-        if (!context.ok())
-          node::log_event(node::Severity::error,
-                          "event=ingress_certificate_failed host=" + node::quoted_text(name) +
-                              " error=" + node::quoted_text(context.status().message()));
-      }
+        if (auto context = value_or_log(name, context_of(*secret))) loaded.context = context;
       out[name] = loaded.context;
     }
-    std::erase_if(loaded_, [&](const auto& entry) { return !out.contains(entry.first); });
     return out;
-  }
-
-  Result<std::shared_ptr<const http::TlsContext>> load(const std::string& host,
-                                                       const core::Secret* secret) const {
-    if (secret) {
-      const auto *certificate = secret->data.get("tls.crt"), *key = secret->data.get("tls.key");
-      if (!certificate || !key)
-        return Status(Code::invalid, "the Secret needs tls.crt and tls.key");
-      return http::TlsContext::server({.certificate_pem = *certificate, .key_pem = *key}, "");
-    }
-    if (!routing::may_issue_certificate(host))
-      return Status(Code::forbidden, "this host needs a Secret");
-    SHOAL_ASSIGN(const auto issued, setup_.issue(host));
-    return http::TlsContext::server(issued, "");
   }
 
   Status listen(Address at, bool secure, std::unique_ptr<http::Server>& server) {
@@ -135,7 +159,8 @@ class IngressSync final : public node::Sync {
   ServiceIndex index_;
   // The router's inputs: the routes, and the last change of any Secret.
   std::pair<std::shared_ptr<const routing::Table>, Revision> installed_;
-  std::map<std::string, Loaded> loaded_;
+  std::map<std::string, Loaded> loaded_;  // by the namespace and name of the Secret
+  IssuedCertificates issued_{setup_};
   Router router_;
   std::unique_ptr<http::Server> http_, https_;
 };

@@ -12,6 +12,7 @@ struct IngressSetup {
   Address http, https;  // port 0: do not listen
   LocalNode node;       // only its name and zone are used
   // Issues a server certificate with the cluster's authority. It must be valid for some hours.
+  // Must be thread safe.
   std::function<Result<tls::KeyPair>(const std::string& host)> issue;
   // Both must outlive the Sync.
   const store::WatchWindow* window = nullptr;

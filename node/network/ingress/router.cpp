@@ -113,10 +113,12 @@ void Router::set_service(const std::string& id, std::vector<Port> ports) {
   if (!ports.empty()) services_[id] = std::move(ports);
 }
 
-Router::Certificates::mapped_type Router::certificate_for(const std::string& host) const {
+Router::Certificate Router::certificate_for(const std::string& host) const {
   const auto config = config_.load();
   const auto* entry = config->table->find_tls(host);
-  return entry ? config->certificates.at(entry->first) : nullptr;
+  if (!entry) return nullptr;
+  const auto found = config->certificates.find(entry->first);
+  return found != config->certificates.end() ? found->second : issue_(entry->first);
 }
 
 // Returns the endpoints to try, or nothing if the Service or its port does not exist.

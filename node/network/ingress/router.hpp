@@ -20,23 +20,24 @@ class Router {
     std::vector<Address> endpoints;
     size_t turn = 0;
   };
-  // By host name or wildcard. Null: the host needs TLS, but has no certificate.
-  using Certificates = std::map<std::string, std::shared_ptr<const http::TlsContext>>;
+  using Certificate = std::shared_ptr<const http::TlsContext>;  // null: there is none
+  using Certificates = std::map<std::string, Certificate>;      // by host name or wildcard
+  using Issue = std::function<Certificate(const std::string& host)>;
 
   // Plain requests for hosts with TLS are redirected to `https_port`, unless it is 0.
-  explicit Router(uint16_t https_port) : https_port_(https_port) {}
+  // `issue` provides the certificates of hosts without a Secret.
+  Router(uint16_t https_port, Issue issue) : https_port_(https_port), issue_(std::move(issue)) {}
 
   struct Config {
     std::shared_ptr<const routing::Table> table;
-    Certificates certificates;    // for each host of the table that has TLS
+    Certificates certificates;    // for each host of the table that has a Secret
     std::string acme_thumbprint;  // empty: the cluster has no ACME account
   };
   // Call this before the first request.
   void configure(Config config) { config_ = std::make_shared<const Config>(std::move(config)); }
   void set_service(const std::string& id, std::vector<Port> ports);
 
-  // Returns null if the host has none.
-  Certificates::mapped_type certificate_for(const std::string& host) const;
+  Certificate certificate_for(const std::string& host) const;
   // Does not block.
   void handle(const http::Request& request, bool secure, std::shared_ptr<http::Exchange> client);
 
@@ -49,6 +50,7 @@ class Router {
   void avoid(Address endpoint);
 
   const uint16_t https_port_;
+  const Issue issue_;
   // The size of the bodies of unfinished requests. A request may outlive the router.
   const std::shared_ptr<std::atomic<size_t>> body_bytes_ = std::make_shared<std::atomic<size_t>>();
   std::atomic<std::shared_ptr<const Config>> config_;
