@@ -97,8 +97,6 @@ Listener read_listener(const objects::View& view, const json::Value& from,
       listener.other_kinds = {"InvalidRouteKinds", "Only HTTPRoutes are supported"};
   }
   if (listener.secure) listener.rejected = check_tls(at(from, "tls"));
-  if (listener.port != (listener.secure ? 443 : 80))
-    listener.rejected = {"PortUnavailable", "The port must be 80 for HTTP and 443 for HTTPS"};
   if (listener.secure && !listener.rejected)
     listener.certificate = resolve(view, list_at(at(from, "tls"), "certificateRefs")[0], "Secret",
                                    "Gateway", namespace_);

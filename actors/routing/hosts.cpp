@@ -107,7 +107,7 @@ class IngressReader {
 
 Status add_listener(Hosts& hosts, const meta::ObjectMeta& gateway, const Listener& listener) {
   SHOAL_ASSIGN(auto* host, claim(hosts, listener.host, gateway.namespace_));
-  (listener.secure ? host->https_listener : host->http_listener) = true;
+  host->listeners.insert({listener.secure, listener.port});
   const auto& secret = listener.certificate;
   if (!listener.secure || secret.problem) return {};
   if (!host->tls) host->tls = tls_of(gateway, false, secret);

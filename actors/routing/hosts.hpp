@@ -4,6 +4,7 @@
 // namespace of its Gateway. Pure.
 
 #include <map>
+#include <set>
 
 #include "actors/routing/gateway.hpp"
 #include "actors/routing/route.hpp"
@@ -24,13 +25,13 @@ struct Tls {
 
 struct Host {
   std::string namespace_;  // empty for the host without a name, which all namespaces share
-  bool http_listener = false, https_listener = false;
+  std::set<ListenerPort> listeners;
   bool of_http_route = false;
   std::optional<Tls> tls;
   // By namespace, the oldest first.
   std::vector<std::pair<std::string, std::shared_ptr<const Route>>> ingress_routes;
 
-  bool has_listener() const { return http_listener || https_listener; }
+  bool has_listener() const { return !listeners.empty(); }
 };
 
 struct Hosts {

@@ -82,7 +82,7 @@ std::string changed_target(const UrlChange& change, const Match& match, std::str
 std::string redirect_location(const UrlChange& change, const Match& match, const Request& request,
                               int64_t own_port) {
   const std::string scheme = !change.scheme.empty() ? change.scheme
-                             : request.secure       ? "https"
+                             : request.port.secure  ? "https"
                                                     : "http";
   const int64_t port = change.port == 0 && change.scheme.empty() ? own_port : change.port;
   const bool implied = port == 0 || port == (scheme == "https" ? 443 : 80);

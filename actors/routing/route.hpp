@@ -14,9 +14,19 @@ namespace shoal::routing {
 
 using Field = std::pair<std::string, std::string>;  // names of headers are in lower case
 
+// The protocol and port of a listener.
+struct ListenerPort {
+  bool secure = false;
+  int64_t number = secure ? 443 : 80;
+
+  // A standard port stands for --listen-http or --listen-https. Only these serve Ingresses.
+  bool is_standard() const { return *this == ListenerPort{secure}; }
+  auto operator<=>(const ListenerPort&) const = default;
+};
+
 // What routing needs to know about a request.
 struct Request {
-  bool secure = false;
+  ListenerPort port;
   std::string host;         // in lower case, without a port
   std::string_view target;  // path and query, as sent
   std::string_view method;

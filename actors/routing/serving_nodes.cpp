@@ -18,13 +18,23 @@ std::optional<std::string> serving_address(const objects::BoxPtr& box) {
   return "";
 }
 
+std::set<std::string> ingress_labels(const objects::BoxPtr& box) {
+  std::set<std::string> labels;
+  if (!box) return labels;
+  for (const auto& [key, value] : box->as<core::Node>().metadata.labels)
+    if (is_ingress_label(key)) labels.insert(key);
+  return labels;
+}
+
 ServingNodes ServingNodes::derive(const objects::View& view) {
   constexpr size_t addresses_max = 32;
   ServingNodes nodes;
   view.each(objects::View::kind_of<core::Node>(), "", [&](const objects::BoxPtr& box) {
     const auto address = serving_address(box);
     nodes.exist |= address.has_value();
-    if (address && !address->empty()) nodes.addresses.push_back(*address);
+    if (!address || address->empty()) return true;
+    nodes.addresses.push_back(*address);
+    nodes.labels.merge(ingress_labels(box));
     return nodes.addresses.size() < addresses_max;
   });
   return nodes;

@@ -2,6 +2,7 @@
 // The nodes that serve Ingresses and Gateways. Pure.
 
 #include <optional>
+#include <set>
 
 #include "actors/objects/view.hpp"
 
@@ -13,9 +14,12 @@ struct ServingNodes {
   static ServingNodes derive(const objects::View& view);
   bool exist = false;
   std::vector<std::string> addresses;  // of up to 32 that are ready
+  std::set<std::string> labels;        // the ingress labels of those nodes
 };
 
 // Returns nothing if the Node is null or does not serve, and an empty string if it is not ready.
 std::optional<std::string> serving_address(const objects::BoxPtr& node);
+// See node_label.hpp. Empty if the Node is null.
+std::set<std::string> ingress_labels(const objects::BoxPtr& node);
 
 }  // namespace shoal::routing

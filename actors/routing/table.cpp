@@ -35,8 +35,8 @@ void Table::add(const objects::View& view, const Resource& object) {
       attached_[listener] += read->supported_rules > 0 || !read->unsupported;
       if (!listener->is_served()) continue;
       for (const auto& name : names)
-        routes_[{listener->secure, listener->host, name}].emplace_back(parent.gateway->namespace_,
-                                                                       route);
+        routes_[{{listener->secure, listener->port}, listener->host, name}].emplace_back(
+            parent.gateway->namespace_, route);
     }
   }
 }
@@ -58,14 +58,16 @@ Table::Found Table::find(const Request& request) const {
   };
   for (const auto* entry : entries) {
     const auto& [name, host] = *entry;
-    const bool listens = request.secure ? host.https_listener : host.http_listener;
+    const bool listens = host.listeners.contains(request.port);
     if (listens)
       for (const auto& pattern : patterns_of(request.host))
-        if (const auto found = routes_.find({request.secure, name, pattern});
+        if (const auto found = routes_.find({request.port, name, pattern});
             !best.rule && found != routes_.end())
           consider(found->second);
-    if (!name.starts_with('*') || name == wildcard_of(request.host)) consider(host.ingress_routes);
-    if (listens || !host.ingress_routes.empty()) break;
+    const bool has_ingress = request.port.is_standard() && !host.ingress_routes.empty();
+    if (has_ingress && (!name.starts_with('*') || name == wildcard_of(request.host)))
+      consider(host.ingress_routes);
+    if (listens || has_ingress) break;
   }
   return best;
 }
@@ -84,7 +86,7 @@ bool Table::redirects_to_https(const std::string& host) const {
     return each->second.has_listener() || each->second.tls || !each->second.ingress_routes.empty();
   });
   return entries[0]->second.namespace_ == entry->second.namespace_ &&
-         !closest->second.http_listener;
+         !closest->second.listeners.contains({.secure = false});
 }
 
 int64_t Table::attached_routes(const std::string& gateway, const std::string& name) const {

@@ -33,8 +33,8 @@ class Table {
   void add(const objects::View& view, const Resource& route);
 
   std::shared_ptr<const Hosts> hosts_;
-  // By the listener's use of TLS, the listener's host, and the route's host.
-  std::map<std::tuple<bool, std::string, std::string>, Routes> routes_;
+  // By the listener's port, the listener's host, and the route's host.
+  std::map<std::tuple<ListenerPort, std::string, std::string>, Routes> routes_;
   std::map<const Listener*, int64_t> attached_;
   std::map<std::string, std::shared_ptr<const HttpRoute>> http_routes_;
   Patterns patterns_;

@@ -7,6 +7,7 @@ import http.client
 import http.server
 import json
 import os
+import re
 import socket
 import ssl
 import subprocess
@@ -65,7 +66,7 @@ class WithBackend(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, [
-            *KEEP_PODS, "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443"])
+            *KEEP_PODS, "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443", "--gateway-https-ports", "8443"])
         cls.addClassCleanup(cluster.down)
         cls.start_backend("web", "n2")
         authority = cluster.api.get("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt")["data"]["ca.crt"]
@@ -82,11 +83,11 @@ class WithBackend(unittest.TestCase):
         with inside(self.cluster.networks["switch"]):
             return socket.create_connection((self.cluster.ips[node], port), timeout=60)
 
-    def ask(self, host, path="/app", tls=None, node="n1", body=None, headers=()):
+    def ask(self, host, path="/app", tls=None, node="n1", body=None, headers=(), port=None):
         """The status, and the body or the target of a redirect. 0: the connection has failed."""
         with contextlib.closing(http.client.HTTPConnection(host)) as client:
             try:
-                link = self.connect(443 if tls else 80, node)
+                link = self.connect(port or (443 if tls else 80), node)
                 client.sock = tls.wrap_socket(link, server_hostname=host) if tls else link
                 client.request("POST" if body else "GET", path, body, dict(headers))
                 response = client.getresponse()
@@ -247,7 +248,9 @@ class Ingress(WithBackend):
         self.create_accepted("gatewayclasses", "GatewayClass", controllerName="shoal.dev/gateway")
         self.create_accepted("namespaces/default/gateways", "Gateway", gatewayClassName="main", listeners=[
             {"name": "http", "protocol": "HTTP", "port": 80}, {"name": "tcp", "protocol": "TCP", "port": 22},
-            {"name": "https", "protocol": "HTTPS", "port": 443, "hostname": host, "tls": {"certificateRefs": [{"name": "none"}]}}])
+            {"name": "https", "protocol": "HTTPS", "port": 443, "hostname": host, "tls": {"certificateRefs": [{"name": "none"}]}},
+            {"name": "high", "protocol": "HTTPS", "port": 8443, "tls": {"certificateRefs": [{"name": "none"}]}, "hostname": host},
+            {"name": "high-http", "protocol": "HTTP", "port": 8443}])
         rewrite = {"hostname": "inner.example", "path": {"type": "ReplacePrefixMatch", "replacePrefixMatch": "/v2"}}
         self.create_accepted("namespaces/default/httproutes", "HTTPRoute", parentRefs=[{"name": "main"}], hostnames=[host], rules=[
             rule("/app", {"type": "URLRewrite", "urlRewrite": rewrite},
@@ -259,6 +262,10 @@ class Ingress(WithBackend):
             rule("/", matches=[{"queryParams": pair, "headers": pair}])])
         for node in self.cluster.nodes:
             self.expect(200, host, node=node, tls=self.trusts_cluster)
+        self.expect(200, host, tls=self.trusts_cluster, port=8443)
+        self.assertEqual(self.ask(host, tls=self.trusts_cluster, port=8443, headers={"Host": "routed.example"})[0], 404)
+        status = f"{GATEWAYS}/namespaces/default/gateways/main"
+        until("only one port is missing", lambda: re.findall(r"--gateway-\w+", str(self.cluster.api.get(status)["status"])) == ["--gateway-http"])
         seen = json.loads(self.ask(host, "/app/a?b", headers={"Team": "b", "Is-Admin": "x", "Is_Admin": "x"})[1])
         self.assertEqual([seen.get(key) for key in ("path", "host", "team", "is-admin", "is_admin")],
                          ["/v2/a?b", "inner.example", "a", None, None])

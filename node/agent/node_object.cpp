@@ -95,9 +95,13 @@ core::Node new_node(const AgentSetup& setup) {
 
 bool correct_labels(const AgentSetup& setup, core::Node& node) {
   bool changed = false;
-  const auto is_ingress = [](auto& label) { return label.first == routing::ingress_node_label; };
-  if (std::ranges::none_of(setup.facts.labels, is_ingress))
-    changed = node.metadata.labels.erase(routing::ingress_node_label) > 0;
+  std::vector<std::string> obsolete;
+  for (const auto& [key, value] : node.metadata.labels)
+    if (routing::is_ingress_label(key) &&
+        std::ranges::count(setup.facts.labels, key, &std::pair<std::string, std::string>::first) ==
+            0)
+      obsolete.push_back(key);
+  for (const auto& key : obsolete) changed |= node.metadata.labels.erase(key) > 0;
   for (const auto& [key, value] : labels_of(setup)) {
     const auto* present = node.metadata.labels.get(key);
     if (present && *present == value) continue;

@@ -52,6 +52,8 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
     setup->facts.labels.emplace_back("topology.kubernetes.io/zone", options.zone);
   if (options.serves_ingress())
     setup->facts.labels.emplace_back(routing::ingress_node_label, "true");
+  for (const auto& [port, secure] : options.gateway_ports)
+    setup->facts.labels.emplace_back(routing::port_label(secure, port), "true");
   setup->facts.internal_ip = options.advertise;
   setup->pods_dir = options.data_dir + "/pods";
   setup->volumes_dir = options.volumes_path();
@@ -224,7 +226,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
   host.drivers = nullptr;
   std::erase_if(host.facts.labels,
-                [](const auto& label) { return label.first == routing::ingress_node_label; });
+                [](const auto& label) { return routing::is_ingress_label(label.first); });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {
     auto name = options.name + "-sim-" + std::to_string(n);
     auto made =

@@ -19,6 +19,18 @@
 namespace shoal::node {
 namespace {
 
+std::map<routing::ListenerPort, network::Address> ingress_addresses(const Options& options) {
+  std::map<routing::ListenerPort, network::Address> addresses;
+  for (const bool secure : {false, true}) {
+    const Endpoint& standard = secure ? options.listen_https : options.listen_http;
+    const uint32_t ip = parse_ipv4(standard.host).value_or(0);
+    if (standard.port != 0) addresses[{secure}] = {ip, standard.port};
+    for (const auto& [port, with_tls] : options.gateway_ports)
+      if (with_tls == secure) addresses[{secure, port}] = {ip, port};
+  }
+  return addresses;
+}
+
 Result<network::LocalNode> local_node(const Options& options, const std::string& pod_cidr) {
   if (geteuid() != 0) return Status(Code::forbidden, "--manage-network needs root");
   if (access(network::nft_path, X_OK) != 0)
@@ -34,22 +46,16 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
     return Status(
         Code::invalid,
         "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
-  return network::LocalNode{options.name,
-                            options.zone,
-                            *ip,
-                            *pods,
-                            parse_ipv4(options.cluster_dns).value(),
-                            {options.listen_api.port, options.listen_peer.port,
-                             options.listen_http.port, options.listen_https.port},
-                            options.vxlan};
-}
-
-network::Address listen_address(const Endpoint& endpoint) {
-  return {parse_ipv4(endpoint.host).value_or(0), endpoint.port};
+  std::vector own_ports{options.listen_api.port, options.listen_peer.port};
+  for (const auto& [port, address] : ingress_addresses(options)) own_ports.push_back(address.port);
+  return network::LocalNode{
+      options.name, options.zone, *ip, *pods, parse_ipv4(options.cluster_dns).value(),
+      own_ports,    options.vxlan};
 }
 
 std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
-  std::set wanted{listen_address(options.listen_http), listen_address(options.listen_https)};
+  std::set<network::Address> wanted;
+  for (const auto& [port, address] : ingress_addresses(options)) wanted.insert(address);
   if (options.manage_network)
     wanted.insert({parse_ipv4(options.cluster_dns).value(), network::dns_port});
   return std::make_shared<network::KeptSockets>(wanted);
@@ -120,8 +126,7 @@ Status Node::make_syncs() {
       SHOAL_ASSIGN(const auto signer, authority());
       return signer.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
     };
-    specs.push_back(network::ingress_sync({listen_address(options_.listen_http),
-                                           listen_address(options_.listen_https),
+    specs.push_back(network::ingress_sync({ingress_addresses(options_),
                                            {options_.name, options_.zone},
                                            issue,
                                            &state_->store().window(),

@@ -107,7 +107,11 @@ void add_network_and_volume_flags(po::options_description& flags) {
                           "folder for the data of local-path volumes (default: DATA/volumes)")(
       "listen-http", text(),
       "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
-      "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)");
+      "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)")(
+      "gateway-http-ports", po::value<std::vector<std::string>>(),
+      "further ports that listeners of Gateways may use, such as 8080,8081. They are open at the "
+      "address of --listen-http")("gateway-https-ports", po::value<std::vector<std::string>>(),
+                                  "the same for --listen-https");
 }
 
 // Flags of the API server, for users of kube-apiserver and for test environments.
@@ -341,6 +345,24 @@ void fill_defaults(Options& o) {
     o.advertise = o.listen_peer.host == "0.0.0.0" ? "127.0.0.1" : o.listen_peer.host;
 }
 
+Status add_gateway_ports(const po::variables_map& given, bool secure, Options& o) {
+  const char* flag = secure ? "gateway-https-ports" : "gateway-http-ports";
+  std::vector<std::string> texts;
+  set_texts(given, flag, true, texts);
+  if (!texts.empty() && (secure ? o.listen_https : o.listen_http).port == 0)
+    return wrong(flag, secure ? "needs --listen-https" : "needs --listen-http");
+  for (const auto& text : texts) {
+    const auto endpoint = parse_endpoint("0.0.0.0:" + text);
+    if (!endpoint.ok() || endpoint->port == 0) return wrong(flag, "'" + text + "' is not a port");
+    const uint16_t taken[] = {
+        80, 443, o.listen_http.port, o.listen_https.port, o.listen_api.port, o.listen_peer.port};
+    if (std::ranges::count(taken, endpoint->port) > 0 ||
+        !o.gateway_ports.emplace(endpoint->port, secure).second)
+      return wrong(flag, "the port " + text + " has another purpose");
+  }
+  return {};
+}
+
 Status set_network_and_volumes(const po::variables_map& given, Options& o) {
   o.manage_network = given["manage-network"].as<bool>();
   o.vxlan = given["vxlan"].as<bool>();
@@ -361,6 +383,7 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
     return wrong("cluster-dns", "must be in 169.254.0.0/16, because every node takes this address");
   SHOAL_TRY(set_endpoint(given, "listen-http", o.listen_http));
   SHOAL_TRY(set_endpoint(given, "listen-https", o.listen_https));
+  for (const bool secure : {false, true}) SHOAL_TRY(add_gateway_ports(given, secure, o));
   if (o.serves_ingress() && (o.api_only || o.witness))
     return wrong("listen-http", "nodes with --api-only or --witness cannot serve Ingresses");
   if (o.manage_network && (o.api_only || o.witness))

@@ -4,6 +4,7 @@
 // precedence. Everything is checked here and stored in one value; no other code reads flags.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -107,6 +108,7 @@ struct Options {
   std::string cluster_dns;
   std::string resolv_conf = "/etc/resolv.conf";  // name servers for names outside the cluster
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
+  std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
   std::string volumes_dir;  // of local-path volumes; empty: DATA/volumes
   std::string volumes_path() const {

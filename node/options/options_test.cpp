@@ -95,6 +95,15 @@ TEST(Options, an_upgrade_can_be_tested_with_a_lower_feature_level) {
   EXPECT_EQ(parse({"--name", "a", "--feature-level-max", "1"})->options.levels.highest, 1u);
 }
 
+TEST(Options, gateways_can_have_further_ports) {
+  const std::string http = "--listen-http=0.0.0.0:8000";
+  EXPECT_EQ(parse({"--name=a", http, "--gateway-http-ports=81,82"})->options.gateway_ports,
+            (std::map<uint16_t, bool>{{81, false}, {82, false}}));
+  for (const std::string bad : {"x", "0", "70000", "80", "8000", "6443", "81,81"})
+    EXPECT_NE(refused({"--name=a", http, "--gateway-http-ports=" + bad}), "accepted") << bad;
+  EXPECT_NE(refused({"--name=a", http, "--gateway-https-ports=81"}), "accepted");
+}
+
 TEST(Options, the_cache_for_lists_has_a_size) {
   EXPECT_EQ(parse({"--name", "a"})->options.list_cache_bytes, 128u << 20);
   EXPECT_EQ(parse({"--name", "a", "--list-cache", "1GiB"})->options.list_cache_bytes, 1u << 30);

@@ -4,6 +4,7 @@
 
 #include "actors/objects/operation.hpp"
 #include "actors/routing/http_route.hpp"
+#include "actors/routing/node_label.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/routing/table.hpp"
@@ -79,7 +80,7 @@ class StatusWriter {
     for (const auto& listener : gateway.listeners) {
       auto& entry = listeners.emplace_back(entry_in(before, "name", listener.name));
       entry.set("attachedRoutes", table->attached_routes(id, listener.name));
-      served += of_listener(listener, !nodes->addresses.empty(), entry);
+      served += of_listener(listener, *nodes, entry);
       accepted += !listener.rejected;
     }
     const std::string hint = "See the conditions of the listeners";
@@ -148,10 +149,16 @@ class StatusWriter {
   }
 
   // Returns whether the listener is programmed.
-  bool of_listener(const routing::Listener& listener, bool has_nodes, Value& status) const {
+  bool of_listener(const routing::Listener& listener, const routing::ServingNodes& nodes,
+                   Value& status) const {
     const auto certificate = check_certificate(listener.certificate);
     Problem idle;
-    if (!has_nodes) idle = {"Pending", "No ready node has --listen-http or --listen-https"};
+    if (!routing::ListenerPort{listener.secure, listener.port}.is_standard() &&
+        !nodes.labels.contains(routing::port_label(listener.secure, listener.port)))
+      idle = {"Pending", std::string("No ready node has this port in --gateway-") +
+                             (listener.secure ? "https" : "http") + "-ports"};
+    if (nodes.addresses.empty())
+      idle = {"Pending", "No ready node has --listen-http or --listen-https"};
     if (const auto& cause = listener.rejected ? listener.rejected : certificate)
       idle = {"Invalid", cause.message};
     require(status, "Accepted", listener.rejected);
@@ -278,7 +285,8 @@ std::vector<Watch> GatewayController::watches() {
           watch<networking::Ingress>(wake_for_hosts),
           watch<networking::IngressClass>(wake_for_hosts),
           watch<core::Node>([](const ObjectChange& seen, const View& view, auto& out) {
-            if (routing::serving_address(seen.before) != routing::serving_address(seen.after))
+            if (routing::serving_address(seen.before) != routing::serving_address(seen.after) ||
+                routing::ingress_labels(seen.before) != routing::ingress_labels(seen.after))
               wake_gateways(seen, view, out);
           })};
 }

@@ -25,7 +25,10 @@ std::string requests(const objects::View& view, const std::vector<std::string>& 
       continue;
     }
     const size_t host = word.find("//") + 2, path = word.find('/', host);
-    const routing::Request request{word.starts_with("https"), word.substr(host, path - host),
+    const size_t colon = std::min(word.find(':', host), path);
+    routing::ListenerPort port{word.starts_with("https")};
+    if (colon < path) port.number = std::stoi(word.substr(colon + 1));
+    const routing::Request request{port, word.substr(host, colon - host),
                                    std::string_view(word).substr(path), method, headers};
     const auto [rule, match] = table->find(request);
     const auto* backend = rule ? rule->backend_for(0) : nullptr;
@@ -105,7 +108,7 @@ spec:
                                               {"example.com", "/", "default/any"},
                                               {"", "/", "default/any"}};
   for (const auto& [host, path, service] : cases) {
-    const auto* rule = routes.find({false, host, path}).rule;
+    const auto* rule = routes.find({{}, host, path}).rule;
     EXPECT_EQ(rule ? rule->backends[0].service : "", service) << host << path;
   }
 }

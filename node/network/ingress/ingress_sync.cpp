@@ -79,21 +79,26 @@ class IssuedCertificates {
 
 class RouterResponder final : public http::Responder {
  public:
-  RouterResponder(Router& router, bool secure) : router_(router), secure_(secure) {}
+  RouterResponder(Router& router, routing::ListenerPort port) : router_(router), port_(port) {}
   void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) override {
-    router_.handle(request, secure_, std::move(exchange));
+    router_.handle(request, port_, std::move(exchange));
   }
 
  private:
   Router& router_;
-  const bool secure_;
+  const routing::ListenerPort port_;
 };
+
+uint16_t https_port(const IngressSetup& setup) {
+  const auto found = setup.addresses.find({.secure = true});
+  return found == setup.addresses.end() ? 0 : found->second.port;
+}
 
 class IngressSync final : public node::Sync {
  public:
   explicit IngressSync(IngressSetup setup)
       : setup_(std::move(setup)),
-        router_(setup_.https.port, std::bind_front(&IssuedCertificates::of, &issued_)) {}
+        router_(https_port(setup_), std::bind_front(&IssuedCertificates::of, &issued_)) {}
 
   Status run(const objects::View& view, bool) override {
     for (const auto& id : index_.update(view, *setup_.window))
@@ -104,9 +109,10 @@ class IngressSync final : public node::Sync {
     if (std::exchange(installed_, now) != now)
       router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
     if (index_.is_of_empty_replica()) return {};  // every request would get status 404
-    const Status plain = listen(setup_.http, false, http_);
-    SHOAL_TRY(listen(setup_.https, true, https_));
-    return plain;
+    Status status;
+    for (const auto& [port, address] : setup_.addresses)
+      if (Status listening = listen(port, address); !listening.ok()) status = listening;
+    return status;
   }
 
  private:
@@ -142,16 +148,17 @@ class IngressSync final : public node::Sync {
     return out;
   }
 
-  Status listen(Address at, bool secure, std::unique_ptr<http::Server>& server) {
-    if (server || at.port == 0) return {};
-    http::ServerOptions options{.plain = !secure, .limits = ingress_limits};
+  Status listen(routing::ListenerPort port, Address at) {
+    auto& server = servers_[port];
+    if (server) return {};
+    http::ServerOptions options{.plain = !port.secure, .limits = ingress_limits};
     SHOAL_ASSIGN(options.listener, setup_.sockets->open(at, SOCK_STREAM));
-    if (secure)
+    if (port.secure)
       options.tls = http::TlsContext::by_server_name([this](const std::string& host) {
         return router_.certificate_for(http::to_lower(host));
       });
     SHOAL_ASSIGN(server,
-                 http::Server::start(options, std::make_shared<RouterResponder>(router_, secure)));
+                 http::Server::start(options, std::make_shared<RouterResponder>(router_, port)));
     return {};
   }
 
@@ -162,7 +169,7 @@ class IngressSync final : public node::Sync {
   std::map<std::string, Loaded> loaded_;  // by the namespace and name of the Secret
   IssuedCertificates issued_{setup_};
   Router router_;
-  std::unique_ptr<http::Server> http_, https_;
+  std::map<routing::ListenerPort, std::unique_ptr<http::Server>> servers_;
 };
 
 }  // namespace

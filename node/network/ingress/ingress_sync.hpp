@@ -2,6 +2,7 @@
 // Serves the Ingresses and Gateways of the cluster on this node; see docs/ingress.md.
 
 #include "actors/apiserver/tls/certificate.hpp"
+#include "actors/routing/route.hpp"
 #include "node/network/sockets/kept_sockets.hpp"
 #include "node/sync/sync.hpp"
 #include "storage/store/watch_window.hpp"
@@ -9,8 +10,8 @@
 namespace shoal::network {
 
 struct IngressSetup {
-  Address http, https;  // port 0: do not listen
-  LocalNode node;       // only its name and zone are used
+  std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
+  LocalNode node;                                      // only its name and zone are used
   // Issues a server certificate with the cluster's authority. It must be valid for some hours.
   // Must be thread safe.
   std::function<Result<tls::KeyPair>(const std::string& host)> issue;

@@ -150,13 +150,13 @@ void Router::avoid(Address endpoint) {
   avoided_until_[endpoint] = now + avoid_for;
 }
 
-void Router::handle(const http::Request& request, bool secure,
+void Router::handle(const http::Request& request, routing::ListenerPort port,
                     std::shared_ptr<http::Exchange> client) {
   if (!request.target.starts_with('/') || has_dot_segments(request.path))
     return refuse(*client, 400, "The path must start with / and must not contain . or ..");
   const auto host = host_of(request.authority);
   if (!host) return refuse(*client, 400, "The header Host is not valid");
-  const routing::Request asked{secure,
+  const routing::Request asked{port,
                                *host,
                                request.target,
                                request.method,
@@ -165,7 +165,8 @@ void Router::handle(const http::Request& request, bool secure,
   const auto config = config_.load();
   if (const auto answer = challenge_answer(*config, asked); !answer.empty())
     return client->respond({200, {{"content-type", "text/plain"}}, Bytes::copy(answer)});
-  if (!secure && https_port_ != 0 && config->table->redirects_to_https(*host))
+  if (port == routing::ListenerPort{.secure = false} && https_port_ != 0 &&
+      config->table->redirects_to_https(*host))
     return client->respond(
         {308,
          {{"location",
@@ -174,13 +175,13 @@ void Router::handle(const http::Request& request, bool secure,
   if (!rule) return refuse(*client, 404, "No Ingress or HTTPRoute matches this request");
   if (rule->url.redirect_status != 0) {
     const size_t colon = request.authority.find(':', host->size());
-    const auto port =
+    const auto own_port =
         colon == host->npos ? 0 : std::strtol(&request.authority[colon + 1], nullptr, 10);
-    http::Headers headers{{"location", redirect_location(rule->url, *match, asked, port)}};
+    http::Headers headers{{"location", redirect_location(rule->url, *match, asked, own_port)}};
     change_headers(rule->response, headers);
     return client->respond({rule->url.redirect_status, std::move(headers)});
   }
-  auto out = backend_request(request, secure);
+  auto out = backend_request(request, port.secure);
   out.target = changed_target(rule->url, *match, request.target);
   carry_out(*rule, std::move(out), std::move(client));
 }

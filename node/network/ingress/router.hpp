@@ -39,7 +39,8 @@ class Router {
 
   Certificate certificate_for(const std::string& host) const;
   // Does not block.
-  void handle(const http::Request& request, bool secure, std::shared_ptr<http::Exchange> client);
+  void handle(const http::Request& request, routing::ListenerPort port,
+              std::shared_ptr<http::Exchange> client);
 
  private:
   void carry_out(const routing::Rule& rule, http::ClientRequest request,
