@@ -17,10 +17,9 @@ import time
 import unittest
 
 import api
+from name_server_checks import DNS, DOMAIN, NameServerChecks
 from pod_cluster import CORE, KEEP_PODS, NETWORKING, SLICES, PodCluster, inside, until
 
-DNS = "169.254.20.10"
-DOMAIN = "default.svc.cluster.local"
 UPSTREAM = "127.0.0.53"  # in the namespace of n1
 REFUSED, DROPPED = ("refused", ""), ("dropped", "")
 PORTS = [{"name": "tcp", "port": 80, "targetPort": 8080},
@@ -57,11 +56,6 @@ def upstream_answer(request, _, over_tcp):
     response = (query[:2] + bytes.fromhex("8180 0001 0001 0000 0000") + question
                 + bytes.fromhex("c00c 0001 0001 0000003c 0004 c0000207"))
     return len(response).to_bytes(2, "big") + response if over_tcp else response
-
-
-def address_query(number, name):
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    return number.to_bytes(2, "big") + bytes.fromhex("0100 0001 0000 0000 0000") + labels + bytes.fromhex("00 0001 0001")
 
 
 def ask(link, address):
@@ -131,7 +125,7 @@ class WithPods(unittest.TestCase):
                 self.dig("+short", transport, *question.split(), place=place).splitlines()))
 
 
-class Network(WithPods):
+class Network(WithPods, NameServerChecks):
     def test_only_traffic_that_leaves_the_cluster_is_masqueraded(self):
         self.expect("a", "b", 8080, ("b", "a"))
         self.expect("a", "n2", 8080, ("n2", "a"))
@@ -255,98 +249,6 @@ class Network(WithPods):
             for name in ("a", "b", "refused", "a"):
                 self.change("flow", selector={"name": name})
                 until(name, lambda: ask(link, (ip, 80))[0] == name)
-
-    def test_names_of_the_cluster(self):
-        ip = self.service("named", {"app": "web"})["clusterIP"]
-        self.service("members", {"app": "web"}, clusterIP="None")
-        self.resolves(f"NAMED.{DOMAIN}", ip)
-        self.resolves(f"-x {ip}", f"named.{DOMAIN}.")
-        self.resolves(f"members.{DOMAIN}", self.ips["a"], self.ips["b"])
-        self.resolves(f"b.members.{DOMAIN}", self.ips["b"], place="n2")
-        self.resolves(f"SRV _tcp._tcp.members.{DOMAIN}", *(f"0 100 8080 {pod}.members.{DOMAIN}." for pod in "ab"))
-        self.assertRegex(self.dig("+tcp", f"missing.{DOMAIN}"), r"(?s)status: NXDOMAIN.*SOA\s+ns.dns")
-        self.assertIn("BADVERS", self.dig("+tcp", "+edns=1", "+noednsnegotiation", f"named.{DOMAIN}"))
-
-    def test_pods_use_the_name_server(self):
-        ip = self.service("found", None)["clusterIP"]
-        self.resolves(f"found.{DOMAIN}", ip)
-        self.cluster.create(f"{CORE}/pods", "resolver", {
-            "nodeName": "n1", "restartPolicy": "Never", "dnsConfig": {"options": [{"name": "timeout", "value": "30"}]},
-            "containers": [{"name": "main", "image": "none", "command": ["sh", "-c", """
-                (getent ahostsv4 found; cat /etc/resolv.conf) > /dev/termination-log"""]}]})
-        status = until("the pod has ended", lambda: (status := self.cluster.api.get(f"{CORE}/pods/resolver")["status"])
-                       ["phase"] in ("Succeeded", "Failed") and status)
-        self.assertRegex(status["containerStatuses"][0]["state"]["terminated"]["message"],
-                         rf"(?s)^{ip} .*nameserver {DNS}\noptions ndots:5 timeout:30\n$")
-
-    def test_a_long_answer_needs_tcp(self):
-        ips = [f"192.0.2.{number}" for number in range(1, 201)]
-        self.service("many", None, clusterIP="None")
-        self.cluster.api.call("POST", SLICES, {
-            "metadata": {"name": "many", "labels": {"kubernetes.io/service-name": "many"}},
-            "addressType": "IPv4", "endpoints": [{"addresses": [ip]} for ip in ips]})
-        self.resolves(f"many.{DOMAIN}", *ips)
-        self.assertIn("Truncated, retrying in TCP mode", self.dig(f"many.{DOMAIN}"))
-
-    def test_other_names_are_forwarded(self):
-        self.service("far", None, type="ExternalName", externalName="far.example")
-        self.resolves("www.example", "192.0.2.7")
-        self.resolves(f"far.{DOMAIN}", "far.example.", "192.0.2.7")
-        self.assertIn("SERVFAIL", self.dig("www.example", place="c"))  # n2 has no upstream
-
-    def test_one_client_cannot_exhaust_the_name_server(self):
-        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1", place="b")
-        for _ in range(150):
-            link = self.enterContext(self.open("c"))
-            link.connect((DNS, 53))
-        link.settimeout(9)  # less than the time after which idle connections are closed
-        self.assertEqual(link.recv(1), b"")
-        self.assertEqual(self.dig("+tcp", "+short", f"kubernetes.{DOMAIN}", place="b"), "10.96.0.1\n")
-
-    def test_names_resolve_while_shoald_is_killed(self):
-        def ask_continuously():
-            while not done.wait(0.01):
-                link.send(address_query(len(asked), name))
-                asked.append(name)
-
-        def receive(count):
-            while len(answers) < count:
-                answer = link.recv(512)
-                self.assertEqual(socket.inet_ntoa(answer[-4:]), ip)
-                answers.append(answer)
-
-        ip, name = self.service("steady", None)["clusterIP"], f"steady.{DOMAIN}"
-        self.resolves(name, ip, place="c")
-        link, stream = self.enterContext(self.open("c", socket.SOCK_DGRAM)), self.enterContext(self.open("c"))
-        link.settimeout(60), stream.settimeout(60)
-        link.connect((DNS, 53))
-        asked, answers, done = [], [], threading.Event()
-        threading.Thread(target=ask_continuously, daemon=True).start()
-        self.addCleanup(done.set)
-        receive(10)
-        with self.cluster.without_shoald("n2"):
-            stream.connect((DNS, 53))
-            query, count = address_query(0, name), len(asked)
-            stream.sendall(len(query).to_bytes(2, "big") + query)
-            until("queries wait", lambda: len(asked) > count + 10)
-        self.assertEqual(socket.inet_ntoa(stream.recv(512)[-4:]), ip)
-        receive(len(asked) + 10)
-        guard, shoald = self.cluster.processes("n2")
-        os.kill(guard, signal.SIGKILL)
-        until("shoald has become the guard", lambda: self.cluster.processes("n2")[1] not in (0, shoald))
-        receive(len(asked) + 10)
-        numbers = [int.from_bytes(answer[:2], "big") for answer in answers]
-        self.assertLessEqual(max(numbers) + 1 - len(numbers), 2, "each process can lose the query that it has just read")
-
-    def test_an_absent_name_server_refuses_nothing(self):
-        """This rule stands for a node without shoald and its guard, because no socket has this address."""
-        self.cluster.run("n2", "/usr/sbin/nft", """table ip absent { chain c { type filter hook input priority 0;
-            ip saddr %s tcp dport 53 reject with tcp reset; ip saddr %s udp dport 53 reject; }; }""" % (self.ips["c"], self.ips["c"]))
-        self.addCleanup(self.cluster.run, "n2", "/usr/sbin/nft", "delete table ip absent")
-        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1", place="b")
-        for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM):
-            with self.open("c", kind) as link:
-                self.assertEqual(ask(link, (DNS, 53)), DROPPED)
 
     def policy(self, pod, **spec):
         """Returns a function that changes the new policy."""
