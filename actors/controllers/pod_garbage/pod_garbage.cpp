@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "actors/controllers/lease_expiry.hpp"
+#include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/outline.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::controllers {
@@ -25,11 +27,40 @@ bool is_garbage(const objects::View& view, const core::Pod& pod) {
                                    : is_absent(view, pod.spec.nodeName);
 }
 
+bool counts_as_ended(const core::Pod& pod) {
+  return is_finished(pod) && pod.metadata.deletionTimestamp.is_zero();
+}
+
+// Counting keys is cheap, so the pods of most namespaces are never read.
+bool may_have_surplus(const objects::View& view, const std::string& namespace_) {
+  const auto& kind = objects::View::kind_of<core::Pod>();
+  return view.snapshot().count(objects::prefix_of(kind, namespace_)) > ended_pods_max;
+}
+
+void find_surplus(const objects::View& view, const std::string& namespace_,
+                  PodGarbageController::Observed& observed) {
+  if (!may_have_surplus(view, namespace_)) return;
+  std::vector<std::pair<api::Time, std::string>> ended;
+  objects::each_pod_outline(view, namespace_, [&](const core::Pod& pod) {
+    if (counts_as_ended(pod)) ended.emplace_back(pod.metadata.creationTimestamp, pod.metadata.name);
+    return true;
+  });
+  if (ended.size() <= ended_pods_max) return;
+  const size_t surplus = ended.size() - ended_pods_max;
+  observed.more |= surplus > garbage_pods_at_once_max;
+  std::ranges::sort(ended);
+  ended.resize(std::min(surplus, garbage_pods_at_once_max));
+  for (const auto& [created, name] : ended)
+    observed.surplus.push_back(objects::get_pod_outline(view, namespace_, name));
+}
+
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
-  if (is_garbage(view, pod)) push_namespace(pod.metadata.namespace_, out);
+  const auto& namespace_ = pod.metadata.namespace_;
+  if (is_garbage(view, pod) || (counts_as_ended(pod) && may_have_surplus(view, namespace_)))
+    push_namespace(namespace_, out);
 }
 
 void wake_for_node(const ObjectChange& seen, const objects::View& view,
@@ -63,6 +94,7 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
         if (!observed.more) observed.lost.push_back({{box, &pod}, {}});
         return !observed.more;
       });
+  find_surplus(view, object.name, observed);
   return observed;
 }
 
@@ -90,6 +122,10 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
                          inputs.now),
         pod->metadata.name + " is of node " + pod->spec.nodeName + ", which does not exist"));
   }
+  for (const auto& pod : observed.surplus)
+    plan.units.push_back(
+        objects::unit_of(objects::remove_of(*pod),
+                         pod->metadata.name + " is among the oldest pods that have ended"));
   if (observed.more && !plan.units.empty()) plan.look_again = Duration(0);
   return plan;
 }

@@ -2,7 +2,7 @@
 // PodGarbageController deletes pods that are bound to a node that does not exist. It checks all
 // pods of a namespace at once. This also finds pods of nodes that were deleted while no node ran
 // the controller. It also ends pods that were deleted before they got a node, and that finalizers
-// keep. Pure.
+// keep. If a namespace has too many pods that have ended, it deletes the oldest ones. Pure.
 
 #include <vector>
 
@@ -15,6 +15,9 @@ namespace shoal::controllers {
 // Minimum age of a deleted pod: a younger one may have been created before its node registered.
 inline constexpr Duration absent_node_grace = std::chrono::seconds(40);
 inline constexpr size_t garbage_pods_at_once_max = 256;
+// For each namespace. Kubernetes has this limit for the whole cluster, where the pods of one tenant
+// displace those of another (--terminated-pod-gc-threshold).
+inline constexpr size_t ended_pods_max = 12'500;
 
 struct PodGarbageController {
   static constexpr std::string_view name = "pod-garbage-collector";
@@ -22,6 +25,8 @@ struct PodGarbageController {
   struct Observed {
     // Pods without an existing node, at most as many as one plan deletes.
     std::vector<objects::Typed<core::Pod>> lost;
+    // Outlines of the ended pods beyond ended_pods_max, at most as many as one plan deletes.
+    std::vector<objects::Typed<core::Pod>> surplus = {};
     bool more = false;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
