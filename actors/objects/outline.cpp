@@ -141,6 +141,11 @@ std::vector<Typed<core::Node>> node_outlines(const View& view) {
   return nodes;
 }
 
+void each_node_outline(const View& view, const std::function<bool(const core::Node&)>& visit) {
+  view.each(node_outline_kind(), "",
+            [&](const BoxPtr& box) { return visit(box->as<core::Node>()); });
+}
+
 const schema::Kind& whole_kind(const schema::Kind& kind) {
   if (&kind == &pod_outline_kind()) return View::kind_of<core::Pod>();
   return &kind == &node_outline_kind() ? View::kind_of<core::Node>() : kind;

@@ -42,6 +42,8 @@ void each_pod_outline(const View& view, std::string_view namespace_, const Outli
 std::vector<Typed<core::Pod>> pods_by_outline(const View& view, std::string_view namespace_,
                                               const OutlineTest& wanted, size_t max = SIZE_MAX);
 std::vector<Typed<core::Node>> node_outlines(const View& view);
+// Visits the nodes until `visit` returns false.
+void each_node_outline(const View& view, const std::function<bool(const core::Node&)>& visit);
 
 // The cache holds outlines as objects of kinds of their own. Their boxes have the whole type.
 const schema::Kind& pod_outline_kind();

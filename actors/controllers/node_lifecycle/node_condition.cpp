@@ -13,7 +13,7 @@ struct ConditionTaint {
   bool executes = false;  // also evicts running pods
 };
 constexpr ConditionTaint condition_taints[] = {
-    {"Ready", "False", "node.kubernetes.io/not-ready", true},
+    {"Ready", "False", not_ready_taint, true},
     {"Ready", "Unknown", "node.kubernetes.io/unreachable", true},
     {"MemoryPressure", "True", "node.kubernetes.io/memory-pressure"},
     {"DiskPressure", "True", "node.kubernetes.io/disk-pressure"},

@@ -9,6 +9,8 @@
 
 namespace shoal::controllers {
 
+inline constexpr std::string_view not_ready_taint = "node.kubernetes.io/not-ready";
+
 enum class Readiness : uint8_t {
   unsaid,  // there is no Ready condition yet, because the node was just created
   ready,   // True

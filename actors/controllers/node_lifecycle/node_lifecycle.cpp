@@ -8,9 +8,27 @@
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_removal.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {
+
+// Changes of other nodes do not cause a reconcile of this one.
+constexpr Duration check_other_nodes_every = std::chrono::seconds(5);
+
+// The result is shared, because all nodes ask when none is ready.
+struct ReadyNodes {
+  static constexpr std::string_view sources[] = {"/nodes/"};
+  static ReadyNodes derive(const objects::View& view) {
+    ReadyNodes found;
+    objects::each_node_outline(view, [&](const core::Node& node) {
+      found.any = readiness_of(node) == Readiness::ready;
+      return !found.any;
+    });
+    return found;
+  }
+  bool any = false;
+};
 
 bool concerns_pods(const core::Node& node) {
   auto readiness = readiness_of(node);
@@ -136,6 +154,8 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
   observed.node = view.get<core::Node>("", object.name);
   if (observed.node && concerns_pods(*observed.node))
     observed.pods = view.by_index<core::Pod>("node", object.name);
+  if (!observed.pods.empty() && readiness_of(*observed.node) == Readiness::not_ready)
+    observed.no_node_is_ready = !view.derived<ReadyNodes>()->any;
   return observed;
 }
 
@@ -144,10 +164,16 @@ objects::Plan NodeLifecycleController::reconcile(const Observed& observed, const
   const auto& node = *observed.node;
   Look look{
       node, readiness_of(node), wanted_taints(node, inputs.now), {}, inputs.now, *inputs.times, {}};
-  for (const auto& taint : look.taints)
-    if (taint.effect == "NoExecute")
-      look.timed.push_back({taint, inputs.times->seen("taint " + taint.key + taint.value +
-                                                      taint.timeAdded.to_string())});
+  for (const auto& taint : look.taints) {
+    if (taint.effect != "NoExecute") continue;
+    const std::string fact = "taint " + taint.key + taint.value + taint.timeAdded.to_string();
+    if (observed.no_node_is_ready && taint.key == not_ready_taint) {
+      inputs.times->forget(fact);
+      look.look_again_at(inputs.now + check_other_nodes_every);
+    } else {
+      look.timed.push_back({taint, inputs.times->seen(fact)});
+    }
+  }
   look.taint();
   for (const auto& pod : observed.pods) {
     if (look.full()) {

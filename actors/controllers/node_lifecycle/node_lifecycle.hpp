@@ -7,6 +7,8 @@
 //   the node is alive, it stops the pod gracefully. If the node was declared dead, the pod object
 //   is deleted at once, because the node's reports are refused anyway; its controller can then
 //   replace it.
+// - While no node is ready, the taint not-ready deletes no pods. They could not start anywhere, and
+//   often still run, as when a bad configuration has stopped containerd on all machines.
 // - A lease-bound pod on a dead node is deleted only after its lease has expired.
 // - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
 //   returns or gets the taint node.kubernetes.io/out-of-service.
@@ -30,6 +32,7 @@ struct NodeLifecycleController {
     objects::Typed<core::Node> node;
     // The node's pods, sorted. Empty if nothing about the node can affect them.
     std::vector<objects::Typed<core::Pod>> pods;
+    bool no_node_is_ready = false;  // set only if the node is not ready and has pods
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
