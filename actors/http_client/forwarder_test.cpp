@@ -96,6 +96,10 @@ TEST(Probe, repairs_the_path_and_follows_redirects_to_the_same_host) {
     EXPECT_EQ(error_of(path), "") << path;
   for (const std::string& path : {std::string("/a/b?to=/bad"), own + "/bad", own})
     EXPECT_EQ(error_of(path), "HTTP probe failed with statuscode: 500") << path;
+  for (const char* path : {"/a/b?to=./is%20ok", "/a/b/c?to=../is%20ok", "/?to=/../a/is%20ok",
+                           "/a/is%20ok?to=?next=/b/c", "/?to=HTTP://elsewhere.invalid/bad",
+                           "/?to=app://login", "/?to=mailto:admin"})
+    EXPECT_EQ(error_of(path), "") << path;
   EXPECT_EQ(error_of("/loop"), "stopped after 10 redirects");
 }
 

@@ -5,6 +5,7 @@
 #include "actors/http_client/client_connection.hpp"
 
 #include <charconv>
+#include <filesystem>
 #include <future>
 
 namespace shoal::http {
@@ -56,27 +57,38 @@ Result<Head> get_head(const HttpProbe& probe) {
   return outcome->get_future().get();
 }
 
-// Returns false if the response is no redirect to the same host.
+// Returns the target that a reference without a host means in a response to the target `base`.
+std::string resolved_target(std::string_view base, std::string_view reference) {
+  if (reference.empty()) return std::string(base);
+  const size_t path_end = std::min(reference.find('?'), reference.size());
+  std::filesystem::path path = base.substr(0, base.find('?'));
+  if (path_end > 0) path.replace_filename(reference.substr(0, path_end));
+  return path.lexically_normal().string().append(reference.substr(path_end));
+}
+
+// Returns false unless the response is a redirect to the same host.
 bool follow_redirect(const Head& head, HttpProbe& probe) {
   const bool moved =
       (head.status >= 301 && head.status <= 303) || head.status == 307 || head.status == 308;
   if (!moved || head.location.empty()) return false;
-  std::string_view to = head.location;
-  const bool tls = to.starts_with("https://") || (probe.tls && !to.starts_with("http://"));
-  if (to.starts_with("http://") || to.starts_with("https://")) to.remove_prefix(to.find('/'));
+  std::string_view to = std::string_view(head.location).substr(0, head.location.find('#'));
+  if (const size_t end = to.find_first_of(":/?"); end != to.npos && to[end] == ':') {
+    const std::string scheme = to_lower(std::string(to.substr(0, end)));
+    to.remove_prefix(end + 1);
+    if ((scheme != "http" && scheme != "https") || !to.starts_with("//")) return false;
+    probe.tls = scheme == "https";
+  }
   if (to.starts_with("//")) {
-    const std::string_view authority = to.substr(2, to.find_first_of("/?#", 2) - 2);
+    const std::string_view authority = to.substr(2, to.find_first_of("/?", 2) - 2);
     const size_t colon = authority.rfind(':');
     if (authority.substr(0, colon) != probe.host) return false;
-    probe.port = tls ? 443 : 80;
+    probe.port = probe.tls ? 443 : 80;
     if (colon != to.npos)
       std::from_chars(authority.begin() + colon + 1, authority.end(), probe.port);
-    probe.tls = tls;
-    probe.path = to.substr(2 + authority.size());
-  } else {
-    const size_t folder_end = probe.path.rfind('/', probe.path.find('?')) + 1;
-    probe.path = probe.path.substr(0, to.starts_with('/') ? 0 : folder_end).append(to);
+    probe.path = "/";
+    to.remove_prefix(2 + authority.size());
   }
+  probe.path = resolved_target(target_of(probe.path), to);
   return true;
 }
 
