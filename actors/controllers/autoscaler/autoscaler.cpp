@@ -86,9 +86,10 @@ class Evaluation {
 
   // A target that somebody else has scaled to zero stays there.
   bool has_scaled_to_zero() const {
-    return std::ranges::any_of(next_.status.conditions, [](const auto& condition) {
-      return condition.type == "ScaledToZero" && condition.status == "True";
-    });
+    for (const auto& condition : next_.status.conditions)
+      if (condition.type == "ScaledToZero") return condition.status == "True";
+    // Earlier versions of shoal scaled without setting the condition.
+    return next_.spec.minReplicas == 0 && !next_.status.lastScaleTime.is_zero();
   }
 
   void evaluate(ScaleHistory& history) {
