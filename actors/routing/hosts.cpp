@@ -78,6 +78,8 @@ class IngressReader {
   void add_rule(Match match, const networking::IngressBackend& backend, Route& route) {
     const auto& service = backend.service;
     if (!service) return problems_.push_back("Only Services are supported as backends");
+    // The paths of requests have no repeated slashes either.
+    for (size_t at; (at = match.path.find("//")) != match.path.npos;) match.path.erase(at, 1);
     if (match.type == Match::Type::prefix && match.path.ends_with('/')) match.path.pop_back();
     const Backend to{.service = ingress_.namespace_ + "/" + service->name,
                      .port_name = service->port.name,

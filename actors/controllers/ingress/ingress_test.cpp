@@ -88,6 +88,7 @@ spec:
       - {path: /a/, pathType: Prefix, backend: {service: {name: short}}}
       - {path: /a/b, pathType: Prefix, backend: {service: {name: long}}}
       - {path: /a/b, pathType: Exact, backend: {service: {name: exact}}}
+      - {path: /c//d, pathType: ImplementationSpecific, backend: {service: {name: slashes}}}
 ---
 kind: Ingress
 metadata: {name: thief, namespace: other}
@@ -103,6 +104,7 @@ spec:
                                               {"www.example.com", "/a/b", "default/exact"},
                                               {"www.example.com", "/a/b/", "default/long"},
                                               {"www.example.com", "/ab", ""},
+                                              {"www.example.com", "/c//d", "default/slashes"},
                                               {"x.example.com", "/a", "default/wildcard"},
                                               {"y.x.example.com", "/", "default/any"},
                                               {"example.com", "/", "default/any"},
