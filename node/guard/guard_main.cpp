@@ -32,6 +32,8 @@ namespace shoal::guard {
 namespace {
 
 constexpr int64_t tick_ns = 50'000'000;
+// The machine waits for the guard, so a shoald that keeps failing must not delay its shutdown.
+constexpr int shutdown_restarts_max = 2;
 
 struct Guard {
   Page* page = nullptr;
@@ -48,6 +50,7 @@ struct Guard {
   int64_t started_ns = 0;
   int64_t stopping_ns = 0;  // when stopping began; 0: not stopping
   bool machine_shuts_down = false;
+  int shutdown_restarts = 0;
   bool spun = false;
   Deaths deaths;
   Watch watch;
@@ -158,6 +161,7 @@ bool Guard::child_ended(int status, int& code) {
   if (asked || stopping_ns != 0) return true;
   // Written before the restart, because the next shoald reads the file when it starts.
   record(status, now);
+  if (machine_shuts_down && ++shutdown_restarts > shutdown_restarts_max) return true;
   const int64_t until = now + restart_delay(deaths, now - started_ns);
   // While shoald keeps failing, clients must be refused, so that they turn to another node.
   if (until > now) close_stored_sockets();

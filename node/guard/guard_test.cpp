@@ -138,6 +138,13 @@ TEST_F(Guarded, a_child_that_fails_immediately_is_restarted_with_backoff) {
   EXPECT_EQ(deaths()[0].value, 5);
 }
 
+TEST_F(Guarded, a_child_that_keeps_failing_does_not_delay_a_shutdown) {
+  guard("exit5");
+  ASSERT_FALSE(starts(1).empty());
+  kill(guard_, SIGPWR);
+  EXPECT_EQ(WEXITSTATUS(end()), 5);
+}
+
 // A guard with one lease-bound pod, whose only process is a child of the test.
 class Fenced : public Guarded {
  protected:
