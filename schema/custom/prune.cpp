@@ -12,6 +12,26 @@ bool is_meta(std::string_view key) {
   return key == "apiVersion" || key == "kind" || key == "metadata";
 }
 
+// The fields of ObjectMeta. This module cannot use its descriptor, because the kinds depend on it.
+bool is_metadata_field(std::string_view key) {
+  constexpr std::string_view fields[] = {"annotations",
+                                         "creationTimestamp",
+                                         "deletionGracePeriodSeconds",
+                                         "deletionTimestamp",
+                                         "finalizers",
+                                         "generateName",
+                                         "generation",
+                                         "labels",
+                                         "managedFields",
+                                         "name",
+                                         "namespace",
+                                         "ownerReferences",
+                                         "resourceVersion",
+                                         "selfLink",
+                                         "uid"};
+  return std::ranges::find(fields, key) != std::end(fields);
+}
+
 class Pruner {
  public:
   explicit Pruner(std::vector<std::string>* unknown) : unknown_(unknown) {}
@@ -44,6 +64,9 @@ class Pruner {
 
   // Returns whether the schema knows the field.
   bool prune_member(json::Member& member, const Node& node, bool embedded, const Path& path) {
+    // The metadata of the object itself is decoded as ObjectMeta, which reports unknown fields.
+    if (embedded && member.key == "metadata" && !path.is_root())
+      prune_metadata(member.value, path.field(member.key));
     if (embedded && is_meta(member.key)) return true;
     const Node* known = node.member(member.key);
     if (!known && !node.allows_any) return false;
@@ -56,12 +79,24 @@ class Pruner {
     std::erase_if(members, [&](json::Member& member) {
       const bool known = node && prune_member(member, *node, embedded, path);
       if (known || keeps) return false;
-      if (unknown_ && unknown_->size() < unknown_max && unknown_bytes_ < texts_max_bytes) {
-        unknown_->push_back("unknown field \"" + path.field(member.key).in_body() + "\"");
-        unknown_bytes_ += unknown_->back().size();
-      }
+      report(path.field(member.key));
       return true;
     });
+  }
+
+  void prune_metadata(json::Value& metadata, const Path& path) {
+    if (!metadata.is_object()) return;
+    std::erase_if(metadata.members(), [&](const json::Member& member) {
+      if (is_metadata_field(member.key)) return false;
+      report(path.field(member.key));
+      return true;
+    });
+  }
+
+  void report(const Path& field) {
+    if (!unknown_ || unknown_->size() >= unknown_max || unknown_bytes_ >= texts_max_bytes) return;
+    unknown_->push_back("unknown field \"" + field.in_body() + "\"");
+    unknown_bytes_ += unknown_->back().size();
   }
 
   std::vector<std::string>* unknown_;
