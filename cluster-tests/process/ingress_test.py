@@ -168,8 +168,11 @@ class Ingress(WithBackend):
         with self.cluster.without_shoald("n2"):
             link = self.enterContext(self.connect(80, "n2"))
             link.sendall(f"GET /app HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
-        self.assertIn(b" 200 ", link.recv(1000))
+        # After a slow restart, n2 has been declared dead, and its backend is not ready yet.
+        self.assertRegex(link.recv(1000), rb"^HTTP/1.1 (200|503) ")
         until("n2 is ready", lambda: "taints" not in self.cluster.api.get("/api/v1/nodes/n2")["spec"])
+        for node in self.cluster.nodes:
+            self.expect(200, host, node=node)
 
     def test_only_safe_requests_are_repeated(self):
         host = self.publish("flaky")

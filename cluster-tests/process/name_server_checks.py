@@ -8,6 +8,7 @@ from pod_cluster import CORE, SLICES, until
 
 DNS = "169.254.20.10"
 DOMAIN = "default.svc.cluster.local"
+SO_RCVBUFFORCE = 33
 
 
 def address_query(number, name):
@@ -79,6 +80,8 @@ class NameServerChecks:
         self.resolves(name, ip, place="c")
         link, stream = self.enterContext(self.open("c", socket.SOCK_DGRAM)), self.enterContext(self.open("c"))
         link.settimeout(60), stream.settimeout(60)
+        # The answers to all waiting queries arrive at once. The default buffer holds about 250.
+        link.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
         link.connect((DNS, 53))
         asked, answers, done = [], [], threading.Event()
         threading.Thread(target=ask_continuously, daemon=True).start()
