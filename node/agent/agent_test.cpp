@@ -217,6 +217,48 @@ TEST_P(Shuffled, a_pod_removed_by_force_is_killed_and_its_successor_runs) {
   EXPECT_EQ(w.replica.phase("web"), "Running");
 }
 
+TEST_P(Shuffled, a_pod_removed_by_force_gets_two_seconds_unless_it_is_lease_bound) {
+  World w(GetParam());
+  w.create("quick", "", "shoal.dev/simulated-stop-ms: '1000'");
+  w.create("slow", "", "shoal.dev/simulated-stop-ms: '100000'");
+  w.create("bound", "", "shoal.dev/simulated-stop-ms: '1000', shoal.dev/lease-bound: 'true'");
+  w.pass(1s);
+  ASSERT_EQ(w.list().size(), 3u);
+  for (const char* name : {"quick", "slow", "bound"})
+    ASSERT_TRUE(w.replica.remove("default", name, w.clock.wall(), 0).ok());
+  for (const auto& left : {std::set<std::string>{"quick", "slow"}, {"slow"}, {}}) {
+    w.pass(800ms);
+    std::set<std::string> names;
+    for (const auto& sandbox : w.list()) names.insert(sandbox.name);
+    EXPECT_EQ(names, left);
+  }
+}
+
+TEST_P(Shuffled, a_pod_removed_by_force_gets_two_seconds_while_a_finalizer_keeps_it) {
+  World w(GetParam());
+  const std::string pod =
+      "{metadata: {name: web, finalizers: [example.com/keep], "
+      "annotations: {shoal.dev/simulated-stop-ms: '100000'}}, "
+      "spec: {nodeName: sim-1, containers: [{name: app, image: any}]}}";
+  ASSERT_TRUE(w.replica.create<core::Pod>("default", pod, w.clock.wall()).ok());
+  w.pass(1s);
+  ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall(), 0).ok());
+  w.pass(1500ms);
+  EXPECT_EQ(w.replica.phase("web"), "Running");
+  w.pass(1s);
+  EXPECT_TRUE(w.list().empty());
+}
+
+TEST_P(Shuffled, a_returning_node_gives_deleted_pods_no_grace_period) {
+  World w(GetParam());
+  w.create("lost", "", "shoal.dev/simulated-stop-ms: '100000'");
+  w.pass(1s);
+  w.replica.raise_epoch("sim-1", 7);
+  ASSERT_TRUE(w.replica.remove("default", "lost", w.clock.wall(), 0).ok());
+  w.pass(500ms);
+  EXPECT_TRUE(w.list().empty());
+}
+
 TEST_P(Shuffled, a_crashing_container_waits_longer_each_time) {
   World w(GetParam());
   w.create("web", "",

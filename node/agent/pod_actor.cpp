@@ -3,12 +3,14 @@
 #include <algorithm>
 
 #include "actors/apiserver/auth/tokens.hpp"
+#include "actors/cluster/rules/dead_node.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
+#include "schema/kinds/lease_bound.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -173,6 +175,17 @@ PodInput PodActor::input(const core::Pod* pod) const {
   return in;
 }
 
+// Begins the short grace period of a pod whose object has just disappeared. A lease-bound pod gets
+// none, and neither does a pod on a node that was declared dead, because its replacement may run.
+void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
+  if (pod) lease_bound_ = core::is_lease_bound(*pod);
+  if (!std::exchange(exists_, pod != nullptr) || pod) return;
+  memory_.stopping_since.reset();
+  if (lease_bound_ || !shown_) return;
+  const auto node = view.get<core::Node>("", setup().node);
+  if (node && !cluster::is_declared_dead(*node)) memory_.stopping_since = context().now();
+}
+
 void PodActor::look() {
   if (!known_) return;
   const objects::View view = setup().view();
@@ -181,6 +194,7 @@ void PodActor::look() {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
   }
+  note_deletion(pod.value.get(), view);
   if (pod) note_ephemeral(memory_, *pod);
   refresh(memory_, shown(), context().wall(), context().now());
   if (pod) keep_resources(pod);

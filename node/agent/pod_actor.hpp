@@ -51,6 +51,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   // pod_actor.cpp: collecting input and reporting
   void ask_runtime();
   void look();
+  void note_deletion(const core::Pod* pod, const objects::View& view);
   void look_in(Duration delay);
   PodInput input(const core::Pod* pod) const;
   PodPtr own_pod(const objects::View& view) const;
@@ -81,7 +82,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
                     const std::string& field);
   void sandbox_failed(const Status& why);
   const core::Container* find_container(const core::Pod& pod, const std::string& name) const;
-  void stop_container(const StopContainer& stop, const core::Pod& pod);
+  void stop_container(const StopContainer& stop, const core::Pod* pod);  // null: it was deleted
   void resize_container(const StartContainer& resize, const core::Pod& pod);
   void send_stop(const runtime::ContainerKey& key, Duration grace);
   void remove_container(const StartContainer& remove);
@@ -149,7 +150,9 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   std::shared_ptr<const NodeParts> parts_;
   std::shared_ptr<const PodName> name_;
   std::optional<runtime::SandboxStatus> shown_;
-  bool known_ = false;       // shown_ is up to date
+  bool known_ = false;   // shown_ is up to date
+  bool exists_ = false;  // the object, at the last check
+  bool lease_bound_ = false;
   bool remembered_ = false;  // memory_ was initialized
   PodMemory memory_;
   MonoTime last_act_{};  // when the runtime last completed an operation

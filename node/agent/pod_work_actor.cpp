@@ -32,7 +32,7 @@ const core::Container* PodActor::find_container(const core::Pod& pod,
 
 void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
                          const objects::View& view) {
-  for (const auto& stop : actions.stop) stop_container(stop, *pod);
+  for (const auto& stop : actions.stop) stop_container(stop, pod);
   for (const auto& remove : actions.remove) remove_container(remove);
   for (const auto& start : actions.start)
     if (may_start(*pod)) start_container(start, *pod, view);
@@ -217,15 +217,19 @@ void PodActor::start_failed(const std::string& container, const Status& why, con
   happened();
 }
 
-void PodActor::stop_container(const StopContainer& stop, const core::Pod& pod) {
+void PodActor::stop_container(const StopContainer& stop, const core::Pod* pod) {
   auto* memory = find_memory(memory_, stop.name);
-  const auto* container = find_container(pod, stop.name);
+  if (memory && !pod) {
+    memory->stop_sent = stop.grace;
+    return send_stop(key(stop.name, stop.attempt), stop.grace);
+  }
+  const auto* container = pod ? find_container(*pod, stop.name) : nullptr;
   if (!memory || !container) return;
   bool first = !memory->stop_sent;
   if (stop.why.empty() && !memory_.stopping_since) memory_.stopping_since = context().now();
   memory->stop_sent = stop.grace;
   memory->replacing = stop.why == definition_changed;
-  const std::string field = field_of(pod, stop.name);
+  const std::string field = field_of(*pod, stop.name);
   if (first)
     record_event(false, "Killing",
                  stop.why.empty() ? "Stopping container " + stop.name

@@ -3,6 +3,7 @@
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/resize.hpp"
+#include "schema/kinds/lease_bound.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -12,6 +13,7 @@ namespace {
 constexpr Duration retry_after = 5s;
 
 constexpr Duration sidecar_grace_min = 2s;
+constexpr Duration forced_grace = 2s;  // of a pod that was deleted without a grace period
 
 // The API accepts numbers of seconds that would overflow a Duration.
 Duration grace_of(int64_t seconds) {
@@ -45,6 +47,8 @@ class Decision {
   Duration pod_grace() const {
     if (in_.memory->eviction) return in_.memory->eviction->grace;
     const auto& pod = *in_.pod;
+    if (pod.metadata.deletionGracePeriodSeconds == 0 && !core::is_lease_bound(pod))
+      return forced_grace;
     if (pod.metadata.deletionGracePeriodSeconds)
       return grace_of(*pod.metadata.deletionGracePeriodSeconds);
     return grace_of(pod.spec.terminationGracePeriodSeconds.value_or(30));
@@ -212,10 +216,23 @@ class Decision {
   PodActions out_;
 };
 
-// The object was deleted or belongs to another node, so the pod is killed at once.
+// The object was deleted or belongs to another node. The containers get a short grace period from
+// `stopping_since` on. If that is not set, they are killed at once.
 PodActions decide_without_object(const PodInput& input) {
   PodActions out;
   if (input.memory->sandbox_starting || input.memory->sandbox_removing) return out;
+  const auto& since = input.memory->stopping_since;
+  const Duration left = since ? *since + forced_grace - input.mono : Duration::zero();
+  if (input.shown && left > Duration::zero()) {
+    for (const auto& run : input.shown->containers) {
+      const auto* memory = find_memory(*input.memory, run.name);
+      if (!memory || run.state != runtime::ContainerState::running) continue;
+      if (memory->stop_sent.value_or(Duration::max()) > forced_grace)
+        out.stop.push_back({run.name, run.attempt, forced_grace});
+      out.look_again = left;
+    }
+    if (out.look_again) return out;
+  }
   out.remove_sandbox = input.shown != nullptr;
   out.gone = input.shown == nullptr;
   return out;
