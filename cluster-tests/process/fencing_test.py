@@ -87,6 +87,8 @@ class Fencing(local_nodes.LocalNodes):
             os.kill(nodes[node][which], signal.SIGKILL)
             self.until(f"{node} has restarted", lambda: self.log(node).count("event=serving") > starts)
             self.until(f"{node} has caught up", lambda: self.is_ready(node, at=node))  # or the quorum is lost next
+        replaced = self.nodes()["n2"]
+        self.assertEqual((replaced["state"], replaced["guard_pid"]), ("running", nodes["n2"]["pid"]))
         killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
         self.set_port("n3", "down")

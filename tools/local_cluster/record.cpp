@@ -17,6 +17,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "tools/local_cluster/launch.hpp"
+
 namespace shoal::local {
 namespace fs = std::filesystem;
 namespace {
@@ -60,6 +62,19 @@ bool can_listen(uint16_t port) {
   return can;
 }
 
+// A shoald that loses its guard becomes the next guard. The children of a guard have its name for a
+// moment, so the oldest process counts.
+ProcessId current_guard(const NodeRecord& node) {
+  if (node.killed || is_alive(node.guard)) return node.guard;
+  ProcessId oldest;
+  for (const pid_t pid : marked_processes(node_marker(node.plan))) {
+    const ProcessId process = identify(pid);
+    if (process.pid == 0 || program_of(pid) != "shoal-guard") continue;
+    if (oldest.pid == 0 || process.start_ticks < oldest.start_ticks) oldest = process;
+  }
+  return oldest;
+}
+
 // Addresses are not stored, because the plan can be computed from the name, index and number of
 // nodes.
 Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string& folder) {
@@ -82,6 +97,7 @@ Result<ClusterRecord> read_record(simdjson::dom::element json, const std::string
   for (auto node : simdjson::dom::array(json["nodes"])) {
     size_t at = record.nodes.size();
     record.nodes.push_back({record.plan.nodes[at], read_process(node["guard"]), node["killed"]});
+    record.nodes.back().guard = current_guard(record.nodes.back());
   }
   return record;
 }
