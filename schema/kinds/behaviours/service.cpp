@@ -83,6 +83,10 @@ void warn_of_service(const schema::Box& object, std::vector<std::string>& warnin
   if (!spec.externalIPs.empty())
     warnings.push_back(
         "spec.externalIPs is deprecated and may no longer be implemented in some clusters");
+  for (size_t i = 0; i < spec.externalIPs.size(); ++i)
+    if (spec.externalIPs[i].find(':') != std::string::npos)
+      warnings.push_back(item_path("spec", "externalIPs", i) +
+                         ": has no effect: nodes accept only IPv4 addresses for Services");
   if (spec.trafficDistribution == "PreferClose")
     warnings.push_back(
         "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"");
