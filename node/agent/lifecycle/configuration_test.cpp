@@ -267,7 +267,7 @@ spec:
     resources: {limits: {cpu: 500m, memory: 64Mi}}
     volumeMounts:
     - {name: v, mountPath: /v, subPathExpr: $(A)/y}
-    - {name: h, mountPath: /h, readOnly: true}
+    - {name: h, mountPath: ../../a/../h, readOnly: true}
 )");
   auto plans = plan_volumes(pod, sources());
   ASSERT_TRUE(plans.ok());
@@ -282,6 +282,7 @@ spec:
   ASSERT_EQ(spec->mounts.size(), 2u);
   EXPECT_EQ(spec->mounts[0].host_path, "/pods/u1/volumes/v/x/y");
   EXPECT_EQ(spec->mounts[1].host_path, "/data");
+  EXPECT_EQ(spec->mounts[1].container_path, "/h");
   EXPECT_TRUE(spec->mounts[1].read_only);
   EXPECT_EQ(spec->termination_message_path, "/message");
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "node/agent/lifecycle/environment.hpp"
 
@@ -263,6 +264,8 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
     SHOAL_ASSIGN(auto sub, sub_path(mount, environment));
     bool read_only = mount.readOnly || plan->read_only || plan->kind == VolumePlan::Kind::files;
     std::string at = mount.mountPath.starts_with('/') ? mount.mountPath : "/" + mount.mountPath;
+    // Runtimes refuse "..". In the root folder, it means that folder.
+    if (at.find("..") != at.npos) at = std::filesystem::path(at).lexically_normal();
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
     mounts.back().sub_path = sub;
     if (plan->kind == VolumePlan::Kind::image) mounts.back().image = plan->name;
