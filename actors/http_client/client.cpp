@@ -51,6 +51,31 @@ bool is_clean(const ClientRequest& request) {
   return good;
 }
 
+// Shell scripts often end the lines of a response with a bare LF, which the parser refuses. This
+// adds the CRs to the head, but only if the status line lacks one. Otherwise, an LF that a server
+// has copied into a value could begin another header.
+class LineEndRepair {
+ public:
+  void append(std::string_view bytes, std::string& out) {
+    for (; !done_ && !bytes.empty(); bytes.remove_prefix(1)) {
+      const char c = bytes.front();
+      if (c == '\n') {
+        if (previous_ != '\r') out += '\r';
+        done_ = line_is_empty_ || (std::exchange(in_status_line_, false) && previous_ == '\r');
+      }
+      line_is_empty_ = c == '\n' || (line_is_empty_ && c == '\r');
+      out += previous_ = c;
+    }
+    out += bytes;
+  }
+
+ private:
+  char previous_ = 0;
+  bool in_status_line_ = true;
+  bool line_is_empty_ = true;
+  bool done_ = false;
+};
+
 }  // namespace
 
 class Client::Impl : public std::enable_shared_from_this<Impl> {
@@ -134,6 +159,7 @@ class Client::Impl::Exchanging final : public Call,
   asio::steady_timer silence_timer_;
   std::shared_ptr<ClientConnection> connection_;
   std::unique_ptr<H1Parser> parser_;
+  LineEndRepair line_ends_;
   std::string input_;
   size_t body_bytes_ = 0;
   bool fresh_ = true;
@@ -226,7 +252,7 @@ void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
     if (events_.on_body) events_.on_body(bytes);
     return;
   }
-  input_ += bytes;
+  line_ends_.append(bytes, input_);
   while (client_ && !input_.empty() && !parser_->done()) {
     auto used = parser_->put(input_);
     if (!used) return end(Status(Code::unavailable, used.status().message()));

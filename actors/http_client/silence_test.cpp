@@ -55,5 +55,18 @@ TEST_F(Silence, of_a_machine_ends_a_request_that_it_has_acknowledged) {
   EXPECT_EQ(result_.get().message(), "the machine of the server does not respond");
 }
 
+TEST_F(Silence, ends_with_a_response_whose_lines_end_with_a_bare_line_feed) {
+  const std::string response = "HTTP/1.1 200 OK\na: b\r\ncontent-length: 2\n\n\n\n";
+  for (const char c : response) send(accepted_, &c, 1, MSG_NOSIGNAL);
+  shutdown(accepted_, SHUT_WR);
+  EXPECT_EQ(result_.get().message(), "");
+}
+
+TEST_F(Silence, ends_with_an_error_if_a_value_contains_a_line_feed) {
+  const std::string response = "HTTP/1.1 200 OK\r\na: b\nc: d\r\ncontent-length: 0\r\n\r\n";
+  send(accepted_, response.data(), response.size(), MSG_NOSIGNAL);
+  EXPECT_TRUE(result_.get().message().starts_with("malformed HTTP"));
+}
+
 }  // namespace
 }  // namespace shoal::http
