@@ -58,10 +58,40 @@ bool is_claim_resource(std::string_view name) {
           is_one_of(name.substr(at + of_storage_class.size()), claim_resources));
 }
 
+void raise_amounts(Usage& amounts, const Usage& others) {
+  for (const auto& [name, amount] : others)
+    if (amounts[name] < amount) amounts[name] = amount;
+}
+
+// Until a resize is complete, a container counts with the larger of its old and new amounts.
+// Returns nothing if no container is being resized.
+std::optional<core::PodSpec> spec_during_resize(const core::Pod& pod) {
+  std::optional<core::PodSpec> spec;
+  const auto raise = [&](auto list, const std::vector<core::ContainerStatus>& statuses) {
+    const auto& containers = pod.spec.*list;
+    for (const auto& status : statuses) {
+      const auto found = std::ranges::find(containers, status.name, &core::Container::name);
+      if (found == containers.end() || !status.resources) continue;
+      auto larger = found->resources;
+      raise_amounts(larger.requests, status.allocatedResources);
+      raise_amounts(larger.requests, status.resources->requests);
+      raise_amounts(larger.limits, status.resources->limits);
+      if (larger == found->resources) continue;
+      if (!spec) spec = pod.spec;
+      ((*spec).*list)[found - containers.begin()].resources = std::move(larger);
+    }
+  };
+  raise(&core::PodSpec::initContainers, pod.status.initContainerStatuses);
+  raise(&core::PodSpec::containers, pod.status.containerStatuses);
+  return spec;
+}
+
 void add_pod_usage(const core::Pod& pod, Usage& usage) {
   if (pod.status.phase == "Succeeded" || pod.status.phase == "Failed") return;
-  auto asked = total_of_pod(pod.spec, &core::ResourceRequirements::requests);
-  auto limits = total_of_pod(pod.spec, &core::ResourceRequirements::limits);
+  const auto resized = spec_during_resize(pod);
+  const core::PodSpec& spec = resized ? *resized : pod.spec;
+  auto asked = total_of_pod(spec, &core::ResourceRequirements::requests);
+  auto limits = total_of_pod(spec, &core::ResourceRequirements::limits);
   for (const auto& [name, amount] : pod.spec.overhead) {
     asked[name] += amount;
     if (const auto* limit = limits.get(name); limit && !limit->is_zero()) limits[name] += amount;
@@ -91,8 +121,10 @@ void add_service_usage(const core::ServiceSpec& spec, Usage& usage) {
 
 void add_claim_usage(const core::PersistentVolumeClaim& claim, Usage& usage) {
   usage["persistentvolumeclaims"] = Quantity::of(1);
-  if (const auto* size = claim.spec.resources.requests.get("storage"))
-    usage["requests.storage"] = *size;
+  // The volume can be larger than the request, if that was lowered during an expansion.
+  auto sizes = claim.spec.resources.requests;
+  raise_amounts(sizes, claim.status.allocatedResources);
+  if (const auto* size = sizes.get("storage")) usage["requests.storage"] = *size;
   const std::string name = storage_class_of(claim);
   if (name.empty()) return;
   for (const std::string_view resource : claim_resources)
