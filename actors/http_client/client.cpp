@@ -236,7 +236,9 @@ void Client::Impl::Exchanging::attempt(bool fresh) {
   if (!fresh) return send();
   connect_timer_.expires_after(client_->options_.connect_timeout);
   connect_timer_.async_wait([self](auto error) {
-    if (!error) self->end(Status(Code::timeout, "no connection in time"));
+    // The connection may have opened after the timer had expired, and the request is sent then.
+    if (error || !self->connection_ || self->connection_->is_open()) return;
+    self->end(Status(Code::timeout, std::string(connect_timeout_message)));
   });
   connection_->open(client_->options_.host, client_->options_.port);
 }

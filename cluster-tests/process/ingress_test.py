@@ -2,6 +2,7 @@
 
     ingress_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+import concurrent.futures
 import contextlib
 import http.client
 import http.server
@@ -9,6 +10,7 @@ import json
 import os
 import re
 import socket
+import socketserver
 import ssl
 import subprocess
 import sys
@@ -27,6 +29,7 @@ ACME = {"kubernetes.io/tls-acme": "true"}
 class Echo(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     paths = []
+    release = threading.Event()  # ends the requests with the header Hold
 
     def do_GET(self):
         if self.headers["Upgrade"]:
@@ -36,6 +39,9 @@ class Echo(http.server.BaseHTTPRequestHandler):
         sent = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
         self.paths.append(self.path)
         time.sleep(float(self.headers["Sleep"] or 0))
+        if self.headers["Hold"] == self.server.name:
+            self.server.held.append(self.path)
+            self.release.wait()
         body = json.dumps({"pod": self.server.name, "path": self.path, "body": sent, **self.headers}).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
 
@@ -60,8 +66,9 @@ class WithBackend(unittest.TestCase):
         with inside(cls.cluster.networks[name]):
             server = http.server.ThreadingHTTPServer(("", 8080), Echo)
         server.socket.listen(256)
-        server.name, server.handle_error = name, lambda *_: None
+        server.name, server.held, server.handle_error = name, [], lambda *_: None
         threading.Thread(target=server.serve_forever, daemon=True).start()
+        return server
 
     @classmethod
     def setUpClass(cls):
@@ -175,6 +182,9 @@ class Ingress(WithBackend):
             self.expect(200, host, node=node)
 
     def test_only_safe_requests_are_repeated(self):
+        with inside(self.cluster.networks["web"]):
+            hangs_up = socketserver.TCPServer(("", 9), lambda link, *_: link.recv(1000))
+        threading.Thread(target=hangs_up.serve_forever, daemon=True).start()
         host = self.publish("flaky")
         self.expect(200, host)
         self.cluster.api.call("POST", SLICES, {
@@ -282,19 +292,65 @@ class Ingress(WithBackend):
 class Failover(WithBackend):
     NODES = 3
 
-    def test_no_request_fails_when_a_machine_vanishes(self):
-        self.start_backend("doomed", "n3")
+    def hold(self, host, server, path, body=None):
+        """Repeats a request until `server` has it and holds it. Returns the future of its answer."""
+        def is_held():
+            path_now = f"{path}/{len(Echo.paths)}"
+            answer = self.threads.submit(self.ask, host, path_now, body=body, headers={"Hold": server.name})
+            until("the request arrives", lambda: answer.done() or path_now in server.held)
+            return path_now in server.held and answer
+        return until(f"{server.name} holds {path}", is_held)
+
+    def check_unsent_requests_go_elsewhere(self):
+        """One endpoint refuses connections, and one is silent."""
+        ip = self.cluster.api.get(f"{CORE}/pods/web")["status"]["podIP"]
+        host = self.publish("unsent")
+        self.cluster.patch(f"{CORE}/services/unsent", {"spec": {"selector": {"app": "none"}}})
+        with inside(self.cluster.networks["web"]):
+            full = self.enterContext(socket.create_server((ip, 8082), backlog=0))
+            self.enterContext(socket.create_connection(full.getsockname()))
+        for port in (8081, 8082, 8080):
+            self.cluster.api.call("POST", SLICES, {
+                "metadata": {"name": f"unsent-{port}", "labels": {"kubernetes.io/service-name": "unsent"}},
+                "addressType": "IPv4", "ports": [{"name": "", "port": port}], "endpoints": [{"addresses": [ip]}]})
+        self.expect(200, self.publish("after-unsent"))  # the node has seen all slices then
+        self.assertEqual([self.ask(host, "/app/unsent", body="x")[0] for _ in range(3)], [200] * 3)
+        self.assertEqual(Echo.paths.count("/app/unsent"), 3)
+
+    def test_requests_when_a_machine_vanishes(self):
+        self.threads = self.enterContext(concurrent.futures.ThreadPoolExecutor(8))
+        self.addCleanup(Echo.release.set)
+        self.check_unsent_requests_go_elsewhere()
+        doomed, leaving = self.start_backend("doomed", "n3"), self.start_backend("leaving", "n1")
         host = self.publish("steady")
         until("n3 gets requests", lambda: "doomed" in str(self.ask(host)))
+        spared = self.hold(host, leaving, "/app/spared", "x")
+        self.cluster.patch(f"{CORE}/pods/leaving", {"metadata": {"labels": {"app": "none"}}})
+        self.check_declared_death(host, doomed)
         self.assertEqual(self.ask(host, "/app/slow", headers={"Sleep": "1"})[0], 200)
         self.assertEqual(Echo.paths.count("/app/slow"), 1, "a slow request is not repeated")
+        lost = self.hold(host, doomed, "/app/lost", "x")
         self.cluster.run("switch", "ip", "link", "set", "p3", "nomaster")
+        cut = time.monotonic()
+        lost.add_done_callback(lambda _: print(f"a POST that was sent failed after {time.monotonic() - cut:.3f} s"))
         times = []
         for _ in range(200):
             began = time.monotonic()
             self.assertEqual(self.ask(host)[0], 200)
             times.append(time.monotonic() - began)
         print(f"slowest request: {max(times):.3f} s; all 200 requests: {sum(times):.3f} s")
+        self.assertEqual(lost.result()[0], 502)
+        self.assertEqual([Echo.paths.count(path) for path in doomed.held if "/get/" not in path], [1, 1], "no POST is repeated")
+        Echo.release.set()
+        self.assertEqual(spared.result()[0], 200, "an endpoint that has left its Service finishes its requests")
+
+    def check_declared_death(self, host, doomed):
+        """The machine still answers, so no timeout can end these requests."""
+        post, get = self.hold(host, doomed, "/app/post", "x"), self.hold(host, doomed, "/app/get")
+        with self.cluster.without_shoald("n3"):
+            self.assertEqual((post.result()[0], get.result()[0]), (502, 200))
+        until("n3 is back", lambda: not self.cluster.api.get("/api/v1/nodes/n3")["spec"].get("taints"))
+        until("n3 gets requests again", lambda: "doomed" in str(self.ask(host)))
 
 
 class Acme(WithBackend):

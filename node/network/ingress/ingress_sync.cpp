@@ -3,6 +3,8 @@
 #include <sys/socket.h>
 
 #include "actors/apiserver/http/server.hpp"
+#include "actors/cluster/rules/dead_node.hpp"
+#include "actors/objects/outline.hpp"
 #include "node/logging/logging.hpp"
 #include "node/network/acme/certificates.hpp"
 #include "node/network/acme/order.hpp"
@@ -13,6 +15,7 @@
 namespace shoal::network {
 namespace {
 
+constexpr std::string_view nodes_prefix = "/nodes/";
 constexpr Duration reissue_after = std::chrono::hours(1);
 constexpr size_t issued_certificates_max = 1024;  // each takes about 20 KiB
 // Bodies are collected in memory before they are forwarded.
@@ -101,8 +104,13 @@ class IngressSync final : public node::Sync {
         router_(https_port(setup_), std::bind_front(&IssuedCertificates::of, &issued_)) {}
 
   Status run(const objects::View& view, bool) override {
-    for (const auto& id : index_.update(view, *setup_.window))
+    read_dead_nodes(view);
+    router_.set_dead(dead_endpoints());  // first, because the update may remove them from the index
+    for (const auto& id : index_.update(view, *setup_.window)) {
       router_.set_service(id, ports_of(id));
+      services_.erase(id);
+      if (index_.find(id)) services_.insert(id);
+    }
     const auto routes = routing::Table::of(view);
     const auto now =
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
@@ -120,6 +128,28 @@ class IngressSync final : public node::Sync {
     Revision revision;
     Router::Certificate context;
   };
+
+  // This node reaches its own pods, even if the cluster has declared it dead.
+  void read_dead_nodes(const objects::View& view) {
+    const Revision changed = view.snapshot().last_change(store::Resources::place_of(nodes_prefix));
+    if (std::exchange(nodes_read_, changed) == changed) return;
+    dead_nodes_.clear();
+    objects::each_node_outline(view, [&](const core::Node& node) {
+      if (cluster::is_declared_dead(node) && node.metadata.name != setup_.node.name)
+        dead_nodes_.insert(node.metadata.name);
+      return true;
+    });
+  }
+
+  std::set<uint32_t> dead_endpoints() const {
+    std::set<uint32_t> ips;
+    if (dead_nodes_.empty()) return ips;
+    for (const auto& id : services_)
+      for (const auto& [key, slice] : index_.find(id)->slices)
+        for (const auto& endpoint : slice.endpoints)
+          if (dead_nodes_.contains(endpoint.node)) ips.insert(endpoint.ip);
+    return ips;
+  }
 
   std::vector<Router::Port> ports_of(const std::string& id) const {
     std::vector<Router::Port> ports;
@@ -164,6 +194,9 @@ class IngressSync final : public node::Sync {
 
   const IngressSetup setup_;
   ServiceIndex index_;
+  std::set<std::string> services_;  // those in the index
+  std::set<std::string> dead_nodes_;
+  std::optional<Revision> nodes_read_;
   // The router's inputs: the routes, and the last change of any Secret.
   std::pair<std::shared_ptr<const routing::Table>, Revision> installed_;
   std::map<std::string, Loaded> loaded_;  // by the namespace and name of the Secret
@@ -175,7 +208,7 @@ class IngressSync final : public node::Sync {
 }  // namespace
 
 node::SyncSpec ingress_sync(IngressSetup setup) {
-  std::vector<std::string_view> sources{services_prefix, slices_prefix, "/secrets/"};
+  std::vector<std::string_view> sources{services_prefix, slices_prefix, nodes_prefix, "/secrets/"};
   for (const auto prefix : routing::Table::sources) sources.push_back(prefix);
   return {.name = "ingress",
           .sources = sources,

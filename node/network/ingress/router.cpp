@@ -3,14 +3,16 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "actors/http_client/client_connection.hpp"
 
 namespace shoal::network {
 namespace {
 
 constexpr size_t attempts_max = 3;
 constexpr size_t forwarded_bytes_max = 128 << 20;
-constexpr Duration connect_timeout = std::chrono::milliseconds(1500);  // allows for one lost SYN
-// See ClientRequest::silence_max. The last attempt is patient, because its failure is final.
+// An attempt whose failure is final is patient. It allows for one lost SYN, for example.
+constexpr Duration connect_before_retry = 600ms, connect_before_failure = 1500ms;
+// See ClientRequest::silence_max.
 constexpr Duration silence_before_retry = 300ms, silence_before_failure = 5s;
 // Longer than the cluster needs to remove the endpoints of a dead node.
 constexpr Duration avoid_for = 5s;
@@ -107,6 +109,58 @@ std::string challenge_answer(const Router::Config& config, const routing::Reques
 
 }  // namespace
 
+// The client's exchange, as the proxy sees it during one request to one endpoint. The proxy ends a
+// request when its client disconnects, so cancel() reports a disconnection.
+class Router::Attempt final : public http::ForwardingExchange {
+ public:
+  Attempt(std::shared_ptr<http::Exchange> client, uint32_t ip)
+      : ForwardingExchange(std::move(client)), ip(ip) {}
+
+  void on_close(std::function<void()> callback) override {
+    const auto shared = std::make_shared<std::function<void()>>(std::move(callback));
+    ForwardingExchange::on_close([shared] { (*shared)(); });
+    std::lock_guard lock(mutex_);
+    on_close_ = shared;
+    if (cancelled_) (*shared)();
+  }
+  void cancel() {
+    std::lock_guard lock(mutex_);
+    cancelled_ = true;
+    if (const auto callback = on_close_.lock()) (*callback)();
+  }
+
+  const uint32_t ip;
+
+ private:
+  std::mutex mutex_;
+  std::weak_ptr<std::function<void()>> on_close_;  // weak, because it may own this object
+  bool cancelled_ = false;
+};
+
+void Router::set_dead(std::set<uint32_t> ips) {
+  std::vector<std::shared_ptr<Attempt>> attempts;
+  {
+    std::lock_guard lock(mutex_);
+    if (ips == dead_) return;
+    for (const auto& each : attempts_) {
+      auto attempt = each.lock();
+      if (attempt && ips.contains(attempt->ip) && !dead_.contains(attempt->ip))
+        attempts.push_back(std::move(attempt));
+    }
+    dead_ = std::move(ips);
+  }
+  for (const auto& attempt : attempts) attempt->cancel();
+}
+
+void Router::track(const std::shared_ptr<Attempt>& attempt) {
+  std::lock_guard lock(mutex_);
+  if (attempts_.size() == attempts_.capacity()) {
+    std::erase_if(attempts_, [](const auto& each) { return each.expired(); });
+    attempts_.reserve(2 * attempts_.size());
+  }
+  attempts_.push_back(attempt);
+}
+
 void Router::set_service(const std::string& id, std::vector<Port> ports) {
   std::lock_guard lock(mutex_);
   services_.erase(id);
@@ -135,6 +189,7 @@ std::optional<std::vector<Address>> Router::choose_endpoints(const routing::Back
       chosen.push_back(port.endpoints[(port.turn + i * count / attempts) % count]);
     ++port.turn;
     std::ranges::stable_partition(chosen, [&](const Address& endpoint) {
+      if (dead_.contains(endpoint.ip)) return false;
       const auto found = avoided_until_.find(endpoint);
       return found == avoided_until_.end() || found->second < system_clock().mono();
     });
@@ -207,8 +262,6 @@ void Router::carry_out(const routing::Rule& rule, http::ClientRequest request,
   for (const auto* changes : {&backend->response, &rule.response})
     if (!changes->remove.empty() || !changes->add.empty())
       client = std::make_shared<ChangedResponse>(client, *changes);
-  // An endpoint that gave no answer may still have carried out the request.
-  if (request.method != "GET" && request.method != "HEAD") endpoints->resize(1);
   forward(std::move(request), std::move(*endpoints), std::move(client));
 }
 
@@ -216,19 +269,26 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
                      std::shared_ptr<http::Exchange> client) {
   const Address endpoint = endpoints[0];
   endpoints.erase(endpoints.begin());
-  const http::ClientOptions server{.host = print_ipv4(endpoint.ip),
-                                   .port = endpoint.port,
-                                   .tls = false,
-                                   .connect_timeout = connect_timeout};
-  request.silence_max = endpoints.empty() ? silence_before_failure : silence_before_retry;
+  const http::ClientOptions server{
+      .host = print_ipv4(endpoint.ip),
+      .port = endpoint.port,
+      .tls = false,
+      .connect_timeout = endpoints.empty() ? connect_before_failure : connect_before_retry};
+  // An endpoint that gave no answer may still have carried out the request.
+  const bool repeatable =
+      !endpoints.empty() && (request.method == "GET" || request.method == "HEAD");
+  request.silence_max = repeatable ? silence_before_retry : silence_before_failure;
   const auto deadline = system_clock().mono() + request.timeout;
-  proxy_.forward(server, request, client, [=, this](const Status& status) mutable {
+  const auto attempt = std::make_shared<Attempt>(client, endpoint.ip);
+  track(attempt);
+  proxy_.forward(server, request, attempt, [=, this](const Status& status) mutable {
     if (client->closed()) return;
     if (status.code() == Code::too_many_requests) return refuse(*client, 503, "Too many requests");
     request.timeout = deadline - system_clock().mono();
     if (request.timeout <= 0s) return refuse(*client, 504, "The Service did not answer in time");
     avoid(endpoint);
-    if (endpoints.empty()) return refuse(*client, 502, "The Service did not answer");
+    const bool retry = repeatable || (!endpoints.empty() && http::failed_to_connect(status));
+    if (!retry) return refuse(*client, 502, "The Service did not answer");
     forward(request, endpoints, client);
   });
 }

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <mutex>
+#include <set>
 
 #include "actors/apiserver/http/tls_channel.hpp"
 #include "actors/http_client/proxy.hpp"
@@ -36,6 +37,9 @@ class Router {
   // Call this before the first request.
   void configure(Config config) { config_ = std::make_shared<const Config>(std::move(config)); }
   void set_service(const std::string& id, std::vector<Port> ports);
+  // Sets the addresses of the endpoints on dead nodes, which are tried last. Ends the requests to
+  // those that are new in the set.
+  void set_dead(std::set<uint32_t> ips);
 
   Certificate certificate_for(const std::string& host) const;
   // Does not block.
@@ -43,11 +47,14 @@ class Router {
               std::shared_ptr<http::Exchange> client);
 
  private:
+  class Attempt;
+
   void carry_out(const routing::Rule& rule, http::ClientRequest request,
                  std::shared_ptr<http::Exchange> client);
   std::optional<std::vector<Address>> choose_endpoints(const routing::Backend& backend);
   void forward(http::ClientRequest request, std::vector<Address> endpoints,
                std::shared_ptr<http::Exchange> client);
+  void track(const std::shared_ptr<Attempt>& attempt);
   void avoid(Address endpoint);
 
   const uint16_t https_port_;
@@ -56,7 +63,9 @@ class Router {
   const std::shared_ptr<std::atomic<size_t>> body_bytes_ = std::make_shared<std::atomic<size_t>>();
   std::atomic<std::shared_ptr<const Config>> config_;
   std::atomic<uint64_t> requests_ = 0;
-  std::mutex mutex_;  // guards the two maps
+  std::mutex mutex_;  // guards the four containers
+  std::set<uint32_t> dead_;
+  std::vector<std::weak_ptr<Attempt>> attempts_;
   std::map<Address, MonoTime> avoided_until_;
   std::map<std::string, std::vector<Port>> services_;
   http::Proxy proxy_;
