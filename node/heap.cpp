@@ -1,5 +1,7 @@
 // shoald uses jemalloc with huge pages, see docs/decisions/0013. The library reads this variable
 // before main(). The environment variable MALLOC_CONF takes precedence.
 
+extern "C" {
 // NOLINTNEXTLINE: the library requires this name
-extern "C" const char* malloc_conf = "thp:always,narenas:4,retain:false";
+const char* malloc_conf = "thp:always,narenas:4,retain:false";
+}

@@ -46,7 +46,9 @@ bool transaction_read(const Bytes& bytes) {
   }
   const auto back = decode_transaction(*again);
   EXPECT_TRUE(back.ok()) << back.status().to_string();
-  if (back.ok()) EXPECT_EQ(*back, *read);
+  if (back.ok()) {
+    EXPECT_EQ(*back, *read);
+  }
   return true;
 }
 
@@ -62,7 +64,9 @@ bool entry_read(const Bytes& bytes) {
   if (!again.ok()) return true;
   const auto back = decode_entry(*again);
   EXPECT_TRUE(back.ok()) << back.status().to_string();
-  if (back.ok()) EXPECT_EQ(back->transactions, read->transactions);
+  if (back.ok()) {
+    EXPECT_EQ(back->transactions, read->transactions);
+  }
   return true;
 }
 
@@ -73,9 +77,13 @@ bool stored_read(const std::string& bytes) {
   EXPECT_EQ(parse_entry(index, print_entry(payload).view())->data, payload.data);
   EXPECT_FALSE(parse_entry(LogIndex{13}, print_entry(payload).view()));
   const auto entry = parse_entry(index, bytes);
-  if (entry) EXPECT_EQ(print_entry(*entry).view(), bytes);
+  if (entry) {
+    EXPECT_EQ(print_entry(*entry).view(), bytes);
+  }
   const auto key = parse_entry_key(bytes);
-  if (key) EXPECT_EQ(entry_key(*key), bytes);
+  if (key) {
+    EXPECT_EQ(entry_key(*key), bytes);
+  }
   (void)parse_numbers(bytes, 3);
   return entry.has_value();
 }

@@ -70,7 +70,9 @@ TEST(ConfigChange, foreign_bytes_are_refused_or_read_never_worse) {
     std::string bytes(random.below(40), '\0');
     for (char& c : bytes) c = static_cast<char>(random.below(4));
     const Result<ConfChange> read = decode_conf_change(Bytes::copy(bytes));
-    if (read) EXPECT_EQ(encode(*read).view(), bytes);
+    if (read) {
+      EXPECT_EQ(encode(*read).view(), bytes);
+    }
   }
 }
 
