@@ -23,10 +23,8 @@ namespace shoal::controllers {
 
 struct ControllerBounds {
   QueueBounds queue;
-  // Proposals of one shard that have no outcome yet. With more, a busy cluster creates pods much
-  // faster than it starts them, which costs memory and further reconciles.
-  size_t units_in_flight_max = 128;
-  size_t changes_max = 1024;  // changes read in one step
+  size_t units_in_flight_max = 512;  // proposals of one shard that have no outcome yet
+  size_t changes_max = 1024;         // changes read in one step
   // Above this number, idle workload actors are stopped without waiting for passivate_after.
   size_t workloads_max = 1024;
   Duration passivate_after = std::chrono::seconds(30);
