@@ -111,8 +111,10 @@ class Kills(ContainerTest):
             self.assertFalse((self.shared / "order").exists())
             (self.shared / "go").touch()
         until("the end of the guard", lambda: not process_runs(guard))
-        order = (self.shared / "order").read_text().split()
-        self.cluster.start_node("n1")
+        try:
+            order = (self.shared / "order").read_text().split()
+        finally:
+            self.cluster.start_node("n1")  # for the following tests, too
         self.assertEqual(["normal", "hook", "critical"], order)
         status = self.cluster.wait("critical", bool)
         self.assertEqual(("Failed", "Terminated", "bye\n"), (status["phase"], status["reason"], self.cluster.logs("critical")))

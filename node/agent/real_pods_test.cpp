@@ -47,7 +47,8 @@ class RealPods : public testing::Test {
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";
     setup->cgroup_parent = "/" + name_;
-    setup->shutdown = std::make_shared<NodeShutdown>();
+    setup->shutdown = shutdown_;
+    setup->catch_up = catch_up_;
     setup->machine =
         std::make_shared<Machine>(Machine{{.hard = {}}, setup->pods_dir, setup->cgroup_parent});
     setup->measuring = setup->counting_files = setup->files;
@@ -108,7 +109,26 @@ class RealPods : public testing::Test {
   Replica replica_;
   std::shared_ptr<runtime::Runtime> runtime_;
   std::unique_ptr<System> system_;
+  std::shared_ptr<NodeShutdown> shutdown_ = std::make_shared<NodeShutdown>();
+  std::function<void(Reply<Done>)> catch_up_;
 };
+
+// A node whose replica is behind after a restart of shoald.
+class RestartedNode : public RealPods {
+ protected:
+  RestartedNode() {
+    catch_up_ = [this](const Reply<Done>& reply) {
+      reply.answer(has_leader_ ? Result<Done>(Done{}) : Status(Code::unavailable, "no leader"));
+    };
+  }
+  std::atomic<bool> has_leader_ = false;
+};
+
+TEST_F(RestartedNode, a_shutdown_waits_until_the_node_knows_its_pods) {
+  EXPECT_FALSE(shutdown_->run(system_clock().mono(), 1s));
+  has_leader_ = true;
+  EXPECT_TRUE(shutdown_->run(system_clock().mono(), 30s));
+}
 
 TEST_F(RealPods, a_command_runs_to_completion_and_its_log_is_read) {
   create(R"(

@@ -175,6 +175,11 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   (void)actor.send(PodLook{});
 }
 
+// After a restart of shoald, its replica lacks recent pods until it has caught up with the leader.
+bool ResourcesActor::knows_pods() const {
+  return parts_->table->adopted() && (!setup().static_pods || setup().static_pods->loaded());
+}
+
 // Includes pods that have ended because of the shutdown, but still have a sandbox or volumes.
 ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
   Pods pods = setup().static_pods ? setup().static_pods->all() : Pods();
@@ -195,9 +200,10 @@ void ResourcesActor::check_shutdown() {
   report_.shutting_down = true;
   publish();
   const Duration elapsed = context().now() - *began;
+  const Duration grace_max = setup().machine->policy.shutdown_grace_max;
+  if (!knows_pods() && elapsed < shutdown_group_time_max(grace_max)) return;
   const Pods pods = pods_to_shut_down();
-  for (auto& [uid, eviction] :
-       shutdown_victims(pods, elapsed, setup().machine->policy.shutdown_grace_max)) {
+  for (auto& [uid, eviction] : shutdown_victims(pods, elapsed, grace_max)) {
     const PodRef actor = parts_->table->find_uid(uid);
     if (!actor || parts_->resources->evicted(uid)) continue;
     parts_->resources->evict(uid, std::move(eviction));

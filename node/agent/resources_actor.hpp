@@ -35,6 +35,7 @@ class ResourcesActor final : public Actor<ResourcesActor, MeasureNode> {
   void collect_stats(Signal signal);
   void measure_pods(Signal signal, std::vector<PodUsage> pods);
   void evict_one(Signal signal, std::vector<PodUsage> pods);
+  bool knows_pods() const;
   Pods pods_to_shut_down() const;
   void check_shutdown();
   void warn(const char* reason, std::string message);

@@ -8,7 +8,7 @@ std::map<Uid, Eviction> shutdown_victims(
     const std::vector<std::shared_ptr<const core::Pod>>& remaining, Duration elapsed,
     Duration grace_max) {
   const bool critical_too =
-      elapsed >= grace_max + shutdown_cleanup_max ||
+      elapsed >= shutdown_group_time_max(grace_max) ||
       std::ranges::all_of(remaining, [](const auto& pod) { return is_critical(*pod); });
   std::map<Uid, Eviction> victims;
   for (const auto& pod : remaining) {
