@@ -238,13 +238,14 @@ void Client::Impl::Exchanging::attempt(bool fresh) {
   connect_timer_.async_wait([self](auto error) {
     // The connection may have opened after the timer had expired, and the request is sent then.
     if (error || !self->connection_ || self->connection_->is_open()) return;
-    self->end(Status(Code::timeout, std::string(connect_timeout_message)));
+    self->end(Status(Code::timeout, "no connection in time"));
   });
   connection_->open(client_->options_.host, client_->options_.port);
 }
 
 void Client::Impl::Exchanging::send() {
   connect_timer_.cancel();
+  if (request_.before_sending) request_.before_sending();
   connection_->send(print_request(request_, client_->options_));
 }
 

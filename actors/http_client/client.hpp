@@ -51,6 +51,9 @@ struct ClientRequest {
   // checks its socket at this interval. If a SYN, data or keepalive probes stay unacknowledged from
   // one check to the next, the request fails with Code::unavailable. Zero: no such checks.
   Duration silence_max{};
+  // Called on the I/O thread before the first byte is sent. If a request fails without this call,
+  // the server has not seen it.
+  std::function<void()> before_sending = {};
 };
 
 // A request in flight. Destroying the object does not cancel the request.

@@ -215,10 +215,6 @@ void SocketClient::close() {
 
 }  // namespace
 
-bool failed_to_connect(const Status& error) {
-  return error.message().starts_with("connect: ") || error.message() == connect_timeout_message;
-}
-
 std::shared_ptr<ClientConnection> make_client_connection(std::shared_ptr<IoLoop> loop,
                                                          std::shared_ptr<const TlsContext> tls) {
   return std::make_shared<SocketClient>(std::move(loop), std::move(tls));

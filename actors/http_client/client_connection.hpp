@@ -38,11 +38,6 @@ class ClientConnection {
   virtual void probe_often(bool often) = 0;
 };
 
-inline constexpr std::string_view connect_timeout_message = "no connection in time";
-// Whether a request has ended with this error because it got no connection. No byte of it has been
-// sent then, unless it is one that the client may repeat.
-bool failed_to_connect(const Status& error);
-
 // Without `tls`, the connection is not encrypted.
 std::shared_ptr<ClientConnection> make_client_connection(std::shared_ptr<IoLoop> loop,
                                                          std::shared_ptr<const TlsContext> tls);

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/forwarding_exchange.hpp"
-#include "actors/http_client/client_connection.hpp"
 
 namespace shoal::network {
 namespace {
@@ -278,6 +277,8 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
   const bool repeatable =
       !endpoints.empty() && (request.method == "GET" || request.method == "HEAD");
   request.silence_max = repeatable ? silence_before_retry : silence_before_failure;
+  const auto sent = std::make_shared<bool>(false);
+  request.before_sending = [sent] { *sent = true; };
   const auto deadline = system_clock().mono() + request.timeout;
   const auto attempt = std::make_shared<Attempt>(client, endpoint.ip);
   track(attempt);
@@ -287,7 +288,7 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
     request.timeout = deadline - system_clock().mono();
     if (request.timeout <= 0s) return refuse(*client, 504, "The Service did not answer in time");
     avoid(endpoint);
-    const bool retry = repeatable || (!endpoints.empty() && http::failed_to_connect(status));
+    const bool retry = repeatable || (!endpoints.empty() && !*sent);
     if (!retry) return refuse(*client, 502, "The Service did not answer");
     forward(request, endpoints, client);
   });
