@@ -106,11 +106,8 @@ class IngressSync final : public node::Sync {
   Status run(const objects::View& view, bool) override {
     read_dead_nodes(view);
     router_.set_dead(dead_endpoints());  // first, because the update may remove them from the index
-    for (const auto& id : index_.update(view, *setup_.window)) {
+    for (const auto& id : index_.update(view, *setup_.window))
       router_.set_service(id, ports_of(id));
-      services_.erase(id);
-      if (index_.find(id)) services_.insert(id);
-    }
     const auto routes = routing::Table::of(view);
     const auto now =
         std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
@@ -144,8 +141,8 @@ class IngressSync final : public node::Sync {
   std::set<uint32_t> dead_endpoints() const {
     std::set<uint32_t> ips;
     if (dead_nodes_.empty()) return ips;
-    for (const auto& id : services_)
-      for (const auto& [key, slice] : index_.find(id)->slices)
+    for (const auto& [id, entry] : index_.entries())
+      for (const auto& [key, slice] : entry.slices)
         for (const auto& endpoint : slice.endpoints)
           if (dead_nodes_.contains(endpoint.node)) ips.insert(endpoint.ip);
     return ips;
@@ -194,7 +191,6 @@ class IngressSync final : public node::Sync {
 
   const IngressSetup setup_;
   ServiceIndex index_;
-  std::set<std::string> services_;  // those in the index
   std::set<std::string> dead_nodes_;
   std::optional<Revision> nodes_read_;
   // The router's inputs: the routes, and the last change of any Secret.
