@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/controllers/seconds.hpp"
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/resize.hpp"
@@ -14,11 +15,6 @@ constexpr Duration retry_after = 5s;
 
 constexpr Duration sidecar_grace_min = 2s;
 constexpr Duration forced_grace = 2s;  // of a pod that was deleted without a grace period
-
-// The API accepts numbers of seconds that would overflow a Duration.
-Duration grace_of(int64_t seconds) {
-  return std::chrono::seconds(std::clamp<int64_t>(seconds, 0, INT32_MAX));
-}
 
 class Decision {
  public:
@@ -50,8 +46,8 @@ class Decision {
     if (pod.metadata.deletionGracePeriodSeconds == 0 && !core::is_lease_bound(pod))
       return forced_grace;
     if (pod.metadata.deletionGracePeriodSeconds)
-      return grace_of(*pod.metadata.deletionGracePeriodSeconds);
-    return grace_of(pod.spec.terminationGracePeriodSeconds.value_or(30));
+      return controllers::bounded_seconds(*pod.metadata.deletionGracePeriodSeconds);
+    return controllers::bounded_seconds(pod.spec.terminationGracePeriodSeconds.value_or(30));
   }
 
   // The API server deletes such a pod as soon as its last finalizer is removed.
@@ -184,7 +180,7 @@ class Decision {
       const auto* probe = probe_of(*c.spec, kind);
       if (!probe || !c.probe(kind).failed) continue;
       auto grace = probe->terminationGracePeriodSeconds;
-      stop(c, grace ? grace_of(*grace) : pod_grace(),
+      stop(c, grace ? controllers::bounded_seconds(*grace) : pod_grace(),
            std::string("failed ") + (kind == ProbeKind::startup ? "startup" : "liveness") +
                " probe, will be restarted");
       return true;
