@@ -16,6 +16,13 @@ namespace asio = boost::asio;
 namespace {
 constexpr size_t response_header_bytes_max = 256 * 1024;
 constexpr Duration finish_timeout = std::chrono::seconds(10);
+// See Call::suspect_machine(). A machine that lives answers a probe after each idle second.
+constexpr Duration suspicion_lasts = 10s, suspect_silence_max = 1300ms;
+constexpr Duration suspect_check_interval = 200ms;  // also the time for answering the first probe
+
+Status silent_machine() {
+  return {Code::unavailable, "the machine of the server does not respond"};
+}
 
 std::string print_request(const ClientRequest& request, const ClientOptions& options) {
   std::string out = request.method + " " + request.target + " HTTP/1.1\r\n";
@@ -136,6 +143,11 @@ class Client::Impl::Exchanging final : public Call,
       self->cancel();
     });
   }
+  void suspect_machine() override {
+    loop_->post([self = shared_from_this()] {
+      if (self->client_ && !self->suspected_) self->watch_suspect(suspicion_lasts);
+    });
+  }
   void start();
   void end(Status status);
 
@@ -143,6 +155,7 @@ class Client::Impl::Exchanging final : public Call,
   void new_parser();
   void end_after(Duration timeout);
   void watch_silence(bool was_silent);
+  void watch_suspect(Duration left);
   void upgrade();
   void on_sent();
   void attempt(bool fresh);
@@ -167,6 +180,7 @@ class Client::Impl::Exchanging final : public Call,
   bool upgraded_ = false;
   bool sending_ = false;  // bytes of write() are not sent yet
   bool finishing_ = false;
+  bool suspected_ = false;  // watch_suspect() has taken over silence_timer_
 };
 
 void Client::Impl::Exchanging::start() {
@@ -174,7 +188,7 @@ void Client::Impl::Exchanging::start() {
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
   end_after(request_.timeout);
-  if (request_.silence_max > Duration()) watch_silence(false);
+  watch_silence(false);
   connection_ = client_->take_idle();
   attempt(connection_ == nullptr);
 }
@@ -188,15 +202,27 @@ void Client::Impl::Exchanging::end_after(Duration timeout) {
 
 // One check is not enough, because it may come just after a packet was sent.
 void Client::Impl::Exchanging::watch_silence(bool was_silent) {
+  if (request_.silence_max == Duration::zero()) return;
   silence_timer_.expires_after(request_.silence_max);
   silence_timer_.async_wait([this, self = shared_from_this(), was_silent](auto error) {
-    if (error || !client_) return;
+    if (error || !client_ || suspected_) return;
     connection_->probe_often(!parser_->started());
     if (parser_->started()) return;
     const auto silence = connection_->silence();
-    if (was_silent && silence >= request_.silence_max)
-      return end(Status(Code::unavailable, "the machine of the server does not respond"));
+    if (was_silent && silence >= request_.silence_max) return end(silent_machine());
     watch_silence(silence.has_value());
+  });
+}
+
+void Client::Impl::Exchanging::watch_suspect(Duration left) {
+  suspected_ = left > Duration::zero();
+  connection_->probe_often(suspected_);
+  if (!suspected_) return watch_silence(false);
+  silence_timer_.expires_after(suspect_check_interval);
+  silence_timer_.async_wait([this, self = shared_from_this(), left](auto error) {
+    if (error || !client_) return;
+    if (connection_->since_last_packet() >= suspect_silence_max) return end(silent_machine());
+    watch_suspect(left - suspect_check_interval);
   });
 }
 

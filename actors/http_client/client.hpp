@@ -68,6 +68,10 @@ class Call {
   virtual void write(std::string bytes) = 0;
   // Ends the call like cancel(), but first tries for some seconds to send what write() was given.
   virtual void finish() = 0;
+  // Call this if there is a reason to believe that the server's machine is gone. For the next 10 s,
+  // the client sends keepalive probes, and ends the call with Code::unavailable as soon as the
+  // machine has been silent for 1.3 s. This also applies to a response that has begun.
+  virtual void suspect_machine() = 0;
 };
 
 // Callbacks for responses without an end, such as watches. They are called on the I/O thread, in

@@ -30,11 +30,13 @@ class SocketClient final : public ClientConnection,
   void close() override;
   bool is_open() const override { return open_; }
   std::optional<Duration> silence() override;
+  Duration since_last_packet() override;
   void probe_often(bool often) override;
 
  private:
   void connect(const tcp::resolver::results_type& endpoints);
   void on_connected();
+  std::optional<tcp_info> tcp_state();
   void wait_readable();
   void on_readable();
   void take(std::string_view bytes);
@@ -105,15 +107,27 @@ void SocketClient::probe_often(bool often) {
     setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &seconds, sizeof seconds);
 }
 
-std::optional<Duration> SocketClient::silence() {
+std::optional<tcp_info> SocketClient::tcp_state() {
   tcp_info state{};
   socklen_t size = sizeof state;
   if (getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0)
     return std::nullopt;
-  if (state.tcpi_state == TCP_SYN_SENT) return Duration::max();
+  return state;
+}
+
+std::optional<Duration> SocketClient::silence() {
+  const auto state = tcp_state();
+  if (!state) return std::nullopt;
+  if (state->tcpi_state == TCP_SYN_SENT) return Duration::max();
   // One probe may be lost, and Linux limits the rate at which it answers them.
-  if (state.tcpi_unacked == 0 && state.tcpi_probes < 2) return std::nullopt;
-  return std::chrono::milliseconds(state.tcpi_last_ack_recv);
+  if (state->tcpi_unacked == 0 && state->tcpi_probes < 2) return std::nullopt;
+  return std::chrono::milliseconds(state->tcpi_last_ack_recv);
+}
+
+Duration SocketClient::since_last_packet() {
+  const auto state = tcp_state();
+  if (!state || state->tcpi_state == TCP_SYN_SENT) return Duration::max();
+  return std::chrono::milliseconds(std::min(state->tcpi_last_ack_recv, state->tcpi_last_data_recv));
 }
 
 void SocketClient::opened() {

@@ -24,15 +24,23 @@ inline constexpr Duration proxy_response_timeout = std::chrono::hours(4);
 // X-Remote-*. The client's address is appended to X-Forwarded-For.
 ClientRequest forwarded_request(const Request& request);
 
+// A request that a Proxy forwards. Thread safe.
+class Forwarding {
+ public:
+  virtual ~Forwarding() = default;
+  virtual void suspect_machine() = 0;  // see Call
+};
+
 class Proxy {
  public:
   Proxy();
   ~Proxy();  // closes
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
-  // client disconnects, the request is cancelled.
-  void forward(ClientOptions server, ClientRequest request, std::shared_ptr<Exchange> client,
-               std::function<void(const Status&)> on_unreachable);
+  // client disconnects, the request is cancelled. The result expires after the request has ended.
+  std::weak_ptr<Forwarding> forward(ClientOptions server, ClientRequest request,
+                                    std::shared_ptr<Exchange> client,
+                                    std::function<void(const Status&)> on_unreachable);
   // Like Client::send, with the connections of the proxy. `done` must not block.
   void send(ClientOptions server, ClientRequest request,
             std::function<void(Result<Response>)> done);

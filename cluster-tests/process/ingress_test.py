@@ -29,7 +29,6 @@ ACME = {"kubernetes.io/tls-acme": "true"}
 class Echo(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     paths = []
-    release = threading.Event()  # ends the requests with the header Hold
 
     def do_GET(self):
         if self.headers["Upgrade"]:
@@ -41,7 +40,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
         time.sleep(float(self.headers["Sleep"] or 0))
         if self.headers["Hold"] == self.server.name:
             self.server.held.append(self.path)
-            self.release.wait()
+            self.server.release.wait()
         body = json.dumps({"pod": self.server.name, "path": self.path, "body": sent, **self.headers}).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body)
 
@@ -67,6 +66,8 @@ class WithBackend(unittest.TestCase):
             server = http.server.ThreadingHTTPServer(("", 8080), Echo)
         server.socket.listen(256)
         server.name, server.held, server.handle_error = name, [], lambda *_: None
+        server.release = threading.Event()  # ends the requests with the header Hold
+        cls.addClassCleanup(server.release.set)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         return server
 
@@ -319,7 +320,6 @@ class Failover(WithBackend):
 
     def test_requests_when_a_machine_vanishes(self):
         self.threads = self.enterContext(concurrent.futures.ThreadPoolExecutor(8))
-        self.addCleanup(Echo.release.set)
         self.check_unsent_requests_go_elsewhere()
         doomed, leaving = self.start_backend("doomed", "n3"), self.start_backend("leaving", "n1")
         host = self.publish("steady")
@@ -341,14 +341,18 @@ class Failover(WithBackend):
         print(f"slowest request: {max(times):.3f} s; all 200 requests: {sum(times):.3f} s")
         self.assertEqual(lost.result()[0], 502)
         self.assertEqual([Echo.paths.count(path) for path in doomed.held if "/get/" not in path], [1, 1], "no POST is repeated")
-        Echo.release.set()
+        leaving.release.set()
         self.assertEqual(spared.result()[0], 200, "an endpoint that has left its Service finishes its requests")
 
     def check_declared_death(self, host, doomed):
-        """The machine still answers, so no timeout can end these requests."""
-        post, get = self.hold(host, doomed, "/app/post", "x"), self.hold(host, doomed, "/app/get")
+        """Only shoald is down, so the requests go on."""
+        answers = [self.hold(host, doomed, "/app/post", "x"), self.hold(host, doomed, "/app/get")]
         with self.cluster.without_shoald("n3"):
-            self.assertEqual((post.result()[0], get.result()[0]), (502, 200))
+            until("n3 is declared dead", lambda: "unreachable" in str(self.cluster.api.get("/api/v1/nodes/n3")["spec"]))
+            self.assertFalse(concurrent.futures.wait(answers, timeout=2).done)
+            doomed.release.set()
+            self.assertEqual([json.loads(answer.result()[1])["pod"] for answer in answers], ["doomed"] * 2)
+            doomed.release.clear()
         until("n3 is back", lambda: not self.cluster.api.get("/api/v1/nodes/n3")["spec"].get("taints"))
         until("n3 gets requests again", lambda: "doomed" in str(self.ask(host)))
 

@@ -108,53 +108,24 @@ std::string challenge_answer(const Router::Config& config, const routing::Reques
 
 }  // namespace
 
-// The client's exchange, as the proxy sees it during one request to one endpoint. The proxy ends a
-// request when its client disconnects, so cancel() reports a disconnection.
-class Router::Attempt final : public http::ForwardingExchange {
- public:
-  Attempt(std::shared_ptr<http::Exchange> client, uint32_t ip)
-      : ForwardingExchange(std::move(client)), ip(ip) {}
-
-  void on_close(std::function<void()> callback) override {
-    const auto shared = std::make_shared<std::function<void()>>(std::move(callback));
-    ForwardingExchange::on_close([shared] { (*shared)(); });
-    std::lock_guard lock(mutex_);
-    on_close_ = shared;
-    if (cancelled_) (*shared)();
-  }
-  void cancel() {
-    std::lock_guard lock(mutex_);
-    cancelled_ = true;
-    if (const auto callback = on_close_.lock()) (*callback)();
-  }
-
-  const uint32_t ip;
-
- private:
-  std::mutex mutex_;
-  std::weak_ptr<std::function<void()>> on_close_;  // weak, because it may own this object
-  bool cancelled_ = false;
-};
-
+// The cluster knows only that shoald is silent there. The pods may still answer.
 void Router::set_dead(std::set<uint32_t> ips) {
-  std::vector<std::shared_ptr<Attempt>> attempts;
+  std::vector<std::shared_ptr<http::Forwarding>> affected;
   {
     std::lock_guard lock(mutex_);
     if (ips == dead_) return;
-    for (const auto& each : attempts_) {
-      auto attempt = each.lock();
-      if (attempt && ips.contains(attempt->ip) && !dead_.contains(attempt->ip))
-        attempts.push_back(std::move(attempt));
-    }
+    for (const auto& [ip, request] : attempts_)
+      if (ips.contains(ip) && !dead_.contains(ip)) affected.push_back(request.lock());
     dead_ = std::move(ips);
   }
-  for (const auto& attempt : attempts) attempt->cancel();
+  for (const auto& request : affected)
+    if (request) request->suspect_machine();
 }
 
-void Router::track(const std::shared_ptr<Attempt>& attempt) {
+void Router::track(const Attempt& attempt) {
   std::lock_guard lock(mutex_);
   if (attempts_.size() == attempts_.capacity()) {
-    std::erase_if(attempts_, [](const auto& each) { return each.expired(); });
+    std::erase_if(attempts_, [](const auto& each) { return each.request.expired(); });
     attempts_.reserve(2 * attempts_.size());
   }
   attempts_.push_back(attempt);
@@ -280,9 +251,7 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
   const auto sent = std::make_shared<bool>(false);
   request.before_sending = [sent] { *sent = true; };
   const auto deadline = system_clock().mono() + request.timeout;
-  const auto attempt = std::make_shared<Attempt>(client, endpoint.ip);
-  track(attempt);
-  proxy_.forward(server, request, attempt, [=, this](const Status& status) mutable {
+  auto on_unreachable = [=, this](const Status& status) mutable {
     if (client->closed()) return;
     if (status.code() == Code::too_many_requests) return refuse(*client, 503, "Too many requests");
     request.timeout = deadline - system_clock().mono();
@@ -291,7 +260,8 @@ void Router::forward(http::ClientRequest request, std::vector<Address> endpoints
     const bool retry = repeatable || (!endpoints.empty() && !*sent);
     if (!retry) return refuse(*client, 502, "The Service did not answer");
     forward(request, endpoints, client);
-  });
+  };
+  track({endpoint.ip, proxy_.forward(server, request, client, std::move(on_unreachable))});
 }
 
 }  // namespace shoal::network

@@ -38,7 +38,7 @@ class Router {
   void configure(Config config) { config_ = std::make_shared<const Config>(std::move(config)); }
   void set_service(const std::string& id, std::vector<Port> ports);
   // Sets the addresses of the endpoints on dead nodes, which are tried last. Ends the requests to
-  // those that are new in the set.
+  // those that are new in the set, unless their machine still answers.
   void set_dead(std::set<uint32_t> ips);
 
   Certificate certificate_for(const std::string& host) const;
@@ -47,14 +47,17 @@ class Router {
               std::shared_ptr<http::Exchange> client);
 
  private:
-  class Attempt;
+  struct Attempt {
+    uint32_t ip = 0;  // of the endpoint
+    std::weak_ptr<http::Forwarding> request;
+  };
 
   void carry_out(const routing::Rule& rule, http::ClientRequest request,
                  std::shared_ptr<http::Exchange> client);
   std::optional<std::vector<Address>> choose_endpoints(const routing::Backend& backend);
   void forward(http::ClientRequest request, std::vector<Address> endpoints,
                std::shared_ptr<http::Exchange> client);
-  void track(const std::shared_ptr<Attempt>& attempt);
+  void track(const Attempt& attempt);
   void avoid(Address endpoint);
 
   const uint16_t https_port_;
@@ -65,7 +68,7 @@ class Router {
   std::atomic<uint64_t> requests_ = 0;
   std::mutex mutex_;  // guards the four containers
   std::set<uint32_t> dead_;
-  std::vector<std::weak_ptr<Attempt>> attempts_;
+  std::vector<Attempt> attempts_;
   std::map<Address, MonoTime> avoided_until_;
   std::map<std::string, std::vector<Port>> services_;
   http::Proxy proxy_;
