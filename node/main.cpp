@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "node/agent/eviction/shutdown.hpp"
 #include "node/assembly/fsync.hpp"
 #include "node/assembly/node.hpp"
 #include "node/assembly/witness.hpp"
@@ -78,6 +79,7 @@ int run(int argc, char** argv) {
   shoal::node::replace_lost_guard(options.data_dir, argc, argv);
 
   using namespace shoal::node;
+  announce_shutdown_time(shoal::agent::shutdown_time_max(options.resources.shutdown_grace_max));
   if (options.unsafe_no_fsync) {
     if (auto skipped = skip_fsync(); !skipped.ok())
       log_event(Severity::warning,

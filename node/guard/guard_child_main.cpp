@@ -1,7 +1,7 @@
 // Replaces shoald in the guard's tests. Records each start in FILE, then behaves as requested:
 //   guard-child FILE live|deaf|spin|exit0|exit5|store
 // live: updates the heartbeat until SIGTERM, then exits with 0. deaf: updates the heartbeat and
-// ignores SIGTERM. spin: updates the heartbeat once, then handles one message forever.
+// ignores all signals. spin: updates the heartbeat once, then handles one message forever.
 // store: fails while it finds the message of its predecessor in the socket store.
 
 #include <fcntl.h>
@@ -27,6 +27,7 @@ int main(int argc, char** argv) {
   signal(SIGTERM, [](int) { _exit(0); });
   const bool deaf = strcmp(argv[2], "deaf") == 0;
   if (deaf) signal(SIGTERM, SIG_IGN);
+  if (deaf) page->shutdown_s = 1;
   page->beat();
   page->slots[3].begin("n1/controllers/deployment/default/web", 4711, shoal::guard::boot_now_ns());
   char line[64];

@@ -2,11 +2,11 @@
 //
 // Starts PROGRAM (shoald) and restarts it when it dies. Forwards SIGTERM and SIGINT to it, and
 // kills it if it does not end in time after that. SIGPWR means that the machine shuts down; it is
-// forwarded too, and repeated to each later PROGRAM. Ends together with PROGRAM if that exits with
-// 0 or do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while
-// PROGRAM is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it
-// allocates no memory after its start and has no threads. It keeps the socket store of page.hpp
-// open.
+// forwarded too, and repeated to each later PROGRAM. PROGRAM then gets the additional time that it
+// has asked for in the shared page. Ends together with PROGRAM if that exits with 0 or
+// do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while PROGRAM
+// is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
+// memory after its start and has no threads. It keeps the socket store of page.hpp open.
 
 #include <errno.h>
 #include <fcntl.h>
@@ -49,7 +49,7 @@ struct Guard {
   pid_t child = 0;
   int64_t started_ns = 0;
   int64_t stopping_ns = 0;  // when stopping began; 0: not stopping
-  bool machine_shuts_down = false;
+  int64_t shutdown_ns = 0;  // when the machine began to shut down; 0: it has not
   int shutdown_restarts = 0;
   bool spun = false;
   Deaths deaths;
@@ -87,7 +87,7 @@ bool Guard::start() {
   sigemptyset(&blocked);
   sigaddset(&blocked, SIGPWR);
   sigprocmask(SIG_SETMASK, &blocked, nullptr);
-  if (machine_shuts_down) kill(getpid(), SIGPWR);
+  if (shutdown_ns != 0) kill(getpid(), SIGPWR);
   execvp(program[0], program);
   perror("shoal-guard: cannot run the program");
   _exit(do_not_restart);
@@ -97,7 +97,7 @@ int Guard::wait_for_signal(long timeout_ns) {
   const timespec timeout{0, timeout_ns};
   const int got = sigtimedwait(&signals, nullptr, &timeout);
   if (got != SIGPWR) return got;
-  machine_shuts_down = true;
+  if (shutdown_ns == 0) shutdown_ns = boot_now_ns();
   if (child > 0) kill(child, SIGPWR);
   return got;
 }
@@ -111,6 +111,9 @@ void Guard::fence(int64_t now) {
 void Guard::tick() {
   int64_t now = boot_now_ns();
   fence(now);
+  const int64_t allowed_ns = page->shutdown_s.load() * int64_t{1'000'000'000};
+  if (shutdown_ns != 0 && stopping_ns == 0 && allowed_ns != 0 && now - shutdown_ns >= allowed_ns)
+    stopping_ns = now;
   if (child > 0 && stopping_ns != 0 && now - stopping_ns >= stop_timeout_ns) kill(child, SIGKILL);
   if (child == 0 || spun) return;
   int64_t oldest = 0;
@@ -161,7 +164,7 @@ bool Guard::child_ended(int status, int& code) {
   if (asked || stopping_ns != 0) return true;
   // Written before the restart, because the next shoald reads the file when it starts.
   record(status, now);
-  if (machine_shuts_down && ++shutdown_restarts > shutdown_restarts_max) return true;
+  if (shutdown_ns != 0 && ++shutdown_restarts > shutdown_restarts_max) return true;
   const int64_t until = now + restart_delay(deaths, now - started_ns);
   // While shoald keeps failing, clients must be refused, so that they turn to another node.
   if (until > now) close_stored_sockets();

@@ -145,6 +145,16 @@ TEST_F(Guarded, a_child_that_keeps_failing_does_not_delay_a_shutdown) {
   EXPECT_EQ(WEXITSTATUS(end()), 5);
 }
 
+TEST_F(Guarded, a_child_that_hangs_during_a_shutdown_is_killed_after_its_time) {
+  guard("deaf");
+  ASSERT_FALSE(starts(1).empty());
+  const int64_t began_ns = boot_now_ns();
+  kill(guard_, SIGPWR);
+  EXPECT_EQ(WEXITSTATUS(end()), 128 + SIGKILL);
+  EXPECT_GE(boot_now_ns() - began_ns, 1'300'000'000);
+  EXPECT_EQ(starts().size(), 1u);
+}
+
 // A guard with one lease-bound pod, whose only process is a child of the test.
 class Fenced : public Guarded {
  protected:

@@ -34,7 +34,8 @@ struct Page {
   uint32_t magic;
   uint32_t version;
   std::atomic<uint32_t> incarnation;  // number of the current shoald, counted by the guard from 1
-  std::atomic<uint32_t> reserved;
+  // The time that shoald may need to stop its pods after SIGPWR; 0: it has not said so.
+  std::atomic<uint32_t> shutdown_s;
   std::atomic<uint64_t> heartbeat;  // incremented by shoald; 0: the watchdog is off
   Slot slots[slots_max];
 

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -75,6 +76,11 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
   arguments.push_back(nullptr);
   execv(program.c_str(), arguments.data());
   return {Code::internal, "cannot run " + program + ": " + std::strerror(errno)};
+}
+
+void announce_shutdown_time(Duration time) {
+  const int64_t seconds = std::chrono::ceil<std::chrono::seconds>(time).count();
+  if (page()) page()->shutdown_s = uint32_t(std::clamp<int64_t>(seconds, 1, UINT32_MAX));
 }
 
 std::unique_ptr<RunningPage> open_running_page() {

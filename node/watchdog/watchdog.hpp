@@ -27,6 +27,9 @@ bool under_guard();
 // only if this fails. The guard keeps its files in `data_dir`/run/guard.
 Status exec_under_guard(const std::string& data_dir, int argc, char** argv);
 
+// Tells the guard how long stopping the pods may take when the machine shuts down.
+void announce_shutdown_time(Duration time);
+
 // Returns null without a guard.
 std::unique_ptr<RunningPage> open_running_page();
 
