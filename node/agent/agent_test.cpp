@@ -249,6 +249,22 @@ TEST_P(Shuffled, a_pod_removed_by_force_gets_two_seconds_while_a_finalizer_keeps
   EXPECT_TRUE(w.list().empty());
 }
 
+TEST_P(Shuffled, a_pod_that_a_finalizer_keeps_has_its_real_exit_code) {
+  World w(GetParam());
+  w.pass(1s);
+  const std::string pod =
+      "{metadata: {name: web, finalizers: [example.com/keep]}, "
+      "spec: {nodeName: sim-1, containers: [{name: app, image: any}]}}";
+  ASSERT_TRUE(w.replica.create<core::Pod>("default", pod, w.clock.wall()).ok());
+  // The deletion comes while the agent pauses after a status write.
+  for (int i = 0; i < 100 && w.replica.phase("web") != "Running"; ++i) w.pass(10ms);
+  ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall(), 0).ok());
+  w.pass(5s);
+  const auto end = w.replica.pod("web")->status.containerStatuses.at(0).state.terminated;
+  ASSERT_TRUE(end);
+  EXPECT_EQ(end->exitCode, 143);
+}
+
 TEST_P(Shuffled, a_returning_node_gives_deleted_pods_no_grace_period) {
   World w(GetParam());
   w.create("lost", "", "shoal.dev/simulated-stop-ms: '100000'");

@@ -4,6 +4,7 @@
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/resize.hpp"
+#include "node/agent/lifecycle/status.hpp"
 #include "schema/kinds/lease_bound.hpp"
 
 namespace shoal::agent {
@@ -56,6 +57,13 @@ class Decision {
     return metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty();
   }
 
+  // Finalizers keep the pod's status, and the exit codes are lost with the sandbox. A deletion must
+  // still free a full disk, which can prevent the report.
+  bool waits_for_report() const {
+    return !in_.pod->metadata.finalizers.empty() && !in_.memory->report_failed &&
+           status_of(in_) != in_.pod->status;
+  }
+
   void stop(const ContainerFacts& c, Duration grace, std::string why = {}) {
     const auto& sent = c.memory->stop_sent;
     if (c.current->attempt == c.memory->attempt && sent && *sent <= grace) return;
@@ -92,7 +100,7 @@ class Decision {
     const auto& eviction = in_.memory->eviction;
     const bool urgent = eviction && !eviction->for_shutdown() && in_.memory->report_failed;
     if (in_.shown)
-      out_.remove_sandbox = deleting || reported || urgent;
+      out_.remove_sandbox = (deleting && !waits_for_report()) || reported || urgent;
     else
       out_.delete_object = deleting && !waits_for_finalizers();
   }
