@@ -2,8 +2,6 @@
 
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/auth/bearer_token.hpp"
-#include "actors/apiserver/auth/client_trust.hpp"
-#include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/authorization/impersonation.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/request/errors.hpp"
@@ -20,34 +18,6 @@
 
 namespace shoal::api {
 namespace {
-
-Credentials credentials_of(const http::Request& request) {
-  Credentials credentials;
-  if (request.peer) {
-    credentials.certificate_user = request.peer->common_name;
-    credentials.certificate_groups = request.peer->organizations;
-  }
-  credentials.authorization = request.headers.find("authorization");
-  credentials.wrong_certificate = !request.peer_error.empty();
-  return credentials;
-}
-
-// Returns the user whom a front proxy names. Removes the headers of front proxies, so that they are
-// never forwarded, and a certificate that does not identify a user.
-std::optional<Caller> apply_trust(const ClientTrust& trust, http::Request& request) {
-  std::optional<Caller> proxied;
-  if (request.peer) proxied = trust.proxied_user(*request.peer, request.headers.fields());
-  if (request.peer && !trust.is_user(*request.peer)) {
-    request.peer_error = "its authority is not trusted";
-    request.peer.reset();
-  }
-  if (trust.proxy_authorities.empty()) return proxied;
-  http::Headers kept;
-  for (const auto& [name, value] : request.headers.fields())
-    if (!trust.is_proxy_header(name)) kept.add(name, value);
-  request.headers = std::move(kept);
-  return proxied;
-}
 
 Call call_of(const http::Request& request) {
   Call call;
@@ -82,46 +52,6 @@ std::string failure_of(const http::Request& request) {
 
 }  // namespace
 
-Authentication ApiResponder::identify(const http::Request& request) const {
-  return authenticate(credentials_of(request), [this](std::string_view token) {
-    if (!setup_->tokens) return TokenAnswer();
-    return check_token(*setup_->tokens, setup_->view(), setup_->clock->wall(), token);
-  });
-}
-
-void ApiResponder::handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) {
-  streams::move_token_to_header(request);
-  if (auto proxied =
-          setup_->client_trust ? apply_trust(*setup_->client_trust(), request) : std::nullopt)
-    return handle_from({{}, std::move(*proxied)}, request, std::move(exchange));
-  auto who = identify(request);
-  if (!who.from_state || setup_->leadership->sole_replica())
-    return handle_known(std::move(who), std::move(request), std::move(exchange));
-  // The service account of the token may be newer than this replica.
-  auto identify_again =
-      [self = shared_from_this(), exchange,
-       waiting = std::make_shared<http::Request>(std::move(request))](const Status& current) {
-        auto known = current.ok() ? self->identify(*waiting) : Authentication{current, {}};
-        self->handle_known(std::move(known), std::move(*waiting), exchange);
-      };
-  to_actor(AwaitCurrent{std::move(identify_again)}, {}, exchange);
-}
-
-// A token that this cluster has not issued may be that of another issuer.
-void ApiResponder::handle_known(Authentication who, http::Request&& request,
-                                std::shared_ptr<http::Exchange> exchange) {
-  if (who.status.code() != Code::unauthorized || !setup_->external_tokens)
-    return handle_from(std::move(who), request, std::move(exchange));
-  const std::string token(bearer_token(request.headers.find("authorization")));
-  if (token.empty()) return handle_from(std::move(who), request, std::move(exchange));
-  auto waiting = std::make_shared<const http::Request>(std::move(request));
-  setup_->external_tokens->check(token, [self = shared_from_this(), waiting,
-                                         exchange](const TokenAnswer& answer) {
-    auto known = authenticate(credentials_of(*waiting), [&](std::string_view) { return answer; });
-    self->handle_from(std::move(known), *waiting, exchange);
-  });
-}
-
 void ApiResponder::handle_from(Authentication who, const http::Request& request,
                                std::shared_ptr<http::Exchange> exchange) {
   Call call = call_of(request);
@@ -153,7 +83,7 @@ void ApiResponder::take_seats(Call call, Status served, const http::Request& req
   if (auto seated = gate ? gate->try_start(setup_->view(), call, exchange) : exchange)
     return route(std::move(call), std::move(served), permission, request, std::move(seated));
   auto resume = [weak = weak_from_this(), call, served, request](auto seated) mutable {
-    const auto self = weak.lock();
+    const auto self = std::static_pointer_cast<ApiResponder>(weak.lock());
     if (!self) return;
     const TraceScope scope({call.trace, 0});
     // The permission may have been revoked while the request waited.
@@ -216,15 +146,6 @@ void ApiResponder::read(Call call, std::shared_ptr<http::Exchange> exchange) {
     return respond(*exchange, read_answer(*setup_, call, setup_->view()));
   auto response_format = call.response_format;
   to_actor(DoRead{std::move(call), exchange}, response_format, exchange);
-}
-
-void ApiResponder::to_actor(RequestActor::Mail mail, const ResponseFormat& response_format,
-                            const std::shared_ptr<http::Exchange>& exchange) {
-  auto& actor = actors_.requests[next_.fetch_add(1) % actors_.requests.size()];
-  if (actor.send(std::move(mail)) != Delivery::accepted)
-    respond(*exchange, status_answer({Code::too_many_requests,
-                                      "this node has too many requests under way; try again"},
-                                     response_format));
 }
 
 }  // namespace shoal::api

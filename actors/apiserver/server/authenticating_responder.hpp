@@ -1,0 +1,46 @@
+#pragma once
+// AuthenticatingResponder finds out who has sent a request, and passes it on to its subclass. It
+// must be owned by a shared_ptr, because an actor may call it back.
+
+#include <atomic>
+#include <memory>
+#include <vector>
+
+#include "actors/apiserver/http/exchange.hpp"
+#include "actors/apiserver/server/request_actor.hpp"
+#include "actors/apiserver/server/setup.hpp"
+#include "actors/apiserver/server/watch_actor.hpp"
+
+namespace shoal::api {
+
+struct ApiActors {
+  std::vector<RequestRef> requests;
+  WatchRef watches;
+};
+
+class AuthenticatingResponder : public http::Responder,
+                                public std::enable_shared_from_this<AuthenticatingResponder> {
+ public:
+  void handle(http::Request&& request, std::shared_ptr<http::Exchange> exchange) final;
+
+ protected:
+  AuthenticatingResponder(std::shared_ptr<const ApiSetup> setup, ApiActors actors)
+      : setup_(std::move(setup)), actors_(std::move(actors)) {}
+  // Also called if authentication has failed. May run on any thread, and must not block.
+  virtual void handle_from(Authentication who, const http::Request& request,
+                           std::shared_ptr<http::Exchange> exchange) = 0;
+  void to_actor(RequestActor::Mail mail, const ResponseFormat& response_format,
+                const std::shared_ptr<http::Exchange>& exchange);
+
+  const std::shared_ptr<const ApiSetup> setup_;
+
+ private:
+  Authentication identify(const http::Request& request) const;
+  void handle_known(Authentication who, http::Request&& request,
+                    std::shared_ptr<http::Exchange> exchange);
+
+  ApiActors actors_;
+  std::atomic<uint64_t> next_{0};
+};
+
+}  // namespace shoal::api
