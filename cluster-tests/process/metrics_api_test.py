@@ -2,11 +2,15 @@
 
     metrics_api_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import http.client
 import re
+import ssl
 
 import group
 from proxy_test import API_SERVICES, CORE, ProxyCase
+from shoald_node import free_port
 
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
 METRICS = "/apis/metrics.k8s.io/v1beta1"
 
 
@@ -31,9 +35,8 @@ class MetricsApi(ProxyCase):
             self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
                 "metadata": {"name": node, "annotations": {"shoal.dev/simulated-memory-mib": "1"}},
                 "spec": {"nodeName": node, "containers": [{"name": "main", "image": "none"}]}}))
-            port = group.await_true("the port", lambda: self.client.get(
-                f"/api/v1/nodes/{node}")["status"]["daemonEndpoints"]["kubeletEndpoint"]["Port"])
-            proxy = f"/api/v1/nodes/{node}:{port}/proxy"
+            group.await_true("the node", lambda: self.client.get(f"/api/v1/nodes/{node}"))
+            proxy = f"/api/v1/nodes/{node}:10250/proxy"
             pod, = group.await_true("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
             self.assertEqual([pod["podRef"]["name"], pod["memory"]["workingSetBytes"]], [node, 1 << 20])
             self.assertEqual([each["metadata"]["name"] for each in self.client.get(proxy + "/pods/")["items"]], [node])
@@ -42,13 +45,61 @@ class MetricsApi(ProxyCase):
                                  rf'\ncontainer_memory_working_set_bytes{{container="main",.*pod="{node}"}} 1048576 \d{{13}}\n')
         for path, status, text in (("n2/proxy/healthz", 200, "ok"), ("https:n2-sim-0:/proxy/metrics", 200, "shoal_build_info"),
                                    ("n2/proxy/../../../secrets", 404, "/stats/summary"), ("n2/proxy", 404, "/pods"),
-                                   ("n2:22/proxy/pods", 404, "port 10250"), ("n9/proxy/pods", 404, "not found")):
+                                   ("n2:22/proxy/pods", 404, "only the port"), ("n9/proxy/pods", 404, "not found")):
             response = self.ask("/api/v1/nodes/" + path)
             self.assertEqual((response.status, text in response.text), (status, True), path)
         self.assertEqual(self.ask(proxy + "/pods", "POST").status, 405)
         self.assert_refused(self.ask(proxy + "/pods", headers={"Impersonate-User": "eve"}), 403, "nodes/proxy")
         self.nodes["n2"].end()
         self.assert_refused(self.ask(proxy + "/healthz"), 503, "node n2-sim-0")
+
+    def account_with(self, subresource, node):
+        """Returns the token of a new service account that may get this subresource of one node."""
+        name = {"name": f"{subresource}-{node}"}
+        self.client.call("POST", CORE + "/serviceaccounts", {"metadata": name})
+        self.client.call("POST", RBAC + "/clusterroles", {"metadata": name, "rules": [
+            {"verbs": ["get"], "apiGroups": [""], "resources": [f"nodes/{subresource}"], "resourceNames": [node]}]})
+        self.client.call("POST", RBAC + "/clusterrolebindings", {
+            "metadata": name, "roleRef": {"kind": "ClusterRole", **name},
+            "subjects": [{"kind": "ServiceAccount", "namespace": "default", **name}]})
+        return self.client.call("POST", f"{CORE}/serviceaccounts/{name['name']}/token", {"spec": {}})["status"]["token"]
+
+    def test_the_port_of_the_kubelet_api(self):
+        def port_of(node):
+            status = group.await_true(node, lambda: (
+                found := self.client.get(f"/api/v1/nodes/{node}")["status"]).get("addresses") and found)
+            return status["daemonEndpoints"]["kubeletEndpoint"]["Port"]
+
+        def ask(path, token=None, method="GET", tls=None, **headers):
+            link = http.client.HTTPSConnection("127.0.0.1", port, context=tls or trusts_cluster, timeout=60)
+            self.addCleanup(link.close)
+            link.request(method, path, None, {"Authorization": f"Bearer {token}", **headers} if token else {})
+            response = link.getresponse()
+            return response.status, response.read().decode()
+
+        port = free_port()
+        self.grow(2, "--listen-kubelet", f"127.0.0.1:{port}", "--simulated-nodes", "1")
+        self.assertEqual([port_of(node) for node in ("n1", "n2", "n2-sim-0")], [0, port, 0])
+        self.assertEqual(self.ask(f"/api/v1/nodes/n2:{port}/proxy/healthz").text, "ok")
+        trusts_cluster = ssl.create_default_context(
+            cadata=group.await_true("the CA", lambda: self.client.get(CORE + "/configmaps/kube-root-ca.crt"))["data"]["ca.crt"])
+        elsewhere = self.account_with("proxy", "n1")
+        tokens = {each: self.account_with(each, "n2") for each in ("stats", "metrics", "log", "pods", "healthz", "proxy")}
+        self.link("n2").get(RBAC + "/clusterrolebindings")  # n2 has them afterwards
+
+        for path, status, allowed in (
+                ("/stats/summary?only_cpu_and_memory=true", 200, {"stats"}), ("/metrics", 200, {"metrics"}),
+                ("/metrics/resource", 200, {"metrics"}), ("/metrics/cadvisor", 200, {"metrics"}),
+                ("/pods/", 200, {"pods", "proxy"}), ("/healthz", 200, {"healthz", "proxy"}), ("/logs/", 404, {"log"}),
+                ("/metrics/../pods", 404, {"metrics"}), ("/metricsx", 404, {"proxy"}), ("/api/v1/secrets", 404, {"proxy"})):
+            self.assertEqual({each: ask(path, token)[0] for each, token in tokens.items()},
+                             {each: status if each in allowed else 403 for each in tokens}, path)
+        self.assertRegex(ask("/stats/summary", tls=self.client.tls)[1], r'"nodeName": ?"n2"')
+        self.assertEqual([ask("/healthz", token)[0] for token in (None, "wrong", elsewhere)], [401, 401, 403])
+        self.assertEqual([ask("/pods", tokens["pods"], "POST")[0], ask("/pods", None, "POST", self.client.tls)[0]], [403, 405])
+        self.assertIn("nodes/pods", ask("/pods", tokens["stats"], **{"Impersonate-User": "kubernetes-admin"})[1])
+        self.client.call("DELETE", CORE + "/serviceaccounts/pods-n2")
+        group.await_true("the token is void", lambda: ask("/pods", tokens["pods"])[0] == 401)
 
     def test_bad_requests_and_a_metrics_server_that_takes_over(self):
         for path, status in (("/namespaces/default/pods/none", 404), ("/namespaces/default/nodes", 404),

@@ -64,6 +64,7 @@ store::Resources watched_resources();
 struct NodeFacts {
   std::string hostname;  // empty: the node's name
   std::string internal_ip;
+  uint16_t kubelet_port = 0;  // 0: the kubelet API is served only through nodes/proxy
   api::Quantity cpu = api::Quantity::of(1);
   api::Quantity memory = api::Quantity::bytes(1 << 30);
   api::Quantity ephemeral_storage = api::Quantity::bytes(0);

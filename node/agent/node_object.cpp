@@ -136,8 +136,7 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
                 ready ? "kubelet is posting ready status" : problem, now);
   status.addresses = {{"InternalIP", facts.internal_ip},
                       {"Hostname", facts.hostname.empty() ? setup.node : facts.hostname}};
-  // Nothing listens there, but clients put this port into the path of the proxy subresource.
-  status.daemonEndpoints.kubeletEndpoint.Port = 10250;
+  status.daemonEndpoints.kubeletEndpoint.Port = facts.kubelet_port;
   auto& info = status.nodeInfo;
   info.machineID = facts.machine_id;
   info.systemUUID = facts.system_uuid;

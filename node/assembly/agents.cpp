@@ -55,6 +55,7 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   for (const auto& [port, secure] : options.gateway_ports)
     setup->facts.labels.emplace_back(routing::port_label(secure, port), "true");
   setup->facts.internal_ip = options.advertise;
+  setup->facts.kubelet_port = options.listen_kubelet.port;
   setup->pods_dir = options.data_dir + "/pods";
   setup->volumes_dir = options.volumes_path();
   setup->pod_cidr = common.pod_cidr;
@@ -225,6 +226,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   host.record_event = nullptr;
   host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
   host.drivers = nullptr;
+  host.facts.kubelet_port = 0;
   std::erase_if(host.facts.labels,
                 [](const auto& label) { return routing::is_ingress_label(label.first); });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {

@@ -2,11 +2,18 @@
 // through the node that runs the pod, or directly with the pod. See docs/streams.md.
 
 #include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/server/kubelet_responder.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "node/assembly/node.hpp"
 
 namespace shoal::node {
 namespace {
+
+// The kubelet API has only a few clients, and they send no bodies.
+constexpr http::ServerLimits kubelet_limits{.body_bytes_max = 64 * 1024,
+                                            .connections_max = 256,
+                                            .streams_max = 25,
+                                            .server_body_bytes_max = 16 << 20};
 
 runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {
   using Type = api::PodSession::Type;
@@ -24,6 +31,24 @@ runtime::StreamRequest stream_request(const api::PodSession& session, const Uid&
 }
 
 }  // namespace
+
+// Starts the server, or replaces its certificate.
+Status Node::serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem) {
+  if (options_.listen_kubelet.port == 0) return {};
+  if (kubelet_server_) return kubelet_server_->set_certificate(certificate, client_ca_pem);
+  auto server = http::Server::start(
+      {.address = options_.listen_kubelet.host,
+       .port = options_.listen_kubelet.port,
+       .certificate = certificate,
+       .client_ca_pem = client_ca_pem,
+       .limits = kubelet_limits},
+      std::make_shared<api::KubeletResponder>(api_, refs_.api, options_.name,
+                                              std::bind_front(&Node::answer_kubelet, this)));
+  if (!server.ok())
+    return {server.status().code(), server.status().message() + "; see --listen-kubelet"};
+  kubelet_server_ = std::move(*server);
+  return {};
+}
 
 void Node::answer_kubelet(const api::KubeletRequest& request,
                           std::shared_ptr<http::Exchange> exchange) {

@@ -214,6 +214,7 @@ Status Node::renew_certificates() {
 Status Node::install_certificate(const tls::KeyPair& certificate, Renewed::Source source) {
   SHOAL_ASSIGN(auto clients, trusted_clients(trusted_pem(), options_));
   client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
+  if (source == Renewed::Source::authority) SHOAL_TRY(serve_kubelet_api(certificate, clients.pem));
   http::ServerOptions serve;
   if (!options_.tls_cert_file.empty()) {
     auto& context = source == Renewed::Source::file ? file_tls_ : issued_tls_;
@@ -286,6 +287,7 @@ void Node::stop_pods() {
 void Node::stop() {
   stopping_.store(true);
   if (system_) hand_over(refs_.raft, state_->leadership(), state_->member(), hand_over_timeout);
+  if (kubelet_server_) kubelet_server_->stop(Duration::zero());
   if (server_) server_->stop(std::chrono::seconds(1));
   if (cluster_) cluster_->close();
   if (system_) system_->stop(stop_grace);
@@ -298,6 +300,7 @@ Node::~Node() {
     std::lock_guard lock(certificates_mutex_);
     certificates_.clear();  // they are the server's
   }
+  kubelet_server_.reset();
   server_.reset();
   proxy_->close();
   if (api_ && api_->external_tokens) api_->external_tokens->close();

@@ -67,6 +67,7 @@ class Node {
   Status serve_api();
   Renewed api_certificate(Renewed::Source source);
   Status install_certificate(const tls::KeyPair& certificate, Renewed::Source source);
+  Status serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   Status renew_certificates();
 
   // The keys that can be rotated (cluster_keys.cpp).
@@ -136,6 +137,7 @@ class Node {
   std::unique_ptr<RunningPage> running_page_;
   std::unique_ptr<System> system_;
   std::unique_ptr<http::Server> server_;
+  std::unique_ptr<http::Server> kubelet_server_;  // may be null
 };
 
 }  // namespace shoal::node

@@ -47,6 +47,7 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
         Code::invalid,
         "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
   std::vector own_ports{options.listen_api.port, options.listen_peer.port};
+  if (options.listen_kubelet.port != 0) own_ports.push_back(options.listen_kubelet.port);
   for (const auto& [port, address] : ingress_addresses(options)) own_ports.push_back(address.port);
   return network::LocalNode{
       options.name, options.zone, *ip, *pods, parse_ipv4(options.cluster_dns).value(),

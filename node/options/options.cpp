@@ -170,6 +170,9 @@ po::options_description described() {
       "zone", text(), "failure zone of this node; voters and pods are spread over zones")(
       "listen-api", text(), "address:port of the Kubernetes API (default: 0.0.0.0:6443)")(
       "listen-peer", text(), "address:port for other nodes (default: 0.0.0.0:7443)")(
+      "listen-kubelet", text(),
+      "address:port of the kubelet API, or none (default: port 10250 at the address of "
+      "--listen-api if that has port 6443, otherwise none)")(
       "advertise", text(),
       "address at which other nodes reach this node (default: that of --listen-peer)")(
       "init", po::bool_switch(),
@@ -345,6 +348,19 @@ void fill_defaults(Options& o) {
     o.advertise = o.listen_peer.host == "0.0.0.0" ? "127.0.0.1" : o.listen_peer.host;
 }
 
+// A node whose API has an unusual port probably shares its address with other nodes.
+Status set_kubelet_endpoint(const po::variables_map& given, Options& o) {
+  const bool has_pods = !o.api_only && !o.witness;
+  if (!given.count("listen-kubelet")) {
+    if (has_pods && o.listen_api.port == 6443) o.listen_kubelet = {o.listen_api.host, 10250};
+    return {};
+  }
+  if (given["listen-kubelet"].as<std::string>() == "none") return {};
+  if (!has_pods) return wrong("listen-kubelet", "cannot be given with --api-only or --witness");
+  SHOAL_TRY(set_endpoint(given, "listen-kubelet", o.listen_kubelet));
+  return o.listen_kubelet.port == 0 ? wrong("listen-kubelet", "needs a port, or none") : Status();
+}
+
 Status add_gateway_ports(const po::variables_map& given, bool secure, Options& o) {
   const char* flag = secure ? "gateway-https-ports" : "gateway-http-ports";
   std::vector<std::string> texts;
@@ -477,6 +493,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);
+  SHOAL_TRY(set_kubelet_endpoint(given, o));
   SHOAL_TRY(check(o));
   return o;
 }

@@ -52,10 +52,11 @@ struct Options {
   std::string data_dir;  // the directory for everything this node stores
   Endpoint listen_api{"0.0.0.0", 6443};
   Endpoint listen_peer{"0.0.0.0", 7443};
-  std::string advertise;   // the address at which other nodes reach this node
-  bool init = false;       // create a new cluster, unless the data directory already contains one
-  Endpoint join;           // port 0: do not join
-  std::string token_file;  // the join token, for `join`
+  Endpoint listen_kubelet;  // port 0: none
+  std::string advertise;    // the address at which other nodes reach this node
+  bool init = false;        // create a new cluster, unless the data directory already contains one
+  Endpoint join;            // port 0: do not join
+  std::string token_file;   // the join token, for `join`
   std::string zone;  // nodes that can fail together, such as a rack or a site; empty: not known
   // Directory of this node's private key, separate from its data; empty: DATA/identity.
   std::string identity_dir;

@@ -20,6 +20,18 @@ TEST(Options, dev_is_one_private_node) {
   EXPECT_EQ(run->options.listen_api.host, "127.0.0.1");
 }
 
+TEST(Options, the_kubelet_api_has_its_usual_port_only_if_the_api_has) {
+  const auto kubelet = [](const char* flag) {
+    return parse({"--name=a", flag})->options.listen_kubelet;
+  };
+  EXPECT_EQ(kubelet("--init"), (Endpoint{"0.0.0.0", 10250}));
+  EXPECT_EQ(kubelet("--dev"), (Endpoint{"127.0.0.1", 10250}));
+  EXPECT_EQ(kubelet("--listen-kubelet=10.0.0.1:1"), (Endpoint{"10.0.0.1", 1}));
+  for (auto* flag : {"--listen-api=0.0.0.0:1", "--listen-kubelet=none", "--api-only", "--witness"})
+    EXPECT_EQ(kubelet(flag).port, 0) << flag;
+  EXPECT_NE(refused({"--name=a", "--listen-kubelet=0.0.0.0:0"}), "accepted");
+}
+
 TEST(Options, a_member_that_looks_for_the_others_needs_no_token) {
   auto run = parse({"--name", "a", "--join", "10.0.0.1:7443"});
   ASSERT_TRUE(run.ok());

@@ -79,6 +79,10 @@ Result<ProxyTarget> find_proxy_target(const Call& call, const objects::View& vie
 Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& view,
                                          std::string_view path);
 
+// Returns an error unless the kubelet API serves this method and path.
+Result<KubeletRequest> kubelet_request(std::string node, std::string_view method,
+                                       std::string_view path);
+
 // Returns 0 unless the text is a number from 1 to 65535.
 uint16_t port_number(std::string_view text);
 

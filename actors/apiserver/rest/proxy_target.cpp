@@ -6,6 +6,7 @@
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "schema/kinds/discovery.hpp"
+#include "schema/kinds/node.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/service.hpp"
 #include "schema/vocab/ipv4.hpp"
@@ -128,10 +129,17 @@ Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& 
                                          std::string_view path) {
   const auto wanted = parse_proxied_name(call.target.name);
   if (!wanted) return bad_request("invalid node request \"" + call.target.name + "\"");
-  if (!view.get(*call.kind, "", wanted->name))
-    return not_found({"", "nodes", "Node"}, wanted->name);
-  if (!wanted->port.empty() && wanted->port != "10250")
-    return Status(Code::not_found, "the proxy of a node reaches only the kubelet API (port 10250)");
+  const auto node = view.get<core::Node>("", wanted->name);
+  if (!node) return not_found({"", "nodes", "Node"}, wanted->name);
+  // Some clients name the usual port without looking at the node's status.
+  if (!wanted->port.empty() && wanted->port != "10250" &&
+      wanted->port != std::to_string(node->status.daemonEndpoints.kubeletEndpoint.Port))
+    return Status(Code::not_found, "the proxy of a node reaches only the port of the kubelet API");
+  return kubelet_request(wanted->name, call.method, path);
+}
+
+Result<KubeletRequest> kubelet_request(std::string node, std::string_view method,
+                                       std::string_view path) {
   if (path.ends_with('/')) path.remove_suffix(1);
   const auto* found = std::ranges::find(kubelet_paths, path);
   if (found == std::end(kubelet_paths)) {
@@ -139,8 +147,8 @@ Result<KubeletRequest> find_kubelet_page(const Call& call, const objects::View& 
     for (const auto each : kubelet_paths) (message += " ") += each;
     return Status(Code::not_found, message);
   }
-  if (call.method != "GET") return method_not_allowed();
-  return KubeletRequest{wanted->name, KubeletRequest::Page(found - kubelet_paths)};
+  if (method != "GET") return method_not_allowed();
+  return KubeletRequest{std::move(node), KubeletRequest::Page(found - kubelet_paths)};
 }
 
 std::string KubeletRequest::forwarded_url() const {

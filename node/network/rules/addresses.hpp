@@ -23,7 +23,7 @@ struct LocalNode {
   uint32_t ip = 0;
   Ipv4Range pod_range;
   uint32_t dns_ip = 0;
-  std::vector<uint16_t> own_ports;  // of the API and for peers; no Service can take them over
+  std::vector<uint16_t> own_ports;  // those that shoald listens on; no Service can take them over
   bool vxlan = false;
 };
 

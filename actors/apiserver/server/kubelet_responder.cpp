@@ -1,0 +1,61 @@
+#include "actors/apiserver/server/kubelet_responder.hpp"
+
+#include "actors/apiserver/authorization/authorizer.hpp"
+#include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/server/answer.hpp"
+
+namespace shoal::api {
+namespace {
+
+struct KubeletPermission {
+  std::string_view path;  // includes the paths below it
+  std::string_view subresource;
+  bool or_proxy = false;  // nodes/proxy is enough, too
+};
+
+// All other paths need nodes/proxy.
+constexpr KubeletPermission kubelet_permissions[] = {
+    {"/stats", "stats"},           {"/metrics", "metrics"},      {"/logs", "log"},
+    {"/checkpoint", "checkpoint"}, {"/pods", "pods", true},      {"/runningpods", "pods", true},
+    {"/healthz", "healthz", true}, {"/configz", "configz", true}};
+
+KubeletPermission kubelet_permission(const std::string& path) {
+  for (const auto& each : kubelet_permissions)
+    if ((path + '/').starts_with(std::string(each.path) + '/')) return each;
+  return {"", "proxy"};
+}
+
+std::string kubelet_verb(std::string_view method) {
+  if (method == "POST") return "create";
+  if (method == "PUT") return "update";
+  return http::to_lower(std::string(method));
+}
+
+}  // namespace
+
+Result<KubeletRequest> KubeletResponder::check(const Authentication& who,
+                                               const http::Request& request) const {
+  SHOAL_TRY(who.status);
+  if (!who.caller.in_group(group_authenticated)) return unauthorized();
+  const Authorizer authorizer(setup_->view());
+  const auto permission = kubelet_permission(request.path);
+  Attributes wanted{.verb = kubelet_verb(request.method),
+                    .version = "v1",
+                    .resource = "nodes",
+                    .subresource = "proxy",
+                    .name = node_};
+  if (!permission.or_proxy || !authorizer.allows(who.caller, wanted)) {
+    wanted.subresource = permission.subresource;
+    SHOAL_TRY(authorizer.check(who.caller, wanted));
+  }
+  return kubelet_request(node_, request.method, request.path);
+}
+
+void KubeletResponder::handle_from(Authentication who, const http::Request& request,
+                                   std::shared_ptr<http::Exchange> exchange) {
+  const auto allowed = check(who, request);
+  if (!allowed.ok()) return respond(*exchange, status_answer(allowed.status(), {}));
+  serve_(*allowed, std::move(exchange));
+}
+
+}  // namespace shoal::api
