@@ -61,9 +61,7 @@ void Store::Machine::change(const std::string& key, const ObjectPtr& before, Obj
   const auto& new_keys = after ? after->indexes : none;
   for (const auto& k : old_keys)
     if (!std::ranges::binary_search(new_keys, k)) state.indexes.remove(index_entry(k, key), edit());
-  for (const auto& k : new_keys)
-    if (!std::ranges::binary_search(old_keys, k))
-      state.indexes.put(std::make_shared<const std::string>(index_entry(k, key)), edit());
+  for (const auto& k : new_keys) state.indexes.put({index_entry(k, key), after}, edit());
   if (after)
     state.objects.put(after, edit());
   else

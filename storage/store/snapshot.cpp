@@ -63,10 +63,8 @@ Revision Snapshot::last_change(uint16_t place) const {
 void Snapshot::by_index(std::string_view index, std::string_view value,
                         const std::function<bool(const ObjectPtr&)>& visit) const {
   const auto prefix = index_entry({std::string(index), std::string(value)}, "");
-  state_->indexes.scan(prefix, [&](const auto& entry) {
-    if (!entry->starts_with(prefix)) return false;
-    const auto* object = state_->objects.find(std::string_view(*entry).substr(prefix.size()));
-    return !object || visit(*object);
+  state_->indexes.scan(prefix, [&](const IndexEntry& entry) {
+    return entry.key.starts_with(prefix) && visit(entry.object);
   });
 }
 

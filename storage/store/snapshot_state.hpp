@@ -16,19 +16,23 @@ namespace shoal::store {
 struct ObjectKey {
   std::string_view operator()(const ObjectPtr& object) const { return object->key; }
 };
+struct IndexEntry {
+  std::string key;  // index, 0x00, value, 0x00, object key
+  ObjectPtr object;
+};
 struct IndexEntryKey {
-  std::string_view operator()(const std::shared_ptr<const std::string>& key) const { return *key; }
+  std::string_view operator()(const IndexEntry& entry) const { return entry.key; }
 };
 
 using ObjectTree = Tree<ObjectPtr, ObjectKey>;
-using IndexTree = Tree<std::shared_ptr<const std::string>, IndexEntryKey>;
+using IndexTree = Tree<IndexEntry, IndexEntryKey>;
 
 struct SnapshotState {
   // Keeps the nodes of the trees alive.
   std::shared_ptr<ReclaimEpoch> reclaim_epoch = std::make_shared<ReclaimEpoch>();
   ObjectTree objects;
-  // Keys of the form: index, 0x00, value, 0x00, object key. An update that does not change an
-  // object's index keys does not touch this tree.
+  // Each update of an object replaces its entries. That costs less than searching `objects` for
+  // each entry that is read, because agents and controllers read all their pods after a change.
   IndexTree indexes;
   RecordTree records;
   Revision revision;

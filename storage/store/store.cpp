@@ -45,7 +45,7 @@ void Store::load(Content content) {
   auto& state = machine.state;
   for (auto& object : content.objects) {
     for (const auto& key : object->indexes)
-      state.indexes.put(std::make_shared<const std::string>(index_entry(key, object->key)), edit);
+      state.indexes.put({index_entry(key, object->key), object}, edit);
     state.objects.put(std::move(object), edit);
   }
   for (const auto& [key, value] : content.records) {

@@ -13,7 +13,7 @@
 // A search mostly compares these numbers, which are next to each other in memory; it reads a key
 // only if the numbers are equal.
 //
-// Item is a pointer to an immutable value, and KeyOf()(item) returns its unique key.
+// Items are immutable, and KeyOf()(item) returns the unique key of one.
 
 #include <algorithm>
 #include <cstdint>
@@ -76,8 +76,8 @@ class Tree {
 
   void put(Item item, const Edit& edit) {
     root_ = root_ ? own(root_, edit) : new Leaf(edit.number);
-    const std::string_view key = KeyOf()(item);
-    const auto right = insert(*root_, key, new Cell{std::move(item)}, edit);
+    auto* cell = new Cell{std::move(item)};
+    const auto right = insert(*root_, KeyOf()(cell->item), cell, edit);
     if (!right.node) return;
     auto* grown = new Inner(edit.number);
     grown->begin(root_);
