@@ -2,7 +2,9 @@
 
 A compaction may need more space than is left. shoald then ends with code 74, and its guard starts it again, as
 this test does."""
+import base64
 import os
+import random
 import subprocess
 import time
 
@@ -13,7 +15,7 @@ from shoald_node import MAPS
 
 DISK = "192m"  # with less, the files of one compaction do not fit between the limits
 SOFT, CRITICAL = "25%", "10%"
-TEXT = "x" * 500_000
+TEXT = base64.b64encode(random.Random(1).randbytes(375_000)).decode()  # cannot be compressed with LZ4
 CREATES_MAX = 1000
 AGAIN_S = 45  # at most, from the deletes to the next create
 ROUNDS = 2

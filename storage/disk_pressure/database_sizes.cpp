@@ -10,11 +10,13 @@ DatabaseSizes database_sizes(uint64_t disk_size) {
     return std::clamp(disk_size / divisor, mib, most_mib * mib);
   };
   const uint64_t file = part(128, 16);
+  const bool large = disk_size >= 32 * gib;
   return {.file = file,
           .first_level = 8 * file,
           .compaction = 8 * file,
           .write_ahead_log = part(32, 64),
-          .objects_factor = disk_size >= 32 * gib ? 4u : 1u};
+          .objects_factor = large ? 4u : 1u,
+          .objects_files_factor = large ? 12u : 1u};
 }
 
 }  // namespace shoal::disk_pressure

@@ -12,9 +12,10 @@ struct DatabaseSizes {
   uint64_t first_level;      // rewritten whole by the compaction of new files
   uint64_t compaction;       // at most read by one compaction, as far as that can be chosen
   uint64_t write_ahead_log;  // of the log
-  // Multiplies the number of new files and the size of the first level for objects, so that they
-  // are rewritten less often.
+  // For objects, these multiply the size of the first level and the number of new files, so that
+  // they are rewritten less often. New files are also compacted when they reach that size.
   uint64_t objects_factor;
+  uint64_t objects_files_factor;
 };
 
 DatabaseSizes database_sizes(uint64_t disk_size);

@@ -128,6 +128,8 @@ class Engine : public Reader {
   // For keys that were removed and are never written again.
   [[nodiscard]] virtual Status drop_files(Family family, std::string_view end) = 0;
   [[nodiscard]] virtual Result<uint64_t> disk_bytes() const = 0;
+  // How much larger disk_bytes() would be without compression.
+  virtual uint64_t bytes_saved_by_compression() const { return 0; }
 };
 
 }  // namespace shoal::engine

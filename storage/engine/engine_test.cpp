@@ -143,12 +143,26 @@ TEST_F(Rocks, read_through_finds_damage_below_cached_data) {
   EXPECT_TRUE(is_damaged(rocks->read_through(Family::objects, {}, all)));
 }
 
+std::string random_megabyte() {
+  Random random(1);
+  std::string bytes(1 << 20, 0);
+  for (char& byte : bytes) byte = static_cast<char>(random.next());
+  return bytes;
+}
+
 // Megabytes under the keys 10, 11, ...
-WriteBatch megabytes(Family family, int count) {
+WriteBatch megabytes(Family family, int count, const std::string& value = random_megabyte()) {
   WriteBatch batch;
-  for (int i = 0; i < count; ++i)
-    batch.put(family, std::to_string(10 + i), Bytes::copy(std::string(1 << 20, 'v')));
+  for (int i = 0; i < count; ++i) batch.put(family, std::to_string(10 + i), Bytes::copy(value));
   return batch;
+}
+
+TEST_F(Rocks, the_state_is_compressed) {
+  auto rocks = open(Durability::state);
+  ASSERT_TRUE(rocks->write(megabytes(Family::objects, 20, std::string(1 << 20, 'v'))).ok());
+  ASSERT_TRUE(rocks->sync().ok());
+  EXPECT_LT(*rocks->disk_bytes(), 1u << 20);
+  EXPECT_NEAR(*rocks->disk_bytes() + rocks->bytes_saved_by_compression(), 20 << 20, 1 << 20);
 }
 
 TEST_F(Rocks, files_of_removed_log_entries_are_dropped_at_once) {

@@ -253,7 +253,8 @@ Result<uint64_t> StateStore::disk_bytes() const {
 uint64_t StateStore::garbage_bytes() const {
   const auto files = disk_bytes();
   const auto useful = std::max<int64_t>(stored_, 0) + residue_;
-  return files.ok() && *files > useful ? *files - useful : 0;
+  const auto content = files.ok() ? *files + engine_->bytes_saved_by_compression() : 0;
+  return content > useful ? content - useful : 0;
 }
 
 bool StateStore::holds_garbage() const {

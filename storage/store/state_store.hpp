@@ -120,7 +120,8 @@ class StateStore {
   [[nodiscard]] Result<Content> finish_import(std::unique_ptr<SnapshotSink> sink);
 
   [[nodiscard]] Result<uint64_t> disk_bytes() const;
-  // By any thread: bytes of the files beyond what is stored, as far as a reclaim may help.
+  // By any thread: bytes of the files beyond what is stored, as far as a reclaim may help. They
+  // are counted before compression.
   uint64_t garbage_bytes() const;
   // Worth rewriting the files for, when space is short and when it is not.
   bool holds_garbage() const;

@@ -83,6 +83,9 @@ class FaultyEngine : public Engine {
     return inner_->drop_files(family, end);
   }
   Result<uint64_t> disk_bytes() const override { return inner_->disk_bytes(); }
+  uint64_t bytes_saved_by_compression() const override {
+    return inner_->bytes_saved_by_compression();
+  }
 
  private:
   Status meet_fault() {

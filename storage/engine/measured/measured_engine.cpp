@@ -43,6 +43,9 @@ class MeasuredEngine final : public Engine {
     return inner_->drop_files(family, end);
   }
   Result<uint64_t> disk_bytes() const override { return inner_->disk_bytes(); }
+  uint64_t bytes_saved_by_compression() const override {
+    return inner_->bytes_saved_by_compression();
+  }
 
  private:
   std::unique_ptr<Engine> inner_;

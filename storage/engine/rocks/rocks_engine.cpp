@@ -325,6 +325,19 @@ class RocksEngine : public Engine {
     return bytes;
   }
 
+  // Leaves out files that cannot be read; the scrub reports them.
+  uint64_t bytes_saved_by_compression() const override {
+    uint64_t saved = 0;
+    for (auto* handle : handles_) {
+      rocksdb::TablePropertiesCollection files;
+      (void)db_->GetPropertiesOfAllTables(handle, &files);
+      for (const auto& [name, file] : files)
+        saved +=
+            std::max(file->raw_key_size + file->raw_value_size, file->data_size) - file->data_size;
+    }
+    return saved;
+  }
+
  private:
   std::unique_ptr<rocksdb::DB> db_;
   std::vector<rocksdb::ColumnFamilyHandle*> handles_;
@@ -365,6 +378,17 @@ rocksdb::DBOptions db_options(Durability durability, const disk_pressure::Databa
   return options;
 }
 
+std::shared_ptr<rocksdb::TableFactory> table_factory(const std::shared_ptr<rocksdb::Cache>& cache,
+                                                     size_t block_bytes) {
+  rocksdb::BlockBasedTableOptions table;
+  table.block_cache = cache;
+  table.block_size = block_bytes;
+  // Indexes and filters stay outside the cache. In such a small cache they would evict each other
+  // (measured at 3,000 reads per second).
+  table.cache_index_and_filter_blocks = false;
+  return std::shared_ptr<rocksdb::TableFactory>(rocksdb::NewBlockBasedTableFactory(table));
+}
+
 rocksdb::ColumnFamilyOptions family_options(Durability durability,
                                             const std::shared_ptr<rocksdb::Cache>& cache,
                                             const disk_pressure::DatabaseSizes& sizes) {
@@ -377,15 +401,11 @@ rocksdb::ColumnFamilyOptions family_options(Durability durability,
   options.max_bytes_for_level_base = sizes.first_level;
   options.max_compaction_bytes = sizes.compaction;
   options.max_write_buffer_number = 3;
-  // Bodies are already compressed where it is worthwhile.
-  options.compression = rocksdb::kNoCompression;
-  rocksdb::BlockBasedTableOptions table;
-  table.block_cache = cache;
-  table.block_size = 16 << 10;
-  // Indexes and filters stay outside the cache. In such a small cache they would evict each other
-  // (measured at 3,000 reads per second).
-  table.cache_index_and_filter_blocks = false;
-  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  // In the state, neighboring values are mostly versions of one object or pods of one workload. A
+  // compressed log would fit into the first level, which is rewritten after each cut of the log.
+  const bool compressed = durability == Durability::state;
+  options.compression = compressed ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
+  options.table_factory = table_factory(cache, 16 << 10);
   return options;
 }
 
@@ -450,8 +470,9 @@ std::vector<rocksdb::ColumnFamilyDescriptor> descriptors_of(
     descriptors.emplace_back(name, family_options(durability, cache, sizes));
   // Only starts, snapshots and scrubs read objects, and they read all files anyway.
   auto& objects = descriptors[static_cast<size_t>(Family::objects)].options;
-  const int more = static_cast<int>(sizes.objects_factor);
-  objects.max_bytes_for_level_base *= more;
+  objects.max_bytes_for_level_base *= sizes.objects_factor;
+  objects.table_factory = table_factory(cache, 64 << 10);  // large blocks compress better
+  const int more = static_cast<int>(sizes.objects_files_factor);
   objects.level0_file_num_compaction_trigger *= more;
   objects.level0_slowdown_writes_trigger *= more;
   objects.level0_stop_writes_trigger *= more;
