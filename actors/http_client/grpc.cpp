@@ -47,6 +47,7 @@ class GrpcSocket {
     if (fd_ >= 0) close(fd_);
   }
   GrpcSocket(const GrpcSocket&) = delete;
+  int fd() const { return fd_; }
 
   Status connect() {
     if (call_.host.starts_with('/')) {
@@ -210,6 +211,7 @@ class GrpcExchange {
 Result<GrpcAnswer> call_grpc(const GrpcCall& call) {
   GrpcSocket socket(call);
   SHOAL_TRY(socket.connect());
+  if (call.on_connected) call.on_connected(socket.fd());
   return GrpcExchange(call).run(socket);
 }
 

@@ -28,7 +28,8 @@ struct GrpcCall {
   std::string request;  // an encoded protobuf message
   Duration timeout{};
   size_t answer_bytes_max = 16 << 20;
-  std::function<bool()> cancelled;  // checked every grpc_cancel_gap; may be null
+  std::function<bool()> cancelled;               // checked every grpc_cancel_gap; may be null
+  std::function<void(int socket)> on_connected;  // called before anything is sent; may be null
 };
 inline constexpr Duration grpc_cancel_gap = std::chrono::milliseconds(200);
 

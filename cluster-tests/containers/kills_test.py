@@ -9,6 +9,15 @@ from containers import PODS, is_ready, pod, until
 
 # The counter writes only while the file "go" exists, and records how far it is.
 COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"
+# Before it creates a container other than a sandbox, it waits until the test removes the file "held-ID".
+SLOW_RUNC = """#!/bin/sh
+for id; do :; done
+if echo "$*" | grep -q " create " && grep -q container-name /run/containerd/*/k8s.io/$id/config.json; then
+  touch {folder}/held-$id
+  timeout 180 sh -c "while test -e {folder}/held-$id; do sleep 0.05; done"
+fi
+exec {folder}/runc "$@"
+"""
 
 
 class Kills(ContainerTest):
@@ -130,6 +139,25 @@ class Kills(ContainerTest):
             self.cluster.wait_ready(name)
         tasks = self.cluster.on_node("ctr -n k8s.io tasks ls")
         self.assertEqual(2 * len(names), tasks.count("RUNNING"), "one pause and one app for each pod")
+
+    def test_shoald_while_containerd_starts_a_container(self):
+        """A start must not be cancelled: containerd may then be unable to remove the container."""
+        (self.shared / "slow").write_text(SLOW_RUNC.format(folder=self.shared))
+        runc = self.cluster.on_node("command -v runc").strip()
+        self.cluster.on_node(f"cd {self.shared} && cp {runc} runc && chmod +x slow && mount --bind slow {runc}")
+        self.addCleanup(self.cluster.on_node, f"umount -l {runc}")
+        for name, kill in (("killed", signal.SIGKILL), ("stopped", signal.SIGTERM)):
+            self.cluster.create(pod(name))
+            held, = until("the start", lambda: list(self.shared.glob("held-*")))
+            shoald, guard = self.program("shoald", self.data())
+            os.kill(shoald, kill)
+            until("the end of shoald", lambda: not process_runs(shoald))
+            held.unlink()
+            if kill == signal.SIGTERM:
+                until("the end of the guard", lambda: not process_runs(guard))
+                self.cluster.start_node("n1")
+            status = self.cluster.wait_container(name, lambda c: c["ready"] or list(self.shared.glob("held-*")))
+            self.assertEqual(held.name.replace("held-", "containerd://"), status.get("containerID"), name)
 
     def test_containerd(self):
         self.start("deleted", "sleep 999 & wait")

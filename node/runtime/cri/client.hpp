@@ -23,6 +23,10 @@ class Client {
   Result<std::string> call(std::string_view method, const Message& request,
                            Duration timeout = query_timeout,
                            const std::function<bool()>& cancelled = {}) const;
+  // Like call(), for calls that start processes. The runtime finishes them even if this process
+  // ends or close() is called. If such a call is cancelled, containerd may keep a container that it
+  // can neither start nor remove (containerd/containerd#11674).
+  Result<std::string> start(std::string_view method, const Message& request) const;
   // For calls that stop or remove something: success if it does not exist.
   Status remove(std::string_view method, const Message& request) const;
   // Cancels all current and future calls.
@@ -33,6 +37,10 @@ class Client {
   std::pair<std::string, std::string> version() const;
 
  private:
+  Result<std::string> send(std::string_view method, const Message& request, Duration timeout,
+                           const std::function<bool()>& cancelled,
+                           std::function<void(int socket)> on_connected) const;
+
   const std::string socket_;
   std::atomic<bool> closed_ = false;
   mutable std::mutex mutex_;

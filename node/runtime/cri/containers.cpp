@@ -115,7 +115,7 @@ Status Pods::start_container(const Uid& uid, ContainerSpec spec, std::string& id
     SHOAL_TRY(failed_as(Code::unavailable, client_.remove("RemoveContainer", id_request(each.id))));
   }
   SHOAL_ASSIGN(id, create_container(uid, std::move(spec), target_id));
-  const auto started = client_.call("StartContainer", id_request(id), change_timeout);
+  const auto started = client_.start("StartContainer", id_request(id));
   return failed_as(Code::invalid, started.status());
 }
 

@@ -86,7 +86,7 @@ Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
   SHOAL_TRY(ensure_cgroup(cgroups_, cgroup_of(config), {}));
   const Message request = run_sandbox_request(config, spec.handler);
-  SHOAL_ASSIGN(const auto created, client_.call("RunPodSandbox", request, change_timeout));
+  SHOAL_ASSIGN(const auto created, client_.start("RunPodSandbox", request));
   SandboxSpec addressed = spec;
   SHOAL_ASSIGN(addressed.ip, address(read_id(created)));
   const auto hosts = hosts_file(addressed, spec.host_network ? shim::read_file("/etc/hosts") : "");
