@@ -103,7 +103,8 @@ void SocketClient::on_connected() {
 void SocketClient::probe_often(bool often) {
   const int seconds = often ? 1 : keep_alive_s;
   if (std::exchange(probe_interval_s_, seconds) == seconds) return;
-  for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+  // Setting the idle time may send a probe at once, and the next one follows after the interval.
+  for (const int option : {TCP_KEEPINTVL, TCP_KEEPIDLE})
     setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &seconds, sizeof seconds);
 }
 
