@@ -4,6 +4,7 @@
 """
 import http.client
 import re
+import socket
 import ssl
 
 import group
@@ -17,6 +18,11 @@ METRICS = "/apis/metrics.k8s.io/v1beta1"
 class MetricsApi(ProxyCase):
     def await_top(self, pattern, *words):
         self.await_true(pattern, lambda: re.fullmatch(pattern, self.kubectl("n1", "top", *words, "--no-headers")))
+
+    def port_of(self, node):
+        status = group.await_true(node, lambda: (
+            found := self.client.get(f"/api/v1/nodes/{node}")["status"]).get("addresses") and found)
+        return status["daemonEndpoints"]["kubeletEndpoint"]["Port"]
 
     def test_top_shows_the_pods_of_another_node(self):
         self.grow(2)
@@ -65,21 +71,16 @@ class MetricsApi(ProxyCase):
         return self.client.call("POST", f"{CORE}/serviceaccounts/{name['name']}/token", {"spec": {}})["status"]["token"]
 
     def test_the_port_of_the_kubelet_api(self):
-        def port_of(node):
-            status = group.await_true(node, lambda: (
-                found := self.client.get(f"/api/v1/nodes/{node}")["status"]).get("addresses") and found)
-            return status["daemonEndpoints"]["kubeletEndpoint"]["Port"]
-
         def ask(path, token=None, method="GET", tls=None, **headers):
-            link = http.client.HTTPSConnection("127.0.0.1", port, context=tls or trusts_cluster, timeout=60)
+            link = http.client.HTTPSConnection("127.0.0.9", port, context=tls or trusts_cluster, timeout=60)
             self.addCleanup(link.close)
             link.request(method, path, None, {"Authorization": f"Bearer {token}", **headers} if token else {})
             response = link.getresponse()
             return response.status, response.read().decode()
 
         port = free_port()
-        self.grow(2, "--listen-kubelet", f"127.0.0.1:{port}", "--simulated-nodes", "1")
-        self.assertEqual([port_of(node) for node in ("n1", "n2", "n2-sim-0")], [0, port, 0])
+        self.grow(2, "--listen-kubelet", f"127.0.0.9:{port}", "--simulated-nodes", "1")
+        self.assertEqual([self.port_of(node) for node in ("n1", "n2", "n2-sim-0")], [0, port, 0])
         self.assertEqual(self.ask(f"/api/v1/nodes/n2:{port}/proxy/healthz").text, "ok")
         trusts_cluster = ssl.create_default_context(
             cadata=group.await_true("the CA", lambda: self.client.get(CORE + "/configmaps/kube-root-ca.crt"))["data"]["ca.crt"])
@@ -100,6 +101,13 @@ class MetricsApi(ProxyCase):
         self.assertIn("nodes/pods", ask("/pods", tokens["stats"], **{"Impersonate-User": "kubernetes-admin"})[1])
         self.client.call("DELETE", CORE + "/serviceaccounts/pods-n2")
         group.await_true("the token is void", lambda: ask("/pods", tokens["pods"])[0] == 401)
+
+    def test_a_node_runs_without_its_kubelet_port_if_that_is_taken(self):
+        port = free_port()
+        with socket.create_server(("127.0.0.1", port)):
+            self.grow(2, "--listen-kubelet", f"127.0.0.1:{port}")
+            self.assertEqual(self.port_of("n2"), 0)
+        self.assertIn("event=kubelet_port_taken", self.nodes["n2"].log.read_text())
 
     def test_bad_requests_and_a_metrics_server_that_takes_over(self):
         for path, status in (("/namespaces/default/pods/none", 404), ("/namespaces/default/nodes", 404),

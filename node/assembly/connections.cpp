@@ -1,10 +1,16 @@
 // Carries out requests for exec, attach, portforward and proxy: with this node's container runtime,
 // through the node that runs the pod, or directly with the pod. See docs/streams.md.
 
+#include <netinet/in.h>
+#include <sys/socket.h>
+
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/kubelet_responder.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "node/assembly/node.hpp"
+#include "node/logging/logging.hpp"
+#include "node/shim/host/files.hpp"
+#include "schema/vocab/ipv4.hpp"
 
 namespace shoal::node {
 namespace {
@@ -14,6 +20,17 @@ constexpr http::ServerLimits kubelet_limits{.body_bytes_max = 64 * 1024,
                                             .connections_max = 256,
                                             .streams_max = 25,
                                             .server_body_bytes_max = 16 << 20};
+
+bool is_taken(const Endpoint& endpoint) {
+  const auto ip = parse_ipv4(endpoint.host);
+  const shim::Fd probe(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!ip || !probe) return false;
+  const int on = 1;
+  setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  const sockaddr_in address{AF_INET, htons(endpoint.port), {htonl(*ip)}};
+  return bind(probe.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+         errno == EADDRINUSE;
+}
 
 runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {
   using Type = api::PodSession::Type;
@@ -31,6 +48,17 @@ runtime::StreamRequest stream_request(const api::PodSession& session, const Uid&
 }
 
 }  // namespace
+
+// The port may belong to a pod, which only a running node can remove. It must not be published then,
+// because clients would send their tokens there.
+void Node::give_up_taken_kubelet_port() {
+  Endpoint& endpoint = options_.listen_kubelet;
+  if (endpoint.port == 0 || !is_taken(endpoint)) return;
+  log_event(Severity::warning,
+            "event=kubelet_port_taken port=" + std::to_string(endpoint.port) + " remedy=" +
+                quoted_text("free the port or set --listen-kubelet, and restart shoald"));
+  endpoint.port = 0;
+}
 
 // Starts the server, or replaces its certificate.
 Status Node::serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem) {

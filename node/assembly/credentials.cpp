@@ -1,5 +1,6 @@
 #include "node/assembly/credentials.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <iterator>
 #include <map>
@@ -96,8 +97,10 @@ Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const O
                internal_server_name};
   const auto services = options.service_range.value_or(api::default_service_range);
   names.ips = {"127.0.0.1", print_ipv4(services.base + 1)};  // that of the Service kubernetes
-  for (const auto& address : {options.advertise, options.listen_api.host}) {
-    if (address != "0.0.0.0" && address != "127.0.0.1") names.ips.push_back(address);
+  for (const auto& address :
+       {options.advertise, options.listen_api.host, options.listen_kubelet.host}) {
+    if (!address.empty() && address != "0.0.0.0" && std::ranges::count(names.ips, address) == 0)
+      names.ips.push_back(address);
   }
   return authority.issue_server("shoald:" + options.name, names, now);
 }

@@ -63,6 +63,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name))
       log_event(Severity::warning, "event=unknown_admission_plugin name=" + quoted_text(name));
+  node->give_up_taken_kubelet_port();
   SHOAL_TRY(node->make_control_plane());
   node->listen_to_state();
   node->make_system();

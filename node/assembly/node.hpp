@@ -67,6 +67,7 @@ class Node {
   Status serve_api();
   Renewed api_certificate(Renewed::Source source);
   Status install_certificate(const tls::KeyPair& certificate, Renewed::Source source);
+  void give_up_taken_kubelet_port();
   Status serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   Status renew_certificates();
 
