@@ -55,8 +55,8 @@ void Node::give_up_taken_kubelet_port() {
   Endpoint& endpoint = options_.listen_kubelet;
   if (endpoint.port == 0 || !is_taken(endpoint)) return;
   log_event(Severity::warning,
-            "event=kubelet_port_taken port=" + std::to_string(endpoint.port) + " remedy=" +
-                quoted_text("free the port or set --listen-kubelet, and restart shoald"));
+            "event=kubelet_port_taken port=" + std::to_string(endpoint.port) +
+                " remedy=" + quoted_text("free it or set --listen-kubelet, and restart shoald"));
   endpoint.port = 0;
 }
 
