@@ -85,11 +85,17 @@ function(shoal_precompile NAME)
   target_precompile_headers(${NAME} PRIVATE ${SHOAL_STANDARD_HEADERS} ${ARGN})
 endfunction()
 shoal_precompile(shoal_headers)
-shoal_precompile(shoal_test_headers <gtest/gtest.h>)
-target_link_libraries(shoal_test_headers PRIVATE GTest::gtest)
+foreach(level O0 O1)
+  shoal_precompile(shoal_test_headers_${level} <gtest/gtest.h>)
+  target_link_libraries(shoal_test_headers_${level} PRIVATE GTest::gtest)
+  target_compile_options(shoal_test_headers_${level} PRIVATE $<$<CONFIG:Release>:-${level}>)
+endforeach()
 
-# Code that serves no requests is compiled with -O1, which takes a fifth less time: tests and their helpers, tools, and
-# the parts of a node that start it.
+# Most tests run for less time than it takes to optimize them. These compute for long, and get -O1.
+set(SHOAL_OPTIMIZED_TESTS cluster_test controller_table_test raft_test recovery_test replica_test sim_test store_test)
+
+# Code that serves no requests is compiled with -O1, which takes a fifth less time: helpers of tests, tools, and the
+# parts of a node that start it.
 set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(assembly|options|control_plane))(/|$)|/testing$")
 function(shoal_optimize NAME)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
@@ -208,10 +214,13 @@ function(shoal_test NAME)
   endif()
   shoal_batches(T_SOURCES ${NAME} ${T_SOURCES})
   add_executable(${NAME} ${T_SOURCES})
-  target_precompile_headers(${NAME} REUSE_FROM shoal_test_headers)
+  set(level O0)
+  if(NAME IN_LIST SHOAL_OPTIMIZED_TESTS)
+    set(level O1)
+  endif()
+  target_precompile_headers(${NAME} REUSE_FROM shoal_test_headers_${level})
+  target_compile_options(${NAME} PRIVATE $<$<CONFIG:Release>:-${level}>)
   target_link_libraries(${NAME} PRIVATE ${T_LINKS} GTest::gtest GTest::gtest_main)
-  # Test code runs once: -O2 would cost a third more of its build time.
-  target_compile_options(${NAME} PRIVATE $<$<CONFIG:Release>:-O1>)
   add_test(NAME ${NAME} COMMAND ${NAME} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${NAME} PROPERTIES TIMEOUT ${T_TIMEOUT})
 endfunction()
