@@ -49,7 +49,7 @@ runtime::StreamRequest stream_request(const api::PodSession& session, const Uid&
 
 }  // namespace
 
-// The port may belong to a pod, which only a running node can remove. It must not be published then,
+// The port may belong to a pod, which only a running node can remove. It is not published then,
 // because clients would send their tokens there.
 void Node::give_up_taken_kubelet_port() {
   Endpoint& endpoint = options_.listen_kubelet;
