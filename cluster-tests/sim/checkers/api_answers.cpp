@@ -89,11 +89,9 @@ class Judge {
     const auto key = config_map_key(call.request.namespace_, call.request.name);
     const auto namespace_ = store::namespace_key(call.request.namespace_);
     size_t changes = 0;
-    for (auto at = from; const auto next = history_.next(key, namespace_, at);
-         at = *next, ++changes) {
-      if (*next > call.newest) break;
+    for (auto next = history_.next(key, namespace_, from); next && *next <= call.newest;
+         next = history_.next(key, namespace_, *next), ++changes)
       if (explains(call, *next)) return next;
-    }
     if (changes >= lost_races && call.answer.reason == "Conflict") return from;
     return std::nullopt;
   }
