@@ -24,6 +24,9 @@ enum class Bug : uint8_t {
   leadership_kept_with_hung_disk,
   write_repeated_after_retry,
   write_answered_from_stale_view,
+  verdict_after_own_pause,
+  duties_kept_with_hung_disk,
+  pods_evicted_at_once,
 };
 
 #ifdef SHOAL_PLANTED_BUGS
@@ -45,6 +48,9 @@ inline constexpr Named all[] = {
     {Bug::leadership_kept_with_hung_disk, "leadership_kept_with_hung_disk"},
     {Bug::write_repeated_after_retry, "write_repeated_after_retry"},
     {Bug::write_answered_from_stale_view, "write_answered_from_stale_view"},
+    {Bug::verdict_after_own_pause, "verdict_after_own_pause"},
+    {Bug::duties_kept_with_hung_disk, "duties_kept_with_hung_disk"},
+    {Bug::pods_evicted_at_once, "pods_evicted_at_once"},
 };
 inline Bug active = Bug::none;
 inline bool on(Bug bug) {
