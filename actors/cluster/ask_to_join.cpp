@@ -3,6 +3,8 @@
 #include <future>
 #include <thread>
 
+#include "actors/cluster/join_key.hpp"
+
 namespace shoal::cluster {
 namespace {
 
@@ -19,6 +21,24 @@ Result<Bytes> one_try(Links& links, const PeerAddress& peer, const KeyPin& pin,
   if (future.wait_for(one_try_max + std::chrono::seconds(1)) != std::future_status::ready)
     return Status(Code::unavailable, "no answer in time");
   return future.get();
+}
+
+// Returns the member at this address, or one that a witness there names. Whoever answers is not
+// trusted yet, so the question does not contain the secret.
+Result<MemberAddress> find_certified(Links& links, const PeerAddress& at, const JoinToken& token,
+                                     const Bytes& question, bool follow_witness) {
+  SHOAL_ASSIGN(const auto answer, one_try(links, at, "", question));
+  SHOAL_ASSIGN(const auto introduction, decode_introduction(answer));
+  if (is_certified(introduction, token)) return MemberAddress{at, {introduction.pin}};
+  Result<MemberAddress> found =
+      Status(Code::forbidden, "the node at " + at.host + ":" + std::to_string(at.port) +
+                                  " cannot prove that it belongs to the cluster of the join token");
+  if (!follow_witness) return found;
+  for (const PeerAddress& other : introduction.others) {
+    found = find_certified(links, other, token, question, false);
+    if (found.status().code() != Code::unavailable) break;
+  }
+  return found;
 }
 
 // The key at an address may belong to any of several members, so all of them are tried.
@@ -68,10 +88,19 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, c
   const Bytes request = encode(said);
   if (request.size() > join_token_max)
     return Status(Code::too_large, "this node's name and addresses are too long to join with");
+  const Bytes question = encode(JoinRequest{said.token_id, "", said.member, {}, true});
+  auto addresses = options.addresses;
+  const auto attempt = [&]() -> Result<Bytes> {
+    for (MemberAddress& address : addresses) {
+      if (!address.pins.empty()) continue;
+      SHOAL_ASSIGN(address, find_certified(*links, address.at, options.token, question, true));
+    }
+    return try_addresses(*links, addresses, request);
+  };
   const MonoTime until = clock.mono() + options.timeout;
   std::string last;
   for (Duration pause = try_again_first;; pause = std::min(pause * 2, try_again_max)) {
-    auto answer = try_addresses(*links, options.addresses, request);
+    auto answer = attempt();
     if (answer.ok()) return decode_join_answer(*answer);
     if (answer.status().code() != Code::unavailable) return answer.status();
     if (clock.mono() >= until) return answer.status();

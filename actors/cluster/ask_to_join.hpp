@@ -10,7 +10,8 @@
 
 namespace shoal::cluster {
 
-// The address of a member, and the keys that may answer there.
+// The address of a member, and the keys that may answer there. Without keys, the member must first
+// prove that it has the join key of the token.
 struct MemberAddress {
   PeerAddress at;
   std::vector<KeyPin> pins;

@@ -1,6 +1,7 @@
 #pragma once
 // Handles requests that programs of this node send over their client links
-// (actors/link/client_link.hpp). Thread safe. For this folder only. Called on the links' thread.
+// (actors/link/client_link.hpp), and that administrators send through the API. Thread safe; nothing
+// blocks. For this folder only.
 
 #include "actors/cluster/core.hpp"
 
@@ -10,6 +11,9 @@ namespace shoal::cluster {
 // limited by the flow control of the link, and by the proposer's mailbox.
 inline constexpr Duration client_timeout = std::chrono::seconds(30);
 
+// `client` identifies the sender, so that nobody else can read the snapshots that it has opened.
+void serve_request(const CorePtr& core, const std::string& client, PeerFrame type,
+                   const Bytes& payload, Reply<Bytes> reply);
 void serve_client(const CorePtr& core, const NodeName& client, Frame frame);
 void answer_raft_status(const CorePtr& core, const NodeName& to, const Frame& frame);
 

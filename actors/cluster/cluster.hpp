@@ -34,6 +34,7 @@
 #include "schema/actor/actor_spec.hpp"
 #include "schema/vocab/executor.hpp"
 #include "schema/vocab/link.hpp"
+#include "schema/vocab/peer_frame.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/proposer_actor.hpp"
@@ -90,6 +91,14 @@ struct ClusterSetup {
   std::function<void(std::string step, Reply<Bytes> reply)> rotate;
   // Returns the current value of Secrets::rotated_keys, for a node that joins.
   std::function<std::string()> rotated_keys = [] { return std::string(); };
+  // Returns the newest data key. Not set: keys are never rotated, so it is that of `identity`.
+  std::function<std::string()> data_key;
+  // Replies when this node has applied everything that was committed at the time of the call.
+  std::function<void(Reply<Done>)> catch_up = [](Reply<Done> reply) { reply.answer(Done{}); };
+  // Answers PeerFrame::kubeconfig. Not set on a witness.
+  std::function<Result<std::string>(std::string_view request)> kubeconfig;
+  // Kills this process soon, so that an answer can still be sent. Not set on a witness.
+  std::function<void()> kill_process;
   // Number of entries between two state hashes that are compared.
   uint64_t hash_every = state_hash_every;
   // Logs problems that require an action. `log` receives all other messages.
@@ -147,6 +156,10 @@ class Cluster {
 
   // Creates a join token that is valid for `life`. The text is a secret.
   virtual void make_join_token(Duration life, Reply<std::string> reply) = 0;
+  // Answers a request of the shoal command that came through the API (rules/admin_requests.hpp).
+  // The caller must have checked that `user` is an administrator.
+  virtual void administer(const std::string& user, PeerFrame type, Bytes payload,
+                          Reply<Bytes> reply) = 0;
   // Removes a member permanently: first its record, then its place in the Raft group. The others
   // remove a voter with a joint configuration change.
   virtual void leave(const NodeName& node, Reply<Done> reply) = 0;

@@ -11,6 +11,7 @@
 #include "actors/cluster/retention_actor.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
+#include "actors/cluster/tokens.hpp"
 #include "actors/cluster/transport.hpp"
 #include "actors/cluster/upstream_actor.hpp"
 #include "actors/cluster/views.hpp"
@@ -103,7 +104,11 @@ class RealCluster final : public Cluster {
   }
   std::string full_disks() const override { return core_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
-    make_token(core_, lifetime, std::move(reply));
+    make_token(core_, lifetime, JoinRole::node, std::move(reply));
+  }
+  void administer(const std::string& user, PeerFrame type, Bytes payload,
+                  Reply<Bytes> reply) override {
+    serve_request(core_, "api/" + user, type, payload, std::move(reply));
   }
   void leave(const NodeName& node, Reply<Done> reply) override;
   Held held() const override { return {core_->setup.disk->held_at(), core_->readable}; }
@@ -186,6 +191,9 @@ struct Inbox {
       case PeerFrame::snapshot_read:
       case PeerFrame::skip:
       case PeerFrame::rotate:
+      case PeerFrame::join_tokens:
+      case PeerFrame::kubeconfig:
+      case PeerFrame::kill_process:
       case PeerFrame::remove_member:
         return;  // only programs of this node send these
     }
@@ -259,8 +267,6 @@ LinkCallbacks RealCluster::callbacks() {
   callbacks.beat = [transport = transport_](const NodeName& peer) { return transport->beat(peer); };
   callbacks.is_pinned = [core](const KeyPin& pin) { return core->directory.owner_of(pin); };
   callbacks.on_join = [core](const JoinHello& hello, JoinDone done) {
-    if (core->witness())
-      return done(Status(Code::unavailable, "this is a witness; ask a node with a replica"));
     if (core->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
     if (core->edge() && !core->snapshot().applied()) return done(no_replica_here());
@@ -289,6 +295,10 @@ Status RealCluster::open() {
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
   if (!setup.self.port) core_->setup.self.port = port_;
+  if (!setup.identity_dir.empty())
+    if (auto kept = keep_address(setup.identity_dir, {core_->name(), setup.listen_host, port_});
+        !kept.ok())
+      setup.log("cluster: the shoal command cannot find this node: " + kept.message());
   core_->open(std::move(links));
   core_->refresh();
   return {};

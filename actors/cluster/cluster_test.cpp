@@ -193,7 +193,11 @@ TEST(Cluster, a_wrong_token_or_another_clusters_directory_is_refused) {
   wrong.secret.back() = wrong.secret.back() == 'a' ? 'b' : 'a';
   TestNode refused(three.m2, three.nodes["n1"].get(), print_token(wrong));
   EXPECT_EQ(refused.entered.code(), Code::forbidden);
-  EXPECT_EQ(refused.entered.message(), "the join token is wrong or has expired");
+  EXPECT_EQ(refused.entered.message(), token_refused().message());
+  auto foreign = *token;
+  foreign.issuer.back() = foreign.issuer.back() == 'a' ? 'b' : 'a';
+  TestNode cautious(three.m3, three.nodes["n1"].get(), print_token(foreign));
+  EXPECT_NE(cautious.entered.message().find("cannot prove"), std::string::npos);
   Three other;
   other.found();
   other.nodes.clear();

@@ -127,8 +127,8 @@ Status enter_by_token(const EntryOptions& options, const Files& files, const Nod
                       const JoinToken& token, const Clock& clock) {
   SHOAL_ASSIGN(
       auto answer,
-      ask_to_join({options.self, token, {{options.join, token.pins}}, options.timeout, options.log},
-                  key, clock));
+      ask_to_join({options.self, token, {{options.join, {}}}, options.timeout, options.log}, key,
+                  clock));
   return enter_by_answer(options, files, token, answer);
 }
 
@@ -248,6 +248,15 @@ Status place_identity(const EntryOptions& options) {
 
 Status keep_members(const std::string& identity, const Members& members) {
   return tls::write_private_file(identity + "/members", std::string(encode(members).view()));
+}
+
+Status keep_address(const std::string& identity, const PeerAddress& listening) {
+  const std::string path = identity + "/address";
+  const std::string text = listening.name + " " +
+                           (listening.host == "0.0.0.0" ? "127.0.0.1" : listening.host) + " " +
+                           std::to_string(listening.port) + "\n";
+  const auto before = tls::read_private_file(path);
+  return before.ok() && *before == text ? Status() : tls::write_private_file(path, text);
 }
 
 Status keep_rotated_keys(const std::string& identity, std::string_view keys) {

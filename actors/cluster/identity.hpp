@@ -50,6 +50,9 @@ struct Identity {
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
 [[nodiscard]] Status keep_members(const std::string& identity, const Members& members);
 
+// Saves the node's name and the address of its peer port, where client_of() finds them.
+[[nodiscard]] Status keep_address(const std::string& identity, const PeerAddress& listening);
+
 [[nodiscard]] Status keep_rotated_keys(const std::string& identity, std::string_view keys);
 
 // Whether this node knows other members, which could accept it again if it lost its log.

@@ -2,15 +2,13 @@
 
 #include "actors/apiserver/tls/token.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
-#include "actors/cluster/rules/join.hpp"
+#include "actors/cluster/tokens.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
 namespace {
 
 constexpr int claim_tries_max = 8;
-constexpr size_t token_id_length = 8;
-constexpr size_t token_secret_length = 40;
 
 // A witness does not get secrets that it does not need.
 JoinAnswer answer_of(const Core& core, bool witness) {
@@ -65,18 +63,18 @@ bool stands(const store::Snapshot& snapshot, const Member& member) {
 // A machine that was installed anew has another key and asks for the name it had. It goes on asking
 // (unavailable), so that it joins once the old member was removed.
 Status name_is_taken(const Core& core, const NodeName& name, const Status& why) {
-  const Member& self = core.setup.self;
   return {Code::unavailable, why.message() + "; if that node is gone for good, run this on " +
-                                 self.name +
+                                 core.name() +
                                  ", and the new one joins by itself: shoal raft remove " + name +
-                                 " --data-dir " + core.setup.data_dir + " --node " + self.name +
-                                 " --at " + self.host + ":" + std::to_string(self.port)};
+                                 " --data-dir " + core.setup.data_dir};
 }
 
 void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::string hash,
                   int tries_left, JoinDone done) {
   const auto snapshot = core->snapshot();
-  auto member = admit(snapshot, request, pin, hash, core->setup.clock->wall());
+  const auto validity = token_validity(*core);
+  if (!validity.ok()) return done(validity.status());
+  auto member = admit(snapshot, request, pin, hash, *validity);
   if (member.status().code() == Code::already_exists)
     return done(name_is_taken(*core, request.member.name, member.status()));
   if (!member.ok()) return done(member.status());
@@ -84,6 +82,7 @@ void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::str
   if (stands(snapshot, *member)) return done(encode(answer_of(*core, witness)));
   auto transaction = registration(snapshot, *member);
   if (!transaction.ok()) return done(transaction.status());
+  if (!request.token_id.empty()) guard_by_token(*transaction, snapshot, request.token_id);
   core->propose(std::move(*transaction), write_timeout,
                 [core, request = std::move(request), pin, hash = std::move(hash), tries_left,
                  witness, done = std::move(done)](Result<store::Outcome> outcome) mutable {
@@ -92,11 +91,32 @@ void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::str
                                        "no leader confirms the "
                                        "join; try again"));
                   if (outcome->committed()) return done(encode(answer_of(*core, witness)));
-                  // Another node that joined has taken the range in the meantime.
+                  // Another node has taken the range, or the token has ended in the meantime.
                   if (tries_left == 0) return done(store::to_status(*outcome));
                   write_record(core, std::move(request), std::move(pin), std::move(hash),
                                tries_left - 1, std::move(done));
                 });
+}
+
+// Checks the token too, so that the new node learns why an old one does not work.
+Result<Bytes> introduce_self(const Core& core, const std::string& token_id) {
+  const auto snapshot = core.snapshot();
+  SHOAL_ASSIGN(const auto key, join_key_of(core));
+  SHOAL_TRY(valid_token(snapshot, token_id, {key.issuer(), core.setup.clock->wall()}));
+  const Identity& identity = core.setup.identity;
+  SHOAL_ASSIGN(const auto introduction, key.introduce(identity.secrets.cluster, identity.key.pin));
+  return encode(introduction);
+}
+
+Result<Bytes> answer_as_witness(const Core& core, const JoinRequest& request) {
+  Introduction introduction;
+  const auto members = core.directory.members();
+  for (const auto& [name, member] : *members)
+    if (member.has_replica() && core.is_up(name) &&
+        introduction.others.size() < introduced_others_max)
+      introduction.others.push_back(member.address());
+  if (request.wants_introduction && !introduction.others.empty()) return encode(introduction);
+  return Status(Code::unavailable, "this is a witness; ask a node with a replica");
 }
 
 }  // namespace
@@ -104,40 +124,19 @@ void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::str
 void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done) {
   auto request = decode_join_request(hello.token);
   if (!request.ok()) return done(request.status());
+  if (core->witness()) return done(answer_as_witness(*core, *request));
   if (request->epoch) {
     auto status = judge_cluster_epoch(core->snapshot(), *request);
     return done(status.ok() ? Result<Bytes>(Bytes()) : status);
   }
-  auto hash = tls::sha256_hex(request->secret);
-  write_record(core, std::move(*request), hello.pin, std::move(hash), claim_tries_max,
-               std::move(done));
-}
-
-void make_token(const CorePtr& core, Duration lifetime, Reply<std::string> reply) {
-  JoinToken token;
-  token.cluster = core->setup.identity.secrets.cluster;
-  token.id = tls::random_token(token_id_length);
-  token.secret = tls::random_token(token_secret_length);
-  token.pins.push_back(core->setup.identity.key.pin);
-  const auto members = core->directory.members();
-  for (const bool edge : {false, true})  // replicas first, because not all members may fit
-    for (const auto& [name, member] : *members)
-      if (member.edge == edge && name != core->name() && token.pins.size() < token_pins_max)
-        token.pins.push_back(member.pin);
-  StoredToken stored{tls::sha256_hex(token.secret), core->setup.clock->wall() + lifetime};
-  log::Transaction transaction;
-  transaction.guards.push_back(log::guard::Absent{token_key(token.id)});
-  log::Write write;
-  write.key = token_key(token.id);
-  write.uid = token.id;
-  write.body = encode(stored);
-  transaction.writes.push_back(std::move(write));
-  core->propose(std::move(transaction), write_timeout,
-                [text = print_token(token), reply](Result<store::Outcome> outcome) {
-                  if (!outcome.ok()) return reply.answer(outcome.status());
-                  if (!outcome->committed()) return reply.answer(store::to_status(*outcome));
-                  reply.answer(text);
-                });
+  // The token may just have been created or revoked through another node.
+  core->setup.catch_up(Reply<Done>([core, request = std::move(*request), pin = hello.pin,
+                                    done = std::move(done)](const Result<Done>& current) {
+    if (!current.ok())
+      return done(Status(Code::unavailable, "no leader confirms the join; try again"));
+    if (request.wants_introduction) return done(introduce_self(*core, request.token_id));
+    write_record(core, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
+  }));
 }
 
 bool register_self(const CorePtr& core) {

@@ -1,6 +1,6 @@
 #pragma once
-// Handles requests of new nodes to join. Every member can do this. Also creates join tokens. Thread
-// safe. For this folder only.
+// Handles requests of new nodes to join. Every member can do this. Thread safe.
+// For this folder only.
 
 #include "actors/cluster/core.hpp"
 
@@ -9,12 +9,9 @@ namespace shoal::cluster {
 using JoinDone = std::function<void(Result<Bytes>)>;
 
 // Handles a join: checks the token, assigns a range of pod addresses, and writes the new member's
-// record. When that is committed, the new member gets the cluster's secrets.
+// record. When that is committed, the new member gets the cluster's secrets. A witness only names
+// members that can do this.
 void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done);
-
-// Creates a token and stores its hash. The returned text also contains the pins of this node's key
-// and those of other members.
-void make_token(const CorePtr& core, Duration lifetime, Reply<std::string> reply);
 
 // Writes this node's own record if it is missing or if its address or program has changed. Returns
 // true if nothing has to be written or if another node must do it.

@@ -6,34 +6,29 @@ namespace shoal::cluster {
 namespace {
 
 // Runs on the thread that reads snapshots.
-void answer_part(const CorePtr& core, const NodeName& client, const Frame& frame, uint64_t id,
-                 uint64_t number) {
-  auto answer = [&](Result<Bytes> part) {
-    core->respond(client, frame, std::move(part), LinkClass::control);
-  };
-  auto source = core->exports.find(id, client, core->setup.clock->mono());
+Result<Bytes> read_part(Core& core, const NodeName& client, uint64_t id, uint64_t number) {
+  auto source = core.exports.find(id, client, core.setup.clock->mono());
   if (!source)
-    return answer(
-        Status(Code::gone, "the snapshot was closed because it was not read in time; try again"));
+    return Status(Code::gone, "the snapshot was closed because it was not read in time; try again");
   auto part = source->chunk(number);
-  if (!part.ok() || part->empty()) core->exports.close(id);
-  if (!part.ok()) return answer(part.status());
+  if (!part.ok() || part->empty()) core.exports.close(id);
+  if (!part.ok()) return part.status();
   const auto& head = source->head();
-  answer(encode(SnapshotPart{id, head.applied, head.term, std::move(*part)}));
+  return encode(SnapshotPart{id, head.applied, head.term, std::move(*part)});
 }
 
-void begin(const CorePtr& core, const NodeName& client, const Frame& frame) {
+void begin(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
   auto id = core->exports.reserve(client, core->setup.clock->mono());
-  if (!id.ok()) return core->respond(client, frame, id.status(), LinkClass::control);
-  core->setup.disk->export_snapshot(
-      [core, client, frame, id = *id](Result<replica::Disk::Exported> exported) {
-        if (!exported.ok()) {
-          core->exports.close(id);
-          return core->respond(client, frame, exported.status(), LinkClass::control);
-        }
-        core->exports.fill(id, std::move(exported->source));
-        core->read_later([core, client, frame, id] { answer_part(core, client, frame, id, 0); });
-      });
+  if (!id.ok()) return reply.answer(id.status());
+  core->setup.disk->export_snapshot([core, client, reply,
+                                     id = *id](Result<replica::Disk::Exported> exported) {
+    if (!exported.ok()) {
+      core->exports.close(id);
+      return reply.answer(exported.status());
+    }
+    core->exports.fill(id, std::move(exported->source));
+    core->read_later([core, client, reply, id] { reply.answer(read_part(*core, client, id, 0)); });
+  });
 }
 
 }  // namespace
@@ -80,14 +75,14 @@ void LiveExports::expire(MonoTime now) {
   count_ = open_.size();
 }
 
-void read_snapshot(const CorePtr& core, const NodeName& client, Frame frame) {
-  if (core->edge()) return core->respond(client, frame, no_replica_here(), LinkClass::control);
-  auto ask = decode_snapshot_request(frame.payload);
-  if (!ask.ok()) return core->respond(client, frame, ask.status(), LinkClass::control);
-  frame.payload = {};
-  if (!ask->export_id) return begin(core, client, frame);
-  core->read_later([core, client, frame, ask = *ask] {
-    answer_part(core, client, frame, ask.export_id, ask.number);
+void read_snapshot(const CorePtr& core, const NodeName& client, const Bytes& request,
+                   Reply<Bytes> reply) {
+  if (core->edge()) return reply.answer(no_replica_here());
+  auto ask = decode_snapshot_request(request);
+  if (!ask.ok()) return reply.answer(ask.status());
+  if (!ask->export_id) return begin(core, client, reply);
+  core->read_later([core, client, reply, ask = *ask] {
+    reply.answer(read_part(*core, client, ask.export_id, ask.number));
   });
 }
 

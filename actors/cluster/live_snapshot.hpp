@@ -9,7 +9,8 @@
 #include <memory>
 #include <mutex>
 
-#include "schema/vocab/frame.hpp"
+#include "schema/actor/reply.hpp"
+#include "schema/vocab/bytes.hpp"
 #include "schema/vocab/ids.hpp"
 #include "schema/vocab/result.hpp"
 #include "schema/vocab/time.hpp"
@@ -49,8 +50,8 @@ class LiveExports {
   uint64_t last_ = 0;
 };
 
-// Answers PeerFrame::snapshot_read. Called on the links' thread; the parts are read on another
-// thread.
-void read_snapshot(const std::shared_ptr<Core>& core, const NodeName& client, Frame frame);
+// Answers PeerFrame::snapshot_read. Does not block; the parts are read on another thread.
+void read_snapshot(const std::shared_ptr<Core>& core, const NodeName& client, const Bytes& request,
+                   Reply<Bytes> reply);
 
 }  // namespace shoal::cluster

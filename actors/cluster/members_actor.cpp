@@ -4,8 +4,7 @@
 
 #include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/joins.hpp"
-#include "actors/cluster/rules/join.hpp"
-#include "storage/store/held_body.hpp"
+#include "actors/cluster/tokens.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -15,7 +14,6 @@ constexpr Duration members_look_soon = std::chrono::milliseconds(100);
 constexpr Duration members_look_seldom = std::chrono::seconds(2);
 constexpr Duration change_deadline = std::chrono::seconds(2);
 constexpr Duration tokens_look_every = std::chrono::minutes(1);
-constexpr size_t tokens_dropped_max = 64;  // in one transaction
 
 }  // namespace
 
@@ -105,16 +103,18 @@ void MembersActor::keep_members_file() {
     core_->setup.log("cluster: cannot save the list of members: " + status.message());
 }
 
-// The first member of a cluster writes a token for its administrator.
+// A node that has created or restored a cluster writes a first token for its administrator, but
+// only while it is alone.
 void MembersActor::write_token_file() {
   const auto& directory = core_->setup.data_dir;
   if (token_asked_ || directory.empty() || !core_->founder()) return;
-  if (!core_->directory.find(core_->setup.self.id)) return;
+  if (!core_->directory.find(core_->setup.self.id) || core_->directory.members()->size() > 1)
+    return;
   const std::string path = directory + "/join-token";
   token_asked_ = true;
   std::error_code error;
   if (std::filesystem::exists(path, error)) return;
-  make_token(core_, join_token_life,
+  make_token(core_, join_token_life, JoinRole::node,
              reply_here<std::string>(write_timeout, [this, path](Result<std::string> text) {
                auto status =
                    text.ok() ? tls::write_private_file(path, *text + "\n") : text.status();
@@ -127,17 +127,10 @@ void MembersActor::write_token_file() {
 void MembersActor::drop_expired_tokens() {
   if (context().now() - tokens_looked_at_ < tokens_look_every) return;
   tokens_looked_at_ = context().now();
-  log::Transaction transaction;
-  core_->snapshot().scan(tokens_prefix, "", [&](const store::ObjectPtr& object) {
-    auto token = decode_stored_token(store::body_of(*object));
-    if (token.ok() && token->expires > context().wall()) return true;
-    transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
-    log::Write write;
-    write.key = object->key;
-    write.uid = object->uid;
-    transaction.writes.push_back(std::move(write));
-    return transaction.writes.size() < tokens_dropped_max;
-  });
+  const auto state = core_->snapshot();
+  const auto validity = token_validity(*core_);
+  if (!validity.ok()) return;
+  auto transaction = plan_token_cleanup(state, *validity);
   if (!transaction.writes.empty())
     core_->propose(std::move(transaction), write_timeout, [](auto) {});
 }

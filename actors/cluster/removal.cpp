@@ -44,11 +44,10 @@ void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done
   });
 }
 
-void serve_removal(const CorePtr& core, const NodeName& client, Frame frame) {
-  const NodeName node(frame.payload.view());
-  auto reply = Reply<Done>([core, client, frame = std::move(frame)](const Result<Done>& removed) {
-    core->respond(client, frame, removed.ok() ? Result<Bytes>(Bytes()) : removed.status(),
-                  LinkClass::control);
+void serve_removal(const CorePtr& core, const Bytes& name, Reply<Bytes> answer) {
+  const NodeName node(name.view());
+  auto reply = Reply<Done>([answer](const Result<Done>& removed) {
+    answer.answer(removed.ok() ? Result<Bytes>(Bytes()) : removed.status());
   });
   if (core->witness())
     return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));

@@ -18,6 +18,6 @@ void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done
 
 // Answers PeerFrame::remove_member for a member that is gone. The answer is empty after the
 // removal.
-void serve_removal(const CorePtr& core, const NodeName& client, Frame frame);
+void serve_removal(const CorePtr& core, const Bytes& name, Reply<Bytes> answer);
 
 }  // namespace shoal::cluster

@@ -36,11 +36,9 @@ void ask_positions(const CorePtr& core, std::function<void(std::vector<ReplicaPo
       });
 }
 
-void serve_skip(const CorePtr& core, const NodeName& client, Frame frame) {
-  const auto answer = [core, client, frame](Result<Bytes> said) {
-    core->respond(client, frame, std::move(said), LinkClass::control);
-  };
-  const auto index = decode_skip(frame.payload);
+void serve_skip(const CorePtr& core, const Bytes& request, Reply<Bytes> reply) {
+  const auto answer = [reply](Result<Bytes> said) { reply.answer(std::move(said)); };
+  const auto index = decode_skip(request);
   if (!index.ok()) return answer(index.status());
   if (core->witness()) return answer(Status(Code::unavailable, "this is a witness; ask a node"));
   if (core->edge()) return answer(no_replica_here());

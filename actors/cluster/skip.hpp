@@ -13,6 +13,6 @@ void ask_positions(const CorePtr& core, std::function<void(std::vector<ReplicaPo
 // Answers PeerFrame::skip. The answer is empty if this replica has already skipped the entry. It
 // contains one byte if the leader was asked to skip it; the client may then ask again. An error
 // says why the entry cannot be skipped.
-void serve_skip(const CorePtr& core, const NodeName& client, Frame frame);
+void serve_skip(const CorePtr& core, const Bytes& request, Reply<Bytes> reply);
 
 }  // namespace shoal::cluster

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "actors/apiserver/tls/certificate.hpp"
+#include "actors/cluster/rules/join_token.hpp"
 #include "actors/objects/keyring.hpp"
 #include "storage/store/snapshot.hpp"
 
 namespace shoal::keys {
 
-inline constexpr std::string_view record_key = "shoal.dev/keys/cluster";
+inline constexpr std::string_view record_key = cluster::keys_record_key;
 // Old data keys are kept for the history of watches, and for old snapshots.
 inline constexpr size_t data_keys_max = 1024;
 

@@ -1,5 +1,7 @@
 #include "actors/link/client_link.hpp"
 
+#include <filesystem>
+#include <fstream>
 #include <future>
 
 #include "actors/link/links.hpp"
@@ -10,7 +12,9 @@ namespace {
 
 class RealClientLink final : public ClientLink {
  public:
-  explicit RealClientLink(NodeName node) : node_(std::move(node)) {}
+  explicit RealClientLink(const ClientLinkOptions& options)
+      : node_(options.node), cluster_(options.cluster) {}
+  const std::string& cluster() const override { return cluster_; }
 
   Status open(const ClientLinkOptions& options, Duration timeout) {
     auto opened = std::make_shared<Opened>();
@@ -59,6 +63,7 @@ class RealClientLink final : public ClientLink {
     }
   };
   NodeName node_;
+  std::string cluster_;
   std::unique_ptr<RealLinks> links_;
 };
 
@@ -66,17 +71,20 @@ class RealClientLink final : public ClientLink {
 
 Result<ClientLinkOptions> client_of(const std::string& data_directory) {
   SHOAL_ASSIGN(auto version, log::read_version(data_directory));
-  if (!version)
+  const std::string identity = data_directory + "/identity";
+  std::error_code error;
+  if (!version || !std::filesystem::exists(identity + "/node.key", error))
     return Status(Code::not_found, data_directory + " is not the data directory of a shoal node");
   ClientLinkOptions options;
   options.cluster = version->cluster;
-  SHOAL_ASSIGN(options.key, load_or_make_node_key(data_directory + "/identity"));
+  SHOAL_ASSIGN(options.key, load_or_make_node_key(identity));
+  std::ifstream(identity + "/address") >> options.node >> options.host >> options.port;
   return options;
 }
 
 Result<std::unique_ptr<ClientLink>> ClientLink::open(const ClientLinkOptions& options,
                                                      Duration timeout) {
-  auto link = std::make_unique<RealClientLink>(options.node);
+  auto link = std::make_unique<RealClientLink>(options);
   SHOAL_TRY(link->open(options, timeout));
   return std::unique_ptr<ClientLink>(std::move(link));
 }

@@ -28,8 +28,8 @@ struct ClientLinkOptions {
   uint16_t port = 0;
 };
 
-// Reads the cluster's id and the key from a node's data directory. Returns not_found if no node has
-// used it yet.
+// Reads the options from a node's data directory. The name and the address are empty if no process
+// has listened yet. Returns not_found if the directory belongs to no node.
 [[nodiscard]] Result<ClientLinkOptions> client_of(const std::string& data_directory);
 
 class ClientLink {
@@ -39,6 +39,7 @@ class ClientLink {
   [[nodiscard]] static Result<std::unique_ptr<ClientLink>> open(const ClientLinkOptions& options,
                                                                 Duration timeout);
   virtual ~ClientLink() = default;
+  virtual const std::string& cluster() const = 0;  // its id
   virtual void request(PeerFrame type, Bytes payload, Duration deadline,
                        std::function<void(Result<Bytes>)> done) = 0;
   // Sends a request and waits for the answer.

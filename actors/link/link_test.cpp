@@ -406,7 +406,7 @@ TEST(Link, a_join_brings_a_token_and_gets_an_answer) {
   EXPECT_EQ(join(p.a.key.pin, "let me in"), "join membership");
   EXPECT_EQ(join(p.a.key.pin, "guess"), "join Forbidden: no such token");
   EXPECT_EQ(join(p.b.key.pin, "let me in"),
-            "join NotFound: the key of the node does not match the token");
+            "join NotFound: the node at this address has an unknown key");
 }
 
 TEST(Link, a_join_may_be_answered_after_the_links_are_closed) {

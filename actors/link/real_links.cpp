@@ -433,8 +433,8 @@ void Impl::join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Du
     auto connection = std::make_shared<Connection>(io_, client_tls_, deadline);
     Connection::Events events;
     events.on_ready = [this, raw = connection.get(), expected, token, call] {
-      if (raw->pin() != expected) {
-        call->finish(Status(Code::not_found, "the key of the node does not match the token"));
+      if (!expected.empty() && raw->pin() != expected) {
+        call->finish(Status(Code::not_found, "the node at this address has an unknown key"));
         return raw->close(Connection::CloseReason::local, "wrong key");
       }
       Hello hello;

@@ -26,6 +26,7 @@ void Node::share_keys(cluster::ClusterSetup& setup) {
     // If this fails, the reply is destroyed and reports the error.
     (void)refs_.keys.send(keys::Rotate{std::move(step), std::move(reply)});
   };
+  setup.data_key = [this] { return keys_->current()->data_keys.front(); };
   setup.rotated_keys = [this] {
     const auto current = keys_->current();
     return current->generation > 0 ? encode(*current) : std::string();

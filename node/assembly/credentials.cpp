@@ -14,8 +14,6 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration admin_life = std::chrono::hours(24 * 365);
-
 struct StaticToken {
   std::string hash;  // of the token, so that the token itself is not kept in memory
   api::Caller caller;
@@ -48,6 +46,40 @@ Result<std::string> read_file(const std::string& path) {
   std::string text{std::istreambuf_iterator<char>(file), {}};
   if (!file || text.empty()) return Status(Code::not_found, path + ": cannot be read, or is empty");
   return text;
+}
+
+tls::ServerNames server_names(const Options& options) {
+  tls::ServerNames names;
+  names.dns = {options.name,
+               "localhost",
+               "kubernetes",
+               "kubernetes.default",
+               "kubernetes.default.svc",
+               internal_server_name};
+  const auto services = options.service_range.value_or(api::default_service_range);
+  names.ips = {"127.0.0.1", print_ipv4(services.base + 1)};  // that of the Service kubernetes
+  for (const auto& address :
+       {options.advertise, options.listen_api.host, options.listen_kubelet.host}) {
+    if (!address.empty() && address != "0.0.0.0" && std::ranges::count(names.ips, address) == 0)
+      names.ips.push_back(address);
+  }
+  names.dns.insert(names.dns.end(), options.tls_dns_names.begin(), options.tls_dns_names.end());
+  names.ips.insert(names.ips.end(), options.tls_addresses.begin(), options.tls_addresses.end());
+  return names;
+}
+
+// An empty host stands for this node.
+std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& admin,
+                           const Options& options, std::string host, uint16_t port) {
+  if (host.empty())
+    host = options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
+  const auto names = server_names(options);
+  const bool certified =
+      options.tls_cert_file.empty() &&
+      std::ranges::count(names.dns, host) + std::ranges::count(names.ips, host) > 0;
+  // For the internal name, every node presents a certificate of the cluster's authority.
+  return print_kubeconfig("shoal", host + ":" + std::to_string(port), trusted_pem, admin,
+                          certified ? "" : internal_server_name);
 }
 
 }  // namespace
@@ -88,21 +120,7 @@ Result<TrustedClients> trusted_clients(const std::string& authority_pem, const O
 
 Result<tls::KeyPair> server_certificate(const tls::Authority& authority, const Options& options,
                                         WallTime now) {
-  tls::ServerNames names;
-  names.dns = {options.name,
-               "localhost",
-               "kubernetes",
-               "kubernetes.default",
-               "kubernetes.default.svc",
-               internal_server_name};
-  const auto services = options.service_range.value_or(api::default_service_range);
-  names.ips = {"127.0.0.1", print_ipv4(services.base + 1)};  // that of the Service kubernetes
-  for (const auto& address :
-       {options.advertise, options.listen_api.host, options.listen_kubelet.host}) {
-    if (!address.empty() && address != "0.0.0.0" && std::ranges::count(names.ips, address) == 0)
-      names.ips.push_back(address);
-  }
-  return authority.issue_server("shoald:" + options.name, names, now);
+  return authority.issue_server("shoald:" + options.name, server_names(options), now);
 }
 
 Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
@@ -112,19 +130,35 @@ Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Opt
                                 now);
 }
 
-Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now) {
-  return authority.issue_client("kubernetes-admin", {"system:masters"}, now, admin_life);
+Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now,
+                                       Duration life) {
+  return authority.issue_client("kubernetes-admin", {"system:masters"}, now, life);
 }
 
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port) {
-  std::string host =
-      options.listen_api.host == "0.0.0.0" ? options.advertise : options.listen_api.host;
-  // With this name, a node presents a certificate of the cluster's authority instead of the file.
-  const char* name = options.tls_cert_file.empty() ? "" : internal_server_name;
-  auto text =
-      print_kubeconfig("shoal", host + ":" + std::to_string(api_port), trusted_pem, admin, name);
-  return tls::write_private_file(options.data_dir + "/admin.kubeconfig", text);
+  return tls::write_private_file(options.data_dir + "/admin.kubeconfig",
+                                 kubeconfig_for(trusted_pem, admin, options, "", api_port));
+}
+
+Result<std::string> issue_kubeconfig(const tls::Authority& authority,
+                                     const std::string& trusted_pem, const Options& options,
+                                     std::string_view request, WallTime now) {
+  std::istringstream words{std::string(request)};
+  int64_t seconds = 0;
+  std::string server;
+  words >> seconds >> std::ws;
+  std::getline(words, server, '\0');
+  if (seconds < 1 || seconds > admin_life_max / std::chrono::seconds(1))
+    return Status(Code::bad_request, "the lifetime of a kubeconfig must be between 1s and 365d");
+  const size_t colon = server.find(':');
+  const std::string host = server.substr(0, colon);
+  const auto port =
+      colon == server.npos ? options.listen_api : parse_endpoint("0.0.0.0" + server.substr(colon));
+  if (!port.ok() || (!server.empty() && !is_host_name(host)))
+    return Status(Code::bad_request, "the server of a kubeconfig must be HOST or HOST:PORT");
+  SHOAL_ASSIGN(const auto admin, admin_certificate(authority, now, std::chrono::seconds(seconds)));
+  return kubeconfig_for(trusted_pem, admin, options, host, port->port);
 }
 
 Result<StaticTokens> read_static_tokens(const std::string& token_file) {

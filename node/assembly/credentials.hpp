@@ -42,12 +42,19 @@ Result<TrustedClients> trusted_clients(const std::string& authority_pem, const O
 Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
                                       WallTime now);
 
-// The cluster's first administrator, in the group system:masters. Valid for a year.
-Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now);
+// An administrator, in the group system:masters.
+inline constexpr Duration admin_life_max = std::chrono::hours(24 * 365);
+Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime now,
+                                       Duration life = admin_life_max);
 
 // Writes DATA/admin.kubeconfig, 0600.
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port);
+
+// Answers PeerFrame::kubeconfig with a new certificate. A malformed request is a bad_request.
+Result<std::string> issue_kubeconfig(const tls::Authority& authority,
+                                     const std::string& trusted_pem, const Options& options,
+                                     std::string_view request, WallTime now);
 
 // Returns a function that finds the user of a static token. Each line of `token_file` contains
 // token,user,uid,"group,group" as in the static token file of kube-apiserver. An empty path: there

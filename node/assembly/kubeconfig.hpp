@@ -1,5 +1,5 @@
 #pragma once
-// Creates the kubeconfig of the cluster's first administrator. Pure.
+// Creates the kubeconfig of an administrator. Pure.
 
 #include <string>
 

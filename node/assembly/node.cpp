@@ -112,6 +112,11 @@ Result<raft::Membership> Node::enter(MemberId member) {
   entry.self = self_;
   SHOAL_ASSIGN(identity_, cluster::enter_cluster(entry, clock_));
   self_ = cluster::with_known_role(self_, identity_.known);
+  if (options_.init && cluster::knows_others(options_.data_dir, options_.name))
+    log_event(Severity::warning,
+              "event=init_flag_left remedy=" +
+                  quoted_text("remove --init: if this machine loses its data directory, it would "
+                              "create a second cluster"));
   if (options_.edge && !self_.edge)
     return Status(Code::conflict, options_.name +
                                       " has a replica: start it without --edge, or remove it from "
@@ -128,6 +133,7 @@ Status Node::join_links() {
   cluster::ClusterSetup setup;
   setup.identity = identity_;
   share_keys(setup);
+  serve_administrators(setup);
   setup.self = self_;
   setup.listen_host = options_.listen_peer.host;
   setup.listen_port = options_.listen_peer.port;
@@ -264,17 +270,15 @@ Status Node::serve_api() {
   certificates.push_back(api_certificate(Renewed::Source::authority));
   if (!options_.tls_cert_file.empty())
     certificates.push_back(api_certificate(Renewed::Source::file));
-  const bool founder = !identity_.first_membership.voters.empty();
-  if (options_.init || founder)
-    certificates.emplace_back(
-        "the administrator's kubeconfig",
-        [this](WallTime now) -> Result<tls::KeyPair> {
-          SHOAL_ASSIGN(const auto signer, authority());
-          return admin_certificate(signer, now);
-        },
-        [this](const tls::KeyPair& pair) {
-          return write_admin_kubeconfig(trusted_pem(), pair, options_, server_->port());
-        });
+  certificates.emplace_back(
+      "the administrator's kubeconfig",
+      [this](WallTime now) -> Result<tls::KeyPair> {
+        SHOAL_ASSIGN(const auto signer, authority());
+        return admin_certificate(signer, now);
+      },
+      [this](const tls::KeyPair& pair) {
+        return write_admin_kubeconfig(trusted_pem(), pair, options_, server_->port());
+      });
   // Stops at the first error: the kubeconfig names the port of a server that has started.
   for (auto& certificate : certificates) SHOAL_TRY(certificate.renew(clock_.wall()));
   certificates_ = std::move(certificates);

@@ -102,6 +102,10 @@ class Node {
   void pass_on(const std::string& node, http::ClientRequest request, const std::string& failure,
                std::shared_ptr<http::Exchange> exchange);
 
+  // Requests of the shoal command (administration.cpp).
+  void serve_administrators(cluster::ClusterSetup& setup);
+  std::shared_ptr<api::Extensions> with_admin_api(std::shared_ptr<api::Extensions> others);
+
   // Aggregated APIs (extensions.cpp).
   std::shared_ptr<api::Extensions> make_extensions();
   Result<controllers::ConfigEntries> extension_authentication(controllers::ConfigEntries published);

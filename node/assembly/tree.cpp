@@ -186,7 +186,7 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->why_no_leader = [this](Reply<std::string> reply) { explain_no_leader(std::move(reply)); };
   setup->raft_statuses = [this](const api::Call& call, auto done) { answer_raft(call, done); };
   setup->connect = std::bind_front(&Node::connect, this);
-  setup->extensions = make_extensions();
+  setup->extensions = with_admin_api(make_extensions());
   setup->log = [this](const api::Call& call, auto exchange) { return stream_log(call, exchange); };
   setup->tokens = tokens_;
   setup->client_trust = [this] { return client_trust_.load(); };

@@ -39,6 +39,9 @@ inline Status set_seconds(const po::variables_map& given, const char* flag, Dura
   return {};
 }
 
+// tls_names.cpp: --tls-san. Options::witness and tls_cert_file must be set before.
+Status set_tls_names(const po::variables_map& given, Options& options);
+
 // pod_flags.cpp: the runtime, cgroups and eviction. Options::dev must be set before.
 void add_pod_flags(po::options_description& flags);
 Status set_pod_options(const po::variables_map& given, Options& options);

@@ -25,7 +25,7 @@ answers the Kubernetes API, may hold the state, and may host any controller.
   shoald --name n2 --data-dir /var/lib/shoal --join 10.0.0.7:7443     the same, after all have moved
   shoald --name w --data-dir /var/lib/shoal --witness --join 10.0.0.1:7443 --token-file token
 
-The first node writes DATA/admin.kubeconfig and DATA/join-token, readable by their owner alone.
+On any node, `shoal token create` prints a join token, and `shoal kubeconfig` a kubeconfig.
 
 )";
 
@@ -123,6 +123,9 @@ void add_api_flags(po::options_description& flags) {
       "cluster's authority). A new certificate in this file is used within 10 s. Other nodes "
       "always get an issued one")("tls-private-key-file", text(),
                                   "the private key of --tls-cert-file")(
+      "tls-san", po::value<std::vector<std::string>>()->composing(),
+      "further DNS names and IP addresses for the issued certificate, such as those of a load "
+      "balancer, separated by commas. Give every node the same value")(
       "client-ca-file", text(),
       "also accept client certificates that the authorities in this file signed: the common name "
       "is the user, the organizations are the groups")(
@@ -490,6 +493,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
   if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
+  SHOAL_TRY(set_tls_names(given, o));
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);

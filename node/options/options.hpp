@@ -97,6 +97,7 @@ struct Options {
   // The certificate of the API server and its key; empty: issued by the cluster's authority.
   std::string tls_cert_file;
   std::string tls_private_key_file;
+  std::vector<std::string> tls_dns_names, tls_addresses;  // further names in the issued one
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   FrontProxyOptions front_proxy;
@@ -145,5 +146,7 @@ Result<Invocation> parse(const std::vector<std::string>& arguments);
 inline constexpr std::string_view version = "0.1.0";
 
 Result<Endpoint> parse_endpoint(std::string_view text);
+// Whether the text consists of DNS labels and dots. An IPv4 address does, too.
+bool is_host_name(std::string_view text);
 
 }  // namespace shoal::node

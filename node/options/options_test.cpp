@@ -12,6 +12,15 @@ std::string refused(std::vector<std::string> arguments) {
   return result.ok() ? "accepted" : result.status().message();
 }
 
+TEST(Options, further_names_of_the_certificate_are_checked) {
+  const auto run = parse({"--name=a", "--tls-san=api.test,10.0.0.9", "--tls-san=*.b.test,::1"});
+  ASSERT_TRUE(run.ok());
+  EXPECT_EQ(run->options.tls_dns_names, (std::vector<std::string>{"api.test", "*.b.test"}));
+  EXPECT_EQ(run->options.tls_addresses, (std::vector<std::string>{"10.0.0.9", "::1"}));
+  for (auto* flag : {"--tls-san=a.test:443", "--tls-san=a..b", "--tls-san=*.", "--witness"})
+    EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
+}
+
 TEST(Options, dev_is_one_private_node) {
   auto run = parse({"--dev"});
   ASSERT_TRUE(run.ok());

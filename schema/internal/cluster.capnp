@@ -31,7 +31,7 @@ struct Member {
   edge @13 :Bool;
   # The node has no replica and is not part of the Raft group.
   edgeOnly @14 :Bool;
-  # The node runs with --edge, so it never gets a replica.
+  # The node has run with --edge or has joined with an edge token, so it never gets a replica.
   roleChanges @15 :UInt64;
   # How often the leader has changed `edge`.
 }
@@ -51,6 +51,26 @@ struct StoredToken {
   # SHA-256 of the secret, in hexadecimal.
   expiresNs @1 :Int64;
   # Unix time in nanoseconds.
+  role @2 :Text;
+  # What a machine may become with this token: "node", "edge" or "witness".
+  issuer @3 :Text;
+  # The hash of the join key at the time of creation. The token ends when that key changes.
+}
+
+struct Introduction {
+  # A member proves to a new node that it belongs to the cluster of the node's token.
+  joinKey @0 :Data;
+  # The public join key (DER). The token contains its hash.
+  pin @1 :Data;
+  # The pin of the member's own key.
+  signature @2 :Data;
+  # Of the cluster's id and `pin`, made with the join key.
+  others @3 :List(Address);
+  # Instead of the fields above, from a witness, which has no join key: members that have it.
+  struct Address {
+    host @0 :Text;
+    port @1 :UInt16;
+  }
 }
 
 struct JoinRequest {
@@ -61,10 +81,12 @@ struct JoinRequest {
   life @2 :UInt64;
   # If not 0, the sender does not want to join. It asks whether the cluster still has this cluster
   # epoch, which it has found on its disk.
+  wantsIntroduction @3 :Bool;
+  # The sender does not trust the receiver yet. `token` has no secret; the answer is an Introduction.
 }
 
 struct JoinAnswer {
-  # Sent over a TLS connection to the key that is part of the token.
+  # Sent over a TLS connection on which both sides have proved their keys.
   cluster @0 :Text;
   caCertificate @1 :Text;
   caKey @2 :Text;

@@ -98,7 +98,7 @@ class Links {
   virtual void respond(const NodeName& peer, const Frame& request, Result<Bytes> answer,
                        LinkClass) = 0;
   // Asks a node that does not know this one to let it join. `expected` is the key that the node
-  // must have.
+  // must have. If it is empty, any key is accepted, so `token` must not contain a secret.
   virtual void join(const PeerAddress& peer, const KeyPin& expected, Bytes token, Duration deadline,
                     std::function<void(Result<Bytes>)> done) = 0;
 };

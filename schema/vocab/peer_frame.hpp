@@ -35,11 +35,14 @@ enum class PeerFrame : uint32_t {
   relay = 21,          // request, either: an edge node asks another one through a replica
   pod_usage = 22,      // request, bulk: samples of the receiver's pods (usage.capnp)
   rotate = 23,         // request, from clients: a step of a key rotation; answered with its status
+  join_tokens = 24,    // request, from clients: creates, lists or revokes tokens (tokens.hpp)
+  kubeconfig = 25,     // request, from clients: "SECONDS [SERVER]"; answered with a kubeconfig
+  kill_process = 26,   // request, from clients: the receiver's name; its process kills itself
 };
 
 constexpr std::optional<PeerFrame> peer_frame(uint32_t type) {
   if (type < static_cast<uint32_t>(PeerFrame::raft) ||
-      type > static_cast<uint32_t>(PeerFrame::rotate))
+      type > static_cast<uint32_t>(PeerFrame::kill_process))
     return std::nullopt;
   return static_cast<PeerFrame>(type);
 }

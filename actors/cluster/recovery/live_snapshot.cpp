@@ -5,7 +5,6 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr Duration link_timeout = std::chrono::seconds(5);
 constexpr Duration part_timeout = std::chrono::seconds(30);
 
 Result<SnapshotPart> ask(ClientLink& link, const SnapshotRequest& what) {
@@ -15,15 +14,14 @@ Result<SnapshotPart> ask(ClientLink& link, const SnapshotRequest& what) {
 
 }  // namespace
 
-Result<archive::Summary> save_live_snapshot(const ClientLinkOptions& options, WallTime now,
+Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
                                             const std::string& file) {
-  SHOAL_ASSIGN(auto link, ClientLink::open(options, link_timeout));
-  SHOAL_ASSIGN(auto part, ask(*link, {}));
-  archive::Head head{options.cluster, {part.applied, part.term}, now};
+  SHOAL_ASSIGN(auto part, ask(link, {}));
+  archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {
     SHOAL_TRY(writer->add(part.bytes));
-    SHOAL_ASSIGN(part, ask(*link, {part.export_id, number}));
+    SHOAL_ASSIGN(part, ask(link, {part.export_id, number}));
   }
   return writer->finish();
 }

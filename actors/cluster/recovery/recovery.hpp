@@ -76,9 +76,8 @@ struct Recovered {
                                                      const std::string& file);
 
 // Saves the state of a running node, as of the index that it has applied when this is called.
-// `link` contains the node's name and peer port (client_of).
-[[nodiscard]] Result<archive::Summary> save_live_snapshot(const ClientLinkOptions& link,
-                                                          WallTime now, const std::string& file);
+[[nodiscard]] Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
+                                                          const std::string& file);
 
 // Creates a data directory from such a file. The old Raft group is ended in the same way as by
 // recover(). If the node's identity/ still exists, the node keeps its identity.

@@ -36,6 +36,7 @@ Member with_joining_role(Member joining, const Members& known) {
 Member with_known_role(Member self, const Members& known) {
   if (const Member* own = find_member(known, self.id)) {
     self.edge = own->edge;
+    self.edge_only |= own->edge_only;
     self.role_changes = own->role_changes;
   }
   return self;

@@ -15,7 +15,7 @@ namespace shoal::cluster {
 
 // Sets the role of a node that joins, or that returns with a new log.
 Member with_joining_role(Member joining, const Members& known);
-// Sets the role that `known` contains for this member, if any.
+// Sets the role that `known` contains for this member, if any. An edge-only node stays one.
 Member with_known_role(Member self, const Members& known);
 
 struct RoleChange {

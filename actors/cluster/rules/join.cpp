@@ -5,97 +5,8 @@
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/member_io.hpp"
 #include "actors/cluster/rules/message_io.hpp"
-#include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
-namespace {
-
-constexpr std::string_view token_head = "shoal-join-1";
-
-std::string hexadecimal_of(std::string_view bytes) {
-  std::string out;
-  for (unsigned char byte : bytes) {
-    out += "0123456789abcdef"[byte >> 4];
-    out += "0123456789abcdef"[byte & 15];
-  }
-  return out;
-}
-
-std::optional<std::string> from_hexadecimal(std::string_view text) {
-  auto digit = [](char c) {
-    return c >= '0' && c <= '9' ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-  };
-  std::string out;
-  if (text.size() % 2) return std::nullopt;
-  for (size_t i = 0; i < text.size(); i += 2) {
-    int high = digit(text[i]), low = digit(text[i + 1]);
-    if (high < 0 || low < 0) return std::nullopt;
-    out += static_cast<char>(high * 16 + low);
-  }
-  return out;
-}
-
-std::vector<std::string_view> split(std::string_view text, char at) {
-  std::vector<std::string_view> parts;
-  for (size_t from = 0; from <= text.size();) {
-    size_t to = std::min(text.find(at, from), text.size());
-    parts.push_back(text.substr(from, to - from));
-    from = to + 1;
-  }
-  return parts;
-}
-
-bool is_word(std::string_view text) {
-  auto plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
-  return !text.empty() && text.size() <= 128 && std::all_of(text.begin(), text.end(), plain);
-}
-
-}  // namespace
-
-std::string print_token(const JoinToken& token) {
-  std::string out(token_head);
-  for (const auto& part : {token.cluster, token.id, token.secret}) out += "." + part;
-  char between = '.';
-  for (const auto& pin : token.pins) out += between + hexadecimal_of(pin), between = ',';
-  return out;
-}
-
-Result<JoinToken> parse_token(std::string_view text) {
-  const Status malformed(Code::bad_request, "this is not a join token of shoal");
-  constexpr std::string_view blanks = " \t\r\n";
-  size_t first = text.find_first_not_of(blanks);
-  if (first == text.npos || text.size() > join_token_max) return malformed;
-  text = text.substr(first, text.find_last_not_of(blanks) - first + 1);
-  auto parts = split(text, '.');
-  if (parts.size() != 5 || parts[0] != token_head) return malformed;
-  JoinToken token{std::string(parts[1]), std::string(parts[2]), std::string(parts[3]), {}};
-  for (auto part : {parts[1], parts[2], parts[3]})
-    if (!is_word(part)) return malformed;
-  for (auto part : split(parts[4], ',')) {
-    auto pin = from_hexadecimal(part);
-    if (!pin || pin->size() != pin_bytes || token.pins.size() == token_pins_max) return malformed;
-    token.pins.push_back(std::move(*pin));
-  }
-  return token;
-}
-
-std::string token_key(std::string_view id) {
-  return std::string(tokens_prefix) + std::string(id);
-}
-
-Bytes encode(const StoredToken& token) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::StoredToken>();
-  out.setHash(token.hash);
-  out.setExpiresNs(to_unix_ns(token.expires));
-  return io::flat(message);
-}
-
-Result<StoredToken> decode_stored_token(const Bytes& bytes) {
-  return io::read<wire::StoredToken>(bytes.view(), [](auto in) -> Result<StoredToken> {
-    return StoredToken{io::text(in.getHash()), wall_from_unix_ns(in.getExpiresNs())};
-  });
-}
 
 Bytes encode(const JoinRequest& request) {
   capnp::MallocMessageBuilder message;
@@ -103,6 +14,7 @@ Bytes encode(const JoinRequest& request) {
   out.setToken(request.token_id + "." + request.secret);
   put(out.initMember(), request.member);
   out.setLife(request.epoch.value);
+  out.setWantsIntroduction(request.wants_introduction);
   return io::flat(message);
 }
 
@@ -112,42 +24,99 @@ Result<JoinRequest> decode_join_request(const Bytes& bytes) {
     auto dot = token.find('.');
     if (dot == token.npos) return Status(Code::unauthorized, "the join token is malformed");
     SHOAL_ASSIGN(auto member, get(in.getMember()));
-    return JoinRequest{
-        token.substr(0, dot), token.substr(dot + 1), std::move(member), {in.getLife()}};
+    return JoinRequest{token.substr(0, dot),
+                       token.substr(dot + 1),
+                       std::move(member),
+                       {in.getLife()},
+                       in.getWantsIntroduction()};
+  });
+}
+
+Bytes encode(const Introduction& introduction) {
+  capnp::MallocMessageBuilder message;
+  auto out = message.initRoot<wire::Introduction>();
+  out.setJoinKey(io::data(introduction.join_key));
+  out.setPin(io::data(introduction.pin));
+  out.setSignature(io::data(introduction.signature));
+  auto others = out.initOthers(static_cast<unsigned>(introduction.others.size()));
+  for (unsigned at = 0; at < others.size(); ++at) {
+    others[at].setHost(introduction.others[at].host);
+    others[at].setPort(introduction.others[at].port);
+  }
+  return io::flat(message);
+}
+
+Result<Introduction> decode_introduction(const Bytes& bytes) {
+  return io::read<wire::Introduction>(bytes.view(), [](auto in) -> Result<Introduction> {
+    Introduction out{std::string(io::view(in.getJoinKey())),
+                     std::string(io::view(in.getPin())),
+                     std::string(io::view(in.getSignature())),
+                     {}};
+    if (in.getOthers().size() > introduced_others_max)
+      return Status(Code::bad_request, "the answer names too many members");
+    for (auto other : in.getOthers())
+      out.others.push_back({"", io::text(other.getHost()), other.getPort()});
+    return out;
   });
 }
 
 namespace {
 
-Status may_ask(const store::Snapshot& snapshot, const Members& known, const JoinRequest& request,
-               const KeyPin& pin, const std::string& secret_hash, WallTime now) {
-  if (request.member.pin != pin) return {Code::forbidden, "the request names another node's key"};
+JoinRole join_role_of(const Member& member) {
+  return member.witness ? JoinRole::witness : member.edge_only ? JoinRole::edge : JoinRole::node;
+}
+
+// Returns the greatest role that the sender may have. For a member, its record decides, so no token
+// raises its role.
+Result<JoinRole> allowed_role(const store::Snapshot& snapshot, const Member* own,
+                              const JoinRequest& request, const std::string& secret_hash,
+                              const TokenValidity& validity) {
   if (request.token_id.empty()) {
-    auto own = known.find(request.member.name);
-    if (own != known.end() && own->second.pin == pin) return {};
-    return {Code::unauthorized, "without a join token only a member comes back, and the key of " +
-                                    request.member.name + " is no member's"};
+    if (own && own->name == request.member.name) return join_role_of(*own);
+    return Status(Code::unauthorized,
+                  "without a join token only a member comes back, and the key of " +
+                      request.member.name + " is no member's");
   }
-  const Status wrong(Code::unauthorized, "the join token is wrong or has expired");
-  auto object = is_word(request.token_id) ? snapshot.get(token_key(request.token_id)) : nullptr;
-  if (!object) return wrong;
-  auto stored = decode_stored_token(store::body_of(*object));
-  if (!stored.ok() || stored->hash != secret_hash || stored->expires <= now) return wrong;
-  return {};
+  SHOAL_ASSIGN(const auto token, valid_token(snapshot, request.token_id, validity));
+  if (token.hash != secret_hash) return token_refused();
+  return own ? join_role_of(*own) : token.role;
+}
+
+Result<Member> within_role(Member member, JoinRole allowed, const Member* own) {
+  if (own && own->witness != member.witness)
+    return Status(Code::forbidden, own->name + (own->witness ? " is" : " is not") +
+                                       " a witness; to change that, remove it with `shoal raft "
+                                       "remove`, and join with an empty data directory");
+  if (allowed == JoinRole::witness && !member.witness)
+    return Status(Code::forbidden,
+                  "the join token admits only a witness; use --witness, or another token");
+  if (allowed == JoinRole::edge && member.witness)
+    return Status(Code::forbidden,
+                  "the join token admits only an edge node; create one with "
+                  "`shoal token create --role witness`");
+  member.edge_only = !member.witness && (member.edge_only || allowed == JoinRole::edge);
+  if (member.witness) member.api.clear();  // nodes would forward requests to this address
+  return member;
 }
 
 }  // namespace
 
 Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request, const KeyPin& pin,
-                     const std::string& secret_hash, WallTime now) {
+                     const std::string& secret_hash, const TokenValidity& validity) {
+  if (request.member.pin != pin)
+    return Status(Code::forbidden, "the request names another node's key");
   const Members known = members_of(snapshot);
-  SHOAL_TRY(may_ask(snapshot, known, request, pin, secret_hash, now));
+  const Member* own = find_pin(known, pin);
+  SHOAL_ASSIGN(const auto allowed, allowed_role(snapshot, own, request, secret_hash, validity));
   SHOAL_TRY(log::check_level(snapshot.feature_level(), request.member.levels()));
-  Member member = with_joining_role(request.member, known);
+  if (own && own->name != request.member.name)
+    return Status(Code::conflict, "this key belongs to the member " + own->name);
+  SHOAL_ASSIGN(Member member, within_role(request.member, allowed, own));
+  member = with_joining_role(std::move(member), known);
   member.dead = false;
   member.generation = 0;
-  if (auto* same = find_pin(known, pin); same && same->name != member.name)
-    return Status(Code::conflict, "this key belongs to the member " + same->name);
+  if (auto* same = find_member(known, member.id); same && same->name != member.name)
+    return Status(Code::conflict, "this member id belongs to " + same->name);
   auto before = known.find(member.name);
   if (before == known.end()) {
     if (known.size() >= members_max)

@@ -184,10 +184,10 @@ TEST(Placement, only_the_dead_nodes_share_moves) {
 }
 
 TEST(Join, a_token_reads_as_it_was_printed_and_rubbish_is_refused) {
-  JoinToken token{"0123abcd", "id1", "secret", {std::string(32, 'p'), std::string(32, '\xff')}};
+  JoinToken token{"0123abcd", "id1", "secret", std::string(64, 'f')};
   auto text = print_token(token);
   EXPECT_EQ(*parse_token(" " + text + "\n"), token);
-  for (size_t cut = 0; cut < text.size() - 65; ++cut)
+  for (size_t cut = 0; cut < text.size(); ++cut)
     EXPECT_FALSE(parse_token(text.substr(0, cut)).ok()) << cut;
   EXPECT_FALSE(parse_token(text + "0").ok());
 }
@@ -204,13 +204,16 @@ TEST(NodeMessages, submissions_read_as_they_were_written) {
 TEST(NodeMessages, readers_survive_any_bytes) {
   Random random(7);
   Member member = members("1").at("n1");
-  std::vector<Bytes> seeds = {encode(member),
-                              encode(members("1 2")),
-                              encode(Chunk{Bytes::copy("m"), 1, true, Bytes::copy("abc")}),
-                              encode(Observation{"n1", PeerHealth::silent}),
-                              encode(std::vector<ActorRow>(3)),
-                              encode_submits({Bytes::copy("transaction")})[0],
-                              encode(JoinRequest{"id", "secret", member})};
+  std::vector<Bytes> seeds = {
+      encode(member),
+      encode(members("1 2")),
+      encode(Chunk{Bytes::copy("m"), 1, true, Bytes::copy("abc")}),
+      encode(Observation{"n1", PeerHealth::silent}),
+      encode(std::vector<ActorRow>(3)),
+      encode_submits({Bytes::copy("transaction")})[0],
+      encode(JoinRequest{"id", "secret", member}),
+      encode(StoredToken{"hash", {}, "issuer"}),
+      encode(Introduction{"key", "pin", "signature", {{"", "10.0.0.1", 1}}})};
   for (int i = 0; i < 20000; ++i) {
     std::string bytes(seeds[random.below(seeds.size())].view());
     for (uint64_t n = random.below(4); n; --n)
@@ -228,6 +231,7 @@ TEST(NodeMessages, readers_survive_any_bytes) {
     (void)decode_join_request(input);
     (void)decode_join_answer(input);
     (void)decode_stored_token(input);
+    (void)decode_introduction(input);
     (void)parse_token(bytes);
   }
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/tls/token.hpp"
-#include "actors/cluster/rules/join.hpp"
+#include "actors/cluster/join_key.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 
@@ -37,7 +37,8 @@ log::Transaction first_records(SimCluster& cluster) {
     transaction.writes.push_back(write_of(key, "m-" + member.name, cluster::encode(member)));
   }
   cluster::StoredToken token{tls::sha256_hex(join_token_secret),
-                             cluster.node(0).clock().wall() + token_life};
+                             cluster.node(0).clock().wall() + token_life,
+                             cluster::JoinKey::of(cluster_data_key)->issuer()};
   transaction.writes.push_back(
       write_of(cluster::token_key(join_token_id), "token", cluster::encode(token)));
   return transaction;

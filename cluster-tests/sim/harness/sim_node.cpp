@@ -117,6 +117,7 @@ void Process::open_cluster() {
   cluster::ClusterSetup setup;
   setup.identity.known = node.known_;
   setup.identity.key.pin = node.self().pin;
+  setup.identity.secrets.data_key = cluster_data_key;
   setup.self = node.self();
   setup.clock = &node.clock_;
   setup.disk = disk.get();

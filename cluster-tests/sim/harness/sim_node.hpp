@@ -24,6 +24,8 @@ namespace shoal::sim {
 
 class Process;
 
+inline constexpr std::string_view cluster_data_key = "the data key of every simulation";
+
 // What a node tells of itself to the checkers, and asks of whoever plays its administrator.
 struct NodeEvents {
   std::function<void(const std::string& node, Term term)> led;

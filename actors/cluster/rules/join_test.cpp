@@ -1,0 +1,119 @@
+#include "actors/cluster/rules/join.hpp"
+
+#include <gtest/gtest.h>
+
+#include "storage/store/store.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr WallTime token_end = WallTime{} + join_token_life;
+
+// The first letter of the name is the key and the id. `role` is that of the flags of shoald.
+Member machine_as(const NodeName& name, JoinRole role) {
+  Member member;
+  member.name = name;
+  member.id = {static_cast<uint64_t>(name[0])};
+  member.pin = std::string(pin_bytes, name[0]);
+  member.witness = role == JoinRole::witness;
+  member.edge = member.edge_only = role == JoinRole::edge;
+  return member;
+}
+
+// Has a member and a token of each role, named after the role.
+struct JoinedCluster {
+  JoinedCluster() {
+    apply({});
+    for (const auto role : {JoinRole::node, JoinRole::edge, JoinRole::witness}) {
+      const std::string name(join_role_name(role));
+      write(member_key(name), encode(machine_as(name, role)));
+      EXPECT_TRUE(apply(plan_token(name, {"hash", token_end, "issuer", role})));
+    }
+  }
+  bool apply(log::Transaction transaction) {
+    transaction.origin = {"node/n1", 1};
+    transaction.sequence = {++sequence};
+    if (sequence == 1) transaction.records = {log::record::OriginOpen{"node/n1", 1}};
+    const std::vector<Bytes> all{*log::encode(transaction)};
+    const auto entry = *log::encode_entry(ClusterEpoch{1}, wall_from_unix_ns(1), all);
+    return store.apply(LogIndex{sequence}, Term{1}, entry).outcomes.at(0).outcome.committed();
+  }
+  void write(const std::string& key, Bytes body) {
+    log::Transaction transaction;
+    transaction.writes.push_back({.key = key, .uid = key, .body = std::move(body)});
+    EXPECT_TRUE(apply(transaction));
+  }
+  // Returns the role that the machine gets, or the reason of the refusal.
+  std::string join(const Member& machine, const std::string& token, const char* hash = "hash") {
+    const auto member = admit(store.snapshot(), {token, "", machine}, machine.pin, hash, validity);
+    if (!member.ok()) return std::string(code_facts(member.status().code()).reason);
+    return member->witness ? "witness" : member->edge && member->edge_only ? "edge" : "node";
+  }
+  std::string join_as_each(const NodeName& name, const std::string& token) {
+    std::string roles;
+    for (const auto role : {JoinRole::node, JoinRole::edge, JoinRole::witness})
+      roles += (roles.empty() ? "" : " ") + join(machine_as(name, role), token);
+    return roles;
+  }
+
+  store::Store store;
+  uint64_t sequence = 0;
+  TokenValidity validity{"issuer", token_end - std::chrono::seconds(1)};
+};
+
+TEST(Join, the_role_of_the_token_bounds_a_new_machine) {
+  JoinedCluster cluster;
+  EXPECT_EQ(cluster.join_as_each("a", "node"), "node edge witness");
+  EXPECT_EQ(cluster.join_as_each("a", "edge"), "edge edge Forbidden");
+  EXPECT_EQ(cluster.join_as_each("a", "witness"), "Forbidden Forbidden witness");
+  EXPECT_EQ(cluster.join_as_each("a", ""), "Unauthorized Unauthorized Unauthorized");
+}
+
+TEST(Join, a_member_never_gets_a_greater_role) {
+  JoinedCluster cluster;
+  for (const std::string token : {"", "node", "edge", "witness"}) {
+    EXPECT_EQ(cluster.join_as_each("witness", token), "Forbidden Forbidden witness") << token;
+    EXPECT_EQ(cluster.join_as_each("edge", token), "edge edge Forbidden") << token;
+    EXPECT_EQ(cluster.join(machine_as("node", JoinRole::witness), token), "Forbidden") << token;
+  }
+}
+
+TEST(Join, a_member_cannot_take_another_name_or_id) {
+  JoinedCluster cluster;
+  EXPECT_EQ(cluster.join(machine_as("w2", JoinRole::node), ""), "Unauthorized");
+  EXPECT_EQ(cluster.join(machine_as("w2", JoinRole::node), "witness"), "Conflict");
+  Member witness = machine_as("witness", JoinRole::witness);
+  witness.id = machine_as("node", JoinRole::node).id;
+  EXPECT_EQ(cluster.join(witness, ""), "Conflict");
+}
+
+TEST(Join, a_token_ends_when_it_expires_is_revoked_or_keys_are_rotated) {
+  const Member machine = machine_as("a", JoinRole::node);
+  EXPECT_EQ(JoinedCluster().join(machine, "node", "other"), "Unauthorized");
+  JoinedCluster expired, rotated, revoked;
+  expired.validity.now = token_end;
+  rotated.validity.issuer = "next";
+  EXPECT_TRUE(revoked.apply(*plan_revocation(revoked.store.snapshot(), "node")));
+  for (JoinedCluster* cluster : {&expired, &rotated, &revoked}) {
+    EXPECT_EQ(cluster->join(machine, "node"), "Unauthorized");
+    const size_t left = cluster == &revoked ? 2 : 0;
+    EXPECT_EQ(valid_tokens(cluster->store.snapshot(), cluster->validity).size(), left);
+    cluster->apply(plan_token_cleanup(cluster->store.snapshot(), cluster->validity));
+    EXPECT_EQ(valid_tokens(cluster->store.snapshot(), {"issuer", {}}).size(), left);
+  }
+}
+
+TEST(Join, a_join_that_was_planned_before_its_token_ended_is_refused) {
+  JoinedCluster cluster;
+  log::Transaction by_node, by_edge;
+  guard_by_token(by_node, cluster.store.snapshot(), "node");
+  guard_by_token(by_edge, cluster.store.snapshot(), "edge");
+  EXPECT_TRUE(cluster.apply(*plan_revocation(cluster.store.snapshot(), "node")));
+  EXPECT_FALSE(cluster.apply(by_node));
+  EXPECT_TRUE(cluster.apply(by_edge));
+  cluster.write(std::string(keys_record_key), Bytes::copy("rotated"));
+  EXPECT_FALSE(cluster.apply(by_edge));
+}
+
+}  // namespace
+}  // namespace shoal::cluster

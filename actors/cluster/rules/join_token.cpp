@@ -1,0 +1,156 @@
+#include "actors/cluster/rules/join_token.hpp"
+
+#include <algorithm>
+
+#include "actors/cluster/rules/member_io.hpp"
+#include "actors/cluster/rules/message_io.hpp"
+#include "storage/store/held_body.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr std::string_view token_head = "shoal-join-1";
+constexpr size_t issuer_digits = 64;
+constexpr std::string_view join_role_names[] = {"node", "edge", "witness"};
+
+std::vector<std::string> split(std::string_view text, char at) {
+  std::vector<std::string> parts;
+  for (size_t from = 0; from <= text.size();) {
+    size_t to = std::min(text.find(at, from), text.size());
+    parts.emplace_back(text.substr(from, to - from));
+    from = to + 1;
+  }
+  return parts;
+}
+
+bool is_word(std::string_view text) {
+  auto plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
+  return !text.empty() && text.size() <= 128 && std::all_of(text.begin(), text.end(), plain);
+}
+
+Result<StoredToken> if_valid(const store::ObjectPtr& object, const TokenValidity& validity) {
+  if (!object) return token_refused();
+  auto token = decode_stored_token(store::body_of(*object));
+  if (!token.ok() || token->expires <= validity.now || token->issuer != validity.issuer)
+    return token_refused();
+  return token;
+}
+
+log::Guard guard_unchanged(const store::Snapshot& state, const std::string& key) {
+  if (const auto object = state.get(key)) return log::guard::AtRevision{key, object->revision};
+  return log::guard::Absent{key};
+}
+
+void delete_token(log::Transaction& transaction, const store::ObjectPtr& object) {
+  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.writes.push_back({.key = object->key, .uid = object->uid});
+}
+
+}  // namespace
+
+std::string_view join_role_name(JoinRole role) {
+  return join_role_names[static_cast<size_t>(role)];
+}
+
+std::optional<JoinRole> parse_join_role(std::string_view name) {
+  const auto* found = std::ranges::find(join_role_names, name);
+  if (found == std::end(join_role_names)) return std::nullopt;
+  return static_cast<JoinRole>(found - join_role_names);
+}
+
+std::string print_token(const JoinToken& token) {
+  std::string out(token_head);
+  for (const auto& part : {token.cluster, token.id, token.secret, token.issuer}) out += "." + part;
+  return out;
+}
+
+Result<JoinToken> parse_token(std::string_view text) {
+  const Status malformed(Code::bad_request,
+                         "this is not a join token of shoal; `shoal token create` prints one");
+  constexpr std::string_view blanks = " \t\r\n";
+  size_t first = text.find_first_not_of(blanks);
+  if (first == text.npos || text.size() > join_token_max) return malformed;
+  const auto parts = split(text.substr(first, text.find_last_not_of(blanks) - first + 1), '.');
+  if (parts.size() != 5 || parts[0] != token_head || parts[4].size() != issuer_digits ||
+      !std::all_of(parts.begin() + 1, parts.end(), is_word))
+    return malformed;
+  return JoinToken{parts[1], parts[2], parts[3], parts[4]};
+}
+
+std::string token_key(std::string_view id) {
+  return std::string(tokens_prefix) + std::string(id);
+}
+
+Bytes encode(const StoredToken& token) {
+  capnp::MallocMessageBuilder message;
+  auto out = message.initRoot<wire::StoredToken>();
+  out.setHash(token.hash);
+  out.setExpiresNs(to_unix_ns(token.expires));
+  out.setIssuer(token.issuer);
+  out.setRole(std::string(join_role_name(token.role)));
+  return io::flat(message);
+}
+
+Result<StoredToken> decode_stored_token(const Bytes& bytes) {
+  return io::read<wire::StoredToken>(bytes.view(), [](auto in) -> Result<StoredToken> {
+    const auto role = parse_join_role(io::text(in.getRole()));
+    if (!role) return Status(Code::bad_request, "the join token has an unknown role");
+    return StoredToken{io::text(in.getHash()), wall_from_unix_ns(in.getExpiresNs()),
+                       io::text(in.getIssuer()), *role};
+  });
+}
+
+Status token_refused() {
+  return {Code::unauthorized,
+          "the join token is wrong or has expired, was revoked, or is older than the last rotation "
+          "of keys; run `shoal token create` on any node"};
+}
+
+Result<StoredToken> valid_token(const store::Snapshot& state, std::string_view id,
+                                const TokenValidity& validity) {
+  return if_valid(is_word(id) ? state.get(token_key(id)) : nullptr, validity);
+}
+
+std::map<std::string, StoredToken> valid_tokens(const store::Snapshot& state,
+                                                const TokenValidity& validity) {
+  std::map<std::string, StoredToken> tokens;
+  state.scan(tokens_prefix, "", [&](const store::ObjectPtr& object) {
+    if (auto token = if_valid(object, validity); token.ok())
+      tokens.emplace(object->key.substr(tokens_prefix.size()), std::move(*token));
+    return true;
+  });
+  return tokens;
+}
+
+log::Transaction plan_token(const std::string& id, const StoredToken& token) {
+  log::Transaction transaction;
+  transaction.guards.push_back(log::guard::Absent{token_key(id)});
+  transaction.writes.push_back({.key = token_key(id), .uid = id, .body = encode(token)});
+  return transaction;
+}
+
+Result<log::Transaction> plan_revocation(const store::Snapshot& state, std::string_view id) {
+  const auto object = is_word(id) ? state.get(token_key(id)) : nullptr;
+  if (!object)
+    return Status(Code::not_found, "there is no join token with this id; see `shoal token list`");
+  log::Transaction transaction;
+  delete_token(transaction, object);
+  return transaction;
+}
+
+log::Transaction plan_token_cleanup(const store::Snapshot& state, const TokenValidity& validity) {
+  log::Transaction transaction;
+  state.scan(tokens_prefix, "", [&](const store::ObjectPtr& object) {
+    if (!if_valid(object, validity).ok()) delete_token(transaction, object);
+    return transaction.writes.size() < tokens_dropped_max;
+  });
+  return transaction;
+}
+
+void guard_by_token(log::Transaction& transaction, const store::Snapshot& state,
+                    std::string_view id) {
+  transaction.guards.push_back(guard_unchanged(state, token_key(id)));
+  transaction.guards.push_back(guard_unchanged(state, std::string(keys_record_key)));
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,73 @@
+#pragma once
+// Join tokens: the text that an administrator copies to a new machine, and what the replicated
+// state stores about it. Decoding accepts any input and returns an error if it is malformed. Pure.
+// Never log a JoinToken.
+
+#include <optional>
+#include <string>
+
+#include "actors/cluster/rules/member.hpp"
+#include "storage/log/transaction.hpp"
+
+namespace shoal::cluster {
+
+inline constexpr Duration join_token_life = std::chrono::hours(24);  // the default
+inline constexpr Duration join_token_life_max = std::chrono::hours(24 * 365);
+inline constexpr size_t join_tokens_max = 1024;   // that are valid at the same time
+inline constexpr size_t tokens_dropped_max = 64;  // in one transaction
+// The object that every rotation of keys changes (actors/keys).
+inline constexpr std::string_view keys_record_key = "shoal.dev/keys/cluster";
+
+// What a machine may become. `node` includes the other two. An edge node has the cluster's keys but
+// no vote, and a witness has a vote but no keys, so neither includes the other.
+enum class JoinRole : uint8_t { node, edge, witness };
+std::string_view join_role_name(JoinRole role);
+std::optional<JoinRole> parse_join_role(std::string_view name);
+
+// The text is "shoal-join-1.CLUSTER.ID.SECRET.ISSUER". The issuer is the hash of the cluster's join
+// key (join_key.hpp). It lets the new node recognize any member before it sends the secret.
+struct JoinToken {
+  std::string cluster;
+  std::string id;
+  std::string secret;
+  std::string issuer;
+  bool operator==(const JoinToken&) const = default;
+};
+std::string print_token(const JoinToken& token);
+// Ignores spaces at the beginning and end.
+[[nodiscard]] Result<JoinToken> parse_token(std::string_view text);
+
+// The object shoal.dev/jointokens/ID.
+struct StoredToken {
+  std::string hash;  // of the secret, hexadecimal
+  WallTime expires{};
+  std::string issuer;
+  JoinRole role = JoinRole::node;
+};
+std::string token_key(std::string_view id);
+Bytes encode(const StoredToken& token);
+[[nodiscard]] Result<StoredToken> decode_stored_token(const Bytes& bytes);
+
+// A token is valid until it expires, is revoked, or the join key changes.
+struct TokenValidity {
+  std::string issuer;  // the hash of the current join key
+  WallTime now{};
+};
+// Returns unauthorized if there is no valid token with this id.
+[[nodiscard]] Result<StoredToken> valid_token(const store::Snapshot& state, std::string_view id,
+                                              const TokenValidity& validity);
+Status token_refused();
+std::map<std::string, StoredToken> valid_tokens(const store::Snapshot& state,
+                                                const TokenValidity& validity);  // by id
+
+log::Transaction plan_token(const std::string& id, const StoredToken& token);
+// Returns not_found if there is no such token.
+[[nodiscard]] Result<log::Transaction> plan_revocation(const store::Snapshot& state,
+                                                       std::string_view id);
+// Deletes tokens that are no longer valid. Has no writes if there are none.
+log::Transaction plan_token_cleanup(const store::Snapshot& state, const TokenValidity& validity);
+// Refuses a transaction if the token was revoked or keys were rotated after `state`.
+void guard_by_token(log::Transaction& transaction, const store::Snapshot& state,
+                    std::string_view id);
+
+}  // namespace shoal::cluster
