@@ -70,6 +70,9 @@ foreach(story adapter_metrics proxy metrics_api raft_status recover snapshot har
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 600)
 endforeach()
+add_test(NAME access COMMAND ${Python3_EXECUTABLE} -B access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(access PROPERTIES TIMEOUT 600)
 set_tests_properties(harsh_places clocks PROPERTIES ENVIRONMENT FALSE_CLOCK=$<TARGET_FILE:false_clock>)
 # With `tools/test --clients`: 10,000 Jobs, and the API tests of this folder through edge nodes.
 add_test(NAME many_jobs CONFIGURATIONS Clients

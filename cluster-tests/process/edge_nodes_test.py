@@ -7,6 +7,7 @@ import json
 import os
 import re
 import signal
+import subprocess
 
 import api
 import group
@@ -23,6 +24,15 @@ class EdgeNodes(local_nodes.LocalNodes):
 
     def upstream_of(self, edge):
         return re.findall(r"event=upstream node=(\w+)", self.log(edge))[-1]
+
+    def check_commands_find_the_cluster(self, name):
+        """The files of a node name an address that exists only in the cluster's namespaces."""
+        data = self.folder / name / "data"
+        for flags in (["--data-dir", data], ["--kubeconfig", data / "admin.kubeconfig"],
+                      ["--kubeconfig", self.folder.parent / "kubeconfig"]):
+            for words in (["status"], ["token", "list"]):
+                done = subprocess.run([local_nodes.SHOAL, *words, *flags], capture_output=True, text=True, check=False)
+                self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_twelve_nodes(self):
         self.up("--nodes", 12)
@@ -46,6 +56,7 @@ class EdgeNodes(local_nodes.LocalNodes):
         for name, expected in (("n1", True), (edge, False)):
             files = [*(self.folder / name).glob("data/log/*"), *(self.folder / name).glob("data/state/*")]
             self.assertEqual(any(b"default/map-0" in file.read_bytes() for file in files if file.is_file()), expected)
+        self.check_commands_find_the_cluster(edge)
         refused = self.shoal("snapshot", "save", self.folder / "backup", "--node", edge)
         self.assertIn("this is an edge node", refused.stderr)
 

@@ -48,7 +48,10 @@ class RotationTest(group.Group):
         self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
         self.start(leader)
         self.assertEqual(self.secrets(leader), expected)
-        self.start("n4", *self.flags["n2"])
+        token = pathlib.Path(self.folder, "new-token")  # the rotation has ended the first one
+        token.touch(0o600)
+        token.write_text(shoal("token", "create", *self.asked_at("n1")).stdout)
+        self.start("n4", "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
         for name in self.nodes:
             self.assertEqual(self.secrets(name), expected, name)
             self.assertEqual(self.rotate(name, "status"), last, name)

@@ -2,7 +2,6 @@
 import os
 import pathlib
 import random
-import re
 import signal
 import socket
 import subprocess
@@ -80,19 +79,8 @@ class Node:
                               timeout=PATIENCE_S)
         return done.returncode, done.stderr
 
-    def borrow_kubeconfig(self, own):
-        """Only the first node writes one, next to its join token."""
-        flags = self.process.args
-        first = pathlib.Path(flags[flags.index("--token-file") + 1]).with_name(own.name)
-        self.until((self.data / "identity").exists)
-        text = re.sub(r"https://[\d.:]+", f"https://{self.host}:{self.api_port}", first.read_text())
-        own.touch(0o600)
-        own.write_text(text)
-
     def client(self):
         kubeconfig = self.data / "admin.kubeconfig"
-        if not kubeconfig.exists() and self.process and "--token-file" in self.process.args:
-            self.borrow_kubeconfig(kubeconfig)
         self.until(kubeconfig.exists)
         if self.link is not None:
             self.link.close()

@@ -2,35 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <cstdlib>
-
-#include "tools/cli/command.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
-#include "tools/local_cluster/record.hpp"
 
 namespace shoal::cli {
 namespace {
 
 constexpr int page_objects = 500;
 constexpr int pages_max = 2000;
-
-Result<std::string> kubeconfig_path(const Arguments& arguments) {
-  if (arguments.has("kubeconfig") && arguments.has("name"))
-    return Status(Code::bad_request, "use either --kubeconfig or --name");
-  if (arguments.has("kubeconfig")) return arguments.get("kubeconfig");
-  const char* variable = std::getenv("KUBECONFIG");
-  if (!arguments.has("name") && variable && *variable) {
-    if (std::string_view(variable).find(':') == std::string_view::npos)
-      return std::string(variable);
-    return Status(Code::bad_request,
-                  "KUBECONFIG names several files; choose one with --kubeconfig");
-  }
-  SHOAL_ASSIGN(const auto record,
-               local::load_record(arguments.has("name") ? arguments.get("name")
-                                                        : cluster_name_option().otherwise));
-  return record.kubeconfig();
-}
 
 std::string url_escaped(std::string_view text) {
   std::string out;
@@ -41,21 +20,10 @@ std::string url_escaped(std::string_view text) {
 
 }  // namespace
 
-std::vector<Option> with_session_options(std::vector<Option> own) {
-  own.push_back(
-      {"kubeconfig", "FILE", "the default is $KUBECONFIG, or else the local cluster \"shoal\""});
-  own.push_back({"context", "NAME", "a context of the kubeconfig other than the current one"});
-  own.push_back({"name", "NAME", "a local cluster, instead of a kubeconfig"});
-  own.push_back({"output,o", "FORMAT", "json, or text when it is left out"});
-  return own;
-}
-
 Result<ApiSession> ApiSession::open(const Arguments& arguments) {
-  if (arguments.has("output") && !arguments.json())
-    return Status(Code::bad_request, "the only format of --output is json");
-  SHOAL_ASSIGN(const std::string path, kubeconfig_path(arguments));
-  SHOAL_ASSIGN(const std::string text, local::read_whole_file(path));
-  SHOAL_ASSIGN(const auto access, local::access_of(text, arguments.get("context")));
+  SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
+  SHOAL_ASSIGN(const auto call, cluster.api());
+  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
   ApiSession session;
   session.client_ = std::make_unique<http::Client>(local::client_options(access));
   session.namespace_ =

@@ -6,17 +6,13 @@
 
 #include "actors/http_client/client.hpp"
 #include "tools/advice/object_copies.hpp"
-#include "tools/cli/arguments.hpp"
+#include "tools/cli/cluster_access.hpp"
 
 namespace shoal::cli {
 
-// Returns `own` and the options that ApiSession::open reads.
-std::vector<Option> with_session_options(std::vector<Option> own);
-
 class ApiSession {
  public:
-  // Uses --kubeconfig, the local cluster --name, $KUBECONFIG, or the local cluster "shoal",
-  // whichever comes first. Also checks the value of --output.
+  // Finds the cluster with ClusterAccess.
   static Result<ApiSession> open(const Arguments& arguments);
 
   // --namespace, or that of the context, or "default".

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <boost/program_options.hpp>
 #include <charconv>
+#include <fstream>
+
+#include "schema/values/time.hpp"
 
 namespace shoal::cli {
 namespace po = boost::program_options;
@@ -69,6 +72,30 @@ Result<int> Arguments::number(const std::string& name) const {
   auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error == std::errc() && end == text.data() + text.size()) return value;
   return Status(Code::bad_request, fmt::format("--{} takes a number, not '{}'", name, text));
+}
+
+Result<int64_t> Arguments::seconds(const std::string& name) const {
+  std::string text = get(name);
+  const bool days = text.ends_with('d') && text.find_first_not_of("0123456789") == text.size() - 1;
+  if (days) text.back() = 'h';
+  const auto duration = api::Duration::parse(text);
+  if (duration.ok()) return duration->ns() / 1'000'000'000 * (days ? 24 : 1);
+  return Status(
+      Code::bad_request,
+      fmt::format("--{} takes a duration such as 30m, 24h or 7d, not '{}'", name, get(name)));
+}
+
+Result<std::string> read_setting(const std::string& path, const std::string& name,
+                                 const std::string& otherwise) {
+  std::ifstream file(path);
+  if (!file) return Status(Code::not_found, "cannot read " + path);
+  try {
+    for (const auto& setting : po::parse_config_file(file, po::options_description(), true).options)
+      if (setting.string_key == name && !setting.value.empty()) return setting.value.front();
+  } catch (const po::error& error) {
+    return Status(Code::invalid, path + ": " + error.what());
+  }
+  return otherwise;
 }
 
 std::string options_help(const std::vector<Option>& options) {

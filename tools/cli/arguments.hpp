@@ -27,6 +27,7 @@ class Arguments {
   bool has(const std::string& name) const { return values_.count(name) > 0; }
   std::string get(const std::string& name) const;
   Result<int> number(const std::string& name) const;
+  Result<int64_t> seconds(const std::string& name) const;  // of 90s, 1h30m or 7d
   bool json() const { return has("json") || get("output") == "json"; }
   const std::vector<std::string>& words() const { return words_; }
   const std::vector<std::string>& rest() const { return rest_; }
@@ -36,6 +37,10 @@ class Arguments {
   std::vector<std::string> words_;
   std::vector<std::string> rest_;
 };
+
+// Returns a setting of a configuration file of shoald, or `otherwise` if the file lacks it.
+Result<std::string> read_setting(const std::string& path, const std::string& name,
+                                 const std::string& otherwise);
 
 std::string options_help(const std::vector<Option>& options);
 

@@ -15,6 +15,14 @@ std::string state_of(const local::NodeRecord& node) {
   return local::shoald_of(node) == 0 ? "restarting" : "running";
 }
 
+std::string api_of(const local::Peer& peer) {
+  return peer.address.empty() ? "" : "https://" + peer.address;
+}
+
+std::string state_of(const local::Peer& peer) {
+  return peer.connected ? "running" : "unreachable";
+}
+
 std::string role_of(const local::NodeRecord& node, const local::Roles& roles) {
   const auto found = roles.find(node.plan.name);
   return found == roles.end() ? "Unknown" : found->second;
@@ -51,6 +59,27 @@ std::string cluster_table(const local::ClusterRecord& record, const local::Roles
                         role_of(node, roles), local::shoald_of(node), node.plan.address,
                         api_of(node.plan));
   }
+  return text;
+}
+
+std::string members_json(const std::vector<local::Peer>& peers) {
+  using local::json_quoted;
+  std::string nodes;
+  for (const auto& peer : peers)
+    nodes +=
+        fmt::format(R"({}{{"name":{},"api":{},"leader":{},"state":{},"role":{}}})",
+                    nodes.empty() ? "" : ",", json_quoted(peer.name), json_quoted(api_of(peer)),
+                    peer.leader, json_quoted(state_of(peer)), json_quoted(peer.role));
+  return fmt::format(R"({{"nodes":[{}]}})", nodes);
+}
+
+std::string members_table(const std::vector<local::Peer>& peers) {
+  size_t width = 6;
+  for (const auto& peer : peers) width = std::max(width, peer.name.size());
+  std::string text = fmt::format("{:<{}} {:<11} {:<7} {}\n", "NODE", width, "STATE", "ROLE", "API");
+  for (const auto& peer : peers)
+    text += fmt::format("{:<{}} {:<11} {:<7} {}\n", peer.name, width, state_of(peer), peer.role,
+                        api_of(peer));
   return text;
 }
 

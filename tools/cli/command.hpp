@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/link/client_link.hpp"
 #include "tools/cli/arguments.hpp"
 
 namespace shoal::cli {
@@ -33,6 +32,8 @@ Command status_command();
 Command tree_command();
 Command why_command();
 Command rebalance_command();
+Command token_command();
+Command kubeconfig_command();
 Command raft_command();
 Command upgrade_command();
 Command rotate_command();
@@ -45,18 +46,10 @@ Command forward_command();
 // Options that several commands share.
 Option cluster_name_option();
 Option output_option();
+Option node_option();
 
-// Connects to the node with the data directory --data-dir. --node and --at give its name and peer
-// port.
-[[nodiscard]] Result<ClientLinkOptions> node_at(const Arguments& arguments);
-
-// Like node_at(), but without --data-dir uses a node of a local cluster: the one named by --node,
-// or the first that is running. This process then moves into the network namespace of that node.
-[[nodiscard]] Result<ClientLinkOptions> local_node(const Arguments& arguments);
-
-// Connects to the node that the arguments refer to, in one of these two ways.
-[[nodiscard]] Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments,
-                                                               Duration timeout);
+// Parses HOST:PORT. The error is bad_request.
+Status split_address(const std::string& text, std::string& host, uint16_t& port);
 
 // Prints a line to stderr. stdout is reserved for the requested output.
 void say(const std::string& line);

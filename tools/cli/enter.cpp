@@ -37,10 +37,11 @@ Status run_enter(const Arguments& arguments) {
 
 // The forwarder is the one process besides the nodes that runs as long as the cluster, so it also
 // keeps the kubeconfig valid.
-[[noreturn]] void keep_kubeconfig(const local::ClusterRecord& record) {
+[[noreturn]] void keep_kubeconfig(const std::string& cluster) {
   for (;;) {
     std::this_thread::sleep_for(refresh_every);
-    (void)local::refresh_kubeconfig(record);  // the first node may be down: again later
+    const auto record = local::load_record(cluster);
+    if (record.ok()) (void)local::refresh_kubeconfig(*record);  // if it fails: again later
   }
 }
 
@@ -54,7 +55,7 @@ Status run_forward(const Arguments& arguments) {
     listeners.push_back({node.forward_port, {target}});
   }
   listeners.push_back(any);
-  std::thread([record] { keep_kubeconfig(record); }).detach();
+  std::thread([name = record.plan.name] { keep_kubeconfig(name); }).detach();
   return local::forward(listeners, record.plan.network_namespace, [&] {
     (void)local::write_private_file(local::forwarder_ready_file(record.plan), "");
   });

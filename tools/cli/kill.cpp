@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "schema/vocab/actor_path.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cluster.hpp"
@@ -10,10 +11,10 @@
 namespace shoal::cli {
 namespace {
 
-Status kill_actor(const local::ClusterRecord& record, const std::string& path) {
-  local::ApiCall call;
-  SHOAL_ASSIGN(call.kubeconfig, local::read_whole_file(record.kubeconfig()));
-  call.context = record.plan.name;
+constexpr Duration kill_timeout = std::chrono::seconds(5);
+
+Status kill_actor(const ClusterAccess& cluster, const std::string& path) {
+  SHOAL_ASSIGN(auto call, cluster.api());
   call.method = "DELETE";
   call.target = "/apis/shoal.dev/v1alpha1/actors/" + actor_name(path);
   SHOAL_ASSIGN(local::ApiAnswer answer, local::call_api(call));
@@ -30,21 +31,34 @@ Status kill_node(local::ClusterRecord& record, const Arguments& arguments) {
   return {};
 }
 
+Status kill_shoald(ClusterAccess& cluster, const std::string& node) {
+  if (const auto& record = cluster.local_record()) return local::kill_process(*record, node);
+  SHOAL_ASSIGN(auto link, cluster.link(node));
+  return link->ask(PeerFrame::kill_process, Bytes::copy(node), kill_timeout).status();
+}
+
 Status run_kill(const Arguments& arguments) {
-  SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
   size_t targets = arguments.has("node") + arguments.has("process") + arguments.words().size();
   if (targets != 1) {
     return Status(Code::bad_request, "name one thing to kill: --node N, --process N, or a path");
   }
-  if (arguments.has("node")) return kill_node(record, arguments);
-  if (arguments.has("process")) return local::kill_process(record, arguments.get("process"));
-  return kill_actor(record, arguments.words()[0]);
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  if (arguments.has("process")) return kill_shoald(cluster, arguments.get("process"));
+  if (!arguments.has("node")) return kill_actor(cluster, arguments.words()[0]);
+  if (auto& record = cluster.local_record()) return kill_node(*record, arguments);
+  return {Code::conflict,
+          "only nodes of a local cluster can be killed; power the machine off, or "
+          "kill its shoald with --process"};
 }
 
 Status run_start(const Arguments& arguments) {
-  SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
   if (!arguments.has("node")) return Status(Code::bad_request, "specify the node with --node N");
-  return local::start_killed(record, arguments.get("node"));
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  if (auto& record = cluster.local_record())
+    return local::start_killed(*record, arguments.get("node"));
+  return {Code::conflict,
+          "only nodes of a local cluster can be started; run `systemctl start "
+          "shoal` on the machine"};
 }
 
 }  // namespace
@@ -52,26 +66,26 @@ Status run_start(const Arguments& arguments) {
 Command start_command() {
   return {"start",
           "[--name X] --node N",
-          "Restarts a node that was killed",
+          "Restarts a node of a local cluster that was killed",
           "The node keeps its data. The command does not wait until the node is ready.\n\n"
           "  shoal kill --node n2 && shoal start --node n2\n",
-          {cluster_name_option(), {"node", "N", "start this node"}},
+          {{"name", "NAME", "the local cluster (default: that of $KUBECONFIG, or shoal)"},
+           {"node", "N", "start this node"}},
           run_start};
 }
 
 Command kill_command() {
   return {"kill",
-          "[--name X] (--node N | --process N | PATH)",
+          "(--node N | --process N | PATH)",
           "Kills a node, a node's shoald, or one actor",
           "--node: SIGKILL for everything in the node, its guard and its pods included. It stays\n"
-          "down. --process: SIGKILL for shoald alone; its guard brings it back and pods run on.\n"
+          "down. Only for local clusters.\n"
+          "--process: SIGKILL for shoald alone; its guard brings it back and pods run on.\n"
           "PATH: one actor, as `shoal tree` shows it; its supervisor brings it back.\n\n"
           "  shoal kill --node n2\n"
           "  shoal kill n1/controllers/deployment\n",
-          {cluster_name_option(),
-           output_option(),
-           {"node", "N", "kill this node"},
-           {"process", "N", "kill shoald of this node"}},
+          with_cluster_options(
+              {{"node", "N", "kill this node"}, {"process", "N", "kill shoald of this node"}}),
           run_kill};
 }
 

@@ -2,7 +2,11 @@
 
 #include <fmt/format.h>
 
-#include "actors/link/client_link.hpp"
+#include <map>
+
+#include "schema/json/parse.hpp"
+#include "schema/json/writer.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_skip.hpp"
 #include "tools/cli/raft_view.hpp"
@@ -13,7 +17,6 @@ namespace shoal::cli {
 namespace {
 
 constexpr int answer_timeout_ms = 2000;
-constexpr Duration link_timeout = std::chrono::seconds(2);
 constexpr Duration membership_write_timeout = std::chrono::seconds(30);
 
 RaftAnswer ask_api(const std::string& kubeconfig, const std::string& cluster,
@@ -29,8 +32,7 @@ RaftAnswer ask_api(const std::string& kubeconfig, const std::string& cluster,
   return {node, answer->body, ""};
 }
 
-Result<std::vector<RaftAnswer>> ask_local_cluster(const Arguments& arguments) {
-  SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
+Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& record) {
   SHOAL_ASSIGN(auto kubeconfig, local::read_whole_file(record.kubeconfig()));
   std::vector<RaftAnswer> answers;
   for (const auto& node : record.nodes)
@@ -38,31 +40,62 @@ Result<std::vector<RaftAnswer>> ask_local_cluster(const Arguments& arguments) {
   return answers;
 }
 
-// Asks the node with the given data directory through its peer port, which works without the API.
-Result<std::vector<RaftAnswer>> ask_here(const Arguments& arguments) {
-  SHOAL_ASSIGN(auto options, node_at(arguments));
-  RaftAnswer answer{options.node, "", ""};
-  auto link = ClientLink::open(options, link_timeout);
-  auto item = link.ok() ? (*link)->ask(PeerFrame::raft_status, {}, link_timeout)
+// On the node's own machine, this works without the API.
+std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::string& node) {
+  auto link = cluster.link(node);
+  auto item = link.ok() ? (*link)->ask(PeerFrame::raft_status, {},
+                                       std::chrono::milliseconds(answer_timeout_ms))
                         : Result<Bytes>(link.status());
-  if (item.ok())
-    answer.item = item->view();
-  else
-    answer.why = item.status().message();
-  return std::vector<RaftAnswer>{answer};
+  if (!item.ok()) return {{node, "", item.status().message()}};
+  return {{node, std::string(item->view()), ""}};
+}
+
+const json::Value& child_of(const json::Value& parent, std::string_view key) {
+  static const json::Value none;
+  const json::Value* child = parent.find(key);
+  return child ? *child : none;
+}
+
+// The node that gets the request asks the others. Members that it does not reach are missing.
+Result<std::vector<RaftAnswer>> ask_all_nodes(const ClusterAccess& cluster) {
+  SHOAL_ASSIGN(auto call, cluster.api());
+  call.target = "/apis/shoal.dev/v1alpha1/raftstatuses";
+  SHOAL_ASSIGN(const auto answer, local::call_api(call));
+  if (answer.status != 200) return Status(Code::unavailable, local::failure_of(answer));
+  SHOAL_ASSIGN(const auto list, json::parse(answer.body));
+  const json::Value& items = child_of(list, "items");
+  if (!items.is_array()) return Status(Code::internal, "the answer is not a list of raftstatuses");
+  std::map<std::string, std::string> by_node;
+  for (const auto& item : items.elements()) {
+    by_node[std::string(child_of(child_of(item, "metadata"), "name").text_or_empty())] =
+        json::print(item);
+    if (const auto& members = child_of(child_of(item, "status"), "members"); members.is_array())
+      for (const auto& member : members.elements())
+        by_node.try_emplace(std::string(child_of(member, "name").text_or_empty()));
+  }
+  std::vector<RaftAnswer> answers;
+  for (const auto& [node, item] : by_node)
+    answers.push_back({node, item, item.empty() ? "the asked node does not reach it" : ""});
+  return answers;
 }
 
 }  // namespace
 
 Result<std::vector<RaftAnswer>> ask_raft(const Arguments& arguments) {
-  return arguments.has("data-dir") ? ask_here(arguments) : ask_local_cluster(arguments);
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  if (arguments.has("node")) return ask_one_node(cluster, arguments.get("node"));
+  if (const auto& record = cluster.local_record()) return ask_local_cluster(*record);
+  auto answers = ask_all_nodes(cluster);
+  if (answers.ok() || cluster.is_remote()) return answers;
+  say("asking only this node: " + answers.status().message());
+  return ask_one_node(cluster, cluster.own_node());
 }
 
 namespace {
 
 Status run_raft_remove(const Arguments& arguments) {
   const auto& name = arguments.words()[1];
-  SHOAL_ASSIGN(auto link, link_to_node(arguments, link_timeout));
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
   SHOAL_TRY(
       link->ask(PeerFrame::remove_member, Bytes::copy(name), membership_write_timeout).status());
   print(name + " is no longer a member; `kubectl delete node " + name + "` ends its pods\n");
@@ -89,17 +122,16 @@ Status run_raft(const Arguments& arguments) {
 Command raft_command() {
   return {
       "raft",
-      "(status | skip INDEX | remove NODE) [--name X] [-o json] [--data-dir DIR --node N --at "
-      "HOST:PORT]",
+      "(status | skip INDEX | remove NODE) [--node N] [-o json]",
       "Shows the state of Raft, skips a log entry, or removes a member",
       "status shows the role, term, vote and log indexes of each node, the voters, and the\n"
       "progress of each follower. Each node answers from its own memory, so the command also\n"
       "works without a leader. Entries between COMMITTED and LAST wait for a majority. Entries\n"
       "between APPLIED and COMMITTED are not yet visible on that node. If two nodes report that\n"
       "they lead, the one with the higher term is the leader.\n\n"
-      "With --data-dir, the command asks only the node that uses this directory, through its\n"
-      "peer port. You need permission to read the directory. The exit code is 1 if no leader\n"
-      "reaches a majority, or, with --data-dir, if the node does not reach a leader.\n\n"
+      "With --node, the command asks only that node. On the node's own machine, this works even\n"
+      "if the API does not. The exit code is 1 if no leader reaches a majority, or, with --node,\n"
+      "if the node does not reach a leader.\n\n"
       "skip removes the effect of a log entry that crashes every node. A node that crashes three\n"
       "times on one entry stops before it, and gets the state from a node that has applied it.\n"
       "If there is no such node, use skip. The writes of the entry are lost; they were never\n"
@@ -109,14 +141,10 @@ Command raft_command() {
       "must be stopped, and a majority must be running. You need not remove a node that has only\n"
       "lost its data: it rejoins automatically.\n\n"
       "  shoal raft status\n"
-      "  shoal raft status --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
+      "  shoal raft status --node n1\n"
       "  shoal raft skip 57\n"
       "  shoal raft remove n3\n",
-      {cluster_name_option(),
-       output_option(),
-       {"data-dir", "DIR", "data directory of the node to ask"},
-       {"node", "N", "its name"},
-       {"at", "HOST:PORT", "peer address of the node"}},
+      with_cluster_options({node_option()}),
       run_raft};
 }
 

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "actors/cluster/rules/node_messages.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_skip.hpp"
 
@@ -30,7 +31,7 @@ Result<LogIndex> index_of(const std::string& word) {
 // fails, and writing it twice is harmless.
 Status run_raft_skip(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto index, index_of(arguments.words()[1]));
-  SHOAL_ASSIGN(auto link, link_to_node(arguments, skip_link_timeout));
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
   const auto until = std::chrono::steady_clock::now() + timeout;
   while (true) {
     auto answer = link->ask(PeerFrame::skip, cluster::encode_skip(index), skip_link_timeout);

@@ -22,7 +22,7 @@ struct RaftView {
   // A node reports that it is the leader, and a majority of its voters answers it.
   bool led = false;
 };
-// Asks every node of a local cluster, or only the node with the given --data-dir.
+// Asks every node of the cluster, or only the node --node.
 [[nodiscard]] Result<std::vector<RaftAnswer>> ask_raft(const Arguments& arguments);
 
 RaftView view_raft(const std::vector<RaftAnswer>& answers);

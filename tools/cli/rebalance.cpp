@@ -92,7 +92,7 @@ Command rebalance_command() {
       "paused, is not fully available, or allows no surge.\n\n"
       "  shoal rebalance\n"
       "  shoal rebalance -n shop --apply\n",
-      with_session_options({{"apply", "", "move the pods"},
+      with_cluster_options({{"apply", "", "move the pods"},
                             {"namespace,n", "NAME", "move only pods of this namespace"},
                             {"max-moves", "N", "move at most this many pods", "100"},
                             {"timeout", "SECONDS", "how long one move may take", "300"}}),

@@ -6,13 +6,13 @@
 
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/cluster.hpp"
 
 namespace shoal::cli {
 namespace {
 
-constexpr Duration rotate_link_timeout = std::chrono::seconds(5);
 constexpr Duration rotate_step_timeout = std::chrono::seconds(35);
 constexpr Duration rotate_poll = std::chrono::milliseconds(200);
 
@@ -29,7 +29,7 @@ std::string_view authority_advice(const std::string& next_step) {
            "the API. Then run `shoal rotate ca switch`.";
   if (next_step == "finish")
     return "the new one signs; the old one is still trusted\n\n"
-           "Replace all client certificates, including copies of admin.kubeconfig.\n"
+           "Replace all client certificates, including kubeconfigs (`shoal kubeconfig`).\n"
            "Then run `shoal rotate ca finish`.";
   return "no rotation is in progress";
 }
@@ -64,7 +64,8 @@ Status run_rotate(const Arguments& arguments) {
     return {Code::bad_request, "expected status, data-key, or ca with a step"};
   SHOAL_ASSIGN(const int timeout_s, arguments.number("timeout"));
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(timeout_s);
-  SHOAL_ASSIGN(auto link, link_to_node(arguments, rotate_link_timeout));
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
   SHOAL_ASSIGN(auto status, ask_rotation(*link, reads ? "status" : step));
   const auto pending = [&] { return !reads && rotation_field(status, "phase") != "Complete"; };
   while (pending() && std::chrono::steady_clock::now() < deadline) {
@@ -75,10 +76,8 @@ Status run_rotate(const Arguments& arguments) {
     print(json::print(status) + "\n");
   else
     print(step == "ca bundle" ? rotation_field(status, "caBundle") : rotation_text(status));
-  if (changes_ca && !arguments.has("data-dir")) {
-    SHOAL_ASSIGN(const auto record, local::load_record(arguments.get("name")));
-    SHOAL_TRY(local::refresh_kubeconfig(record));
-  }
+  if (changes_ca && cluster.local_record())
+    SHOAL_TRY(local::refresh_kubeconfig(*cluster.local_record()));
   if (!pending() || timeout_s == 0) return {};
   return {Code::timeout, "the rotation is not complete yet; it continues in the background"};
 }
@@ -88,7 +87,7 @@ Status run_rotate(const Arguments& arguments) {
 Command rotate_command() {
   return {"rotate",
           "(status | data-key | ca (start | bundle | switch | finish)) "
-          "[--name X | --data-dir DIR --node N --at HOST:PORT] [-o json]",
+          "[-o json]",
           "Replaces the key that encrypts Secrets, or the certificate authority",
           "No node has to be restarted. Nodes that are down get the new keys when they return.\n\n"
           "  shoal rotate status      shows the progress, and the next step\n"
@@ -99,12 +98,9 @@ Command rotate_command() {
           "  shoal rotate ca switch   signs with the new authority; clients need the bundle first\n"
           "  shoal rotate ca finish   refuses client certificates of the old authority\n\n"
           "See docs/key-rotation.md.\n",
-          {cluster_name_option(),
-           output_option(),
-           {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"},
-           {"data-dir", "DIR", "data directory of the node to ask"},
-           {"node", "N", "its name"},
-           {"at", "HOST:PORT", "peer address of the node"}},
+          with_cluster_options(
+              {node_option(),
+               {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"}}),
           run_rotate};
 }
 

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 
 namespace {
@@ -10,11 +13,11 @@ using namespace shoal::cli;
 
 const std::vector<Command>& commands() {
   static const std::vector<Command> table = {
-      up_command(),      down_command(),      list_command(),    status_command(),
-      why_command(),     rebalance_command(), raft_command(),    upgrade_command(),
-      rotate_command(),  snapshot_command(),  recover_command(), tree_command(),
-      kill_command(),    start_command(),     witness_command(), enter_command(),
-      forward_command(),
+      up_command(),     down_command(),       list_command(),    status_command(),
+      why_command(),    rebalance_command(),  raft_command(),    upgrade_command(),
+      rotate_command(), snapshot_command(),   recover_command(), tree_command(),
+      kill_command(),   start_command(),      witness_command(), enter_command(),
+      token_command(),  kubeconfig_command(), forward_command(),
   };
   return table;
 }
@@ -29,8 +32,10 @@ std::string overview() {
 }
 
 std::string help_of(const Command& command) {
-  return fmt::format("shoal {} {}\n\n{}.\n\n{}\n{}", command.name, command.usage, command.summary,
-                     command.help, options_help(command.options));
+  const bool finds_cluster = std::ranges::count(command.options, "kubeconfig", &Option::name) > 0;
+  return fmt::format("shoal {} {}\n\n{}.\n\n{}\n{}{}", command.name, command.usage, command.summary,
+                     command.help, options_help(command.options),
+                     finds_cluster ? "\n" + std::string(cluster_help) : "");
 }
 
 int run(const Command& command, const std::vector<std::string>& words) {

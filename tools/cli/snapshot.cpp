@@ -6,6 +6,7 @@
 #include "schema/vocab/random.hpp"
 #include "schema/vocab/time.hpp"
 #include "storage/archive/archive.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/record.hpp"
 
@@ -64,13 +65,10 @@ Status check_words(const Arguments& arguments) {
 
 Result<archive::Summary> run_save(const Arguments& arguments, const std::string& file) {
   const auto now = system_clock().wall();
-  if (!arguments.has("data-dir")) {
-    SHOAL_ASSIGN(auto link, local_node(arguments));
-    return cluster::save_live_snapshot(link, now, file);
-  }
-  if (!arguments.has("at")) return cluster::save_snapshot(arguments.get("data-dir"), now, file);
-  SHOAL_ASSIGN(auto link, node_at(arguments));
-  return cluster::save_live_snapshot(link, now, file);
+  if (is_stopped_node(arguments))
+    return cluster::save_snapshot(arguments.get("data-dir"), now, file);
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
+  return cluster::save_live_snapshot(*link, now, file);
 }
 
 Status act(const Arguments& arguments) {
@@ -95,26 +93,21 @@ Status run_snapshot(const Arguments& arguments) {
 Command snapshot_command() {
   return {
       "snapshot",
-      "(save | verify | restore) FILE [--name X | --data-dir DIR [--node N --at HOST:PORT]] "
-      "[-o json]",
+      "(save | verify | restore) FILE [--data-dir DIR] [-o json]",
       "Saves, verifies or restores a backup of the replicated state",
-      "save writes the state of a node to a file while the node keeps running. With only\n"
-      "--data-dir, it reads the committed state of a stopped node. The file contains Secrets, so\n"
+      "save writes the state of a node to a file while the node keeps running. If the node\n"
+      "in --data-dir is stopped, it reads its committed state. The file contains Secrets, so\n"
       "only its owner can read it.\n\n"
       "verify reads the whole file, and reports its contents or the position of any damage.\n\n"
       "restore fills a data directory that has no log and no state. The node becomes the only\n"
       "voter of a new cluster epoch, and old members are refused until they rejoin. To keep the\n"
       "cluster's certificates and keys, leave identity/ and VERSION in the directory.\n\n"
       "  shoal snapshot save backup.shoal\n"
-      "  shoal snapshot save backup.shoal --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
       "  shoal snapshot save backup.shoal --data-dir /mnt/disk-of-n1\n"
       "  shoal snapshot verify backup.shoal\n"
       "  shoal snapshot restore backup.shoal --data-dir /var/lib/shoal\n",
-      {cluster_name_option(),
-       output_option(),
-       {"data-dir", "DIR", "data directory to save from or to restore into"},
-       {"node", "N", "its name"},
-       {"at", "HOST:PORT", "peer address of the node, if it is running"}},
+      with_cluster_options(
+          {node_option(), {"data-dir", "DIR", "data directory to save from or to restore into"}}),
       run_snapshot};
 }
 

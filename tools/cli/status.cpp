@@ -1,13 +1,25 @@
-// `shoal status` shows the nodes of a local cluster and the state that the cluster reports.
+// `shoal status` shows the nodes of a cluster and the state that the cluster reports.
 
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/cluster_view.hpp"
 #include "tools/cli/command.hpp"
 
 namespace shoal::cli {
 namespace {
 
+Status show_peers(const ClusterAccess& cluster, bool json) {
+  SHOAL_ASSIGN(const auto call, cluster.api());
+  SHOAL_ASSIGN(const auto peers, local::list_peers(call));
+  print(json ? members_json(peers) + "\n" : members_table(peers));
+  for (const auto& peer : peers)
+    if (peer.leader) return {};
+  return Status(Code::unavailable, "no node reports that it is the leader");
+}
+
 Status run_status(const Arguments& arguments) {
-  SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  if (!cluster.local_record()) return show_peers(cluster, arguments.json());
+  const local::ClusterRecord& record = *cluster.local_record();
   const local::Roles roles = local::roles_of(record);
   print(arguments.json() ? cluster_json(record, roles) + "\n" : cluster_table(record, roles));
   for (const auto& [node, role] : roles)
@@ -19,11 +31,11 @@ Status run_status(const Arguments& arguments) {
 
 Command status_command() {
   return {"status",
-          "[--name X] [-o json]",
-          "Shows the nodes of a local cluster and their roles",
+          "[-o json]",
+          "Shows the nodes of a cluster and their roles",
           "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
           "Exit code 1 when the cluster has no leader now.\n",
-          {cluster_name_option(), output_option()},
+          with_cluster_options({}),
           run_status};
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/record.hpp"
@@ -31,10 +32,8 @@ std::string json_of(const local::ActorView& actor) {
 }
 
 Status run_tree(const Arguments& arguments) {
-  SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
-  local::ApiCall call;
-  SHOAL_ASSIGN(call.kubeconfig, local::read_whole_file(record.kubeconfig()));
-  call.context = record.plan.name;
+  SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
+  SHOAL_ASSIGN(const auto call, cluster.api());
   SHOAL_ASSIGN(auto actors, local::list_actors(call));
   // Sorts by path, with '/' before all other characters, so that children directly follow their
   // parent.
@@ -62,10 +61,10 @@ Status run_tree(const Arguments& arguments) {
 
 Command tree_command() {
   return {"tree",
-          "[--name X] [-o json]",
+          "[-o json]",
           "Shows every actor of the cluster under its parent",
           "The table lists restarts, waiting messages and age. `shoal kill` accepts the paths.\n",
-          {cluster_name_option(), output_option()},
+          with_cluster_options({}),
           run_tree};
 }
 

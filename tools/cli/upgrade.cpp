@@ -4,7 +4,7 @@
 
 #include "actors/cluster/rules/node_messages.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
-#include "actors/link/client_link.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/upgrade_view.hpp"
 
@@ -44,7 +44,7 @@ Status status(const Arguments& arguments) {
 }
 
 Status hold(const Arguments& arguments) {
-  SHOAL_ASSIGN(auto link, link_to_node(arguments, upgrade_link_timeout));
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
   SHOAL_ASSIGN(const auto outcome, propose(*link, cluster::hold_level()));
   if (outcome.refusal != store::Refusal::absent) SHOAL_TRY(store::to_status(outcome));
   SHOAL_ASSIGN(const auto view, ask_node(*link));
@@ -53,7 +53,7 @@ Status hold(const Arguments& arguments) {
 
 // Waits while the level can rise by itself, but not for members whose programs must be upgraded.
 Status finalize(const Arguments& arguments) {
-  SHOAL_ASSIGN(auto link, link_to_node(arguments, upgrade_link_timeout));
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
   SHOAL_ASSIGN(const auto outcome, propose(*link, cluster::let_level_rise()));
   if (outcome.refusal != store::Refusal::missing) SHOAL_TRY(store::to_status(outcome));
   for (int looks_left = looks_max;; --looks_left) {
@@ -76,8 +76,7 @@ Status run_upgrade(const Arguments& arguments) {
 Command upgrade_command() {
   return {
       "upgrade",
-      "(status | hold | finalize) [--name X | --data-dir DIR --node N --at HOST:PORT] "
-      "[-o json]",
+      "(status | hold | finalize) [--node N] [-o json]",
       "Shows and controls the cluster's feature level during an upgrade",
       "Each version of shoald supports a range of feature levels. The cluster writes only the\n"
       "formats of its current level, so you can upgrade one node at a time: stop shoald, start\n"
@@ -89,11 +88,7 @@ Command upgrade_command() {
       "  shoal upgrade status       shows the current level and the levels of each member\n"
       "  shoal upgrade hold\n"
       "  shoal upgrade finalize     lets the level rise, and shows the result\n",
-      {cluster_name_option(),
-       output_option(),
-       {"data-dir", "DIR", "data directory of the node to ask"},
-       {"node", "N", "its name"},
-       {"at", "HOST:PORT", "peer address of the node"}},
+      with_cluster_options({node_option()}),
       run_upgrade};
 }
 

@@ -64,7 +64,7 @@ Command why_command() {
       "and \"cause\" of the JSON output.\n\n"
       "  shoal why deployment/web\n"
       "  shoal why pvc/data -n shop -o json\n",
-      with_session_options({{"namespace,n", "NAME", "the default is that of the context"}}),
+      with_cluster_options({{"namespace,n", "NAME", "the default is that of the context"}}),
       run_why};
 }
 

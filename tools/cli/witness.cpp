@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "tools/cli/command.hpp"
+#include "tools/local_cluster/addresses.hpp"
 #include "tools/local_cluster/processes.hpp"
 
 namespace shoal::cli {
@@ -17,6 +18,8 @@ constexpr const char* passed_on[] = {"name",       "data-dir",    "join",
 Status run_witness(const Arguments& arguments) {
   if (!arguments.words().empty())
     return {Code::bad_request, fmt::format("'{}' is not understood", arguments.words()[0])};
+  const std::string member = arguments.get("join");
+  SHOAL_TRY(local::check_route(member.substr(0, member.rfind(':'))));
   std::vector<std::string> words{local::executable_folder() + "/shoald", "--witness"};
   for (const char* option : passed_on) {
     if (!arguments.has(option)) continue;
@@ -48,7 +51,7 @@ Command witness_command() {
       {{"name", "N", "name of the witness"},
        {"data-dir", "DIR", "directory for the key and the log"},
        {"join", "HOST:PORT", "any node's --listen-peer"},
-       {"token-file", "FILE", "with a join token"},
+       {"token-file", "FILE", "with the output of `shoal token create --role witness`"},
        {"listen-peer", "HOST:PORT", "peer address to listen on (default: 0.0.0.0:7443)"},
        {"advertise", "HOST", "address at which the nodes reach the witness"}},
       run_witness};

@@ -1,6 +1,5 @@
 #pragma once
-// Sends requests to the API of a local cluster as its administrator, through the loopback
-// forwarder.
+// Sends requests to the API of a cluster, with the credentials of a kubeconfig.
 
 #include <cstdint>
 #include <string>

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <thread>
 
@@ -81,9 +82,11 @@ Status start_node(ClusterRecord& record, NodeRecord& node, const NodeOptions& op
   return save_record(record);
 }
 
-// The node renews the certificate in this file.
+// Every node renews the certificate in this file while it runs.
 std::string admin_kubeconfig(const ClusterRecord& record) {
-  return data_folder(record.plan.nodes.front()) + "/admin.kubeconfig";
+  const auto runs = std::ranges::find(record.nodes, false, &NodeRecord::killed);
+  const NodeRecord& node = runs == record.nodes.end() ? record.nodes.front() : *runs;
+  return data_folder(node.plan) + "/admin.kubeconfig";
 }
 
 Status start_first(ClusterRecord& record, const UpOptions& options, const Progress& progress) {

@@ -45,8 +45,8 @@ Status start_killed(ClusterRecord& record, const std::string& node);
 // Kills the node's shoald with SIGKILL. Its guard restarts it.
 Status kill_process(const ClusterRecord& record, const std::string& node);
 
-// Writes the cluster's kubeconfig with the credentials that its first node has for the
-// administrator now. Does nothing when they have not changed.
+// Writes the cluster's kubeconfig with the credentials that its first running node has for
+// the administrator now. Does nothing when they have not changed.
 Status refresh_kubeconfig(const ClusterRecord& record);
 
 pid_t shoald_of(const NodeRecord& node);  // 0 if it is not running

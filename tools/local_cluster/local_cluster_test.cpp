@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/vocab/ipv4.hpp"
+#include "tools/local_cluster/addresses.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 #include "tools/local_cluster/launch.hpp"
 #include "tools/local_cluster/processes.hpp"
@@ -12,6 +14,19 @@ namespace {
 
 ClusterOptions cluster_options(int nodes, bool as_root, int index = 1) {
   return {"demo", index, nodes, as_root, "/state/demo"};
+}
+
+TEST(Addresses, those_of_nodes_need_more_than_the_default_route) {
+  const auto plan = plan_cluster({"demo", clusters_max, nodes_max, true, "/state"});
+  for (const auto& node : plan->nodes) EXPECT_TRUE(is_namespace_address(*parse_ipv4(node.address)));
+  EXPECT_FALSE(is_namespace_address(*parse_ipv4("10.77.0.11")));
+  EXPECT_FALSE(is_namespace_address(*parse_ipv4("10.78.1.11")));
+  const std::string table =
+      "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT\n"
+      "eth0 00000000 0100A8C0 0003 0 0 0 00000000 0 0 0\n"
+      "br0 00014D0A 00000000 0001 0 0 0 00FFFFFF 0 0 0\n";
+  EXPECT_TRUE(has_specific_route(table, *parse_ipv4("10.77.1.11")));
+  EXPECT_FALSE(has_specific_route(table, *parse_ipv4("10.77.2.11")));
 }
 
 TEST(Plan, nodes_of_root_have_networks_and_pod_ranges_of_their_own) {

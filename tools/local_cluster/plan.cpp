@@ -43,6 +43,13 @@ NodePlan plan_node(const ClusterPlan& cluster, int number) {
 
 }  // namespace
 
+bool is_namespace_address(uint32_t address) {
+  const int index = static_cast<int>(address >> 8 & 255);
+  const int number = static_cast<int>(address & 255) - 10;
+  return address >> 16 == (10u << 8 | 77u) && index >= 1 && index <= clusters_max && number >= 1 &&
+         number <= nodes_max;
+}
+
 Result<ClusterPlan> plan_cluster(const ClusterOptions& options) {
   if (!is_name(options.name)) {
     return Status(Code::invalid, fmt::format("'{}' cannot name a cluster: up to {} small letters, "

@@ -53,4 +53,7 @@ struct ClusterOptions {
 // nodes is out of range.
 Result<ClusterPlan> plan_cluster(const ClusterOptions& options);
 
+// Whether a plan for root can give this address (in host byte order) to a node.
+bool is_namespace_address(uint32_t address);
+
 }  // namespace shoal::local

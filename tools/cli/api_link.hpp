@@ -1,0 +1,13 @@
+#pragma once
+// A ClientLink that sends its requests through the API, as the user of a kubeconfig
+// (actors/cluster/rules/admin_requests.hpp).
+
+#include "actors/link/client_link.hpp"
+#include "tools/local_cluster/kubeconfig.hpp"
+
+namespace shoal::cli {
+
+// Blocks until the server has answered. Returns forbidden if the user is not an administrator.
+Result<std::unique_ptr<ClientLink>> open_api_link(const local::Access& access);
+
+}  // namespace shoal::cli

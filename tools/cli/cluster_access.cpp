@@ -1,0 +1,205 @@
+#include "tools/cli/cluster_access.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+
+#include "tools/cli/api_link.hpp"
+#include "tools/cli/command.hpp"
+#include "tools/local_cluster/addresses.hpp"
+#include "tools/local_cluster/launch.hpp"
+#include "tools/local_cluster/network.hpp"
+
+namespace shoal::cli {
+namespace {
+
+constexpr const char* machine_config = "/etc/shoal/shoald.conf";
+constexpr const char* machine_data_dir = "/var/lib/shoal";
+constexpr Duration connect_timeout = std::chrono::seconds(5);
+constexpr std::string_view command_credentials_s = "86400";  // a rebalance can take hours
+
+Status check_cluster_flags(const Arguments& arguments) {
+  if (arguments.has("output") && !arguments.json())
+    return {Code::bad_request, "the only format of --output is json"};
+  const int of_node = arguments.has("data-dir") + arguments.has("config");
+  if (of_node + arguments.has("kubeconfig") + arguments.has("name") > 1)
+    return {Code::bad_request, "use only one of --kubeconfig, --data-dir, --config and --name"};
+  if (arguments.has("at") && !of_node)
+    return {Code::bad_request, "--at needs --data-dir or --config"};
+  return {};
+}
+
+// A context that the user has added to the file leads elsewhere.
+bool is_kubeconfig_of(const local::ClusterRecord& record, const std::string& path,
+                      const local::Access& access) {
+  std::error_code error;
+  const auto& plan = record.plan;
+  return std::filesystem::equivalent(path, record.kubeconfig(), error) &&
+         access.host == "127.0.0.1" && access.port >= plan.forward_port &&
+         access.port <= plan.nodes.back().forward_port;
+}
+
+}  // namespace
+
+std::vector<Option> with_cluster_options(std::vector<Option> own) {
+  const Option shared[] = {
+      output_option(),
+      {"kubeconfig", "FILE", "use the API of the cluster in this file"},
+      {"context", "NAME", "a context of the kubeconfig other than the current one"},
+      {"data-dir", "DIR", "use the node on this machine that has this data directory"},
+      {"config", "FILE", "use the node on this machine that has this configuration"},
+      {"at", "HOST:PORT", "the peer port of that node (default: where it listens)"},
+      {"name", "NAME", "use this local cluster"},
+  };
+  for (const auto& option : shared)
+    if (!std::ranges::count(own, option.name, &Option::name)) own.push_back(option);
+  return own;
+}
+
+Result<ClusterAccess> ClusterAccess::find(const Arguments& arguments) {
+  SHOAL_TRY(check_cluster_flags(arguments));
+  const std::string context = arguments.get("context");
+  if (arguments.has("kubeconfig")) return of_kubeconfig(arguments.get("kubeconfig"), context);
+  if (arguments.has("data-dir")) return of_node(arguments.get("data-dir"), arguments);
+  if (arguments.has("config")) {
+    SHOAL_ASSIGN(const auto data_dir,
+                 read_setting(arguments.get("config"), "data-dir", machine_data_dir));
+    return of_node(data_dir, arguments);
+  }
+  if (arguments.has("name")) return of_local(arguments.get("name"), context);
+  const char* variable = std::getenv("KUBECONFIG");
+  if (!variable || !*variable) return of_this_machine(arguments);
+  if (std::string_view(variable).find(':') != std::string_view::npos)
+    return Status(Code::bad_request,
+                  "KUBECONFIG names several files; choose one with --kubeconfig");
+  return of_kubeconfig(variable, context);
+}
+
+Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments) {
+  auto data_dir = read_setting(machine_config, "data-dir", machine_data_dir);
+  if (data_dir.status().code() == Code::not_found) data_dir = std::string(machine_data_dir);
+  SHOAL_TRY(data_dir);
+  if (access((*data_dir + "/identity/node.key").c_str(), R_OK) == 0)
+    return of_node(*data_dir, arguments);
+  const bool denied = errno == EACCES;
+  const std::string name = cluster_name_option().otherwise;
+  if (local::load_record(name).status().code() != Code::not_found)
+    return of_local(name, arguments.get("context"));
+  if (denied)
+    return Status(Code::forbidden,
+                  fmt::format("cannot read {}; run this as root, or set KUBECONFIG", *data_dir));
+  return Status(
+      Code::not_found,
+      fmt::format("found no cluster: KUBECONFIG is not set, there is no node in {}, and "
+                  "there is no local cluster '{}'; name one with --kubeconfig, --data-dir "
+                  "or --name, or create one with `shoal up`",
+                  *data_dir, name));
+}
+
+Result<ClusterAccess> ClusterAccess::of_kubeconfig(const std::string& path,
+                                                   const std::string& context) {
+  ClusterAccess found;
+  SHOAL_ASSIGN(found.api_.kubeconfig, local::read_whole_file(path));
+  found.api_.context = context;
+  SHOAL_ASSIGN(const auto access, local::access_of(found.api_.kubeconfig, context));
+  if (!context.empty()) return found;
+  for (const auto& name : local::cluster_names())
+    if (auto record = local::load_record(name);
+        record.ok() && is_kubeconfig_of(*record, path, access))
+      found.local_ = std::move(*record);
+  return found;
+}
+
+Result<ClusterAccess> ClusterAccess::of_local(const std::string& name, const std::string& context) {
+  ClusterAccess found;
+  SHOAL_ASSIGN(found.local_, local::load_record(name));
+  if (!context.empty()) return of_kubeconfig(found.local_->kubeconfig(), context);
+  SHOAL_ASSIGN(found.api_.kubeconfig, local::read_whole_file(found.local_->kubeconfig()));
+  found.api_.context = name;
+  return found;
+}
+
+Result<ClusterAccess> ClusterAccess::of_node(const std::string& data_dir,
+                                             const Arguments& arguments) {
+  if (arguments.has("context")) return Status(Code::bad_request, "--context needs a kubeconfig");
+  ClusterAccess found;
+  found.data_dir_ = data_dir;
+  ClientLinkOptions& own = found.own_;
+  SHOAL_ASSIGN(own, client_of(data_dir));
+  if (own.node.empty()) own.node = arguments.get("node");
+  if (arguments.has("at")) SHOAL_TRY(split_address(arguments.get("at"), own.host, own.port));
+  if (own.node.empty() || own.port == 0)
+    return Status(Code::unavailable, "shoald has not been started in " + data_dir + " yet");
+  return found;
+}
+
+Result<local::ApiCall> ClusterAccess::api() const {
+  local::ApiCall call = api_;
+  if (!data_dir_.empty()) {
+    SHOAL_ASSIGN(auto link, link_to_own());
+    SHOAL_ASSIGN(const auto text, link->ask(PeerFrame::kubeconfig,
+                                            Bytes::copy(command_credentials_s), connect_timeout));
+    call.kubeconfig = text.view();
+  }
+  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
+  SHOAL_TRY(local::reach(access.host));
+  return call;
+}
+
+Result<std::unique_ptr<ClientLink>> ClusterAccess::link(const std::string& node) const {
+  if (local_) return link_to_local(node);
+  if (!data_dir_.empty() && (node.empty() || node == own_.node)) return link_to_own();
+  return link_through_api(node);
+}
+
+Result<std::unique_ptr<ClientLink>> ClusterAccess::link_to_own() const {
+  SHOAL_TRY(local::reach(own_.host));
+  return ClientLink::open(own_, connect_timeout);
+}
+
+Result<std::unique_ptr<ClientLink>> ClusterAccess::link_to_local(const std::string& node) const {
+  for (const auto& each : local_->nodes) {
+    const auto& plan = each.plan;
+    if (node.empty() ? each.killed : node != plan.name) continue;
+    if (!plan.network_namespace.empty()) SHOAL_TRY(local::enter_network(plan.network_namespace));
+    SHOAL_ASSIGN(const auto options, client_of(local::data_folder(plan)));
+    return ClientLink::open(options, connect_timeout);
+  }
+  return Status(Code::not_found, "no such node runs");
+}
+
+Result<std::unique_ptr<ClientLink>> ClusterAccess::link_through_api(const std::string& node) const {
+  SHOAL_ASSIGN(const auto call, api());
+  SHOAL_ASSIGN(auto access, local::access_of(call.kubeconfig, call.context));
+  if (node.empty()) return open_api_link(access);
+  SHOAL_ASSIGN(const auto peers, local::list_peers(call));
+  const auto peer = std::ranges::find(peers, node, &local::Peer::name);
+  if (peer == peers.end()) return Status(Code::not_found, "the cluster has no node '" + node + "'");
+  if (!split_address(peer->address, access.host, access.port).ok())
+    return Status(Code::conflict, node + " has no API; run the command on its machine");
+  SHOAL_TRY(local::reach(access.host));
+  return open_api_link(access);
+}
+
+Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments) {
+  SHOAL_ASSIGN(const auto cluster, ClusterAccess::find(arguments));
+  return cluster.link(arguments.get("node"));
+}
+
+// The database of the log holds this lock while it is open.
+bool is_stopped_node(const Arguments& arguments) {
+  if (!arguments.has("data-dir") || arguments.has("at")) return false;
+  const int fd = open((arguments.get("data-dir") + "/log/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return true;
+  struct flock lock = {};
+  lock.l_type = F_WRLCK;
+  const bool locked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+  close(fd);
+  return !locked;
+}
+
+}  // namespace shoal::cli

@@ -1,0 +1,65 @@
+#pragma once
+// ClusterAccess finds the cluster that a command refers to, and connects to it. Every command uses
+// it, so all have the same order (cluster_help). Connecting to a local cluster may move the calling
+// thread into one of its network namespaces. Not thread safe.
+
+#include <memory>
+#include <optional>
+
+#include "actors/link/client_link.hpp"
+#include "tools/cli/arguments.hpp"
+#include "tools/local_cluster/api.hpp"
+#include "tools/local_cluster/record.hpp"
+
+namespace shoal::cli {
+
+inline constexpr std::string_view cluster_help =
+    "The command uses the first of these that exists:\n"
+    "  1. the flag --kubeconfig, --data-dir, --config or --name\n"
+    "  2. $KUBECONFIG\n"
+    "  3. the node on this machine, as /etc/shoal/shoald.conf describes it (needs root)\n"
+    "  4. the local cluster \"shoal\"\n";
+
+// Returns `own`, --output, and the options that ClusterAccess::find() reads. An option in `own`
+// replaces the one with the same name.
+std::vector<Option> with_cluster_options(std::vector<Option> own);
+
+class ClusterAccess {
+ public:
+  // Only reads files. Also checks the value of --output.
+  static Result<ClusterAccess> find(const Arguments& arguments);
+
+  // Set for a cluster of `shoal up`, also if its kubeconfig was given.
+  std::optional<local::ClusterRecord>& local_record() { return local_; }
+  // Whether requests are made with a kubeconfig alone, and not with the key of a node.
+  bool is_remote() const { return data_dir_.empty() && !local_; }
+
+  // Returns the credentials for the API. A node on this machine issues them for this command.
+  Result<local::ApiCall> api() const;
+  // Connects to `node`, or to any node if that is empty. Uses the peer port if the node's data
+  // directory is on this machine, and otherwise the API, which admits only administrators.
+  Result<std::unique_ptr<ClientLink>> link(const std::string& node) const;
+  // The name of the node whose data directory was found; may be empty.
+  const std::string& own_node() const { return own_.node; }
+
+ private:
+  static Result<ClusterAccess> of_kubeconfig(const std::string& path, const std::string& context);
+  static Result<ClusterAccess> of_local(const std::string& name, const std::string& context);
+  static Result<ClusterAccess> of_node(const std::string& data_dir, const Arguments& arguments);
+  static Result<ClusterAccess> of_this_machine(const Arguments& arguments);
+  Result<std::unique_ptr<ClientLink>> link_to_local(const std::string& node) const;
+  Result<std::unique_ptr<ClientLink>> link_to_own() const;
+  Result<std::unique_ptr<ClientLink>> link_through_api(const std::string& node) const;
+
+  std::optional<local::ClusterRecord> local_;
+  local::ApiCall api_;    // has no kubeconfig if data_dir_ is set
+  std::string data_dir_;  // of a node on this machine
+  ClientLinkOptions own_;
+};
+
+// Finds the cluster and connects to the node --node, or to any node.
+Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments);
+// Whether --data-dir names a directory that no process uses, and --at is not given.
+bool is_stopped_node(const Arguments& arguments);
+
+}  // namespace shoal::cli

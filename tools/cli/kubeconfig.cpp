@@ -1,0 +1,69 @@
+// `shoal kubeconfig` prints a kubeconfig with a new certificate of an administrator.
+
+#include "tools/local_cluster/kubeconfig.hpp"
+
+#include <fmt/format.h>
+
+#include "schema/json/writer.hpp"
+#include "schema/yaml/yaml.hpp"
+#include "tools/cli/cluster_access.hpp"
+#include "tools/cli/command.hpp"
+
+namespace shoal::cli {
+namespace {
+
+constexpr Duration kubeconfig_timeout = std::chrono::seconds(10);
+
+// Prefers the address that this command uses, because the user can reach it. Empty: the node
+// writes its own.
+Result<std::string> server_to_write(ClusterAccess& cluster, const Arguments& arguments) {
+  if (arguments.has("server")) {
+    constexpr std::string_view scheme = "https://";
+    const std::string server = arguments.get("server");
+    return server.substr(server.starts_with(scheme) ? scheme.size() : 0);
+  }
+  if (auto& record = cluster.local_record()) {
+    const auto* node = record->find(arguments.get("node"));
+    return fmt::format("127.0.0.1:{}", node ? node->plan.forward_port : record->plan.forward_port);
+  }
+  if (!cluster.is_remote() || arguments.has("node")) return std::string();
+  SHOAL_ASSIGN(const auto call, cluster.api());
+  SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
+  return fmt::format("{}:{}", access.host, access.port);
+}
+
+Status run_kubeconfig(const Arguments& arguments) {
+  if (!arguments.words().empty())
+    return {Code::bad_request, "unexpected argument " + arguments.words().front()};
+  SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
+  SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  SHOAL_ASSIGN(const auto server, server_to_write(cluster, arguments));
+  SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
+  SHOAL_ASSIGN(const auto text,
+               link->ask(PeerFrame::kubeconfig, Bytes::copy(fmt::format("{} {}", seconds, server)),
+                         kubeconfig_timeout));
+  SHOAL_ASSIGN(const auto tree, yaml::parse(text.view()));
+  print(arguments.json() ? json::print(tree) + "\n" : std::string(text.view()));
+  return {};
+}
+
+}  // namespace
+
+Command kubeconfig_command() {
+  return {"kubeconfig",
+          "[--server HOST[:PORT]] [--ttl DURATION] [-o json]",
+          "Prints a kubeconfig for an administrator",
+          "The kubeconfig contains a new certificate with all permissions, and works with every\n"
+          "node. Keep it private: only `shoal rotate ca` ends it before it expires.\n"
+          "It names the node that answers, or the server of your current kubeconfig.\n\n"
+          "  (umask 077; shoal kubeconfig > admin.kubeconfig)\n"
+          "  shoal kubeconfig --server api.example.com --ttl 8h\n",
+          with_cluster_options(
+              {{"server", "HOST[:PORT]", "another address of the API, such as a load balancer"},
+               {"ttl", "DURATION", "the lifetime of the certificate, up to 365d", "365d"},
+               {"output,o", "FORMAT", "output format: json (default: YAML)"},
+               node_option()}),
+          run_kubeconfig};
+}
+
+}  // namespace shoal::cli
