@@ -103,3 +103,8 @@ add_test(NAME controller_runtime CONFIGURATIONS Clients
 file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 set_tests_properties(envtest controller_runtime PROPERTIES ENVIRONMENT "SHOAL_NO_BUILD=1;SHOAL_BUILD_DIR=${build}")
 set_tests_properties(controller_runtime PROPERTIES TIMEOUT 3600)
+
+# The fixtures of the Pod Security Standards. Go fetches them.
+add_test(NAME pod_security_fixtures CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pod_security_test.py $<TARGET_FILE:shoald>)
+set_tests_properties(pod_security_fixtures PROPERTIES TIMEOUT 900)

@@ -1,7 +1,6 @@
 #pragma once
 // The checks that the Pod Security Standards consist of. Not for other modules.
 
-#include <limits>
 #include <optional>
 #include <set>
 #include <span>
@@ -25,7 +24,7 @@ struct Check {
   std::optional<Violation> (*run)(const Pod& pod);
   int since = 0;  // the minor version that introduced the check
   // From this version on, the level restricted has a stricter check instead.
-  int replaced_since = std::numeric_limits<int>::max();
+  std::optional<int> replaced_since = {};
 };
 
 // In the order in which violations are reported.

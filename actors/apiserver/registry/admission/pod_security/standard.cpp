@@ -98,7 +98,8 @@ std::vector<Violation> violations(const Standard& standard, const meta::ObjectMe
   const bool restricts = standard.level == Level::restricted;
   const Pod pod{metadata, spec, standard.minor};
   for (const auto& check : baseline_checks()) {
-    const bool is_replaced = restricts && standard.minor >= check.replaced_since;
+    const bool is_replaced =
+        restricts && check.replaced_since && standard.minor >= *check.replaced_since;
     if (standard.minor < check.since || is_replaced) continue;
     if (auto violation = check.run(pod)) found.push_back(std::move(*violation));
   }
