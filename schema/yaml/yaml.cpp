@@ -1,27 +1,26 @@
 #include "schema/yaml/yaml.hpp"
 
-#include <yaml-cpp/eventhandler.h>
-#include <yaml-cpp/exceptions.h>
-#include <yaml-cpp/parser.h>
+#include <yaml.h>
 
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <sstream>
+#include <utility>
 
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
-#include "schema/yaml/go_message.hpp"
+#include "schema/vocab/check.hpp"
 
 namespace shoal::yaml {
 namespace {
 
 using json::Value;
 
-// Thrown for invalid content. parse_all() catches it together with the exceptions of yaml-cpp.
+// Thrown for invalid content. parse_all() catches it.
 struct Refused {
   std::string why;
-  int line;
+  size_t line;
 };
 
 bool is_deeper_than(const Value& value, size_t levels) {
@@ -32,61 +31,88 @@ bool is_deeper_than(const Value& value, size_t levels) {
                           : std::ranges::any_of(value.members(), deeper, &json::Member::value);
 }
 
-// Creates trees from the events of yaml-cpp's parser. The nodes of yaml-cpp are not used, because
-// aliased nodes are shared there, and visiting them would expand them without a limit.
-class Builder : public YAML::EventHandler {
+std::string_view text_at(const yaml_char_t* text) {
+  return text ? reinterpret_cast<const char*>(text) : "";
+}
+
+// Reads the events of a text one by one.
+class EventReader {
+ public:
+  explicit EventReader(std::string_view text) {
+    SHOAL_CHECK(yaml_parser_initialize(&parser_), "a YAML parser can be allocated");
+    const auto* bytes = reinterpret_cast<const unsigned char*>(text.empty() ? "" : text.data());
+    yaml_parser_set_input_string(&parser_, bytes, text.size());
+  }
+  ~EventReader() {
+    yaml_event_delete(&event_);
+    yaml_parser_delete(&parser_);
+  }
+  EventReader(const EventReader&) = delete;
+  EventReader& operator=(const EventReader&) = delete;
+
+  // The event is valid until the next call. Returns null after a syntax error.
+  const yaml_event_t* next() {
+    yaml_event_delete(&event_);
+    return yaml_parser_parse(&parser_, &event_) ? &event_ : nullptr;
+  }
+
+  // Go's library counts lines from 1 only for errors of the scanner, and never names the first one.
+  Status error() const {
+    size_t line = parser_.problem_mark.line;
+    line = line == 0 ? parser_.context_mark.line : line + (parser_.error == YAML_SCANNER_ERROR);
+    const std::string place = line == 0 ? "" : "line " + std::to_string(line) + ": ";
+    return {Code::bad_request,
+            "yaml: " + place + (parser_.problem ? parser_.problem : "out of memory")};
+  }
+
+ private:
+  yaml_parser_t parser_{};
+  yaml_event_t event_{};
+};
+
+// Creates trees from events, and expands aliases up to the limits.
+class Builder {
  public:
   Builder(const Limits& limits, std::vector<std::string>* repeated)
       : limits_(limits), repeated_(repeated) {}
 
   std::vector<Value> take() { return std::move(documents_); }
 
-  void OnDocumentStart(const YAML::Mark&) override {
-    root_ = Value();
-    has_root_ = false;
-    anchors_.clear();
+  void add(const yaml_event_t& event) {
+    const yaml_mark_t& mark = event.start_mark;
+    switch (event.type) {
+      case YAML_DOCUMENT_START_EVENT:
+        return anchors_.clear();
+      case YAML_ALIAS_EVENT:
+        return add_alias(mark, text_at(event.data.alias.anchor));
+      case YAML_SCALAR_EVENT:
+        return add_scalar(event);
+      case YAML_SEQUENCE_START_EVENT:
+        nodes_ += text_at(event.data.sequence_start.tag).size() / text_bytes_per_node;
+        return open(mark, Value::array(), text_at(event.data.sequence_start.anchor));
+      case YAML_MAPPING_START_EVENT:
+        nodes_ += text_at(event.data.mapping_start.tag).size() / text_bytes_per_node;
+        return open(mark, Value::object(), text_at(event.data.mapping_start.anchor));
+      case YAML_SEQUENCE_END_EVENT:
+      case YAML_MAPPING_END_EVENT:
+        return close();
+      default:
+        return;
+    }
   }
-  void OnDocumentEnd() override {
-    if (has_root_ && !root_.is_null()) documents_.push_back(std::move(root_));
-  }
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-    finish(mark, Value(), anchor, 1);
-  }
-  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
-    const auto found = anchors_.find(anchor);
-    if (found == anchors_.end()) throw Refused{"an alias refers to what contains it", mark.line};
-    if (is_deeper_than(found->second.value, limits_.depth_max - frames_.size()))
-      throw Refused{"nested too deep", mark.line};
-    finish(mark, found->second.value, YAML::NullAnchor, found->second.nodes);
-  }
-  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                const std::string& text) override {
-    if (json::repair_utf8(text) != text) throw Refused{"text is not valid UTF-8", mark.line};
-    finish(mark, scalar(tag, text), anchor, 1 + text.size() / text_bytes_per_node);
-  }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
-                       YAML::EmitterStyle::value) override {
-    open(mark, Value::array(), anchor);
-  }
-  void OnSequenceEnd() override { close(); }
-  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
-                  YAML::EmitterStyle::value) override {
-    open(mark, Value::object(), anchor);
-  }
-  void OnMapEnd() override { close(); }
 
  private:
-  // Counts long text as several nodes, so that aliases cannot repeat it for free.
-  static constexpr size_t text_bytes_per_node = 64;
+  // Counts long text as several nodes, so that aliases and tag prefixes cannot repeat it for free.
+  static constexpr size_t text_bytes_per_node = 16;
 
   // A container that is being filled. `key` is set while a map's value is awaited.
   struct Frame {
     Value value;
-    YAML::anchor_t anchor;
-    YAML::Mark mark;
+    std::string anchor;  // empty: none
+    yaml_mark_t mark;
     size_t nodes_before;
     std::optional<std::string> key;
-    int key_line = 0;
+    size_t key_line = 0;
     std::map<std::string, size_t, std::less<>> places;  // positions of a map's keys
     std::vector<Value> merges;                          // values of the key <<
   };
@@ -95,17 +121,33 @@ class Builder : public YAML::EventHandler {
     size_t nodes;
   };
 
-  static Value scalar(const std::string& tag, const std::string& text) {
-    if (tag == "?" || tag.empty()) return plain_scalar(text);
-    if (tag == "tag:yaml.org,2002:null") return {};
-    const bool typed = tag == "tag:yaml.org,2002:int" || tag == "tag:yaml.org,2002:float" ||
-                       tag == "tag:yaml.org,2002:bool";
-    return typed ? plain_scalar(text) : Value(text);
+  void add_alias(const yaml_mark_t& mark, std::string_view anchor) {
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end())
+      throw Refused{"unknown anchor '" + std::string(anchor) + "' referenced", mark.line};
+    if (is_deeper_than(found->second.value, limits_.depth_max - frames_.size()))
+      throw Refused{"nested too deep", mark.line};
+    has_aliases_ = true;
+    finish(mark, found->second.value, "", found->second.nodes);
   }
 
-  void open(const YAML::Mark& mark, Value value, YAML::anchor_t anchor) {
+  void add_scalar(const yaml_event_t& event) {
+    const auto& scalar = event.data.scalar;
+    const std::string_view text(reinterpret_cast<const char*>(scalar.value), scalar.length);
+    const std::string_view tag = text_at(scalar.tag);
+    const bool typed = tag.empty()
+                           ? scalar.style == YAML_PLAIN_SCALAR_STYLE
+                           : tag == YAML_INT_TAG || tag == YAML_FLOAT_TAG || tag == YAML_BOOL_TAG;
+    finish(event.start_mark,
+           tag == YAML_NULL_TAG ? Value()
+           : typed              ? plain_scalar(text)
+                                : Value(text),
+           text_at(scalar.anchor), 1 + (text.size() + tag.size()) / text_bytes_per_node);
+  }
+
+  void open(const yaml_mark_t& mark, Value value, std::string_view anchor) {
     if (frames_.size() >= limits_.depth_max) throw Refused{"nested too deep", mark.line};
-    frames_.push_back({std::move(value), anchor, mark, nodes_, {}, 0, {}, {}});
+    frames_.push_back({std::move(value), std::string(anchor), mark, nodes_, {}, 0, {}, {}});
   }
 
   void close() {
@@ -124,19 +166,20 @@ class Builder : public YAML::EventHandler {
         frame.value.members().push_back(member);
   }
 
-  void finish(const YAML::Mark& mark, Value value, YAML::anchor_t anchor, size_t nodes) {
+  void finish(const yaml_mark_t& mark, Value value, std::string_view anchor, size_t nodes) {
     finish(mark, std::move(value), anchor, nodes, nodes_);
   }
-  void finish(const YAML::Mark& mark, Value value, YAML::anchor_t anchor, size_t nodes,
+  void finish(const yaml_mark_t& mark, Value value, std::string_view anchor, size_t nodes,
               size_t nodes_before) {
     nodes_ += nodes;
-    if (anchor != YAML::NullAnchor) anchored_nodes_ += nodes_ - nodes_before;
+    if (!anchor.empty()) anchored_nodes_ += nodes_ - nodes_before;
     if (std::max(nodes_, anchored_nodes_) > limits_.nodes_max)
-      throw Refused{"document contains excessive aliasing", mark.line};
-    if (anchor != YAML::NullAnchor) anchors_[anchor] = {value, nodes_ - nodes_before};
+      throw Refused{
+          has_aliases_ ? "document contains excessive aliasing" : "document has too many values",
+          mark.line};
+    if (!anchor.empty()) anchors_[std::string(anchor)] = {value, nodes_ - nodes_before};
     if (frames_.empty()) {
-      root_ = std::move(value);
-      has_root_ = true;
+      if (!value.is_null()) documents_.push_back(std::move(value));
       return;
     }
     Frame& frame = frames_.back();
@@ -151,7 +194,7 @@ class Builder : public YAML::EventHandler {
   }
 
   // JSON keys are strings, so numbers, booleans and null are converted to text.
-  static std::string key_text(const YAML::Mark& mark, const Value& key) {
+  static std::string key_text(const yaml_mark_t& mark, const Value& key) {
     if (key.is_text()) return key.text();
     if (key.is_array() || key.is_object())
       throw Refused{"invalid map key: a list or a map", mark.line};
@@ -176,26 +219,28 @@ class Builder : public YAML::EventHandler {
   std::vector<std::string>* repeated_;
   size_t nodes_ = 0;
   size_t anchored_nodes_ = 0;  // each anchor keeps a copy, also inside another anchor
-  Value root_;
-  bool has_root_ = false;
+  bool has_aliases_ = false;
   std::vector<Frame> frames_;
-  std::map<YAML::anchor_t, Anchored> anchors_;
+  std::map<std::string, Anchored, std::less<>> anchors_;
   std::vector<Value> documents_;
 };
 
-Status refusal(const std::string& why, int line) {
-  return {Code::bad_request, "yaml: line " + std::to_string(line + 1) + ": " + why};
-}
-
-Status syntax_error(std::string_view text, const YAML::Exception& exception) {
-  return {Code::bad_request, "yaml: " + go_message(text, exception.msg, exception.mark.line)};
+// libyaml compares each %TAG directive with all earlier ones, before it returns an event.
+bool has_too_many_directives(std::string_view text) {
+  constexpr size_t directives_max = 100;
+  size_t count = 0;
+  for (size_t at = text.find("%TAG"); at != text.npos; at = text.find("%TAG", at + 1))
+    count += at == 0 || text[at - 1] == '\n' || text[at - 1] == '\r' || (text[at - 1] & 0x80) != 0;
+  return count > directives_max;
 }
 
 // Most programs send JSON, which is also YAML, and the parser for JSON is many times as fast.
 // Returns null if the text is not JSON or if YAML has something to report about it.
 std::optional<Value> parse_as_json(std::string_view text, const Limits& limits) {
   const size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos || text[first] != '{') return std::nullopt;
+  if (first == std::string_view::npos || (text[first] != '{' && text[first] != '['))
+    return std::nullopt;
+  if (!json::check_values(text).ok()) return std::nullopt;
   const bool ascii = std::ranges::none_of(text, [](char c) { return (c & 0x80) != 0; });
   if (!ascii && json::repair_utf8(text) != text) return std::nullopt;
   std::vector<std::string> repeated;
@@ -216,19 +261,21 @@ Result<std::vector<Value>> parse_all(std::string_view text, const Limits& limits
     documents.push_back(std::move(*value));
     return documents;
   }
+  // The check for directives cannot read UTF-16, which libyaml would accept.
+  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff"))
+    return Status(Code::bad_request, "yaml: the text must be encoded in UTF-8");
+  if (has_too_many_directives(text))
+    return Status(Code::bad_request, "yaml: the text has too many %TAG directives");
   Builder builder(limits, repeated);
+  EventReader reader(text);
   try {
-    std::istringstream in{std::string(text)};
-    YAML::Parser parser(in);
-    while (parser.HandleNextDocument(builder)) continue;
+    for (const yaml_event_t* event; (event = reader.next()) != nullptr; builder.add(*event))
+      if (event->type == YAML_STREAM_END_EVENT) return builder.take();
   } catch (const Refused& refused) {
-    return refusal(refused.why, refused.line);
-  } catch (const YAML::Exception& exception) {
-    return syntax_error(text, exception);
-  } catch (const std::exception& exception) {
-    return refusal(exception.what(), 0);
+    return Status(Code::bad_request,
+                  "yaml: line " + std::to_string(refused.line + 1) + ": " + refused.why);
   }
-  return builder.take();
+  return reader.error();
 }
 
 Result<Value> parse(std::string_view text, const Limits& limits) {

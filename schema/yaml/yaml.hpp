@@ -15,8 +15,8 @@ namespace shoal::yaml {
 struct Limits {
   size_t size_max_bytes = 3u << 20;  // longer text: Code::too_large
   size_t depth_max = 100;            // nesting of maps and lists
-  // Including expanded aliases; text counts as one more node per 64 bytes.
-  size_t nodes_max = 1u << 20;
+  // Including keys and expanded aliases; text counts as one more node per 16 bytes.
+  size_t nodes_max = 500'000;
 };
 
 // Returns all documents that are not empty. Code::bad_request: "yaml: line 3: …". A key that a map

@@ -112,8 +112,8 @@ TEST(Yaml, documents_are_separated_and_empty_ones_left_out) {
 }
 
 TEST(Yaml, bytes_that_are_no_text_are_refused) {
-  EXPECT_EQ(read("a: 1\nb: x\xffy\n"), "refused: yaml: line 2: text is not valid UTF-8");
-  EXPECT_EQ(read("\xc3\x28: 1\n"), "refused: yaml: line 1: text is not valid UTF-8");
+  EXPECT_EQ(read("a: 1\nb: x\xffy\n"), "refused: yaml: invalid leading UTF-8 octet");
+  EXPECT_EQ(read("\xc3\x28: 1\n"), "refused: yaml: invalid trailing UTF-8 octet");
 }
 
 TEST(Yaml, faults_name_their_line) {
@@ -132,6 +132,28 @@ TEST(Yaml, the_last_value_of_a_repeated_key_counts_if_the_caller_wants_to_know_t
   ASSERT_TRUE(all.ok());
   EXPECT_EQ(json::print(all->at(0)), R"({"a":3,"b":2})");
   EXPECT_EQ(repeated, std::vector<std::string>{"line 3: key \"a\" already set in map"});
+}
+
+std::string repeated(const std::string& text, size_t times) {
+  std::string all;
+  for (size_t i = 0; i < times; ++i) all += text;
+  return all;
+}
+
+TEST(Yaml, texts_of_the_maximum_size_are_refused_before_they_are_read_to_the_end) {
+  EXPECT_EQ(read(std::string(3'000'000, '[')), "refused: yaml: line 1: nested too deep");
+  EXPECT_EQ(read(repeated("- ", 1'500'000)), "refused: yaml: line 1: nested too deep");
+  EXPECT_EQ(read("[" + repeated("a,", 1'500'000) + "]"),
+            "refused: yaml: line 1: document has too many values");
+  EXPECT_EQ(read(repeated("%TAG !a! b\n", 200'000)),
+            "refused: yaml: the text has too many %TAG directives");
+  EXPECT_EQ(
+      read("%TAG !a! " + std::string(1'000'000, 'p') + "\n--- [" + repeated("!a!b 1,", 100'000)),
+      "refused: yaml: line 2: document has too many values");
+}
+
+TEST(Yaml, a_comma_outside_of_a_list_is_an_error) {
+  EXPECT_EQ(read(","), "refused: yaml: did not find expected node content");
 }
 
 }  // namespace

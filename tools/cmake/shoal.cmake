@@ -57,6 +57,8 @@ shoal_external(asio LIBS Threads::Threads DEFINES BOOST_ASIO_NO_DEPRECATED)
 shoal_external(options LIBS boost_program_options)
 shoal_external(simdjson LIBS simdjson)
 shoal_external(yaml LIBS yaml-cpp)
+# With a file name, because the module "yaml" would be taken for the library.
+shoal_external(libyaml LIBS -l:libyaml.so)
 shoal_external(fmt LIBS fmt)
 shoal_external(spdlog LIBS spdlog fmt DEFINES SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 shoal_external(xxhash LIBS xxhash)
