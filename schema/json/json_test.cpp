@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "schema/json/extent.hpp"
 #include "schema/json/go_print.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
@@ -132,6 +133,13 @@ TEST(Json, pretty_text_indents_by_two) {
   std::string out;
   print_pretty(*parse(R"({"a":[1,{}],"b":{"c":null}})"), out);
   EXPECT_EQ(out, "{\n  \"a\": [\n    1,\n    {}\n  ],\n  \"b\": {\n    \"c\": null\n  }\n}");
+}
+
+TEST(Extent, counts_values_and_levels_but_nothing_in_texts) {
+  const Extent extent = extent_of(R"({"a": [1, {}, [ ]], "b,[": "\",[{"})");
+  EXPECT_EQ(extent.values, 6u);
+  EXPECT_EQ(extent.depth, 3u);
+  EXPECT_EQ(check_values("[" + std::string(values_max, ',')).code(), Code::too_large);
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <simdjson.h>
 
 #include <algorithm>
-#include <unordered_set>
+#include <map>
 
 #include "schema/json/simdjson_errors.hpp"
 
@@ -11,6 +11,8 @@ namespace shoal::json {
 namespace {
 
 namespace dom = simdjson::dom;
+
+constexpr size_t shown_path_max_bytes = 4096;
 
 // Creates the tree. The parser has already limited its depth.
 class Builder {
@@ -55,20 +57,22 @@ class Builder {
   Value build_object(dom::object object) {
     Members members;
     members.reserve(object.size());
-    std::unordered_set<std::string_view> seen;  // for lookups only, never iterated
+    // Not a hash table, because a client could choose keys that collide.
+    std::map<std::string_view, size_t> places;
     const bool many = object.size() > 16;
     const size_t path = path_.size();
     for (auto [key, element] : object) {
       if (duplicates_) (path_ += path_.empty() ? "" : ".") += key;
       Value value = build(element);
       const auto known = [&, name = key](const Member& member) { return member.key == name; };
-      const bool maybe = !many || !seen.insert(key).second;
-      const auto twin = maybe ? std::find_if(members.begin(), members.end(), known) : members.end();
+      const auto twin = many ? members.begin() + places.emplace(key, members.size()).first->second
+                             : std::find_if(members.begin(), members.end(), known);
       if (twin == members.end()) {
         members.push_back({std::string(key), std::move(value)});
       } else {
         twin->value = std::move(value);
-        if (duplicates_ && duplicates_->size() < 100) duplicates_->push_back(path_);
+        if (duplicates_ && duplicates_->size() < 100)
+          duplicates_->push_back(path_.substr(0, shown_path_max_bytes));
       }
       path_.resize(path);
     }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "schema/protobuf/wire.hpp"
+#include "schema/walk/decode_budget.hpp"
 #include "schema/walk/each_type.hpp"
 #include "schema/walk/reach.hpp"
 
@@ -50,6 +51,12 @@ class MessageParser {
  private:
   bool refuse(std::string_view what) {
     if (fault_.ok()) fault_ = Status(Code::bad_request, "proto: " + std::string(what));
+    return false;
+  }
+
+  bool afford(const Field& field, size_t count) {
+    if (budget_.take(field, count)) return true;
+    if (fault_.ok()) fault_ = schema::DecodeBudget::refusal();
     return false;
   }
 
@@ -101,9 +108,12 @@ class MessageParser {
 
   bool whole(const Field& field, void* held, const Reader& reader, size_t depth) {
     if (field.shape == Shape::list && is_word(field.type) && reader.wire == Wire::bytes)
-      return packed(field, held, reader.bytes);
+      return afford(field, reader.bytes.size()) && packed(field, held, reader.bytes);
     if (field.shape == Shape::optional && field.access->size(held) != 0)
       return element(field, field.access->at_mutable(held, 0), reader, depth);
+    // A list that grows holds its old and its new memory at the same time.
+    if (field.shape != Shape::single && !afford(field, field.shape == Shape::list ? 2 : 1))
+      return false;
     return element(field, schema::add_element(field, held), reader, depth);
   }
 
@@ -118,6 +128,7 @@ class MessageParser {
 
   bool entry(const Field& field, size_t index, const Reader& reader, std::vector<Entry>& entries) {
     if (reader.wire != Wire::bytes) return refuse("wrong wireType for a map");
+    if (!afford(field, 2)) return false;  // the entry and the element
     Reader pair(reader.bytes);
     Entry entry{index, {}, Reader(""), false};
     while (pair.next()) {
@@ -133,6 +144,13 @@ class MessageParser {
     std::stable_sort(entries.begin(), entries.end(), [](const Entry& a, const Entry& b) {
       return std::tie(a.field, a.key) < std::tie(b.field, b.key);
     });
+    // Only if a message is sent in several parts does its map have entries already. Each new entry
+    // may then move all of them.
+    for (const Entry& entry : entries) {
+      const Field& field = type.fields[entry.field];
+      moved_entries_ += field.access->size(schema::member(field, value));
+    }
+    if (moved_entries_ > moved_entries_max) return refuse("a map is split into too many parts");
     for (const Entry& entry : entries) {
       const Field& field = type.fields[entry.field];
       void* held = schema::member(field, value);
@@ -243,6 +261,9 @@ class MessageParser {
     return true;
   }
 
+  static constexpr size_t moved_entries_max = 10'000'000;
+  schema::DecodeBudget budget_;
+  size_t moved_entries_ = 0;
   Status fault_;
 };
 

@@ -12,6 +12,7 @@
 #include "schema/values/json.hpp"
 #include "schema/values/quantity.hpp"
 #include "schema/values/time.hpp"
+#include "schema/walk/decode_budget.hpp"
 #include "schema/walk/decode_path.hpp"
 #include "schema/walk/embedded_objects.hpp"
 #include "schema/walk/json_decode.hpp"
@@ -48,6 +49,7 @@ class TreeDecoder {
   static constexpr size_t unsorted_max = 32;  // larger maps are sorted before they are inserted
   // Per struct; further fields are not checked for duplicates.
   static constexpr size_t fields_max = 128;
+  static constexpr size_t shown_path_max_bytes = 4096;
 
   bool watching() const { return options_.strictness != Strictness::ignore && report_; }
 
@@ -116,7 +118,7 @@ class TreeDecoder {
       case Shape::single:
         return element(field, held, node, place);
       case Shape::optional:
-        return element(field, add_element(field, held), node, place);
+        return afford(field, 1) && element(field, add_element(field, held), node, place);
       case Shape::list:
         return list(field, held, node, place);
       case Shape::map:
@@ -128,6 +130,7 @@ class TreeDecoder {
   bool list(const Field& field, void* held, Node node, const Place& place) {
     if (node.kind() != Kind::array) return wrong(place, node, go_name(field));
     const size_t size = node.array_size();
+    if (!afford(field, std::max<size_t>(size, 1))) return false;
     field.access->reserve(held, std::max<size_t>(size, 1));  // see was_sent()
     if (size == 0) note_empty(field, place);
     Place inner = Place::items_of(place);
@@ -151,6 +154,7 @@ class TreeDecoder {
   bool map(const Field& field, void* held, Node node, const Place& place) {
     if (node.kind() != Kind::object) return wrong(place, node, go_name(field));
     const size_t size = node.array_size();
+    if (!afford(field, size)) return false;
     field.access->reserve(held, size);
     if (size <= unsorted_max) {
       node.for_each_member(
@@ -289,6 +293,12 @@ class TreeDecoder {
     return true;
   }
 
+  bool afford(const Field& field, size_t count) {
+    if (budget_.take(field, count)) return true;
+    if (fault_.ok()) fault_ = DecodeBudget::refusal();
+    return false;
+  }
+
   bool fail(std::string message) {
     if (fault_.ok()) fault_ = Status(Code::bad_request, std::move(message));
     return false;
@@ -335,12 +345,13 @@ class TreeDecoder {
   void note(std::string_view what, const Place& place, std::string_view name) {
     if (!watching() || report_->faults.size() >= FieldReport::faults_max) return;
     std::string fault(what);
-    fault += " field \"" + place.child(name) + "\"";
+    fault += " field \"" + place.child(name).substr(0, shown_path_max_bytes) + "\"";
     report_->faults.push_back(std::move(fault));
   }
 
   DecodeOptions options_;
   FieldReport* report_;
+  DecodeBudget budget_;
   Status fault_;
 };
 

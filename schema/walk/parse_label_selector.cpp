@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "schema/walk/names.hpp"
+#include "schema/walk/query_limits.hpp"
 #include "schema/walk/select.hpp"
 #include "schema/walk/validate.hpp"
 
@@ -23,6 +24,9 @@ class Parser {
       LabelRequirement requirement;
       if (!one(requirement)) return fault("unable to parse requirement: " + fault_);
       requirements.push_back(std::move(requirement));
+      if (requirements.size() > query_requirements_max)
+        return fault("a label selector may have at most " + std::to_string(query_requirements_max) +
+                     " requirements");
       if (token_.empty()) return requirements;
       if (token_ != ",") return fault("found '" + token_ + "', expected: ',' or 'end of string'");
       advance();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/walk/query_limits.hpp"
+
 namespace shoal::schema {
 namespace {
 
@@ -162,6 +164,10 @@ Result<std::string> unescape(std::string_view value) {
 Result<FieldSelector> FieldSelector::parse(std::string_view text) {
   FieldSelector selector;
   for (std::string_view term : terms_of(text)) {
+    if (selector.requirements_.size() == query_requirements_max)
+      return Status(Code::bad_request, "a field selector may have at most " +
+                                           std::to_string(query_requirements_max) +
+                                           " requirements");
     const size_t at = term.find('=');
     if (at == std::string_view::npos)
       return Status(Code::bad_request, "invalid selector: '" + std::string(text) +

@@ -1,0 +1,10 @@
+#pragma once
+// Limits of the selectors in a query. A list or a watch evaluates them for every object.
+
+#include <cstddef>
+
+namespace shoal::schema {
+
+inline constexpr size_t query_requirements_max = 128;
+
+}  // namespace shoal::schema
