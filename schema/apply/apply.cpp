@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "schema/apply/build_set.hpp"
 #include "schema/apply/conflicts.hpp"
 #include "schema/apply/tree.hpp"
 
@@ -65,10 +66,11 @@ class Pruner {
     const Rule rule = *versions_.rule(version);
     SHOAL_ASSIGN(const Value merged, convert(whole, last_.apiVersion, version));
     SHOAL_ASSIGN(const Value left, convert(pruned, last_.apiVersion, version));
-    FieldSet kept = present_fields(left, rule);
+    std::vector<FieldSet> kept;
+    kept.push_back(present_fields(left, rule));
     for (const auto& owner : owners_)
-      if (owner.apiVersion == version) kept = unite(kept, with_parents(fields_of(owner), rule));
-    const FieldSet gone = subtract(present_fields(merged, rule), kept);
+      if (owner.apiVersion == version) kept.push_back(with_parents(fields_of(owner), rule));
+    const FieldSet gone = subtract(present_fields(merged, rule), unite_all(std::move(kept)));
     SHOAL_ASSIGN(pruned, convert(without(merged, gone, rule), version, last_.apiVersion));
     return {};
   }
@@ -128,9 +130,10 @@ std::vector<Conflict> take_from_others(Entries& others, const VersionedChanges& 
   std::erase_if(others, [&](meta::ManagedFieldsEntry& entry) {
     const Changes* changed = changes.in(entry.apiVersion);
     if (!changed) return true;
-    const FieldSet set = unite(changed->added, changed->modified);
     const FieldSet before = fields_of(entry);
-    FieldSet lost = subtract(intersect(before, set), uncontested);
+    const FieldSet set =
+        unite(intersect(before, changed->added), intersect(before, changed->modified));
+    FieldSet lost = subtract(set, uncontested);
     const FieldSet left = subtract(subtract(before, set), changed->removed);
     if (!lost.empty()) conflicts.push_back({entry, std::move(lost)});
     if (left != before) entry.fieldsV1 = api::Json::trusted(print_fields(left));

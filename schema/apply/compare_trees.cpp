@@ -1,5 +1,6 @@
 #include "schema/apply/comparer.hpp"
 #include "schema/apply/tree.hpp"
+#include "schema/json/member_index.hpp"
 
 namespace shoal::apply {
 namespace {
@@ -31,19 +32,19 @@ class TreeNode {
 
   template <class Visit>
   static void zip(const TreeNode& a, const TreeNode& b, Visit&& visit) {
+    const json::MemberIndex in_a(a.value_), in_b(b.value_);
     if (a.value_ && a.value_->is_object()) {
-      for (const json::Member& member : a.value_->members())
-        visit(member.key, a.member(member.key), b.member(member.key));
+      for (const auto& [name, value] : a.value_->members())
+        visit(name, a.member(name, &value), b.member(name, in_b.find(name)));
     }
     if (b.value_ && b.value_->is_object()) {
-      for (const json::Member& member : b.value_->members())
-        if (!a.member(member.key).exists()) visit(member.key, TreeNode(), b.member(member.key));
+      for (const auto& [name, value] : b.value_->members())
+        if (!in_a.find(name)) visit(name, TreeNode(), b.member(name, &value));
     }
   }
 
  private:
-  TreeNode member(std::string_view name) const {
-    const json::Value* value = value_ ? value_->find(name) : nullptr;
+  TreeNode member(std::string_view name, const json::Value* value) const {
     if (!value) return {};
     const auto known = rule_.member(name);
     return {value, known ? known->rule : Rule()};
@@ -56,9 +57,7 @@ class TreeNode {
 }  // namespace
 
 Changes compare(const Rule& rule, const json::Value& before, const json::Value& after) {
-  Comparer<TreeNode> comparer;
-  comparer.compare(TreeNode(&before, rule), TreeNode(&after, rule));
-  return std::move(comparer.changes);
+  return Comparer<TreeNode>::changes(TreeNode(&before, rule), TreeNode(&after, rule));
 }
 
 }  // namespace shoal::apply

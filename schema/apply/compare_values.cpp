@@ -177,10 +177,8 @@ class ValueNode {
 }  // namespace
 
 Changes compare(const Struct& type, const void* before, const void* after) {
-  Comparer<ValueNode> comparer;
-  comparer.compare(ValueNode::element(&type, nullptr, before),
-                   ValueNode::element(&type, nullptr, after));
-  return std::move(comparer.changes);
+  return Comparer<ValueNode>::changes(ValueNode::element(&type, nullptr, before),
+                                      ValueNode::element(&type, nullptr, after));
 }
 
 }  // namespace shoal::apply

@@ -3,9 +3,11 @@
 // are compared in the same way. Private to schema/apply.
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
+#include "schema/apply/build_set.hpp"
 #include "schema/apply/compare.hpp"
 
 namespace shoal::apply {
@@ -18,122 +20,92 @@ namespace shoal::apply {
 template <class Node>
 class Comparer {
  public:
-  Changes changes;
-
-  void compare(const Node& before, const Node& after) {
-    const Form form = (after.exists() ? after : before).form();
-    if (before.exists() && before.form() != form) return other_form(before, after);
-    if (form == Form::leaf || (before.is_empty() && after.is_empty())) return leaf(before, after);
-    contents(form, before, after);
-    if (!before.exists()) changes.added.insert(path_.steps());
-    if (!after.exists()) changes.removed.insert(path_.steps());
+  static Changes changes(const Node& before, const Node& after) {
+    Difference found = compare(before, after);
+    return {set_of(std::move(found.added.below)), set_of(std::move(found.modified.below)),
+            set_of(std::move(found.removed.below))};
   }
 
  private:
-  struct Item {
-    std::string element;
-    const Node* before = nullptr;  // the first item with this element
-    const Node* after = nullptr;
-    size_t times_before = 0, times_after = 0;
-  };
-  using Items = std::vector<std::pair<std::string, Node>>;
+  // The part of one set that begins at a value.
+  struct Branch {
+    bool member = false;
+    std::vector<FieldSet::Node> below;
 
-  void contents(Form form, const Node& before, const Node& after) {
-    if (form == Form::set || form == Form::keyed_list) return lists(before, after);
+    void add(std::string_view prefix, std::string_view name, Branch& inner) {
+      if (!inner.member && inner.below.empty()) return;
+      below.push_back(
+          {std::string(prefix).append(name), inner.member, set_of(std::move(inner.below))});
+    }
+  };
+
+  struct Difference {
+    Branch added, modified, removed;
+
+    void add(std::string_view prefix, std::string_view name, Difference inner) {
+      added.add(prefix, name, inner.added);
+      modified.add(prefix, name, inner.modified);
+      removed.add(prefix, name, inner.removed);
+    }
+  };
+
+  // The items of both lists that have the same element.
+  struct Twins {
+    std::vector<const Node*> before, after;
+  };
+
+  static Difference compare(const Node& before, const Node& after) {
+    const Form form = (after.exists() ? after : before).form();
+    Difference found;
+    if (before.exists() && before.form() != form) {
+      // An object became a value of another kind, or the reverse. Only JSON trees can do that.
+      if (before.form() != Form::leaf) contents(before.form(), before, Node(), found);
+      if (after.form() != Form::leaf) contents(after.form(), Node(), after, found);
+      found.modified.member = true;
+      return found;
+    }
+    found.added.member = !before.exists();
+    found.removed.member = !after.exists();
+    if (form != Form::leaf && !(before.is_empty() && after.is_empty()))
+      contents(form, before, after, found);
+    else if (before.exists() && after.exists())
+      found.modified.member = !before.same(after);
+    return found;
+  }
+
+  static void contents(Form form, const Node& before, const Node& after, Difference& found) {
+    if (form == Form::set || form == Form::keyed_list) return lists(before, after, found);
     Node::zip(before, after, [&](std::string_view name, const Node& a, const Node& b) {
-      if (!a.exists() && !b.exists()) return;
-      path_.enter("f:", name);
-      compare(a, b);
-      path_.leave();
+      if (a.exists() || b.exists()) found.add("f:", name, compare(a, b));
     });
   }
 
-  // An object became a value of another kind, or the reverse. Only JSON trees can do that.
-  void other_form(const Node& before, const Node& after) {
-    const Node absent;
-    if (before.form() != Form::leaf) contents(before.form(), before, absent);
-    if (after.form() != Form::leaf) contents(after.form(), absent, after);
-    changes.modified.insert(path_.steps());
-  }
-
-  void leaf(const Node& before, const Node& after) {
-    if (!before.exists())
-      changes.added.insert(path_.steps());
-    else if (!after.exists())
-      changes.removed.insert(path_.steps());
-    else if (!before.same(after))
-      changes.modified.insert(path_.steps());
-  }
-
-  static Item& find(std::vector<Item>& found, const std::string& element, size_t hint) {
-    if (hint < found.size() && found[hint].element == element) return found[hint];
-    const auto at = std::ranges::find(found, element, &Item::element);
-    return at != found.end() ? *at : found.emplace_back(Item{element});
-  }
-
-  void lists(const Node& before, const Node& after) {
+  static void lists(const Node& before, const Node& after, Difference& found) {
     if (before.exists() && after.exists() && before.same(after)) return;
-    const Items old_items = before.items(), new_items = after.items();
-    std::vector<Item> found;
-    found.reserve(old_items.size() + new_items.size());
-    for (const auto& [element, node] : old_items) {
-      Item& item = find(found, element, found.size());
-      if (item.times_before++ == 0) item.before = &node;
-    }
-    for (size_t i = 0; i < new_items.size(); ++i) {
-      Item& item = find(found, new_items[i].first, i);
-      if (item.times_after++ == 0) item.after = &new_items[i].second;
-    }
-    for (const Item& item : found) {
-      path_.enter("", item.element);
-      compare_item(item, old_items, new_items);
-      path_.leave();
-    }
+    const auto old_items = before.items(), new_items = after.items();
+    std::map<std::string_view, Twins> by_element;
+    for (const auto& [element, node] : old_items) by_element[element].before.push_back(&node);
+    for (const auto& [element, node] : new_items) by_element[element].after.push_back(&node);
+    for (const auto& [element, twins] : by_element) found.add("", element, compare_items(twins));
   }
 
   // Items that occur more than once are treated as a whole.
-  void compare_item(const Item& item, const Items& old_items, const Items& new_items) {
+  static Difference compare_items(const Twins& twins) {
     const Node absent;
-    if (item.times_before <= 1 && item.times_after <= 1)
-      return compare(item.before ? *item.before : absent, item.after ? *item.after : absent);
-    if (item.times_before > 1 && item.times_after > 1) {
-      if (!same_items(item.element, old_items, new_items)) changes.modified.insert(path_.steps());
-    } else if (item.times_before > 1) {
-      if (item.after) compare(absent, *item.after);
-      changes.removed.insert(path_.steps());
-    } else {
-      if (item.before) compare(*item.before, absent);
-      changes.added.insert(path_.steps());
-    }
+    const auto& [before, after] = twins;
+    Difference found;
+    if (before.size() == 1 || after.size() == 1)
+      found =
+          compare(before.size() == 1 ? *before[0] : absent, after.size() == 1 ? *after[0] : absent);
+    if (before.size() > 1 && after.size() > 1)
+      found.modified.member = !std::ranges::equal(
+          before, after, [](const Node* a, const Node* b) { return a->same(*b); });
+    else if (before.size() > 1)
+      found.removed.member = true;
+    else if (after.size() > 1)
+      found.added.member = true;
+    return found;
   }
-
-  static bool same_items(const std::string& element, const Items& a, const Items& b) {
-    auto left = a.begin();
-    for (const auto& [other, node] : b) {
-      if (other != element) continue;
-      while (left != a.end() && left->first != element) ++left;
-      if (left == a.end() || !left->second.same(node)) return false;
-      ++left;
-    }
-    return std::none_of(left, a.end(), [&](const auto& item) { return item.first == element; });
-  }
-
-  // The path to the current value. Its texts are reused, because memory for each would take longer
-  // than the comparison.
-  class Path {
-   public:
-    void enter(std::string_view prefix, std::string_view name) {
-      if (depth_ == steps_.size()) steps_.emplace_back();
-      steps_[depth_++].assign(prefix).append(name);
-    }
-    void leave() { --depth_; }
-    std::span<const std::string> steps() const { return {steps_.data(), depth_}; }
-
-   private:
-    std::vector<std::string> steps_;
-    size_t depth_ = 0;
-  };
-  Path path_;
 };
 
 }  // namespace shoal::apply

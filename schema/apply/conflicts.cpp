@@ -1,5 +1,7 @@
 #include "schema/apply/conflicts.hpp"
 
+#include <algorithm>
+
 namespace shoal::apply {
 namespace {
 
@@ -11,20 +13,37 @@ std::string shown(const meta::ManagedFieldsEntry& owner) {
   return text;
 }
 
+// Returns the first paths of the set, as many as fit into `bytes_left`. Adds the number of all its
+// paths to `count`. Each path repeats the elements above it, whose size is `prefix_bytes`.
+FieldSet first_paths(const FieldSet& fields, size_t prefix_bytes, size_t& bytes_left,
+                     size_t& count) {
+  constexpr size_t cause_bytes = 64;
+  FieldSet first;
+  for (const FieldSet::Node& node : fields.nodes()) {
+    const size_t bytes = prefix_bytes + node.element.size();
+    const bool listed = node.member && bytes_left > 0;
+    if (listed) bytes_left -= std::min(bytes_left, bytes + cause_bytes);
+    count += node.member;
+    first.append({node.element, listed, first_paths(node.below, bytes, bytes_left, count)});
+  }
+  return first;
+}
+
 }  // namespace
 
 Status conflict_status(const std::vector<Conflict>& conflicts) {
   StatusDetails details;
   std::string list;
+  size_t count = 0, bytes_left = 256 << 10;
   for (const Conflict& conflict : conflicts) {
     const std::string owner = shown(conflict.owner);
     list += (list.empty() ? "" : "\n") + ("conflicts with " + owner + ":");
-    conflict.fields.each_path([&](const std::string& path) {
-      details.causes.push_back({"FieldManagerConflict", "conflict with " + owner, path});
-      list += "\n- " + path;
-    });
+    first_paths(conflict.fields, owner.size(), bytes_left, count)
+        .each_path([&](const std::string& path) {
+          details.causes.push_back({"FieldManagerConflict", "conflict with " + owner, path});
+          list += "\n- " + path;
+        });
   }
-  const size_t count = details.causes.size();
   std::string message = "Apply failed with " + std::to_string(count);
   if (count == 1)
     message += " conflict: " + details.causes[0].message + ": " + details.causes[0].field;

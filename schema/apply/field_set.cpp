@@ -1,7 +1,11 @@
 #include "schema/apply/field_set.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
 
+#include "schema/apply/build_set.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 
@@ -103,6 +107,24 @@ FieldSet unite(const FieldSet& a, const FieldSet& b) {
   return result;
 }
 
+FieldSet set_of(std::vector<Node> nodes) {
+  const auto before = [](const Node& a, const Node& b) { return less(a, b.element); };
+  if (!std::is_sorted(nodes.begin(), nodes.end(), before))
+    std::stable_sort(nodes.begin(), nodes.end(), before);
+  FieldSet set;
+  for (Node& node : nodes)
+    if (set.empty() || set.nodes().back().element != node.element) set.append(std::move(node));
+  return set;
+}
+
+// Unites pairs, so that each node is copied once for each doubling of the number of sets.
+FieldSet unite_all(std::vector<FieldSet> sets) {
+  for (size_t step = 1; step < sets.size(); step *= 2)
+    for (size_t i = 0; i + step < sets.size(); i += 2 * step)
+      sets[i] = unite(sets[i], std::exchange(sets[i + step], {}));
+  return sets.empty() ? FieldSet() : std::move(sets[0]);
+}
+
 FieldSet intersect(const FieldSet& a, const FieldSet& b) {
   FieldSet result;
   zip(a, b, [&](const Node* left, const Node* right) {
@@ -130,6 +152,15 @@ bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
+// Returns the number that begins at this place, if it is an integer and a whole value.
+std::optional<int64_t> integer_at(std::string_view text, size_t start) {
+  int64_t value = 0;
+  const char* end = text.data() + text.size();
+  const auto [rest, error] = std::from_chars(text.data() + start, end, value);
+  if (error != std::errc() || (rest != end && *rest != ',' && *rest != '}')) return std::nullopt;
+  return value;
+}
+
 // Compares two JSON texts at their first difference. A shorter text, or a list that ends, is less.
 int compare_json(std::string_view a, std::string_view b) {
   const auto [x, y] = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
@@ -139,10 +170,8 @@ int compare_json(std::string_view a, std::string_view b) {
   const bool numeric = start == 0 || a[start - 1] == ':';
   if (numeric && (is_digit(a[start]) || a[start] == '-') &&
       (is_digit(b[start]) || b[start] == '-')) {
-    const auto left = json::parse(a.substr(start, a.find_first_of(",}", start) - start));
-    const auto right = json::parse(b.substr(start, b.find_first_of(",}", start) - start));
-    if (left && right && left->is_integer() && right->is_integer())
-      return left->integer() < right->integer() ? -1 : 1;
+    const auto left = integer_at(a, start), right = integer_at(b, start);
+    if (left && right) return *left < *right ? -1 : 1;
   }
   const auto ends = [](char c) { return c == '"' || c == '}'; };
   if (ends(*x) != ends(*y)) return ends(*x) ? -1 : 1;

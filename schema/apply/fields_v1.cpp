@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/apply/build_set.hpp"
 #include "schema/apply/field_set.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
@@ -89,18 +90,8 @@ class Reader {
       nodes.push_back(std::move(node));
     } while (accept(','));
     if (!accept('}')) return fail(not_fields("expected the end of an object"));
-    add_sorted(std::move(nodes), fields);
+    fields = set_of(std::move(nodes));
     return true;
-  }
-
-  static void add_sorted(std::vector<Node> nodes, FieldSet& fields) {
-    const auto before = [](const Node& a, const Node& b) {
-      return compare_elements(a.element, b.element) < 0;
-    };
-    if (!std::is_sorted(nodes.begin(), nodes.end(), before))
-      std::stable_sort(nodes.begin(), nodes.end(), before);
-    for (size_t i = 0; i < nodes.size(); ++i)
-      if (i == 0 || nodes[i].element != nodes[i - 1].element) fields.append(std::move(nodes[i]));
   }
 
   bool element(std::string& out) {

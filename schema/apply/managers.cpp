@@ -1,7 +1,10 @@
 #include "schema/apply/managers.hpp"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
+
+#include "schema/apply/build_set.hpp"
 
 namespace shoal::apply {
 namespace {
@@ -31,8 +34,11 @@ int64_t seconds(const Entry& entry) {
 // Whether the entry can contain one of the changed fields. Most updates change only the status or
 // the metadata, so most entries need not be parsed.
 bool may_overlap(const Entry& entry, const FieldSet& changed) {
+  constexpr size_t searches_max = 8, element_max_bytes = 64;
+  if (changed.nodes().size() > searches_max) return true;
   return std::ranges::any_of(changed.nodes(), [&](const FieldSet::Node& node) {
-    return entry.fieldsV1.text().find("\"" + node.element + "\"") != std::string::npos;
+    return node.element.size() > element_max_bytes ||
+           entry.fieldsV1.text().find("\"" + node.element + "\"") != std::string::npos;
   });
 }
 
@@ -45,7 +51,6 @@ bool take_away(Entry& entry, const FieldSet& fields) {
 
 // Merges the oldest entries for updates into one entry for each API version.
 void merge_oldest(Entries& entries) {
-  std::vector<Entry> updaters;
   const auto is_update = [](const Entry& entry) { return entry.operation == operation_update; };
   size_t count = static_cast<size_t>(std::ranges::count_if(entries, is_update));
   if (count <= updaters_max) return;
@@ -56,6 +61,7 @@ void merge_oldest(Entries& entries) {
   std::ranges::sort(entries, [&](const Entry& a, const Entry& b) {
     return std::tuple(!is_update(a), age(a)) < std::tuple(!is_update(b), age(b));
   });
+  std::map<size_t, std::vector<FieldSet>> merged;  // by the position of the entry that gets them
   for (size_t i = 1; i < entries.size() && count > updaters_max && is_update(entries[i]);) {
     const std::string version = entries[i].apiVersion;
     const auto end = entries.begin() + static_cast<ptrdiff_t>(i);
@@ -65,12 +71,16 @@ void merge_oldest(Entries& entries) {
       ++i;
       continue;
     }
-    const FieldSet fields = unite(fields_of(*first), fields_of(entries[i]));
-    *first = make_entry({std::string(ancient_changes), version}, operation_update, fields,
-                        entries[i].time);
+    auto& parts = merged[static_cast<size_t>(first - entries.begin())];
+    if (parts.empty()) parts.push_back(fields_of(*first));
+    parts.push_back(fields_of(entries[i]));
+    first->time = entries[i].time;
     entries.erase(end);
     --count;
   }
+  for (auto& [place, parts] : merged)
+    entries[place] = make_entry({std::string(ancient_changes), entries[place].apiVersion},
+                                operation_update, unite_all(std::move(parts)), entries[place].time);
 }
 
 }  // namespace
@@ -93,7 +103,8 @@ Entries after_update(Entries entries, const FieldOwner& manager, api::Time now,
     if (renews && &entry == &*previous) return false;
     if (entry.apiVersion == manager.api_version) return !take_away(entry, all);
     const Changes* other = changes(entry.apiVersion);
-    return !other || !take_away(entry, unite(unite(other->added, other->modified), other->removed));
+    return !other || !take_away(entry, other->added) || !take_away(entry, other->modified) ||
+           !take_away(entry, other->removed);
   });
   if (!renews && !taken.empty())
     entries.push_back(make_entry(manager, operation_update, taken, now));

@@ -1,8 +1,11 @@
 #include "schema/apply/tree.hpp"
 
 #include <algorithm>
-#include <unordered_map>
+#include <map>
+#include <set>
 
+#include "schema/apply/build_set.hpp"
+#include "schema/json/member_index.hpp"
 #include "schema/json/writer.hpp"
 
 namespace shoal::apply {
@@ -40,25 +43,17 @@ std::string shown(const std::string& element) {
 class ConfigReader {
  public:
   explicit ConfigReader(std::vector<std::string>& faults) : faults_(faults) {}
-  FieldSet fields;
 
-  void read(const Value& value, const Rule& declared) {
+  // Returns the fields at and below the value, without an element.
+  FieldSet::Node read(const Value& value, const Rule& declared) {
     const Rule rule = rule_for(declared, value);
-    if (rule.form == Form::leaf || value.is_null()) return fields.insert(path_);
-    if (!has_form(value, rule.form))
-      return fault(is_list(rule.form) ? "expected list" : "expected map");
-    if (is_list(rule.form)) return items(value.elements(), rule);
-    for (const Member& member : value.members()) {
-      const auto inner = rule.member(member.key);
-      const Step step(*this, "f:" + member.key);
-      if (!inner) {
-        fault("field not declared in schema");
-        continue;
-      }
-      read(member.value, inner->rule);
-      const bool empty_object = member.value.is_object() && member.value.members().empty();
-      if (!inner->declared || empty_object) fields.insert(path_);
+    if (rule.form == Form::leaf || value.is_null()) return {.member = true};
+    if (!has_form(value, rule.form)) {
+      fault(is_list(rule.form) ? "expected list" : "expected map");
+      return {};
     }
+    return {.below = set_of(is_list(rule.form) ? items(value.elements(), rule)
+                                               : members(value.members(), rule))};
   }
 
  private:
@@ -77,29 +72,50 @@ class ConfigReader {
   };
 
   void fault(const std::string& message) {
+    constexpr size_t faults_max_bytes = 64 << 10;
+    if (fault_bytes_ > faults_max_bytes) return;
     std::string place;
     for (const std::string& element : path_) place += shown(element);
-    faults_.push_back(place + ": " + message);
+    fault_bytes_ += faults_.emplace_back(place + ": " + message).size();
   }
 
-  void items(const Array& items, const Rule& rule) {
-    std::unordered_map<std::string, bool> seen;  // for lookups only
+  std::vector<FieldSet::Node> members(const json::Members& members, const Rule& rule) {
+    std::vector<FieldSet::Node> nodes;
+    for (const Member& member : members) {
+      const auto inner = rule.member(member.key);
+      const Step step(*this, "f:" + member.key);
+      if (!inner) {
+        fault("field not declared in schema");
+        continue;
+      }
+      FieldSet::Node& node = nodes.emplace_back(read(member.value, inner->rule));
+      node.element = path_.back();
+      node.member |=
+          !inner->declared || (member.value.is_object() && member.value.members().empty());
+    }
+    return nodes;
+  }
+
+  std::vector<FieldSet::Node> items(const Array& items, const Rule& rule) {
+    std::vector<FieldSet::Node> nodes;
+    std::set<std::string> seen;
     for (size_t i = 0; i < items.size(); ++i) {
       auto element = element_of(rule, items[i]);
       if (!element) {
         fault("element " + std::to_string(i) + ": " + element.status().message());
         continue;
       }
-      if (!seen.emplace(*element, true).second) {
+      if (!seen.insert(*element).second) {
         fault("duplicate entries for key " + shown(*element));
         continue;
       }
-      const Step step(*this, std::move(*element));
-      read(items[i], rule.item());
-      fields.insert(path_);
+      const Step step(*this, *element);
+      nodes.push_back({std::move(*element), true, read(items[i], rule.item()).below});
     }
+    return nodes;
   }
 
+  size_t fault_bytes_ = 0;
   std::vector<std::string>& faults_;
   std::vector<std::string> path_;
 };
@@ -146,9 +162,7 @@ Result<std::string> element_of(const Rule& list, const Value& item) {
 }
 
 FieldSet fields_of(const Value& object, const Rule& rule, std::vector<std::string>& faults) {
-  ConfigReader reader(faults);
-  reader.read(object, rule);
-  return std::move(reader.fields);
+  return ConfigReader(faults).read(object, rule).below;
 }
 
 Status undeclared(const std::vector<std::string>& faults) {
@@ -197,7 +211,7 @@ class ListMerger {
   }
 
  private:
-  using Places = std::unordered_map<std::string, size_t>;  // for lookups only
+  using Places = std::map<std::string, size_t>;
 
   void index(const Array& list, std::vector<std::string>& elements, Places& places) const {
     for (size_t i = 0; i < list.size(); ++i) {
@@ -239,13 +253,17 @@ Value merge(const Value& live, const Value& config, const Rule& rule) {
   if (is_empty(&config)) return live;
   if (!has_form(live, rule.form) || !has_form(config, rule.form)) return config;
   if (is_list(rule.form)) return ListMerger(live.elements(), config.elements(), rule).run();
-  Value merged = live;
-  for (const Member& member : config.members()) {
-    const auto inner = rule.member(member.key);
-    const Value* before = merged.find(member.key);
-    merged.set(member.key,
-               before && inner ? merge(*before, member.value, inner->rule) : member.value);
+  const json::MemberIndex in_live(&live), in_config(&config);
+  json::Members merged;
+  for (const auto& [name, before] : live.members()) {
+    const Value* wanted = in_config.find(name);
+    const auto inner = wanted ? rule.member(name) : std::nullopt;
+    merged.push_back({name, inner    ? merge(before, *wanted, inner->rule)
+                            : wanted ? *wanted
+                                     : before});
   }
+  for (const Member& member : config.members())
+    if (!in_live.find(member.key)) merged.push_back(member);
   return merged;
 }
 

@@ -3,9 +3,9 @@
 // the others in their previous order. Where both orders allow it, new elements come first. Private
 // to schema/patch.
 
+#include <map>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "schema/json/value.hpp"
@@ -25,7 +25,7 @@ class Places {
   bool holds(const std::string& identity) const { return of(identity) != none; }
 
  private:
-  std::unordered_map<std::string, size_t> places_;
+  std::map<std::string, size_t> places_;
 };
 
 // `named` contains elements in the requested order; `before` is the previous list.

@@ -2,6 +2,7 @@
 #include <charconv>
 #include <optional>
 
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/patch/patch.hpp"
@@ -10,6 +11,8 @@ namespace shoal::patch {
 namespace {
 
 using json::Value;
+
+constexpr size_t json_patch_work_max = 20'000'000;
 
 Status refused() {
   return {Code::invalid, "the server rejected our request due to an error in our request",
@@ -76,6 +79,7 @@ class Patcher {
 
   Value take() { return std::move(document_); }
   size_t copied_bytes() const { return copied_bytes_; }
+  size_t work() const { return work_; }
 
   bool apply(const Value& operation) {
     const std::string_view op = member_text(operation, "op");
@@ -108,7 +112,13 @@ class Patcher {
   // Returns the value at the path without its last `up` tokens. nullptr if it does not exist.
   Value* find(const Path& path, size_t up = 0) {
     Value* at = &document_;
-    for (size_t i = 0; at && i + up < path.size(); ++i) at = step(*at, path[i]);
+    for (size_t i = 0; at && i + up < path.size(); ++i) {
+      if (at->is_object()) work_ += at->members().size();
+      at = step(*at, path[i]);
+    }
+    // The caller searches or moves the content of a parent.
+    if (at && up > 0 && at->is_object()) work_ += at->members().size();
+    if (at && up > 0 && at->is_array() && path.back() != "-") work_ += at->elements().size();
     return at;
   }
 
@@ -151,6 +161,7 @@ class Patcher {
         path.size() > from.size() && std::equal(from.begin(), from.end(), path.begin());
     const Value* found = into_itself || from.empty() ? nullptr : find(from);
     if (!found) return false;
+    work_ += json::weight_of(*found) / 2;
     Value value = *found;
     return remove(from) && add(path, std::move(value));
   }
@@ -170,6 +181,7 @@ class Patcher {
 
   Value document_;
   size_t copied_bytes_ = 0;
+  size_t work_ = 0;  // in steps of a few nanoseconds: members compared, elements moved
 };
 
 }  // namespace
@@ -187,6 +199,10 @@ Result<Value> apply_json_patch(Value document, const Value& operations) {
   Patcher patcher(std::move(document));
   for (const Value& operation : operations.elements()) {
     if (!patcher.apply(operation)) return refused();
+    if (patcher.work() > json_patch_work_max)
+      return Status(Code::too_large,
+                    "Request entity too large: the JSON patch has too many operations for an "
+                    "object of this size; send a merge patch or several smaller patches");
     if (patcher.copied_bytes() > copied_max_bytes)
       return Status(Code::too_large,
                     "Request entity too large: Unable to complete the copy, the accumulated size "

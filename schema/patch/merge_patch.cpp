@@ -1,42 +1,55 @@
 #include <algorithm>
 
 #include "schema/json/writer.hpp"
+#include "schema/patch/member_editor.hpp"
 #include "schema/patch/patch.hpp"
 
 namespace shoal::patch {
 
+namespace {
+
+void append_go_text(const json::Value& value, std::string& out) {
+  const char* before = "";
+  if (value.is_array()) {
+    out += '[';
+    for (const json::Value& element : value.elements())
+      append_go_text(element, out += std::exchange(before, " "));
+    out += ']';
+  } else if (value.is_object()) {
+    std::vector<const json::Member*> sorted;
+    for (const json::Member& member : value.members()) sorted.push_back(&member);
+    std::ranges::sort(sorted, {}, &json::Member::key);
+    out += "map[";
+    for (const json::Member* member : sorted)
+      append_go_text(member->value, (out += std::exchange(before, " ")) += member->key + ":");
+    out += ']';
+  } else {
+    out += value.is_null() ? "<nil>" : value.is_text() ? value.text() : json::print(value);
+  }
+}
+
+}  // namespace
+
 json::Value apply_merge_patch(json::Value document, const json::Value& patch) {
   if (!patch.is_object()) return patch;
   if (!document.is_object()) document = json::Value::object();
+  MemberEditor members(std::move(document), patch.members().size());
   for (const json::Member& change : patch.members()) {
     if (change.value.is_null()) {
-      document.erase(change.key);
+      members.erase(change.key);
       continue;
     }
-    json::Value* old = document.find(change.key);
+    json::Value* old = members.find(change.key);
     json::Value base = old ? std::move(*old) : json::Value();
-    document.set(change.key, apply_merge_patch(std::move(base), change.value));
+    members.set(change.key, apply_merge_patch(std::move(base), change.value));
   }
-  return document;
+  return members.take();
 }
 
 std::string go_text(const json::Value& value) {
-  if (value.is_null()) return "<nil>";
-  if (value.is_text()) return value.text();
   std::string text;
-  const char* before = "";
-  const auto add = [&](const std::string& part) { (text += std::exchange(before, " ")) += part; };
-  if (value.is_array()) {
-    for (const json::Value& element : value.elements()) add(go_text(element));
-    return "[" + text + "]";
-  }
-  if (!value.is_object()) return json::print(value);
-  std::vector<const json::Member*> sorted;
-  for (const json::Member& member : value.members()) sorted.push_back(&member);
-  std::sort(sorted.begin(), sorted.end(),
-            [](const json::Member* a, const json::Member* b) { return a->key < b->key; });
-  for (const json::Member* member : sorted) add(member->key + ":" + go_text(member->value));
-  return "map[" + text + "]";
+  append_go_text(value, text);
+  return text;
 }
 
 Status patch_type_error(const json::Value& patch, const Status& fault) {

@@ -1,7 +1,11 @@
 #include <algorithm>
+#include <set>
 
+#include "schema/json/extent.hpp"
+#include "schema/json/member_index.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/patch/element_order.hpp"
+#include "schema/patch/member_editor.hpp"
 #include "schema/patch/patch.hpp"
 
 namespace shoal::patch {
@@ -40,19 +44,23 @@ class Merger {
     if (!old.is_object()) old = Value::object();
     if (!keep_only(old, patch)) return old;
     order_lists(old, patch, type);
+    const json::MemberIndex directives(&patch);
+    MemberEditor members(std::move(old), patch.members().size());
     for (const Member& change : patch.members()) {
-      if (!fault.ok()) return old;
-      if (change.key.starts_with(delete_prefix)) delete_primitives(old, change);
-      if (is_directive(change.key) || ordered(patch, change.key)) continue;
-      merge_member(old, change, type ? type->find(change.key) : nullptr, nullptr);
+      if (!fault.ok()) break;
+      if (change.key.starts_with(delete_prefix)) delete_primitives(members, change);
+      if (is_directive(change.key) || directives.find(std::string(order_prefix) + change.key))
+        continue;
+      merge_member(members, change, type ? type->find(change.key) : nullptr, nullptr);
     }
-    return old;
+    return members.take();
   }
 
  private:
-  static bool ordered(const Value& patch, std::string_view key) {
-    return patch.find(std::string(order_prefix) + std::string(key)) != nullptr;
-  }
+  // A list of a patch may name the same item many times. Each merge can take as long as the whole
+  // item is large, so the sum of these sizes is limited.
+  static constexpr size_t merged_again_max_bytes = 16u << 20;
+  size_t merged_again_bytes_ = 0;
 
   Value fail(Code code, std::string message) {
     if (fault.ok()) fault = Status(code, std::move(message));
@@ -96,7 +104,7 @@ class Merger {
     return true;
   }
 
-  void delete_primitives(Value& old, const Member& change) {
+  void delete_primitives(MemberEditor& old, const Member& change) {
     Value* list = old.find(std::string_view(change.key).substr(delete_prefix.size()));
     if (!list || !list->is_array()) return;
     if (!change.value.is_array()) {
@@ -147,7 +155,8 @@ class Merger {
   }
 
   // Merges one member, which is described by its field or, for a map's entry, by `entry_of`.
-  void merge_member(Value& old, const Member& change, const Field* field, const Field* entry_of) {
+  void merge_member(MemberEditor& old, const Member& change, const Field* field,
+                    const Field* entry_of) {
     if (change.value.is_null()) {
       old.erase(change.key);
       return;
@@ -178,10 +187,11 @@ class Merger {
     const bool map = !entry_of && field && field->shape == Shape::map;
     if (!map || patch.find(directive))
       return merge_object(std::move(base), patch, inside(entry_of ? entry_of : field));
+    MemberEditor entries(std::move(base), patch.members().size());
     for (const Member& entry : patch.members()) {
-      if (!is_directive(entry.key)) merge_member(base, entry, nullptr, field);
+      if (!is_directive(entry.key)) merge_member(entries, entry, nullptr, field);
     }
-    return base;
+    return entries.take();
   }
 
   static bool replaces(const Value& list) {
@@ -196,6 +206,7 @@ class Merger {
     if (field.type != Type::structure || field.merge_key.empty())
       return merge_primitives(std::move(old), patch.elements());
     Array changes;
+    std::set<std::string> deleted;
     for (const Value& element : patch.elements()) {
       const Value* order = element.find(directive);
       if (!element.is_object())
@@ -203,7 +214,8 @@ class Merger {
       if (!order) {
         changes.push_back(element);
       } else if (order->text_or_empty() == "delete") {
-        if (!delete_matching(old, element, field)) return old;
+        if (!element.find(field.merge_key)) return no_merge_key(element, field.merge_key), old;
+        deleted.insert(identity(element, field.merge_key));
       } else if (order->text_or_empty() == "merge") {
         return fail(Code::bad_request, "merging lists cannot yet be specified in the patch"), old;
       } else if (order->text_or_empty() != "replace") {
@@ -211,24 +223,18 @@ class Merger {
       }
     }
     if (replaces(patch)) return changes;
+    if (!deleted.empty())
+      std::erase_if(old, [&](const Value& item) {
+        return deleted.contains(identity(item, field.merge_key));
+      });
     return merge_elements(std::move(old), changes, field);
-  }
-
-  bool delete_matching(Array& old, const Value& element, const Field& field) {
-    const Value* key = element.find(field.merge_key);
-    if (!key) return no_merge_key(element, field.merge_key), false;
-    std::erase_if(old, [&](const Value& candidate) {
-      const Value* other = candidate.find(field.merge_key);
-      return other && *other == *key;
-    });
-    return true;
   }
 
   static Array merge_primitives(Array old, const Array& changes) {
     Array merged;
-    std::unordered_map<std::string, bool> seen;  // for lookups only
+    std::set<std::string> seen;
     const auto add = [&](const Value& value) {
-      if (seen.emplace(json::print(value), true).second) merged.push_back(value);
+      if (seen.insert(json::print(value)).second) merged.push_back(value);
     };
     for (const Value& value : old) add(value);
     for (const Value& value : changes) add(value);
@@ -236,12 +242,19 @@ class Merger {
   }
 
   Array merge_elements(Array old, const Array& changes, const Field& field) {
-    std::unordered_map<std::string, size_t> places;  // for lookups only
+    std::map<std::string, size_t> places;
+    std::set<size_t> merged;
     for (size_t i = 0; i < old.size(); ++i) places.emplace(identity(old[i], field.merge_key), i);
     for (const Value& change : changes) {
       if (!change.find(field.merge_key)) return no_merge_key(change, field.merge_key), old;
       const auto [at, added] = places.emplace(identity(change, field.merge_key), old.size());
       if (added) old.push_back(Value::object());
+      if (!merged.insert(at->second).second)
+        merged_again_bytes_ += json::weight_of(old[at->second]);
+      if (merged_again_bytes_ > merged_again_max_bytes)
+        return fail(Code::too_large,
+                    "Request entity too large: the patch names the same list items too often"),
+               old;
       old[at->second] = merge_object(std::move(old[at->second]), change, inside(&field));
       if (!fault.ok()) return old;
     }
