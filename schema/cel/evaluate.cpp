@@ -63,6 +63,33 @@ int64_t weight_of(const Value& value, int64_t limit) {
   }
 }
 
+// Returns the smaller weight of two values, in a time that does not depend on the larger one.
+int64_t lighter_weight(const Value& a, const Value& b, int64_t limit) {
+  for (int64_t bound = 16;; bound *= 4) {
+    const int64_t weight = std::min(weight_of(a, bound), weight_of(b, bound));
+    if (weight < bound || bound >= limit) return weight;
+  }
+}
+
+// The cost of a call, in addition to its one step.
+int64_t call_cost(const std::string& name, const Values& args, int64_t limit) {
+  // Only the size of a text needs to be counted, which is fast.
+  if (name == "size")
+    return args.size() == 1 && args[0].is(Kind::text) ? weight_of(args[0], limit) / 100 : 0;
+  int64_t weight = 0;
+  for (const Value& arg : args) weight += weight_of(arg, limit);
+  // These compare each element with each other.
+  if (name == "distinct" || name.starts_with("sets.")) return weight * weight / 8;
+  if (name == "check") return weight + access_check_cost;
+  if (args.size() < 2 || !args[0].is(Kind::text) || !args[1].is(Kind::text)) return weight;
+  // A search may compare each byte of the text with each byte of the pattern.
+  const int64_t product = weight_of(args[0], limit) * weight_of(args[1], limit);
+  if (name == "matches" || name == "find" || name == "findAll") return weight + product;
+  const bool searches = name == "contains" || name == "indexOf" || name == "lastIndexOf" ||
+                        name == "replace" || name == "split";
+  return weight + (searches ? product / 100 : 0);
+}
+
 // Returns the index that a number means, or nothing.
 bool is_index(const Value& key, int64_t& index) {
   if (key.is(Kind::integer)) return index = key.integer(), true;
@@ -159,7 +186,7 @@ bool Evaluation::find(const Map& map, const Value& key, Value& found) {
       if (equal(known, key)) return found = value, true;
     return false;
   }
-  if (!key.is(Kind::text)) return false;
+  if (!key.is(Kind::text) || !charge(weight_of(key, cost_max_) / 100)) return false;
   const bool escaped = map.type && map.type->cel_kind() == JsonType::Kind::object;
   const std::string name = escaped ? field_name(key.text()) : std::string(key.text());
   constexpr size_t small = 16;
@@ -209,7 +236,7 @@ Value Evaluation::operate(std::string_view symbol, const Value& a, const Value& 
     if (a.is(Kind::optional)) return a.optional() ? look_up_optional(*a.optional(), b) : a;
     return symbol == "[]" ? look_up(a, b) : look_up_optional(a, b);
   }
-  if (!charge(std::min(weight_of(a, cost_max_), weight_of(b, cost_max_)) / 10)) return {};
+  if (!charge(lighter_weight(a, b, cost_max_) / 10)) return {};
   if (symbol == "==") return equal(a, b);
   if (symbol == "!=") return !equal(a, b);
   if (symbol[0] != '<' && symbol[0] != '>') {
@@ -267,13 +294,8 @@ Value Evaluation::call(const Part& part, const Scope* scope) {
   if (!part.member && name == "-x") return negate(args[0]);
   const bool is_operator = !part.member && name.find_first_of("=<>+-*/%[") != std::string::npos;
   if (is_operator || (!part.member && name == "in")) return operate(name, args[0], args[1]);
-  int64_t weight = 0;
-  for (const Value& arg : args) weight += weight_of(arg, cost_max_);
-  // These compare each element with each other.
-  if (name == "distinct" || name.starts_with("sets.")) weight = weight * weight / 8;
-  if (name == "size") weight = 0;
-  if (name == "check") weight += access_check_cost;
-  return charge(weight) ? call_function(name, part.member, args, regexes_) : Value();
+  if (!charge(call_cost(name, args, cost_max_))) return {};
+  return call_function(name, part.member, args, regexes_);
 }
 
 Value Evaluation::list(const Part& part, const Scope* scope) {

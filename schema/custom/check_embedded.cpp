@@ -37,6 +37,7 @@ void check_kind(const std::string& kind, const Path& path, Outcome& outcome) {
 void check_labels(const json::Value& labels, const Path& path, Outcome& outcome) {
   if (!labels.is_object()) return;
   for (const json::Member& label : labels.members()) {
+    if (outcome.is_full()) return;
     for (const std::string& words : schema::check_label_key(label.key))
       outcome.add(schema::invalid(path.in_brackets(), schema::quoted(label.key), words));
     for (const std::string& words : schema::check_label_value(label.value.text_or_empty()))
@@ -69,6 +70,7 @@ void check_object(const json::Value& object, const Path& path, Outcome& outcome)
 
 void check_embedded(const json::Value& value, const Node& node, const Path& path,
                     Outcome& outcome) {
+  if (outcome.is_full()) return;
   if (value.is_array() && node.items) {
     for (size_t i = 0; i < value.elements().size(); ++i)
       check_embedded(value.elements()[i], *node.items, path.index(i), outcome);

@@ -24,6 +24,7 @@ class KeywordCheck {
   explicit KeywordCheck(Outcome& outcome) : outcome_(outcome) {}
 
   void check(const Value& schema, const Scope& scope, const Path& path) {
+    if (outcome_.is_full()) return;
     check_supported(schema, scope, path);
     if (is_true(schema, "uniqueItems"))
       forbid(path.field("uniqueItems"),
@@ -167,6 +168,7 @@ class KeywordCheck {
     const Value* properties = items->find("properties");
     std::set<std::string_view> seen;
     for (const Value& key : keys) {
+      if (outcome_.is_full()) return;
       const std::string_view name = key.text_or_empty();
       const Value* property = properties ? properties->find(name) : nullptr;
       const std::string_view type = property ? text_of(*property, "type") : std::string_view();

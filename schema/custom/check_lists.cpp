@@ -47,7 +47,7 @@ json::Value keys_of(const json::Value& element, const Node& list) {
 void check_unique(const json::Array& elements, const Node& list, const Path& path,
                   Outcome& outcome) {
   std::map<std::string, int> seen;
-  for (size_t i = 0; i < elements.size(); ++i) {
+  for (size_t i = 0; i < elements.size() && !outcome.is_full(); ++i) {
     const bool keyed = list.list_type == Node::ListType::map;
     const json::Value keys = keyed ? keys_of(elements[i], list) : json::Value();
     const json::Value& identity = keyed ? keys : elements[i];
@@ -103,6 +103,7 @@ const json::Value* OldElements::find(const json::Value& element) const {
 }
 
 void check_lists(const json::Value& value, const Node& node, const Path& path, Outcome& outcome) {
+  if (outcome.is_full()) return;
   if (value.is_array()) {
     check_list(value.elements(), node, path, outcome);
     if (!node.items) return;

@@ -1,6 +1,7 @@
 // Evaluates the rules of a schema (x-kubernetes-validations).
 
 #include <algorithm>
+#include <optional>
 
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
@@ -16,13 +17,14 @@ struct Revision {
   const json::Value& value;
   const json::Value* old = nullptr;
   const Revision* parent = nullptr;
+  mutable std::optional<bool> equals_old = {};  // all elements of a list may ask for it
 
   // Whether this value is the same as before. Values that cannot be compared, such as elements of
   // most lists, count as unchanged if they are in something unchanged.
   bool is_unchanged() const {
-    for (const Revision* at = this; at; at = at->parent)
-      if (at->old) return *at->old == at->value;
-    return false;
+    if (!old) return parent && parent->is_unchanged();
+    if (!equals_old) equals_old = *old == value;
+    return *equals_old;
   }
 };
 
@@ -37,9 +39,9 @@ class RuleCheck {
   explicit RuleCheck(Outcome& outcome) : outcome_(outcome) {}
 
   void check(const Revision& at, const Node& node, const Path& path) {
-    if (!node.has_rules || at.value.is_null() || stopped_) return;
+    if (!node.has_rules || at.value.is_null() || stopped_ || outcome_.is_full()) return;
     for (const Rule& rule : node.rules)
-      if (!stopped_) check_rule(rule, at, node, path);
+      if (!stopped_ && !outcome_.is_full()) check_rule(rule, at, node, path);
     if (at.value.is_array() && node.items) {
       const OldElements before(at.old, node);
       const json::Array& elements = at.value.elements();
@@ -68,7 +70,7 @@ class RuleCheck {
 
   // Returns false if no cost is left.
   bool pay() {
-    budget_ -= evaluation_.cost();
+    budget_ -= std::max<int64_t>(evaluation_.cost(), 1);
     return budget_ >= 0;
   }
 

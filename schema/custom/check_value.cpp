@@ -3,6 +3,7 @@
 
 #include "schema/custom/checks.hpp"
 #include "schema/custom/limits.hpp"
+#include "schema/json/extent.hpp"
 #include "schema/json/member_index.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/walk/validate.hpp"
@@ -117,13 +118,44 @@ void check_allowed(const json::Value& value, const Limits& limits, const Path& p
   outcome.add(schema::not_supported(path.in_cause(), shown(value), names));
 }
 
-void check_elements(const json::Value& value, const json::Value* old, const Node& node,
+// Counts the work of one validation, in steps of about 20 ns. The schema and the object both have
+// a limited size, but the work is their product: each value may be compared with thousands of
+// alternatives, and each byte with a large pattern.
+class Work {
+ public:
+  bool spend(size_t steps) { return (steps_ += steps) <= steps_max; }
+  bool is_exhausted() const { return steps_ > steps_max; }
+
+ private:
+  static constexpr size_t steps_max = 30'000'000;
+  size_t steps_ = 0;
+};
+
+// The steps for the value itself, without those for its parts and alternatives.
+size_t steps_for(const json::Value& value, const Node& node) {
+  constexpr size_t steps_min = 8;
+  if (!node.limits) return steps_min;
+  const Limits& limits = *node.limits;
+  const size_t bytes = value.text_or_empty().size();
+  const size_t program =
+      limits.regex ? static_cast<size_t>(std::max(limits.regex->ProgramSize(), 0)) : 0;
+  const size_t members = value.is_object() ? value.members().size() : 0;
+  const size_t compared = limits.allowed.empty() ? 0 : 1 + json::weight_of(value) / 64;
+  return steps_min + members + bytes / 16 + bytes * program / 4 + limits.allowed.size() * compared +
+         limits.required.size();
+}
+
+Outcome check_changed(Work& work, const json::Value& value, const json::Value* old,
+                      const Node& node, const Path& path);
+
+void check_elements(Work& work, const json::Value& value, const json::Value* old, const Node& node,
                     const Path& path, Outcome& outcome) {
   const json::Array& elements = value.elements();
   if (node.items) {
     const OldElements before(old, node);
-    for (size_t i = 0; i < elements.size(); ++i)
-      outcome.merge(check_value(elements[i], before.find(elements[i]), *node.items, path.index(i)));
+    for (size_t i = 0; i < elements.size() && !outcome.is_full() && !work.is_exhausted(); ++i)
+      outcome.merge(
+          check_changed(work, elements[i], before.find(elements[i]), *node.items, path.index(i)));
   }
   if (!node.limits) return;
   const auto size = static_cast<int64_t>(elements.size());
@@ -143,30 +175,32 @@ void check_field_count(int64_t size, const Limits& limits, const Path& path, Out
     outcome.add(schema::too_many(path.in_cause(), size, *limits.fields_max));
 }
 
-void check_fields(const json::Value& value, const json::Value* old, const Node& node,
+void check_fields(Work& work, const json::Value& value, const json::Value* old, const Node& node,
                   const Path& path, Outcome& outcome) {
   if (node.limits)
     check_field_count(static_cast<int64_t>(value.members().size()), *node.limits, path, outcome);
   const json::MemberIndex before(old);
   for (const json::Member& member : value.members()) {
+    if (outcome.is_full() || work.is_exhausted()) return;
     const Node* known = node.member(member.key);
     if (!known) continue;
     const Path place =
         known == node.additional.get() ? path.key(member.key) : path.field(member.key);
     // Both versions of an object have the same type, so that these fields count as changed.
     const bool typed = path.is_root() && (member.key == "kind" || member.key == "apiVersion");
-    outcome.merge(
-        check_value(member.value, typed ? nullptr : before.find(member.key), *known, place));
+    outcome.merge(check_changed(work, member.value, typed ? nullptr : before.find(member.key),
+                                *known, place));
   }
   if (!node.limits || node.limits->required.empty()) return;
   const json::MemberIndex present(&value);
   for (const std::string& name : node.limits->required)
-    if (!present.find(name)) outcome.add(schema::required(path.field(name).in_cause()));
+    if (!present.find(name) && !outcome.is_full())
+      outcome.add(schema::required(path.field(name).in_cause()));
 }
 
 // The same place in the object, checked against another schema. Errors of unchanged values are
 // ignored by the caller.
-Outcome check_node(const json::Value& value, const json::Value* old, const Node& node,
+Outcome check_node(Work& work, const json::Value& value, const json::Value* old, const Node& node,
                    const Path& path);
 
 // Keeps the outcome with the most matches.
@@ -174,11 +208,11 @@ void keep_best(std::optional<Outcome>& best, Outcome outcome) {
   if (!best || outcome.matches > best->matches) best = std::move(outcome);
 }
 
-void check_any_of(const json::Value& value, const json::Value* old, const Limits& limits,
-                  const Path& path, Outcome& outcome) {
+void check_any_of(Work& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, Outcome& outcome) {
   std::optional<Outcome> best;
   for (const Node& alternative : limits.any_of) {
-    Outcome result = check_node(value, old, alternative, path);
+    Outcome result = check_node(work, value, old, alternative, path);
     if (result.ok()) return outcome.merge(std::move(result));
     keep_best(best, std::move(result));
   }
@@ -187,13 +221,13 @@ void check_any_of(const json::Value& value, const json::Value* old, const Limits
   outcome.merge(std::move(*best));
 }
 
-void check_one_of(const json::Value& value, const json::Value* old, const Limits& limits,
-                  const Path& path, Outcome& outcome) {
+void check_one_of(Work& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, Outcome& outcome) {
   if (limits.one_of.empty()) return;
   std::optional<Outcome> best, first_match;
   size_t matching = 0;
   for (const Node& alternative : limits.one_of) {
-    Outcome result = check_node(value, old, alternative, path);
+    Outcome result = check_node(work, value, old, alternative, path);
     if (!result.ok()) {
       keep_best(best, std::move(result));
     } else if (++matching == 1) {
@@ -208,11 +242,11 @@ void check_one_of(const json::Value& value, const json::Value* old, const Limits
   if (matching == 0) outcome.merge(std::move(*best));
 }
 
-void check_all_of(const json::Value& value, const json::Value* old, const Limits& limits,
-                  const Path& path, Outcome& outcome) {
+void check_all_of(Work& work, const json::Value& value, const json::Value* old,
+                  const Limits& limits, const Path& path, Outcome& outcome) {
   size_t matching = 0;
   for (const Node& part : limits.all_of) {
-    Outcome result = check_node(value, old, part, path);
+    Outcome result = check_node(work, value, old, part, path);
     matching += result.ok();
     outcome.merge(std::move(result));
   }
@@ -221,12 +255,12 @@ void check_all_of(const json::Value& value, const json::Value* old, const Limits
   outcome.add(unmatched(path, "validate all the schemas (allOf)" + std::string(none)));
 }
 
-void check_alternatives(const json::Value& value, const json::Value* old, const Limits& limits,
-                        const Path& path, Outcome& outcome) {
-  check_any_of(value, old, limits, path, outcome);
-  check_one_of(value, old, limits, path, outcome);
-  check_all_of(value, old, limits, path, outcome);
-  if (limits.none_of && check_node(value, old, *limits.none_of, path).ok())
+void check_alternatives(Work& work, const json::Value& value, const json::Value* old,
+                        const Limits& limits, const Path& path, Outcome& outcome) {
+  check_any_of(work, value, old, limits, path, outcome);
+  check_one_of(work, value, old, limits, path, outcome);
+  check_all_of(work, value, old, limits, path, outcome);
+  if (limits.none_of && check_node(work, value, old, *limits.none_of, path).ok())
     outcome.add(unmatched(path, "not validate the schema (not)"));
 }
 
@@ -251,21 +285,31 @@ size_t constant_matches(const json::Value& value, const Node& node) {
   return 0;
 }
 
-Outcome check_node(const json::Value& value, const json::Value* old, const Node& node,
+Outcome check_node(Work& work, const json::Value& value, const json::Value* old, const Node& node,
                    const Path& path) {
   Outcome outcome;
+  if (!work.spend(steps_for(value, node))) return outcome;
   outcome.matches = constant_matches(value, node);
   check_type(value, node, path, outcome);
   if (value.is_null()) {
     if (node.limits) check_allowed(value, *node.limits, path, outcome);
+    work.spend(outcome.bytes / 2);
     return outcome;
   }
-  if (node.limits) check_alternatives(value, old, *node.limits, path, outcome);
+  if (node.limits) check_alternatives(work, value, old, *node.limits, path, outcome);
   if (value.is_text() && node.limits) check_text(value.text(), *node.limits, path, outcome);
   if (value.is_integer() || value.kind() == Kind::number) check_number(value, node, path, outcome);
-  if (value.is_array()) check_elements(value, old, node, path, outcome);
+  if (value.is_array()) check_elements(work, value, old, node, path, outcome);
   if (node.limits) check_allowed(value, *node.limits, path, outcome);
-  if (value.is_object()) check_fields(value, old, node, path, outcome);
+  if (value.is_object()) check_fields(work, value, old, node, path, outcome);
+  work.spend(outcome.bytes / 2);  // for the messages
+  return outcome;
+}
+
+Outcome check_changed(Work& work, const json::Value& value, const json::Value* old,
+                      const Node& node, const Path& path) {
+  Outcome outcome = check_node(work, value, old, node, path);
+  if (!outcome.ok() && old && *old == value) outcome = {.matches = outcome.matches};
   return outcome;
 }
 
@@ -273,8 +317,15 @@ Outcome check_node(const json::Value& value, const json::Value* old, const Node&
 
 Outcome check_value(const json::Value& value, const json::Value* old, const Node& node,
                     const Path& path) {
-  Outcome outcome = check_node(value, old, node, path);
-  if (!outcome.ok() && old && *old == value) outcome.causes.clear();
+  Work work;
+  Outcome outcome = check_changed(work, value, old, node, path);
+  if (!work.is_exhausted()) return outcome;
+  // Checks were skipped, so the result of an alternative such as `not` may be wrong.
+  outcome = {};
+  outcome.add({"FieldValueTooMany",
+               "Too many: the object is too large for the patterns, enumerations and alternatives "
+               "of its schema",
+               path.in_cause()});
   return outcome;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/cel/regex.hpp"
 #include "schema/custom/field_path.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/schema_checks.hpp"
@@ -28,6 +29,24 @@ bool has_unsupported(const Value& schema) {
     if (std::ranges::any_of(list_of(schema, key), has_unsupported)) return true;
   return std::ranges::any_of(members_of(schema, "properties"),
                              [](const json::Member& p) { return has_unsupported(p.value); });
+}
+
+// Subtracts the instructions of all patterns from `left`, and stops when none are left. A pattern
+// of ten bytes, such as \pL{900}, takes megabytes and a tenth of a second to compile.
+void charge_patterns(const Value& schema, int64_t& left) {
+  constexpr int64_t too_large = 1'000'000;
+  if (const std::string_view pattern = text_of(schema, "pattern"); left >= 0 && !pattern.empty()) {
+    const cel::Regex regex(pattern);
+    left -= regex.get().error_code() == re2::RE2::ErrorPatternTooLarge
+                ? too_large
+                : std::max(regex.get().ProgramSize(), 0);
+  }
+  for (const char* key : {"items", "additionalProperties", "not"})
+    if (const Value* nested = schema_of(schema, key)) charge_patterns(*nested, left);
+  for (const char* key : {"allOf", "anyOf", "oneOf"})
+    for (const Value& nested : list_of(schema, key)) charge_patterns(nested, left);
+  for (const json::Member& property : members_of(schema, "properties"))
+    charge_patterns(property.value, left);
 }
 
 // The schema of the status is taken out of the root's properties, so that the root may only have
@@ -73,6 +92,12 @@ void check_root_with_status(const Value& schema, const Path& path, Outcome& outc
 }  // namespace
 
 std::vector<Cause> validate_schema(const Value& schema, const std::string& path, bool has_status) {
+  int64_t instructions_left = 1'000'000;
+  charge_patterns(schema, instructions_left);
+  if (instructions_left < 0)
+    return {schema::forbidden(path,
+                              "the patterns of the schema are too large together; use maxLength in "
+                              "place of large repeat counts")};
   const Path root(path);
   Outcome outcome;
   if (has_status) check_root_with_status(schema, root, outcome);

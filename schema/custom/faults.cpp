@@ -23,10 +23,14 @@ std::string shown(const json::Value& value) {
   return value.kind() == json::Kind::number ? go_number(value.number()) : json::print(value);
 }
 
+bool Outcome::is_full() const {
+  return !causes.empty() && (causes.size() >= causes_max || bytes >= texts_max_bytes);
+}
+
 void Outcome::add(Cause cause) {
-  if (causes.size() >= causes_max || bytes >= texts_max_bytes) return;
-  if (std::ranges::find(causes, cause) != causes.end()) return;
+  if (is_full()) return;
   bytes += cause.field.size() + cause.message.size();
+  if (std::ranges::find(causes, cause) != causes.end()) return;
   causes.push_back(std::move(cause));
 }
 

@@ -23,9 +23,11 @@ struct Outcome {
   // the alternative with most matches are reported.
   size_t matches = 0;
 
-  size_t bytes = 0;  // of the texts in `causes`
+  size_t bytes = 0;  // of the texts that were added, including repeated ones
 
   bool ok() const { return causes.empty(); }
+  // Whether further errors would be dropped. Checks stop then, because their messages take time.
+  bool is_full() const;
   // Adds an error unless it is known already, or the limits are reached.
   void add(Cause cause);
   void merge(Outcome other);

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 #include "schema/custom/faults.hpp"
 #include "schema/json/parse.hpp"
@@ -17,11 +18,11 @@ class JsonPath::Parser {
 
   // Reads steps until the end, or until a character that begins no step.
   bool steps(std::vector<Step>& steps) {
-    constexpr size_t steps_max = 100;
     while (!rest_.empty() && (rest_[0] == '.' || rest_[0] == '[')) {
       Step step;
-      if (steps.size() >= steps_max || !(rest_[0] == '.' ? dotted(step) : bracketed(step)))
-        return false;
+      if (++steps_ > steps_max || !(rest_[0] == '.' ? dotted(step) : bracketed(step))) return false;
+      // Each further search at any depth would multiply the time by the depth of the object.
+      if (step.kind == Step::Kind::deep && std::exchange(has_deep_step_, true)) return false;
       if (step.kind != Step::Kind::field || !step.name.empty()) steps.push_back(std::move(step));
     }
     return true;
@@ -130,7 +131,10 @@ class JsonPath::Parser {
     return true;
   }
 
+  static constexpr size_t steps_max = 100;  // including those in filters
   std::string_view rest_;
+  size_t steps_ = 0;
+  bool has_deep_step_ = false;
 };
 
 JsonPath JsonPath::parse(std::string_view text) {

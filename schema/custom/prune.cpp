@@ -1,9 +1,12 @@
 // Removes fields that a schema does not know, and sets defaults.
 
 #include <algorithm>
+#include <iterator>
 
 #include "schema/custom/path.hpp"
 #include "schema/custom/schema_checks.hpp"
+#include "schema/json/extent.hpp"
+#include "schema/json/member_index.hpp"
 
 namespace shoal::custom {
 namespace {
@@ -121,28 +124,37 @@ void remove_nulls(json::Value& value, const Node* node) {
   }
 }
 
-void set_default(json::Value& value, const Node* node) {
-  if (is_forbidden_null(value, node) && node->default_value) value = *node->default_value;
-}
-
-void default_value(json::Value& value, const Node* node) {
-  if (!node) return;
-  if (value.is_array()) {
-    for (json::Value& element : value.elements()) {
-      set_default(element, node->items.get());
-      default_value(element, node->items.get());
+// A default is copied into each element of a list, so a small object can become huge. The limit is
+// far above the size limits of objects, which refuse the result if defaults had to be left out.
+class Defaulter {
+ public:
+  void fill(json::Value& value, const Node* node) {
+    if (!node || !node->has_defaults) return;
+    if (is_forbidden_null(value, node) && affords(*node, 0)) value = *node->default_value;
+    if (value.is_array())
+      for (json::Value& element : value.elements()) fill(element, node->items.get());
+    if (!value.is_object()) return;
+    json::Members missing;
+    const json::MemberIndex present(&value);
+    for (size_t i = 0; i < node->fields.size() && weight_ <= weight_max; ++i) {
+      const auto& [name, field] = node->fields[i];
+      if (field.default_value && !present.find(name) && affords(field, name.size()))
+        missing.push_back({name, *field.default_value});
     }
-  } else if (value.is_object()) {
-    for (const Field& field : node->fields)
-      if (field.node.default_value && !value.find(field.name))
-        value.set(field.name, *field.node.default_value);
-    for (json::Member& member : value.members()) {
-      const Node* known = node->member(member.key);
-      set_default(member.value, known);
-      default_value(member.value, known);
-    }
+    std::ranges::move(missing, std::back_inserter(value.members()));
+    for (json::Member& member : value.members()) fill(member.value, node->member(member.key));
   }
-}
+
+ private:
+  bool affords(const Node& node, size_t key_bytes) {
+    if (!node.default_value || weight_ > weight_max) return false;
+    weight_ += key_bytes + json::weight_of(*node.default_value);
+    return true;
+  }
+
+  static constexpr size_t weight_max = 12u << 20;
+  size_t weight_ = 0;
+};
 
 }  // namespace
 
@@ -159,7 +171,7 @@ void prune_value(json::Value& value, const Node& node) {
 }
 
 void apply_defaults(json::Value& object, const Schema& schema) {
-  default_value(object, &schema.root());
+  Defaulter().fill(object, &schema.root());
 }
 
 }  // namespace shoal::custom
