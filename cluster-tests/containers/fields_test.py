@@ -203,5 +203,35 @@ class Fields(ContainerTest):
         self.cluster.wait_container("good", lambda c: c["ready"] and c["restartCount"] == 0)
 
 
+class Protections(ContainerTest):
+    """containerd 2 applies these fields. Older versions would ignore them, so the node must refuse the pod."""
+
+    def lines_unless_refused(self, manifest, field):
+        info = self.cluster.api.get("/api/v1/nodes/n1")["status"]["nodeInfo"]
+        if not info["containerRuntimeVersion"].startswith("containerd://1."):
+            return self.cluster.output(manifest).splitlines()
+        name = self.cluster.create(manifest)["metadata"]["name"]
+        self.cluster.wait_event(name, "FailedCreatePodSandBox", field)
+        self.assertIn("cannot be applied", self.waiting(name, "ContainerCreating"))
+        return None
+
+    def test_a_user_namespace(self):
+        script = "xargs < /proc/self/uid_map; touch /v/f; stat -c %u /v/f; grep -c ' /proc/' /proc/mounts"
+        app = {"securityContext": {"procMount": "Unmasked"}, "volumeMounts": [mount("v", "/v")]}
+        manifest = pod("users", script, app, hostUsers=False, volumes=[{"name": "v", "emptyDir": {}}])
+        if lines := self.lines_unless_refused(manifest, "spec.hostUsers"):
+            self.assertRegex(lines[0], r"^0 \d{10} 65536$")
+            self.assertEqual(["0", "0"], lines[1:])
+
+    def test_strict_groups_and_recursive_read_only_mounts(self):
+        strict = {"runAsUser": 0, "runAsGroup": 5, "supplementalGroupsPolicy": "Strict"}
+        manifest = pod("strict", "id -G", securityContext=strict)
+        self.assertIn(self.lines_unless_refused(manifest, "supplementalGroupsPolicy"), (None, ["5"]))
+        app = {"volumeMounts": [mount("v", "/v", readOnly=True, recursiveReadOnly="Enabled")]}
+        manifest = pod("recursive", "grep ' /v/shm ' /proc/mounts | grep -c ' rw,'", app,
+                       volumes=[{"name": "v", "hostPath": {"path": "/dev"}}])
+        self.assertIn(self.lines_unless_refused(manifest, "recursiveReadOnly"), (None, ["0"]))
+
+
 if __name__ == "__main__":
     main("fields")

@@ -20,7 +20,8 @@ constexpr std::string_view safe_sysctls[] = {
     "net.ipv4.ping_group_range",        "net.ipv4.tcp_fin_timeout",
     "net.ipv4.tcp_keepalive_intvl",     "net.ipv4.tcp_keepalive_probes",
     "net.ipv4.tcp_keepalive_time",      "net.ipv4.tcp_rmem",
-    "net.ipv4.tcp_syncookies",          "net.ipv4.tcp_wmem"};
+    "net.ipv4.tcp_syncookies",          "net.ipv4.tcp_wmem",
+    "net.ipv4.tcp_notsent_lowat",       "net.ipv4.tcp_slow_start_after_idle"};
 
 Rejected check_amount(std::string_view name, int64_t wanted, int64_t used, int64_t capacity) {
   if (wanted <= 0 || wanted <= capacity - used) return {};

@@ -185,8 +185,9 @@ void PodActor::run_probe(const RunProbe& run, const core::Pod& pod) {
       const Code code = result.status().code();
       (code == Code::unavailable || code == Code::timeout ? errored : ended)(verdict_of(result));
     };
-    return runtime().exec_sync(key(run.container, attempt), probe_command(*container, *probe->exec),
-                               timeout, answer);
+    auto command = probe_command(*container, *probe->exec);
+    if (!command.ok()) return answer(command.status());
+    return runtime().exec_sync(key(run.container, attempt), std::move(*command), timeout, answer);
   }
   setup().prober(network_probe(*container, *probe, shown_ ? shown_->ip : ""), ended);
 }

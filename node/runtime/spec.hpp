@@ -44,6 +44,31 @@ struct SecurityProfile {
   std::string name;  // of a localhost profile
 };
 
+struct SELinuxLabel {
+  std::string user, role, type, level;  // empty: the runtime chooses
+  bool operator==(const SELinuxLabel&) const = default;
+};
+
+// The security settings that not every runtime or node can apply.
+enum class Protection : uint8_t {
+  apparmor,
+  default_seccomp,
+  localhost_seccomp,
+  read_only_root,
+  recursive_read_only,
+  runtime_class,
+  selinux,
+  strict_groups,
+  sysctls,
+  user_namespace,
+};
+
+// A runtime must not start the sandbox or container if it lacks the protection.
+struct Requirement {
+  Protection protection;
+  std::string field;  // that asks for it, for example spec.hostUsers
+};
+
 struct SandboxSpec {
   Uid uid;
   std::string pod_namespace;
@@ -70,6 +95,10 @@ struct SandboxSpec {
   bool share_processes = false;  // the containers have one PID namespace
   bool privileged = false;       // at least one container is privileged
   std::string handler;           // of the pod's RuntimeClass; empty: the default handler
+  bool user_namespace = false;   // the pod has user IDs of its own
+  SELinuxLabel selinux;
+
+  std::vector<Requirement> requirements;  // including those of its containers
 };
 
 // Makes a folder or file of the host available in the container at container_path, an absolute
@@ -82,6 +111,7 @@ struct Mount {
   // The end of host_path that lies inside a volume, such as "/logs/a"; empty: the whole volume.
   std::string sub_path = {};
   std::string image = {};  // the ID of an image whose files are mounted instead of host_path
+  bool recursive_read_only = false;  // mounts below it are read-only too, if the runtime can
 };
 
 // For all fields, 0 means no limit.
@@ -121,6 +151,8 @@ struct ContainerSpec {
   int32_t stop_signal = 15;        // asks the program to end
   // After a failure without a termination message the end of the log is that message.
   bool message_from_log = false;
+  SecurityProfile seccomp;
+  std::vector<Requirement> requirements;
 
   // Only runtimes with Capabilities::images use the following fields.
   std::string image_id;    // Image::id
@@ -128,7 +160,9 @@ struct ContainerSpec {
   // Changes to the runtime's default capabilities, without the prefix CAP_.
   std::vector<std::string> capabilities_added, capabilities_dropped;
   bool privileged = false;
-  SecurityProfile seccomp;
+  bool strict_groups = false;  // the groups that the image defines for the user are left out
+  bool unmasked_proc = false;
+  SELinuxLabel selinux;
   std::optional<SecurityProfile> apparmor;  // not set: the runtime's default, if the node has one
   bool open_stdin = false;
   bool stdin_once = false;  // close standard input when the first client detaches

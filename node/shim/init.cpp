@@ -15,6 +15,7 @@
 #include <algorithm>
 
 #include "node/shim/process_state.hpp"
+#include "node/shim/seccomp.hpp"
 
 namespace shoal::shim {
 namespace {
@@ -74,8 +75,18 @@ void isolate(const InitSpec& spec, int error) {
 // The user, the groups and the rights that the program will have.
 void set_identity(const runtime::ContainerSpec& spec, int error) {
   constexpr int capabilities = 64;  // more than any kernel knows
-  for (int each = 0; each < capabilities; ++each)
-    if (!(spec.capabilities >> each & 1)) prctl(PR_CAPBSET_DROP, each, 0, 0, 0);
+  bool no_new_privileges = spec.no_new_privileges;
+  for (int each = 0; each < capabilities; ++each) {
+    if (spec.capabilities >> each & 1 || prctl(PR_CAPBSET_READ, each, 0, 0, 0) != 1) continue;
+    if (prctl(PR_CAPBSET_DROP, each, 0, 0, 0) == 0) continue;
+    if (geteuid() == 0) give_up(error, with_errno("cannot drop a capability"));
+    // Other users have no capabilities. This keeps them from gaining any.
+    no_new_privileges = true;
+  }
+  // This needs the capabilities that the change of the user takes away.
+  if (spec.seccomp.type == runtime::SecurityProfile::Type::runtime_default &&
+      !apply_default_seccomp())
+    give_up(error, with_errno("cannot apply the seccomp profile"));
   if (spec.run_as_user || spec.run_as_group || !spec.groups.empty()) {
     gid_t group = spec.run_as_group.value_or(0);
     std::vector<gid_t> groups{group};
@@ -91,7 +102,8 @@ void set_identity(const runtime::ContainerSpec& spec, int error) {
     if (setresuid(user, user, user) != 0)
       give_up(error, with_errno("cannot run as user " + std::to_string(user)));
   }
-  if (spec.no_new_privileges) prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  if (no_new_privileges && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
+    give_up(error, with_errno("cannot forbid privilege escalation"));
 }
 
 }  // namespace

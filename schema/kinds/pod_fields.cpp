@@ -11,8 +11,8 @@ namespace {
 
 // The process runtime.
 constexpr PodField fields[] = {
-    {"AppArmorProfile.localhostProfile", Support::warned, "AppArmor is not used"},
-    {"AppArmorProfile.type", Support::warned, "AppArmor is not used", "Unconfined"},
+    {"AppArmorProfile.localhostProfile", Support::refused, "AppArmor needs --runtime cri"},
+    {"AppArmorProfile.type", Support::refused, "AppArmor needs --runtime cri", "Unconfined"},
     {"Capabilities.add", Support::applied,
      "Security.contexts_become_what_the_runtime_is_asked_for"},
     {"Capabilities.drop", Support::applied,
@@ -121,7 +121,7 @@ constexpr PodField fields[] = {
     {"PodSecurityContext.runAsUser", Support::applied,
      "Security.contexts_become_what_the_runtime_is_asked_for"},
     {"PodSecurityContext.seLinuxChangePolicy", Support::warned, "not supported by nodes"},
-    {"PodSecurityContext.seLinuxOptions", Support::warned, "not supported by nodes"},
+    {"PodSecurityContext.seLinuxOptions", Support::refused, "SELinux needs --runtime cri"},
     {"PodSecurityContext.seccompProfile", Support::parts},
     {"PodSecurityContext.supplementalGroups", Support::applied,
      "Security.contexts_become_what_the_runtime_is_asked_for"},
@@ -146,7 +146,7 @@ constexpr PodField fields[] = {
     {"PodSpec.hostNetwork", Support::applied,
      "Isolated.namespaces_of_the_host_are_shared_on_request"},
     {"PodSpec.hostPID", Support::applied, "Isolated.namespaces_of_the_host_are_shared_on_request"},
-    {"PodSpec.hostUsers", Support::warned, "containers have the node's user ids", "true"},
+    {"PodSpec.hostUsers", Support::refused, "user namespaces need --runtime cri", "true"},
     {"PodSpec.hostname", Support::applied, "Specs.a_sandbox_as_the_runtime_is_asked_for_it"},
     {"PodSpec.hostnameOverride", Support::applied,
      "Specs.a_sandbox_as_the_runtime_is_asked_for_it"},
@@ -166,7 +166,7 @@ constexpr PodField fields[] = {
     {"PodSpec.resourceClaims", Support::applied, "Drivers.test_devices"},
     {"PodSpec.resources", Support::applied, "Pressure.test_cgroups"},
     {"PodSpec.restartPolicy", Support::applied, "PodLife.goes_as_the_stories_say"},
-    {"PodSpec.runtimeClassName", Support::warned, "every node has one runtime"},
+    {"PodSpec.runtimeClassName", Support::refused, "runtime classes need --runtime cri"},
     {"PodSpec.schedulerName", Support::applied, "Stories.come_out_as_they_are_written"},
     {"PodSpec.schedulingGates", Support::applied, "Stories.come_out_as_they_are_written"},
     {"PodSpec.schedulingGroup", Support::warned, "not supported yet"},
@@ -202,8 +202,10 @@ constexpr PodField fields[] = {
      "Specs.a_container_as_the_runtime_is_asked_for_it"},
     {"ResourceRequirements.requests", Support::applied,
      "Specs.a_container_as_the_runtime_is_asked_for_it"},
-    {"SeccompProfile.localhostProfile", Support::warned, "system calls are not filtered"},
-    {"SeccompProfile.type", Support::warned, "system calls are not filtered", "Unconfined"},
+    {"SeccompProfile.localhostProfile", Support::refused,
+     "seccomp profiles from files need --runtime cri"},
+    {"SeccompProfile.type", Support::applied,
+     "RealShims.the_default_seccomp_profile_refuses_system_calls"},
     {"SecretProjection.items", Support::parts},
     {"SecretProjection.name", Support::applied, "Volumes.files_of_every_source"},
     {"SecretProjection.optional", Support::applied, "Volumes.files_of_every_source"},
@@ -228,7 +230,7 @@ constexpr PodField fields[] = {
      "Security.a_container_that_must_not_be_root_is_refused_as_root"},
     {"SecurityContext.runAsUser", Support::applied,
      "Security.contexts_become_what_the_runtime_is_asked_for"},
-    {"SecurityContext.seLinuxOptions", Support::warned, "not supported by nodes"},
+    {"SecurityContext.seLinuxOptions", Support::refused, "SELinux needs --runtime cri"},
     {"SecurityContext.seccompProfile", Support::parts},
     {"SecurityContext.windowsOptions", Support::warned, "not supported by nodes"},
     {"ServiceAccountTokenProjection.audience", Support::applied,
@@ -307,10 +309,16 @@ constexpr PodField cri_fields[] = {
     {"EmptyDirVolumeSource.medium", Support::applied,
      "Fields.test_volumes_in_memory_and_sub_paths"},
     {"Lifecycle.stopSignal", Support::warned, "the stop signal of the image is used"},
-    {"PodSecurityContext.supplementalGroupsPolicy", Support::warned,
-     "the groups of the image are added", "Merge"},
+    {"PodSecurityContext.supplementalGroupsPolicy", Support::applied,
+     "Protections.test_strict_groups_and_recursive_read_only_mounts"},
     {"PodSpec.dnsConfig", Support::applied, "Fields.test_names"},
     {"PodSpec.dnsPolicy", Support::applied, "Fields.test_names"},
+    {"PodSpec.hostUsers", Support::applied, "Protections.test_a_user_namespace"},
+    {"PodSecurityContext.seLinuxOptions", Support::applied,
+     "Security.selinux_options_of_a_container_replace_those_of_the_pod"},
+    {"SecurityContext.seLinuxOptions", Support::applied,
+     "Security.selinux_options_of_a_container_replace_those_of_the_pod"},
+    {"SecurityContext.procMount", Support::applied, "Protections.test_a_user_namespace"},
     {"PodSpec.imagePullSecrets", Support::applied, "Images.test_credentials"},
     {"PodSpec.runtimeClassName", Support::applied,
      "Fields.test_a_runtime_class_selects_the_handler"},
@@ -326,8 +334,8 @@ constexpr PodField cri_fields[] = {
     {"Volume.csi", Support::applied, "Drivers.test_an_inline_volume"},
     {"VolumeMount.mountPropagation", Support::applied,
      "Fields.test_a_privileged_container_shares_a_mount"},
-    {"VolumeMount.recursiveReadOnly", Support::warned, "mounts below the volume stay writable",
-     "Disabled|IfPossible"},
+    {"VolumeMount.recursiveReadOnly", Support::applied,
+     "Protections.test_strict_groups_and_recursive_read_only_mounts"},
 };
 
 static_assert(std::is_sorted(std::begin(fields), std::end(fields),
@@ -367,7 +375,11 @@ class Walk {
       for (size_t i = 0; i < schema::count(field, held); ++i) {
         const void* element = schema::element_at(field, held, i);
         if (row->support != Support::parts) {
-          if (!is_harmless(*row, text_of(field, element))) report(*row, place);
+          if (field.structure == &core::SELinuxOptions::descriptor() &&
+              !needs_selinux(schema::element_as<core::SELinuxOptions>(element)))
+            report({.support = Support::warned, .by = "SELinux is not used"}, place);
+          else if (!is_harmless(*row, text_of(field, element)))
+            report(*row, place);
           break;
         }
         look_at(*field.structure, element, list ? place + "[" + std::to_string(i) + "]" : place);
@@ -386,6 +398,11 @@ class Walk {
 };
 
 }  // namespace
+
+bool needs_selinux(const core::SELinuxOptions& options) {
+  if (options.type == "spc_t" || options.type == "unconfined_t") return false;
+  return !options.type.empty() || !options.user.empty() || !options.role.empty();
+}
 
 std::vector<PodField> pod_fields(PodRuntime runtime) {
   std::vector<PodField> rows;

@@ -10,7 +10,8 @@
 
 namespace shoal::core {
 struct PodSpec;
-}
+struct SELinuxOptions;
+}  // namespace shoal::core
 
 namespace shoal {
 
@@ -34,6 +35,11 @@ struct PodField {
 
 std::vector<PodField> pod_fields(PodRuntime runtime);
 const PodField* find_pod_field(PodRuntime runtime, std::string_view name);
+
+// Whether the options ask for a confinement that only SELinux gives. The types spc_t and
+// unconfined_t ask for none. A level alone does not count either: it only separates containers that
+// SELinux confines anyway, and Kubernetes' conformance tests set one on every node.
+bool needs_selinux(const core::SELinuxOptions& options);
 
 // "spec.containers[0].tty: has no effect: …", one for each such field that is set. `path` is where
 // the specification is: "spec", "spec.template.spec".

@@ -106,13 +106,13 @@ dnsPolicy: ClusterFirst
 volumes: [{name: a, emptyDir: {}}, {name: b, emptyDir: {medium: Memory}}, {name: c, nfs: {path: /}}]
 containers:
 - {name: app, image: any, securityContext: {privileged: false, seccompProfile: {type: Unconfined}}}
-- {name: tty, image: any, tty: true, securityContext: {seccompProfile: {type: RuntimeDefault}}}
+- {name: tty, image: any, tty: true, securityContext: {appArmorProfile: {type: RuntimeDefault}}}
 )"),
             (std::vector<std::string>{
                 "spec.volumes[1].emptyDir.medium: has no effect: the volume is on the disk",
                 "spec.volumes[2].nfs: the pod will not start: nodes cannot mount such volumes",
-                "spec.containers[1].securityContext.seccompProfile.type: has no effect: system "
-                "calls are not filtered",
+                "spec.containers[1].securityContext.appArmorProfile.type: the pod will not start: "
+                "AppArmor needs --runtime cri",
                 "spec.containers[1].tty: has no effect: there is no terminal"}));
 }
 

@@ -1,6 +1,7 @@
 #include <charconv>
 #include <set>
 
+#include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod_checks.hpp"
 
@@ -48,6 +49,11 @@ void validate_pod_annotations(const Labels& annotations, const std::string& path
   if (cost && !is_int32(*cost))
     faults.push_back(schema::invalid(key_path(path, cost_annotation), schema::quoted(*cost),
                                      "must be a 32bit integer"));
+  for (const auto& [key, value] : annotations)
+    if (key.starts_with(apparmor_annotation_prefix) && !value.empty() &&
+        !annotated_apparmor_profile(value))
+      faults.push_back(schema::invalid(key_path(path, key), schema::quoted(value),
+                                       "invalid AppArmor profile name: " + schema::quoted(value)));
 }
 
 // A token is that of the pod's service account.

@@ -4,6 +4,7 @@
 
 #include "node/agent/lifecycle/environment.hpp"
 #include "node/agent/lifecycle/images.hpp"
+#include "node/agent/lifecycle/requirements.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/lifecycle/security.hpp"
@@ -429,6 +430,51 @@ TEST(Security, signals_have_their_linux_numbers) {
       {"SIGTERM", 15},  {"SIGQUIT", 3},     {"SIGUSR2", 12},    {"SIGSYS", 31}, {"SIGPOLL", 29},
       {"SIGRTMIN", 34}, {"SIGRTMIN+3", 37}, {"SIGRTMAX-2", 62}, {"SIGNO", 0}};
   for (const auto& [name, number] : expected) EXPECT_EQ(signal_number(name), number) << name;
+}
+
+TEST(Security, selinux_options_of_a_container_replace_those_of_the_pod) {
+  const std::string of_pod = "seLinuxOptions: {type: a_t, level: s0}";
+  EXPECT_EQ(secured(of_pod, "").selinux.level, "s0");
+  const auto own = secured(of_pod, "seLinuxOptions: {type: b_t}").selinux;
+  EXPECT_EQ(own.type + own.level, "b_t");
+}
+
+TEST(Security, fields_that_a_runtime_may_lack_become_requirements) {
+  const auto required = [](const std::string& spec) {
+    std::string fields;
+    for (const auto& each : requirements_of(pod_of("spec: {" + spec + "}").spec))
+      fields += each.field + ";";
+    return fields;
+  };
+  EXPECT_EQ(required("hostUsers: true, containers: [{name: a}], securityContext: {"
+                     "seccompProfile: {type: Unconfined}, appArmorProfile: {type: Unconfined}, "
+                     "seLinuxOptions: {level: s0}, supplementalGroupsPolicy: Merge}"),
+            "");
+  EXPECT_EQ(required("hostUsers: false, runtimeClassName: r, containers: [{name: a}], "
+                     "securityContext: {sysctls: [{name: a}], seLinuxOptions: {type: a_t}, "
+                     "supplementalGroupsPolicy: Strict}"),
+            "spec.hostUsers;spec.runtimeClassName;spec.securityContext.sysctls;"
+            "spec.securityContext.seLinuxOptions;spec.securityContext.supplementalGroupsPolicy;");
+  EXPECT_EQ(required("initContainers: [{name: a, securityContext: {appArmorProfile: {type: "
+                     "RuntimeDefault}}, volumeMounts: [{name: v, recursiveReadOnly: Enabled}, "
+                     "{name: w, recursiveReadOnly: IfPossible}]}]"),
+            "securityContext.appArmorProfile of container \"a\";"
+            "recursiveReadOnly of volume \"v\" of container \"a\";");
+}
+
+TEST(Environment, variables_that_double_each_other_are_refused) {
+  std::string list = "{name: A, value: x}";
+  for (int i = 0; i < 60; ++i) list += ", {name: A, value: '$(A)$(A)'}";
+  const auto pod = pod_of("spec: {containers: [{name: app, env: [" + list + "]}]}");
+  EXPECT_EQ(environment_of(pod, pod.spec.containers[0], sources()).status().code(), Code::invalid);
+}
+
+TEST(Volumes, the_files_of_a_pod_are_limited) {
+  std::string folders, items;
+  for (int i = 0; i < 1000; ++i) folders += "d/";
+  for (int i = 0; i < 21; ++i) items += "{key: A, path: " + folders + std::to_string(i) + "}, ";
+  EXPECT_NE(files("configMap: {name: map, items: [" + items + "]}").find("too many or too large"),
+            std::string::npos);
 }
 
 }  // namespace

@@ -2,23 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "node/agent/lifecycle/variables.hpp"
+
 namespace shoal::agent {
 namespace {
-
-const std::string* find(const runtime::Pairs& variables, std::string_view name) {
-  for (const auto& [key, value] : variables)
-    if (key == name) return &value;
-  return nullptr;
-}
-
-void put(runtime::Pairs& variables, const std::string& name, std::string value) {
-  for (auto& [key, old] : variables)
-    if (key == name) {
-      old = std::move(value);
-      return;
-    }
-  variables.emplace_back(name, std::move(value));
-}
 
 bool is_variable_name(const std::string& name) {
   return !name.empty() && name.find('=') == std::string::npos &&
@@ -31,38 +18,38 @@ std::string upper_name(std::string name) {
 }
 
 // {NAME}_SERVICE_HOST and _PORT, and the variables of Docker's links, which are older.
-void put_service(runtime::Pairs& variables, const core::Service& service) {
+void put_service(Variables& variables, const core::Service& service) {
   const std::string name = upper_name(service.metadata.name);
   const std::string& host = service.spec.clusterIP;
-  put(variables, name + "_SERVICE_HOST", host);
+  variables.put(name + "_SERVICE_HOST", host);
   if (service.spec.ports.empty()) return;
-  put(variables, name + "_SERVICE_PORT", std::to_string(service.spec.ports.front().port));
+  variables.put(name + "_SERVICE_PORT", std::to_string(service.spec.ports.front().port));
   const std::string bracketed = host.find(':') == std::string::npos ? host : "[" + host + "]";
   for (const auto& port : service.spec.ports) {
     const std::string number = std::to_string(port.port);
-    if (!port.name.empty()) put(variables, name + "_SERVICE_PORT_" + upper_name(port.name), number);
+    if (!port.name.empty()) variables.put(name + "_SERVICE_PORT_" + upper_name(port.name), number);
     std::string protocol = port.protocol.empty() ? "TCP" : port.protocol;
     const std::string link = fmt::format("{}_PORT_{}_{}", name, number, protocol);
     for (char& c : protocol) c = static_cast<char>(c + ('a' - 'A'));
     const std::string url = fmt::format("{}://{}:{}", protocol, bracketed, number);
-    if (&port == &service.spec.ports.front()) put(variables, name + "_PORT", url);
-    put(variables, link, url);
-    put(variables, link + "_PROTO", protocol);
-    put(variables, link + "_PORT", number);
-    put(variables, link + "_ADDR", host);
+    if (&port == &service.spec.ports.front()) variables.put(name + "_PORT", url);
+    variables.put(link, url);
+    variables.put(link + "_PROTO", protocol);
+    variables.put(link + "_PORT", number);
+    variables.put(link + "_ADDR", host);
   }
 }
 
 // The variables of the API's service name the API server of the pod's node. It is reachable even
 // where cluster IPs are not routed, and the death of another node does not affect it.
-void put_api(runtime::Pairs& variables, core::Service service, const std::string& node_ip) {
+void put_api(Variables& variables, core::Service service, const std::string& node_ip) {
   service.spec.clusterIP = node_ip;
   for (auto& port : service.spec.ports) port.port = port.targetPort.number();
   put_service(variables, service);
 }
 
 // Services of the pod's namespace, unless it wants none, and the API's own in any case.
-void put_services(const core::Pod& pod, const Sources& sources, runtime::Pairs& variables) {
+void put_services(const core::Pod& pod, const Sources& sources, Variables& variables) {
   const auto& list = sources.services;
   if (!list) return;
   constexpr std::string_view api_name = "kubernetes", api_namespace = "default";
@@ -72,7 +59,7 @@ void put_services(const core::Pod& pod, const Sources& sources, runtime::Pairs& 
   };
   if (pod.spec.enableServiceLinks.value_or(true))
     for (const auto& service : list(pod.metadata.namespace_)) {
-      if (!routed(*service)) continue;
+      if (!routed(*service) || !variables.status().ok()) continue;
       const bool is_named_so = service->metadata.name == api_name;
       has_own_api = has_own_api || is_named_so;
       if (is_named_so && pod.metadata.namespace_ == api_namespace)
@@ -93,16 +80,17 @@ class Environment {
 
   Result<runtime::Pairs> make() {
     put_services(pod_, sources_, out_);
-    put(out_, "HOSTNAME",
-        pod_.spec.hostnameOverride.value_or(pod_.spec.hostname.empty() ? pod_.metadata.name
-                                                                       : pod_.spec.hostname));
+    out_.put("HOSTNAME", pod_.spec.hostnameOverride.value_or(
+                             pod_.spec.hostname.empty() ? pod_.metadata.name : pod_.spec.hostname));
     for (const auto& from : container_.envFrom) SHOAL_TRY(add_all(from));
     for (const auto& variable : container_.env) SHOAL_TRY(add(variable));
-    return std::move(out_);
+    SHOAL_TRY(out_.status());
+    return out_.take();
   }
 
  private:
   Status add_all(const core::EnvFromSource& from) {
+    SHOAL_TRY(out_.status());
     if (const auto& ref = from.configMapRef) {
       auto map = sources_.config_map(ref->name);
       if (!map && ref->optional.value_or(false)) return {};
@@ -119,13 +107,15 @@ class Environment {
   }
 
   void put_all(const std::string& prefix, const api::StringMap<std::string>& data) {
-    for (const auto& [key, value] : data)
-      if (is_variable_name(prefix + key)) put(out_, prefix + key, value);
+    if (!prefix.empty() && !is_variable_name(prefix)) return;
+    for (auto each = data.begin(); each != data.end() && out_.status().ok(); ++each)
+      if (is_variable_name(each->first)) out_.put(prefix + each->first, each->second);
   }
 
   Status add(const core::EnvVar& variable) {
+    SHOAL_TRY(out_.status());
     if (!variable.valueFrom) {
-      put(out_, variable.name, expand(variable.value, out_));
+      out_.put(variable.name, out_.expand(variable.value));
       return {};
     }
     const auto& from = *variable.valueFrom;
@@ -137,7 +127,7 @@ class Environment {
     if (from.resourceFieldRef)
       text = resource_text(pod_, sources_, container_.name, *from.resourceFieldRef);
     if (!text.ok()) return text.status();
-    put(out_, variable.name, std::move(*text));
+    out_.put(variable.name, std::move(*text));
     return {};
   }
 
@@ -153,7 +143,7 @@ class Environment {
                       : Status(Code::not_found,
                                fmt::format("couldn't find key {} in {} {}/{}", key, kind,
                                            pod_.metadata.namespace_, object_name));
-    put(out_, name, *value);
+    out_.put(name, *value);
     return {};
   }
 
@@ -173,7 +163,7 @@ class Environment {
   const core::Pod& pod_;
   const core::Container& container_;
   const Sources& sources_;
-  runtime::Pairs out_;
+  Variables out_;
 };
 
 }  // namespace
@@ -183,51 +173,14 @@ Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Containe
   return Environment(pod, container, sources).make();
 }
 
-std::vector<std::string> probe_command(const core::Container& container,
-                                       const core::ExecAction& exec) {
-  runtime::Pairs variables;  // the last definition counts
-  for (auto each = container.env.rbegin(); each != container.env.rend(); ++each)
-    variables.emplace_back(each->name, each->value);
+Result<std::vector<std::string>> probe_command(const core::Container& container,
+                                               const core::ExecAction& exec) {
+  Variables variables;
+  for (const auto& each : container.env) variables.put(each.name, each.value);
   std::vector<std::string> command;
-  for (const std::string& word : exec.command) command.push_back(expand(word, variables));
+  for (const std::string& word : exec.command) command.push_back(variables.expand(word));
+  SHOAL_TRY(variables.status());
   return command;
-}
-
-std::optional<std::string> first_without_value(std::string_view text,
-                                               const runtime::Pairs& variables) {
-  for (size_t at = text.find('$'); at != text.npos; at = text.find('$', at + 2)) {
-    const size_t close = text.find(')', at);
-    if (!text.substr(at).starts_with("$(") || close == text.npos) continue;
-    const std::string_view name = text.substr(at + 2, close - at - 2);
-    if (const auto* value = find(variables, name); !value || value->empty())
-      return std::string(name);
-  }
-  return std::nullopt;
-}
-
-std::string expand(std::string_view text, const runtime::Pairs& variables) {
-  std::string out;
-  for (size_t at = 0; at < text.size();) {
-    size_t dollar = text.find('$', at);
-    out += text.substr(at, dollar == text.npos ? dollar : dollar - at);
-    if (dollar == text.npos) break;
-    std::string_view rest = text.substr(dollar + 1);
-    at = dollar + 1;
-    if (rest.starts_with('$')) {
-      out += '$';
-      ++at;
-    } else if (size_t close = rest.find(')'); rest.starts_with('(') && close != rest.npos) {
-      std::string_view name = rest.substr(1, close - 1);
-      if (const auto* value = find(variables, name))
-        out += *value;
-      else
-        out += fmt::format("$({})", name);
-      at += close + 1;
-    } else {
-      out += '$';
-    }
-  }
-  return out;
 }
 
 }  // namespace shoal::agent

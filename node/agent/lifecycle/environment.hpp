@@ -4,7 +4,6 @@
 // never contain them.
 
 #include <string>
-#include <string_view>
 
 #include "node/agent/lifecycle/sources.hpp"
 #include "node/runtime/spec.hpp"
@@ -16,14 +15,8 @@ namespace shoal::agent {
 Result<runtime::Pairs> environment_of(const core::Pod& pod, const core::Container& container,
                                       const Sources& sources);
 
-// Replaces $(NAME) with the value of the variable, and $$ with a dollar sign. Unknown names are not
-// changed.
-std::string expand(std::string_view text, const runtime::Pairs& variables);
 // Expands the command of a probe. As with the kubelet, variables with `valueFrom` are empty there.
-std::vector<std::string> probe_command(const core::Container& container,
-                                       const core::ExecAction& exec);
-// Returns the first variable that the text refers to and that is unknown or empty.
-std::optional<std::string> first_without_value(std::string_view text,
-                                               const runtime::Pairs& variables);
+Result<std::vector<std::string>> probe_command(const core::Container& container,
+                                               const core::ExecAction& exec);
 
 }  // namespace shoal::agent

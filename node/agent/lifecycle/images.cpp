@@ -62,11 +62,13 @@ runtime::RegistryLogin login_of(const json::Value& entry) {
 }
 
 // Returns the object that maps registries to logins, or null.
-json::Value logins_in(const core::Secret& secret) {
+// Subtracts the size of its text from `bytes_left`.
+json::Value logins_in(const core::Secret& secret, size_t& bytes_left) {
   const bool legacy = secret.type == "kubernetes.io/dockercfg";
   if (!legacy && secret.type != "kubernetes.io/dockerconfigjson") return {};
   const auto* text = secret.data.get(legacy ? ".dockercfg" : ".dockerconfigjson");
-  if (!text) return {};
+  if (!text || text->size() > bytes_left) return {};
+  bytes_left -= text->size();
   const auto parsed = json::parse(*text);
   const json::Value* logins = !parsed.ok() ? nullptr : legacy ? &*parsed : parsed->find("auths");
   return logins ? *logins : json::Value();
@@ -110,10 +112,11 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
   if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
   Keyring keyring;
+  size_t bytes_left = 256 << 10;  // each container reads all secrets again
   for (const auto& reference : pod.spec.imagePullSecrets) {
     if (reference.name.empty()) continue;
     const auto secret = sources.secret(reference.name);
-    const json::Value logins = secret ? logins_in(*secret) : json::Value();
+    const json::Value logins = secret ? logins_in(*secret, bytes_left) : json::Value();
     if (!logins.is_object()) {
       unusable.push_back(reference.name);
       continue;

@@ -9,6 +9,7 @@
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
 #include "node/agent/lifecycle/security.hpp"
+#include "node/agent/lifecycle/variables.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -19,12 +20,11 @@ std::string domain_of(const core::Pod& pod, const Places& places) {
   return pod.spec.subdomain + "." + pod.metadata.namespace_ + ".svc." + places.cluster_domain;
 }
 
-std::vector<std::string> expand_all(const std::vector<std::string>& words,
-                                    const runtime::Pairs& environment) {
-  std::vector<std::string> out;
-  out.reserve(words.size());
-  for (const auto& word : words) out.push_back(expand(word, environment));
-  return out;
+Status set_command(const core::Container& container, runtime::ContainerSpec& spec) {
+  Variables variables(spec.env);
+  for (const auto& word : container.command) spec.command.push_back(variables.expand(word));
+  for (const auto& word : container.args) spec.args.push_back(variables.expand(word));
+  return variables.status();
 }
 
 // Adds what the sandbox must know about the pod's containers.
@@ -78,6 +78,7 @@ runtime::SandboxSpec sandbox_spec(const core::Pod& pod, const Places& places) {
   spec.resolver = resolver_of(pod, places);
   spec.share_processes = pod.spec.shareProcessNamespace == true;
   add_containers(pod, spec);
+  set_security(pod, spec);
   for (const auto& alias : pod.spec.hostAliases)
     spec.host_aliases.emplace_back(alias.ip, fmt::format("{}", fmt::join(alias.hostnames, "\t")));
   if (const auto& context = pod.spec.securityContext)
@@ -98,8 +99,7 @@ Result<runtime::ContainerSpec> container_spec(const core::Pod& pod,
   spec.name = container.name;
   spec.attempt = attempt;
   SHOAL_ASSIGN(spec.env, environment_of(pod, container, sources));
-  spec.command = expand_all(container.command, spec.env);
-  spec.args = expand_all(container.args, spec.env);
+  SHOAL_TRY(set_command(container, spec));
   spec.working_dir = container.workingDir;
   const std::string folder = pod_folder(places.pods_dir, pod.metadata.uid);
   SHOAL_ASSIGN(spec.mounts, mounts_of(container, volumes, folder, spec.env));

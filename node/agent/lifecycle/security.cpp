@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "node/agent/lifecycle/requirements.hpp"
+
 namespace shoal::agent {
 namespace {
 
@@ -109,6 +111,10 @@ std::vector<std::string> without_prefix(std::vector<std::string> capabilities) {
   return capabilities;
 }
 
+runtime::SELinuxLabel label_of(const core::SELinuxOptions& options) {
+  return {options.user, options.role, options.type, options.level};
+}
+
 // `context` is that of a pod or of a container.
 template <class SecurityContext>
 void set_profiles(const SecurityContext& context, runtime::ContainerSpec& spec) {
@@ -120,6 +126,7 @@ void set_profiles(const SecurityContext& context, runtime::ContainerSpec& spec) 
   };
   if (context.seccompProfile) spec.seccomp = convert(*context.seccompProfile);
   if (context.appArmorProfile) spec.apparmor = convert(*context.appArmorProfile);
+  if (context.seLinuxOptions) spec.selinux = label_of(*context.seLinuxOptions);
 }
 
 }  // namespace
@@ -137,17 +144,26 @@ int signal_number(std::string_view name) {
   return from_end ? last_realtime_signal - steps : first_realtime_signal + steps;
 }
 
+void set_security(const core::Pod& pod, runtime::SandboxSpec& spec) {
+  spec.requirements = requirements_of(pod.spec);
+  spec.user_namespace = pod.spec.hostUsers == false;
+  if (const auto& all = pod.spec.securityContext; all && all->seLinuxOptions)
+    spec.selinux = label_of(*all->seLinuxOptions);
+}
+
 Status set_security(const core::Pod& pod, const core::Container& container, uint32_t node_user,
                     runtime::ContainerSpec& spec) {
   auto id = [](const std::optional<int64_t>& value, std::optional<uint32_t>& to) {
     if (value) to = static_cast<uint32_t>(*value);
   };
   bool not_root = false;
+  spec.requirements = requirements_of(pod.spec, container);
   if (const auto& all = pod.spec.securityContext) {
     id(all->runAsUser, spec.run_as_user);
     id(all->runAsGroup, spec.run_as_group);
     set_profiles(*all, spec);
     not_root = all->runAsNonRoot.value_or(false);
+    spec.strict_groups = all->supplementalGroupsPolicy == "Strict";
     for (int64_t group : all->supplementalGroups)
       spec.groups.push_back(static_cast<uint32_t>(group));
     if (all->fsGroup) spec.groups.push_back(static_cast<uint32_t>(*all->fsGroup));
@@ -159,6 +175,7 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
     spec.read_only_root = own->readOnlyRootFilesystem.value_or(false);
     spec.no_new_privileges = !own->allowPrivilegeEscalation.value_or(true);
     spec.privileged = own->privileged == true;
+    spec.unmasked_proc = own->procMount == "Unmasked";
     set_profiles(*own, spec);
     if (own->capabilities) {
       spec.capabilities_added = without_prefix(own->capabilities->add);

@@ -16,4 +16,7 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
 // "SIGUSR1", "SIGRTMIN+3"; 0 when there is no such signal.
 int signal_number(std::string_view name);
 
+// Sets the security fields of the sandbox, and what the pod requires of the runtime.
+void set_security(const core::Pod& pod, runtime::SandboxSpec& spec);
+
 }  // namespace shoal::agent

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "node/agent/lifecycle/environment.hpp"
+#include "node/agent/lifecycle/variables.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -43,24 +43,39 @@ std::optional<uint32_t> common_user(const core::PodSpec& spec) {
 
 using Pieces = api::StringMap<std::string>;
 
+constexpr size_t path_bytes_max = 4096;  // of Linux
+
+// What all volumes of a pod have taken so far. Each may repeat the same ConfigMap.
+struct PodFiles {
+  size_t bytes = 0;
+  size_t count = 0;  // of files and folders
+};
+
+// Of files with the same path, the last one counts.
+void sort_files(std::vector<VolumeFile>& files) {
+  std::ranges::reverse(files);
+  std::ranges::stable_sort(files, {}, &VolumeFile::path);
+  files.erase(std::ranges::unique(files, {}, &VolumeFile::path).begin(), files.end());
+}
+
 class FilesOf {
  public:
-  FilesOf(const core::Pod& pod, const Sources& sources, VolumePlan& plan, uint32_t mode)
-      : pod_(pod), sources_(sources), plan_(plan), mode_(mode) {}
+  FilesOf(const core::Pod& pod, const Sources& sources, VolumePlan& plan, PodFiles& taken,
+          uint32_t mode)
+      : pod_(pod), sources_(sources), plan_(plan), taken_(taken), mode_(mode) {}
 
   Status config_map(const std::string& name, const std::vector<core::KeyToPath>& items,
                     bool optional) {
     auto map = sources_.config_map(name);
     if (!map) return optional ? Status() : missing("configmap", name);
-    Pieces all = map->data;
-    for (const auto& [key, value] : map->binaryData) all[key] = value;
-    return add(all, items, optional, "configmap references non-existent config key: ");
+    return add(map->data, map->binaryData, items, optional,
+               "configmap references non-existent config key: ");
   }
   Status secret(const std::string& name, const std::vector<core::KeyToPath>& items, bool optional) {
     plan_.secret = true;
     auto secret = sources_.secret(name);
     if (!secret) return optional ? Status() : missing("secret", name);
-    return add(secret->data, items, optional, "references non-existent secret key: ");
+    return add(secret->data, {}, items, optional, "references non-existent secret key: ");
   }
   Status token(const core::ServiceAccountTokenProjection& wanted) {
     if (!sources_.token) return {Code::unavailable, "this node issues no tokens"};
@@ -104,12 +119,13 @@ class FilesOf {
     return put(path, std::move(content), is_private ? std::optional<int32_t>(0600) : std::nullopt,
                user);
   }
-  Status add(const Pieces& all, const std::vector<core::KeyToPath>& items, bool optional,
-             const char* complaint) {
+  Status add(const Pieces& texts, const Pieces& binary, const std::vector<core::KeyToPath>& items,
+             bool optional, const char* complaint) {
     if (items.empty())
-      for (const auto& [key, value] : all) SHOAL_TRY(put(key, value, std::nullopt));
+      for (const Pieces* all : {&texts, &binary})
+        for (const auto& [key, value] : *all) SHOAL_TRY(put(key, value, std::nullopt));
     for (const auto& item : items) {
-      const auto* value = all.get(item.key);
+      const auto* value = binary.contains(item.key) ? binary.get(item.key) : texts.get(item.key);
       if (!value && optional) continue;
       if (!value) return {Code::not_found, complaint + item.key};
       SHOAL_TRY(put(item.path, *value, item.mode));
@@ -123,17 +139,14 @@ class FilesOf {
     if (inner->empty() || inner->starts_with(".."))
       return {Code::invalid, "path is reserved: " + path};
     bytes_ += content.size();
+    taken_.bytes += content.size() + inner->size();
+    taken_.count += 1 + static_cast<size_t>(std::ranges::count(*inner, '/'));
     if (bytes_ > volume_bytes_max) return {Code::too_large, "the volume's files are too large"};
-    VolumeFile file{*inner, std::move(content),
-                    static_cast<uint32_t>(mode.value_or(static_cast<int32_t>(mode_))) & 0777,
-                    owner};
-    auto at =
-        std::lower_bound(plan_.files.begin(), plan_.files.end(), file.path,
-                         [](const VolumeFile& f, const std::string& p) { return f.path < p; });
-    if (at != plan_.files.end() && at->path == file.path)
-      *at = std::move(file);
-    else
-      plan_.files.insert(at, std::move(file));
+    if (taken_.bytes > pod_volume_bytes_max || taken_.count > pod_volume_files_max)
+      return {Code::too_large, "the files of the pod's volumes are too many or too large"};
+    plan_.files.push_back({*inner, std::move(content),
+                           static_cast<uint32_t>(mode.value_or(static_cast<int32_t>(mode_))) & 0777,
+                           owner});
     return {};
   }
   static Status missing(const char* kind, const std::string& name) {
@@ -143,6 +156,7 @@ class FilesOf {
   const core::Pod& pod_;
   const Sources& sources_;
   VolumePlan& plan_;
+  PodFiles& taken_;
   uint32_t mode_;
   size_t bytes_ = 0;
 };
@@ -164,10 +178,10 @@ Status plan_projected(FilesOf& files, const core::Volume& volume) {
 }
 
 Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sources& sources,
-                   VolumePlan& plan) {
+                   VolumePlan& plan, PodFiles& taken) {
   auto files = [&](const std::optional<int32_t>& mode) {
     plan.kind = VolumePlan::Kind::files;
-    return FilesOf(pod, sources, plan, static_cast<uint32_t>(mode.value_or(0644)));
+    return FilesOf(pod, sources, plan, taken, static_cast<uint32_t>(mode.value_or(0644)));
   };
   if (const auto& v = volume.emptyDir) {
     if (v->medium.starts_with("HugePages")) return {Code::invalid, "huge pages are not supported"};
@@ -207,11 +221,14 @@ void set_group(VolumePlan& plan, uint32_t group) {
 }
 
 // Variables may be secret, so errors show the expression instead of its value.
-Result<std::string> sub_path(const core::VolumeMount& mount, const runtime::Pairs& environment) {
+Result<std::string> sub_path(const core::VolumeMount& mount, Variables& variables) {
   // An empty variable would give the container the folders of all others.
-  if (const auto name = first_without_value(mount.subPathExpr, environment))
+  if (const auto name = variables.first_without_value(mount.subPathExpr))
     return Status(Code::invalid, "missing value for " + *name);
-  const auto sub = inner_path(mount.subPath + expand(mount.subPathExpr, environment));
+  const auto sub = inner_path(mount.subPath + variables.expand(mount.subPathExpr));
+  SHOAL_TRY(variables.status());
+  if (sub && sub->size() > path_bytes_max)
+    return Status(Code::invalid, "subPath is too long: " + mount.subPath + mount.subPathExpr);
   if (!sub)
     return Status(Code::invalid, "subPath leaves the volume: " + mount.subPath + mount.subPathExpr);
   return sub->empty() ? "" : "/" + *sub;
@@ -221,15 +238,17 @@ Result<std::string> sub_path(const core::VolumeMount& mount, const runtime::Pair
 
 Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources& sources) {
   std::vector<VolumePlan> plans;
+  PodFiles taken;
   for (const auto& volume : pod.spec.volumes) {
     VolumePlan plan;
     plan.name = volume.name;
-    if (Status status = plan_volume(pod, volume, sources, plan); !status.ok()) {
+    if (Status status = plan_volume(pod, volume, sources, plan, taken); !status.ok()) {
       plan.outdated = fmt::format("MountVolume.SetUp failed for volume \"{}\" : {}", volume.name,
                                   status.message());
       if (!sources.volumes_exist || plan.kind != VolumePlan::Kind::files)
         return Status(status.code(), plan.outdated);
     }
+    sort_files(plan.files);
     const auto& context = pod.spec.securityContext;
     if (context && context->fsGroup && plan.kind != VolumePlan::Kind::host_path)
       set_group(plan, static_cast<uint32_t>(*context->fsGroup));
@@ -255,19 +274,21 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
                                               const std::string& pod_dir,
                                               const runtime::Pairs& environment) {
   std::vector<runtime::Mount> mounts;
+  Variables variables(environment);
   for (const auto& mount : container.volumeMounts) {
     auto plan = std::find_if(plans.begin(), plans.end(),
                              [&](const VolumePlan& p) { return p.name == mount.name; });
     if (plan == plans.end())
       return Status(Code::invalid,
                     fmt::format("no volume \"{}\" for {}", mount.name, mount.mountPath));
-    SHOAL_ASSIGN(auto sub, sub_path(mount, environment));
+    SHOAL_ASSIGN(auto sub, sub_path(mount, variables));
     bool read_only = mount.readOnly || plan->read_only || plan->kind == VolumePlan::Kind::files;
     std::string at = mount.mountPath.starts_with('/') ? mount.mountPath : "/" + mount.mountPath;
     // Runtimes refuse "..". In the root folder, it means that folder.
     if (at.find("..") != at.npos) at = std::filesystem::path(at).lexically_normal();
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
     mounts.back().sub_path = sub;
+    mounts.back().recursive_read_only = mount.recursiveReadOnly.value_or("Disabled") != "Disabled";
     if (plan->kind == VolumePlan::Kind::image) mounts.back().image = plan->name;
     using enum runtime::Mount::Propagation;
     if (mount.mountPropagation == "HostToContainer") mounts.back().propagation = to_container;

@@ -37,6 +37,8 @@ struct VolumePlan {
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume
+// Of all volumes of a pod together. Folders count as files.
+inline constexpr size_t pod_volume_bytes_max = 64u << 20, pod_volume_files_max = 20'000;
 
 // Plans all volumes that this node can create. The error names the volume and what it is waiting
 // for.

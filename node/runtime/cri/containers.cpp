@@ -78,11 +78,25 @@ Status Pods::add_own_mounts(const Uid& uid, ContainerSpec& spec) const {
   return write_driver_file(folder(uid), name, "", 0666);  // the container may run as any user
 }
 
+// The check of the sandbox has not covered ephemeral containers, and the runtime may have been
+// replaced since.
+Status Pods::check_protections(const Uid& uid, ContainerSpec& spec) const {
+  const bool recursive = std::ranges::any_of(spec.mounts, &Mount::recursive_read_only);
+  if (spec.requirements.empty() && !recursive) return {};
+  SHOAL_ASSIGN(const auto status, client_.call("Status", Message().number(1, true)));
+  const std::string handler = shim::read_file(folder(uid) + "/handler");
+  SHOAL_ASSIGN(const Protections offered, protections(status, handler, spec.requirements));
+  if (!offered.contains(Protection::recursive_read_only))
+    for (Mount& mount : spec.mounts) mount.recursive_read_only = false;
+  return {};
+}
+
 Result<std::string> Pods::create_container(const Uid& uid, ContainerSpec spec,
                                            std::string target_id) {
   SHOAL_ASSIGN(const std::string sandbox_id, ready_sandbox(uid));
   if (!spec.target.empty() && target_id.empty())
     return Status(Code::bad_request, "unable to find target container " + spec.target);
+  SHOAL_TRY(failed_as(Code::bad_request, check_protections(uid, spec)));
   SHOAL_TRY(failed_as(Code::bad_request, add_own_mounts(uid, spec)));
   if (!shim::make_folders(spec.log_path.substr(0, spec.log_path.rfind('/')), 0700))
     return Status(Code::bad_request, shim::with_errno("cannot create the folder for the log"));

@@ -56,7 +56,13 @@ class Pods {
   Result<std::vector<Sandbox>> sandboxes(const Uid& uid = {}) const;
   Result<std::string> ready_sandbox(const Uid& uid) const;
   Result<std::string> address(const std::string& sandbox_id) const;
-  Status check_cgroup_driver(const std::string& handler) const;
+  Status check_cgroup_driver(std::string_view verbose_status, const std::string& handler) const;
+  // Returns what the runtime offers, or an error if that is less than what is required.
+  Result<Protections> protections(std::string_view verbose_status, const std::string& handler,
+                                  const std::vector<Requirement>& requirements) const;
+  Status check_protections(const Uid& uid, ContainerSpec& spec) const;
+  Result<uint32_t> free_ids() const;
+  Result<std::string> store_config(const SandboxSpec& spec);
   Result<std::string> create_sandbox(const SandboxSpec& spec);
   Status add_containers(Sandbox& sandbox, const std::vector<ListedContainer>& all, Listed& next);
   Result<std::string> find(const ContainerKey& key) const;
@@ -68,6 +74,7 @@ class Pods {
   Client& client_;
   const CriOptions& options_;
   const shim::CgroupLayout cgroups_ = shim::host_cgroups();
+  std::mutex ids_mutex_;  // held from the choice of a pod's IDs until its config is stored
   std::mutex listed_mutex_;
   Listed listed_;
 };

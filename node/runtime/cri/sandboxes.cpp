@@ -1,6 +1,6 @@
 // The part of Pods that handles sandboxes. The driver's folder of a pod contains the file
-// "config", which CreateContainer needs again, and the file "hosts". The latter is written last;
-// without it, the creation of the sandbox was interrupted.
+// "config", which CreateContainer needs again, the file "handler", and the file "hosts". The last
+// one is written last; without it, the creation of the sandbox was interrupted.
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -68,10 +68,9 @@ Result<std::string> Pods::run_sandbox(const SandboxSpec& spec) {
 // With the other driver, containers either fail or run outside the pod's cgroup, where neither the
 // pod's limits nor its lease apply. The answer is not kept, because containerd may be restarted
 // with another configuration at any time.
-Status Pods::check_cgroup_driver(const std::string& handler) const {
-  const Message verbose = Message().number(1, true);
-  SHOAL_ASSIGN(const auto status, client_.call("Status", verbose));
-  const auto driver = read_cgroup_driver(status, handler);
+Status Pods::check_cgroup_driver(std::string_view verbose_status,
+                                 const std::string& handler) const {
+  const auto driver = read_cgroup_driver(verbose_status, handler);
   if (!driver || driver == options_.cgroup_driver) return {};
   return {Code::internal,
           driver == CgroupDriver::systemd
@@ -79,11 +78,52 @@ Status Pods::check_cgroup_driver(const std::string& handler) const {
               : "containerd has SystemdCgroup = false; start shoald with --cgroup-driver cgroupfs"};
 }
 
-Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
-  SHOAL_TRY(check_cgroup_driver(spec.handler));
-  const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
-                                     options_.cgroup_driver);
+Result<Protections> Pods::protections(std::string_view verbose_status, const std::string& handler,
+                                      const std::vector<Requirement>& requirements) const {
+  const SecurityModules kernel{
+      .apparmor = shim::read_file("/sys/module/apparmor/parameters/enabled").starts_with('Y'),
+      .selinux = shim::read_file("/sys/fs/selinux/enforce").starts_with('1')};
+  Protections offered = read_protections(verbose_status, handler, kernel);
+  const auto [name, version] = client_.version();
+  SHOAL_TRY(check_requirements(requirements, offered, name + " " + version));
+  return offered;
+}
+
+// Returns the first ID of a range that no other pod has. The ranges lie above those that useradd
+// gives to users in /etc/subuid.
+Result<uint32_t> Pods::free_ids() const {
+  constexpr uint32_t first = 1u << 30, end = first + 8192 * ids_per_pod;
+  std::set<uint32_t> taken;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error))
+    taken.insert(first_id_of(stored_config(entry.path().filename())));
+  if (error)
+    return Status(Code::internal, "cannot read " + options_.pods_dir + ": " + error.message());
+  for (uint32_t id = first; id < end; id += ids_per_pod)
+    if (!taken.contains(id)) return id;
+  return Status(Code::internal, "all ranges of user IDs for pods are in use on this node");
+}
+
+Result<std::string> Pods::store_config(const SandboxSpec& spec) {
+  std::unique_lock lock(ids_mutex_, std::defer_lock);
+  uint32_t first_id = 0;
+  if (spec.user_namespace) {
+    lock.lock();
+    SHOAL_ASSIGN(first_id, free_ids());
+  }
+  auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
+                               options_.cgroup_driver, first_id);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
+  if (!spec.handler.empty())
+    SHOAL_TRY(write_driver_file(folder(spec.uid), "handler", spec.handler, 0600));
+  return config;
+}
+
+Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
+  SHOAL_ASSIGN(const auto status, client_.call("Status", Message().number(1, true)));
+  SHOAL_TRY(check_cgroup_driver(status, spec.handler));
+  SHOAL_TRY(protections(status, spec.handler, spec.requirements));
+  SHOAL_ASSIGN(const auto config, store_config(spec));
   SHOAL_TRY(ensure_cgroup(cgroups_, cgroup_of(config), {}));
   const Message request = run_sandbox_request(config, spec.handler);
   SHOAL_ASSIGN(const auto created, client_.start("RunPodSandbox", request));

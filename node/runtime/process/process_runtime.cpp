@@ -12,6 +12,7 @@
 #include "node/runtime/logs/read_log.hpp"
 #include "node/runtime/process/process_driver.hpp"
 #include "node/runtime/process/records.hpp"
+#include "node/runtime/protections.hpp"
 #include "node/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {
@@ -39,6 +40,7 @@ class ProcessRuntime final : public Runtime {
 
   void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {
     if (Status checked = check_sandbox(spec); !checked.ok()) return answer(checked);
+    if (Status checked = check(spec.requirements); !checked.ok()) return answer(checked);
     post([=, this] { driver_.run_sandbox(spec, answer); }, answer);
   }
 
@@ -52,6 +54,7 @@ class ProcessRuntime final : public Runtime {
 
   void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
     if (Status checked = check_container(spec); !checked.ok()) return answer(checked);
+    if (Status checked = check(spec.requirements); !checked.ok()) return answer(checked);
     if (spec.command.empty() && spec.args.empty())
       return answer({Code::invalid,
                      "containers.command: Required value: this runtime runs programs of the node"});
@@ -98,6 +101,14 @@ class ProcessRuntime final : public Runtime {
   }
 
  private:
+  Status check(const std::vector<Requirement>& requirements) const {
+    using enum Protection;
+    Protections offered{default_seccomp, strict_groups};  // no image defines groups
+    if (isolation_ != "plain") offered.insert({read_only_root, recursive_read_only});
+    if (isolation_ == "root") offered.insert(sysctls);
+    return check_requirements(requirements, offered, "the process runtime");
+  }
+
   static shim::ContainerRef ref(const ContainerKey& key, int64_t argument) {
     return {key.name, key.attempt, argument};
   }

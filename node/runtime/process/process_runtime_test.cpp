@@ -223,5 +223,28 @@ TEST_F(RealShims, many_containers_at_once) {
   EXPECT_EQ(list().size(), size_t(pods));
 }
 
+TEST_F(RealShims, the_default_seccomp_profile_refuses_system_calls) {
+  ASSERT_TRUE(run(sandbox("u1")).ok());
+  ContainerSpec spec = shell("grep Seccomp: /proc/self/status; unshare --user true");
+  spec.seccomp.type = SecurityProfile::Type::runtime_default;
+  spec.requirements = {{Protection::default_seccomp, "seccompProfile"}};
+  ASSERT_EQ(start("u1", spec), Status());
+  EXPECT_EQ(exit_of().code, 1);
+  EXPECT_NE(log().find("Seccomp:\t2"), std::string::npos) << log();
+  EXPECT_NE(log().find("Operation not permitted"), std::string::npos) << log();
+}
+
+TEST_F(RealShims, nothing_starts_without_a_protection_that_it_requires) {
+  SandboxSpec pod = sandbox("u1");
+  pod.requirements = {{Protection::user_namespace, "spec.hostUsers"}};
+  EXPECT_TRUE(run(pod).status().message().starts_with("spec.hostUsers cannot be applied: "));
+  EXPECT_TRUE(list().empty());
+  ASSERT_TRUE(run(sandbox("u1")).ok());
+  ContainerSpec spec = shell("true");
+  spec.requirements = {{Protection::apparmor, "appArmorProfile"}};
+  EXPECT_EQ(start("u1", spec).code(), Code::invalid);
+  EXPECT_TRUE(list().at(0).containers.empty());
+}
+
 }  // namespace
 }  // namespace shoal::runtime

@@ -137,6 +137,8 @@ std::string encode(const ContainerSpec& s) {
   put_first(w, s);
   w.text(s.image), put(w, s.groups), w.i64(int64_t(s.capabilities));
   w.flag(s.no_new_privileges), w.u32(uint32_t(s.stop_signal)), w.flag(s.message_from_log);
+  // A shim that does not know this part refuses the container.
+  if (s.seccomp.type == runtime::SecurityProfile::Type::runtime_default) w.flag(true);
   return w.take();
 }
 
@@ -144,7 +146,7 @@ std::vector<std::string> forms(const ContainerSpec& s) {
   std::vector<std::string> forms{encode(s)};
   const ContainerSpec none;
   if (!s.groups.empty() || s.capabilities != none.capabilities || s.no_new_privileges ||
-      s.stop_signal != none.stop_signal)
+      s.stop_signal != none.stop_signal || s.seccomp.type != none.seccomp.type)
     return forms;
   WireWriter first;
   put_first(first, s);
@@ -170,6 +172,9 @@ bool decode(std::string_view in, ContainerSpec& s) {
   s.image = r.text(), get(r, s.groups), s.capabilities = uint64_t(r.i64());
   s.no_new_privileges = r.flag(), s.stop_signal = int32_t(r.u32());
   s.message_from_log = r.flag();
+  if (r.done()) return true;
+  if (!r.flag()) return false;
+  s.seccomp.type = runtime::SecurityProfile::Type::runtime_default;
   return r.done();
 }
 

@@ -1,5 +1,6 @@
 #include "schema/kinds/pod.hpp"
 
+#include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/behaviours/pod_cells.hpp"
 #include "schema/kinds/behaviours/pod_changes.hpp"
 #include "schema/kinds/behaviours/pod_parts.hpp"
@@ -21,8 +22,22 @@ void hold_back(core::Pod& pod) {
   condition.lastTransitionTime = pod.metadata.creationTimestamp;
 }
 
+void copy_apparmor_annotation(const core::Pod& pod, core::Container& container) {
+  const auto* value =
+      pod.metadata.annotations.get(std::string(apparmor_annotation_prefix) + container.name);
+  const auto profile = value ? annotated_apparmor_profile(*value) : std::nullopt;
+  auto& own = container.securityContext;
+  if (!profile || (own && own->appArmorProfile)) return;
+  const auto& all = pod.spec.securityContext;
+  if (all && all->appArmorProfile && *all->appArmorProfile == *profile) return;
+  if (!own) own.emplace();
+  own->appArmorProfile = *profile;
+}
+
 void prepare_pod(schema::Box& object, const Author& author) {
   auto& pod = object.as<core::Pod>();
+  for (auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
+    for (auto& container : *containers) copy_apparmor_annotation(pod, container);
   pod.status.phase = "Pending";
   pod.status.qosClass = qos_class(pod.spec);
   if (!pod.spec.schedulingGates.empty()) hold_back(pod);

@@ -85,5 +85,31 @@ TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {
   EXPECT_FALSE(last_used.contains("gone"));
 }
 
+TEST(CriResponses, protections_that_a_runtime_does_not_report_are_missing) {
+  using enum Protection;
+  const Protections old = read_protections("", "", {});
+  EXPECT_TRUE(old.contains(default_seccomp));
+  for (const auto each : {apparmor, recursive_read_only, selinux, strict_groups, user_namespace})
+    EXPECT_FALSE(old.contains(each));
+
+  const std::string status =
+      Message()
+          .map(2, {{"config", R"({"enableSelinux": false})"}})
+          .message(3, Message().message(2, Message().number(1, 1).number(2, 1)))
+          .message(3, Message().text(1, "other"))
+          .message(4, Message().number(1, 1))
+          .bytes();
+  const Protections recent = read_protections(status, "", {.apparmor = true, .selinux = true});
+  for (const auto each : {apparmor, recursive_read_only, strict_groups, user_namespace})
+    EXPECT_TRUE(recent.contains(each));
+  EXPECT_FALSE(recent.contains(selinux));
+  EXPECT_FALSE(read_protections(status, "other", {}).contains(user_namespace));
+}
+
+TEST(CriRequests, a_sandbox_keeps_the_ids_of_its_user_namespace) {
+  EXPECT_EQ(first_id_of(sandbox_config({}, "n1", "/logs")), 0u);
+  EXPECT_EQ(first_id_of(sandbox_config({}, "n1", "/logs", {}, 1u << 30)), 1u << 30);
+}
+
 }  // namespace
 }  // namespace shoal::runtime::cri

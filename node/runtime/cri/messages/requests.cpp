@@ -22,19 +22,37 @@ Message security_profile(const SecurityProfile& profile, const std::string& pref
   return Message().number(1, int(profile.type)).text(2, named ? prefix + profile.name : "");
 }
 
-Message sandbox_security(const SandboxSpec& spec) {
+Message id_mapping(uint32_t first_id) {
+  return Message().number(1, first_id).number(3, ids_per_pod);
+}
+
+void add_user_namespace(Message& namespaces, uint32_t first_id) {
+  if (first_id == 0) return;
+  const Message ids = id_mapping(first_id);
+  namespaces.message(5, Message().number(1, of_pod).message(2, ids).message(3, ids));
+}
+
+void add_selinux(Message& security, uint32_t field, const SELinuxLabel& label) {
+  if (label == SELinuxLabel()) return;
+  security.message(
+      field,
+      Message().text(1, label.user).text(2, label.role).text(3, label.type).text(4, label.level));
+}
+
+Message sandbox_security(const SandboxSpec& spec, uint32_t first_id) {
   const NamespaceMode own_pids = spec.share_processes ? of_pod : of_container;
   Message namespaces;
   namespaces.number(1, spec.host_network ? of_node : of_pod)
       .number(2, spec.host_pid ? of_node : own_pids)
       .number(3, spec.host_ipc ? of_node : of_pod);
+  add_user_namespace(namespaces, first_id);
   // A filter takes time to compile, and matters only if containers can reach the pause process.
   SecurityProfile seccomp;
   if (spec.share_processes) seccomp.type = SecurityProfile::Type::runtime_default;
-  return Message()
-      .message(1, namespaces)
-      .number(6, spec.privileged)
-      .message(9, security_profile(seccomp));
+  Message security;
+  security.message(1, namespaces).number(6, spec.privileged).message(9, security_profile(seccomp));
+  add_selinux(security, 2, spec.selinux);
+  return security;
 }
 
 Message port_mapping(const PortMapping& port) {
@@ -69,7 +87,10 @@ Message container_namespaces(const ContainerPlace& place) {
   const Fields of_sandbox = Fields(place.sandbox_config).message(8).message(2).message(1);
   const int64_t network = of_sandbox.number(1), ipc = of_sandbox.number(3);
   const int64_t pids = place.target_id.empty() ? of_sandbox.number(2) : int64_t{of_target};
-  return Message().number(1, network).number(2, pids).number(3, ipc).text(4, place.target_id);
+  Message namespaces;
+  namespaces.number(1, network).number(2, pids).number(3, ipc).text(4, place.target_id);
+  add_user_namespace(namespaces, first_id_of(place.sandbox_config));
+  return namespaces;
 }
 
 // CRI refuses a group without a user, so the user of the image is named then.
@@ -110,9 +131,10 @@ Message container_security(const ContainerSpec& spec, const ContainerPlace& plac
       .number(7, spec.read_only_root)
       .numbers(8, {spec.groups.begin(), spec.groups.end()})
       .number(11, spec.no_new_privileges)
-      .texts(13, masked)
-      .texts(14, read_only)
-      .message(15, security_profile(spec.seccomp, place.seccomp_folder + "/"));
+      .message(15, security_profile(spec.seccomp, place.seccomp_folder + "/"))
+      .number(17, spec.strict_groups);
+  if (!spec.unmasked_proc) security.texts(13, masked).texts(14, read_only);
+  add_selinux(security, 4, spec.selinux);
   if (spec.apparmor) security.message(16, security_profile(*spec.apparmor));
   add_user(security, spec);
   return security;
@@ -134,13 +156,14 @@ Message mount_message(const Mount& mount) {
       .text(1, mount.container_path)
       .text(2, mount.host_path)
       .number(3, mount.read_only)
-      .number(5, int(mount.propagation));
+      .number(5, int(mount.propagation))
+      .number(8, mount.recursive_read_only);
 }
 
 }  // namespace
 
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder, CgroupDriver driver) {
+                           const std::string& log_folder, CgroupDriver driver, uint32_t first_id) {
   Message metadata, dns, on_linux, config;
   metadata.text(1, spec.name).text(2, spec.uid).text(3, spec.pod_namespace);
   dns.texts(1, spec.resolver.servers)
@@ -148,7 +171,7 @@ std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
       .texts(3, spec.resolver.options);
   const auto cgroup = spec.cgroup_parent.empty() ? "" : spec.cgroup_parent + "/" + spec.uid;
   on_linux.text(1, cgroup_folder(driver, cgroup))
-      .message(2, sandbox_security(spec))
+      .message(2, sandbox_security(spec, first_id))
       .map(3, spec.sysctls);
   config.message(1, metadata).text(3, log_folder).message(4, dns);
   if (!spec.host_network) config.text(2, spec.hostname.empty() ? spec.name : spec.hostname);
@@ -164,6 +187,11 @@ std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
     config.map(7, {annotation});
   }
   return config.message(8, on_linux).bytes();
+}
+
+uint32_t first_id_of(std::string_view sandbox_config) {
+  const Fields namespaces = Fields(sandbox_config).message(8).message(2).message(1);
+  return uint32_t(namespaces.message(5).message(2).number(1));
 }
 
 std::string cgroup_of(std::string_view sandbox_config) {
@@ -200,7 +228,13 @@ Message create_container_request(const ContainerSpec& spec, const ContainerPlace
       .number(13, spec.stdin_once)
       .number(14, spec.tty)
       .message(15, on_linux);
-  for (const Mount& mount : spec.mounts) config.message(7, mount_message(mount));
+  const uint32_t first_id = first_id_of(place.sandbox_config);
+  for (const Mount& mount : spec.mounts) {
+    Message mounted = mount_message(mount);
+    // The kernel translates the owners, so files keep the IDs that the container sees.
+    if (first_id != 0) mounted.message(6, id_mapping(first_id)).message(7, id_mapping(first_id));
+    config.message(7, mounted);
+  }
   for (const Mount& device : spec.devices) config.message(8, device_message(device));
   for (const std::string& name : spec.cdi_devices) config.message(17, Message().text(1, name));
   return id_request(place.sandbox_id).message(2, config).text(3, place.sandbox_config);

@@ -15,9 +15,16 @@ inline constexpr const char* image_annotation = "shoal.dev/image";
 inline constexpr const char* volume_image_annotation = "shoal.dev/volume-image-";
 inline constexpr const char* message_from_log_annotation = "shoal.dev/message-from-log";
 
-// Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/<uid>.
+// A pod with a user namespace gets this many user and group IDs of the host.
+inline constexpr uint32_t ids_per_pod = 65536;
+
+// Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/<uid>. With a user namespace,
+// root in the pod is `first_id` on the host.
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder, CgroupDriver driver = {});
+                           const std::string& log_folder, CgroupDriver driver = {},
+                           uint32_t first_id = 0);
+// Returns 0 if the sandbox has no user namespace.
+uint32_t first_id_of(std::string_view sandbox_config);
 std::string cgroup_of(std::string_view sandbox_config);
 Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler);
 

@@ -196,6 +196,27 @@ std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
   return systemd ? CgroupDriver::systemd : CgroupDriver::cgroupfs;
 }
 
+Protections read_protections(std::string_view verbose_status, std::string_view handler,
+                             SecurityModules kernel) {
+  using enum Protection;
+  // Every version of CRI has these, and runtimes report an error if they cannot apply them.
+  Protections offered{default_seccomp, localhost_seccomp, read_only_root, runtime_class, sysctls};
+  if (kernel.apparmor &&
+      verbose_value(verbose_status, "config", "disableApparmor") != json::Value(true))
+    offered.insert(apparmor);
+  if (kernel.selinux &&
+      verbose_value(verbose_status, "config", "enableSelinux") != json::Value(false))
+    offered.insert(selinux);
+  const Fields status(verbose_status);
+  if (status.message(4).number(1) != 0) offered.insert(strict_groups);
+  for (const Fields& each : status.repeated(3)) {
+    if (each.text(1) != handler) continue;
+    if (each.message(2).number(1) != 0) offered.insert(recursive_read_only);
+    if (each.message(2).number(2) != 0) offered.insert(user_namespace);
+  }
+  return offered;
+}
+
 std::pair<std::string, std::string> read_version(std::string_view version) {
   return {Fields(version).text(2), Fields(version).text(3)};
 }

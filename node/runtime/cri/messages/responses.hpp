@@ -5,6 +5,7 @@
 
 #include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/message.hpp"
+#include "node/runtime/protections.hpp"
 #include "node/runtime/runtime.hpp"
 
 namespace shoal::runtime::cri {
@@ -58,6 +59,15 @@ std::string read_sandbox_image(std::string_view verbose_status);  // empty if it
 // for other runtimes, and for handlers that do not use the shim of runc.
 std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
                                                std::string_view handler);
+
+// The security modules that are enabled in the node's kernel.
+struct SecurityModules {
+  bool apparmor = false, selinux = false;
+};
+// Returns what the runtime can apply with a handler (empty: the default one). Features that a
+// runtime does not report count as missing.
+Protections read_protections(std::string_view verbose_status, std::string_view handler,
+                             SecurityModules kernel);
 
 // Returns the name and the version of the runtime.
 std::pair<std::string, std::string> read_version(std::string_view version);

@@ -1,0 +1,15 @@
+#pragma once
+// Finds the security fields of a pod that not every runtime can apply. A runtime that lacks one of
+// them refuses the pod; see docs/pod-security.md. Pure.
+
+#include "node/runtime/spec.hpp"
+#include "schema/kinds/pod.hpp"
+
+namespace shoal::agent {
+
+// Includes those of all containers except the ephemeral ones, so that no part of the pod starts.
+std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod);
+std::vector<runtime::Requirement> requirements_of(const core::PodSpec& pod,
+                                                  const core::Container& container);
+
+}  // namespace shoal::agent
