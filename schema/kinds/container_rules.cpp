@@ -91,7 +91,7 @@ void validate_devices(const std::vector<core::VolumeDevice>& devices,
       refuse(item + ".mountPath", mounts[i].mountPath,
              "must not already exist as a path in volumeDevices");
   }
-  for (size_t i = 0; i < devices.size(); ++i) {
+  for (size_t i = 0; i < devices.size() && faults.size() < schema::causes_max; ++i) {
     const std::string item = item_path(path, "volumeDevices", i);
     for (const core::VolumeMount& mount : mounts) {
       if (mount.name == devices[i].name)

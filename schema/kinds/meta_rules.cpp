@@ -6,6 +6,7 @@ namespace shoal {
 namespace {
 
 constexpr size_t annotations_max_bytes = 256 * 1024;
+constexpr size_t shown_owners_max_bytes = 64 * 1024;
 
 void validate_owner(const meta::OwnerReference& owner, const std::string& path, Faults& faults) {
   const std::string version = owner.apiVersion.substr(owner.apiVersion.find('/') + 1);
@@ -30,6 +31,7 @@ void validate_owner(const meta::OwnerReference& owner, const std::string& path, 
 void validate_owners(const std::vector<meta::OwnerReference>& owners, const std::string& path,
                      Faults& faults) {
   const meta::OwnerReference* controller = nullptr;
+  size_t shown_bytes = 0;  // each error about a further controller shows all owners
   for (size_t i = 0; i < owners.size(); ++i) {
     validate_owner(owners[i], path + "[" + std::to_string(i) + "]", faults);
     if (!owners[i].controller.value_or(false)) continue;
@@ -37,9 +39,11 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
       controller = &owners[i];
       continue;
     }
+    if (shown_bytes > shown_owners_max_bytes) continue;
     std::string all;
     for (const meta::OwnerReference& owner : owners)
       (all += all.empty() ? "[" : ",") += as_json(owner);
+    shown_bytes += all.size();
     faults.push_back(schema::invalid(
         path, all + "]",
         "Only one reference can have Controller set to true. Found \"true\" in references for " +

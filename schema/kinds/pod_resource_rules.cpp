@@ -36,9 +36,10 @@ void validate_claims(const core::PodSpec& spec, const std::string& path, Faults&
 void validate_claims_of(const std::vector<core::ResourceClaim>& claims,
                         const std::set<std::string>& known, const std::string& path,
                         Faults& faults) {
-  std::string choice = " which is empty";
+  constexpr size_t choice_max_bytes = 4096;
+  std::string choice = known.empty() ? " which is empty" : "";
   for (const std::string& name : known)
-    choice = (name == *known.begin() ? ": " : choice + ", ") + name;
+    if (choice.size() < choice_max_bytes) (choice += choice.empty() ? ": " : ", ") += name;
   std::set<std::string> seen;
   for (size_t i = 0; i < claims.size(); ++i) {
     const auto& [name, request] = claims[i];

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <set>
+#include <utility>
 
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
@@ -40,8 +41,10 @@ bool conflict(const std::set<std::string_view>& scopes) {
 
 void validate_scopes(const core::ResourceQuotaSpec& spec, const std::string& path, Faults& faults) {
   const std::string shown = as_json(spec.scopes);
+  std::set<std::string_view> reported;
   const auto refuse = [&](const char* why) {
-    faults.push_back(schema::invalid(path + ".scopes", shown, why));
+    if (reported.insert(why).second)
+      faults.push_back(schema::invalid(path + ".scopes", shown, why));
   };
   for (const std::string& scope : spec.scopes) {
     if (!is_scope(scope)) refuse("unsupported scope");
@@ -83,12 +86,14 @@ void validate_scope_selector(const core::ResourceQuotaSpec& spec, const std::str
                              Faults& faults) {
   const std::string list = path + ".scopeSelector.matchExpressions";
   std::set<std::string_view> scopes;
+  bool reported = false;
   for (const auto& wanted : spec.scopeSelector->matchExpressions) {
     if (!is_scope(wanted.scopeName))
       faults.push_back(schema::invalid(list + ".scopeName", schema::quoted(wanted.scopeName),
                                        "unsupported scope"));
     for (const auto& [resource, amount] : spec.hard)
-      if (is_quota_resource(resource) && !applies(wanted.scopeName, resource))
+      if (is_quota_resource(resource) && !applies(wanted.scopeName, resource) &&
+          !std::exchange(reported, true))
         faults.push_back(schema::invalid(list, as_json(*spec.scopeSelector),
                                          "unsupported scope applied to resource"));
     validate_scope_operator(wanted, list, faults);

@@ -61,6 +61,11 @@ class EscalationCheck {
   Status holds(const PolicyRules& rules) const {
     std::vector<std::string> errors;
     const auto held = authorizer_.rules_of(caller_, metadata_.namespace_, &errors);
+    if (!can_compare(held, rules))
+      return refuse(
+          "the rules have too many combinations of verbs, groups, resources and names to compare "
+          "them with the permissions of user " +
+          schema::quoted(caller_.user) + "; split the role into smaller ones");
     const auto missing = missing_rules(held, rules);
     if (missing.empty()) return {};
     std::string why = "user " + schema::quoted(caller_.user) +

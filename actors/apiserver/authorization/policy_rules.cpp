@@ -1,6 +1,7 @@
 #include "actors/apiserver/authorization/policy_rules.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <tuple>
@@ -92,6 +93,11 @@ PolicyRules split(const PolicyRules& rules) {
   return out;
 }
 
+std::array<const Texts*, 5> lists_of(const rbac::PolicyRule& rule) {
+  return {&rule.verbs, &rule.apiGroups, &rule.resources, &rule.resourceNames,
+          &rule.nonResourceURLs};
+}
+
 PolicyRules combine_verbs(const PolicyRules& rules) {
   PolicyRules out;
   std::map<std::tuple<Texts, Texts, Texts>, size_t> places;
@@ -137,6 +143,25 @@ bool allows(const rbac::PolicyRule& rule, const Attributes& wanted) {
   return has_or_star(rule.apiGroups, wanted.group) &&
          names_resource(rule.resources, wanted.resource, wanted.subresource) &&
          (rule.resourceNames.empty() || has(rule.resourceNames, wanted.name));
+}
+
+bool can_compare(const PolicyRules& held, const PolicyRules& wanted) {
+  constexpr double parts_max_bytes = 32 << 20, comparisons_max = 3e8, part_bytes = 512;
+  double parts = 0, bytes = 0, held_texts = 0;  // integers could overflow
+  for (const auto& rule : wanted) {
+    const double resources = double(rule.apiGroups.size()) * double(rule.resources.size()) *
+                             double(std::max<size_t>(rule.resourceNames.size(), 1));
+    const double count =
+        double(rule.verbs.size()) * (resources + double(rule.nonResourceURLs.size()));
+    size_t longest = 0;
+    for (const Texts* texts : lists_of(rule))
+      for (const std::string& text : *texts) longest = std::max(longest, text.size());
+    parts += count;
+    bytes += count * (part_bytes + 4 * double(longest));
+  }
+  for (const auto& rule : held)
+    for (const Texts* texts : lists_of(rule)) held_texts += double(texts->size());
+  return bytes <= parts_max_bytes && parts * held_texts <= comparisons_max;
 }
 
 PolicyRules missing_rules(const PolicyRules& held, const PolicyRules& wanted) {

@@ -19,6 +19,10 @@ bool allows(const rbac::PolicyRule& rule, const Attributes& wanted);
 // verb, one group and one resource each.
 PolicyRules missing_rules(const PolicyRules& held, const PolicyRules& wanted);
 
+// Whether missing_rules() stays within its limits for time and memory. A rule stands for every
+// combination of its verbs, groups, resources and names, so a few kilobytes can mean billions.
+bool can_compare(const PolicyRules& held, const PolicyRules& wanted);
+
 // Describes rules as in Kubernetes' messages, in alphabetical order. Rules that differ only by
 // their verbs are combined.
 std::vector<std::string> describe(const PolicyRules& rules);

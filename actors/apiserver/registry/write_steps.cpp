@@ -14,6 +14,7 @@
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
 #include "schema/kinds/rules.hpp"
+#include "schema/kinds/size_limits.hpp"
 #include "schema/walk/defaults.hpp"
 #include "schema/walk/names.hpp"
 #include "schema/walk/newer_fields.hpp"
@@ -89,6 +90,8 @@ void set_defaults(const schema::Kind& kind, schema::Box& object) {
 
 Status validate(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
                 const ObjectPart* part) {
+  // Defaults and admission may have enlarged the object since its body was checked.
+  SHOAL_TRY(check_size(*kind.structure, object.get()));
   const Behaviour& behaviour = behaviour_of(kind);
   Causes causes;
   if (!old && behaviour.validate_create) behaviour.validate_create(object, causes);

@@ -67,9 +67,15 @@ Status forbidden(const ResourceName& resource, std::string_view name, std::strin
 }
 
 Status invalid(const ResourceName& resource, std::string_view name, std::vector<Cause> found) {
+  constexpr size_t causes_max = 200, causes_max_bytes = 1u << 20;
   std::vector<Cause> causes;  // each only once
-  for (Cause& cause : found)
-    if (std::ranges::find(causes, cause) == causes.end()) causes.push_back(std::move(cause));
+  size_t bytes = 0;
+  for (Cause& cause : found) {
+    if (causes.size() == causes_max || bytes > causes_max_bytes) break;
+    if (std::ranges::find(causes, cause) != causes.end()) continue;
+    bytes += cause.field.size() + cause.message.size();
+    causes.push_back(std::move(cause));
+  }
   StatusDetails details = details_of(resource, name);
   details.kind = resource.kind;
   std::string message = qualified(resource.kind, resource.group) + " " + in_quotes(name) +

@@ -4,11 +4,13 @@
 
 #include "actors/apiserver/request/errors.hpp"
 #include "schema/descriptor/equal.hpp"
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/kinds/behaviour.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/meta.hpp"
+#include "schema/kinds/size_limits.hpp"
 #include "schema/protobuf/envelope.hpp"
 #include "schema/protobuf/protobuf.hpp"
 #include "schema/walk/json_decode.hpp"
@@ -126,6 +128,7 @@ Status check_type(const Expected& expected, std::string_view api_version, std::s
 }
 
 Status decode_failed(const Expected& expected, const Status& status) {
+  if (status.code() == Code::too_large) return status;
   return cannot_be_handled(expected, version_alone(expected.api_version), expected.kind,
                            status.message());
 }
@@ -175,6 +178,7 @@ void keep_reset(const json::Value& tree, schema::Box& object) {
 
 Result<Body> read_json(const Expected& expected, std::string_view text,
                        FieldValidation validation) {
+  SHOAL_TRY(json::check_values(text));
   auto document = schema::JsonDocument::parse(text);
   if (!document.ok()) {
     if (document.status().code() == Code::too_large) return document.status();
@@ -188,6 +192,7 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   auto status = document->decode(*expected.structure, body.value.get(),
                                  {strictness_of(expected, validation), true}, &report);
   if (!status.ok()) return decode_failed(expected, status);
+  SHOAL_TRY(check_size(*expected.structure, body.value.get()));
   body.warnings = std::move(report.faults);
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));
@@ -204,6 +209,7 @@ Result<Body> read_protobuf(const Expected& expected, std::string_view text) {
   Body body{schema::Box(*expected.structure), {}, {}};
   auto status = protobuf::parse_message(envelope->raw, *expected.structure, body.value.get());
   if (!status.ok()) return decode_failed(expected, status);
+  SHOAL_TRY(check_size(*expected.structure, body.value.get()));
   return body;
 }
 
@@ -259,6 +265,7 @@ Result<Body> read_tree(const Expected& expected, const json::Value& tree,
   auto status = schema::decode_json_tree(tree, *expected.structure, body.value.get(),
                                          {strictness_of(expected, validation), true}, &report);
   if (!status.ok()) return decode_failed(expected, status);
+  SHOAL_TRY(check_size(*expected.structure, body.value.get()));
   body.warnings = std::move(report.faults);
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));

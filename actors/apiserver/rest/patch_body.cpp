@@ -1,33 +1,12 @@
 #include "actors/apiserver/rest/patch_body.hpp"
 
-#include <algorithm>
-
 #include "actors/apiserver/request/errors.hpp"
 #include "schema/json/writer.hpp"
+#include "schema/patch/patch.hpp"
 #include "schema/walk/validate.hpp"
 
 namespace shoal::api {
 namespace {
-
-// A value in the notation of Go's fmt package: map[spec:map[replicas:1]].
-std::string go_text(const json::Value& value) {
-  if (value.is_null()) return "<nil>";
-  if (value.is_text()) return value.text();
-  if (value.is_array()) {
-    std::string list;
-    for (const json::Value& element : value.elements())
-      (list += list.empty() ? "" : " ") += go_text(element);
-    return "[" + list + "]";
-  }
-  if (!value.is_object()) return json::print(value);
-  std::vector<std::string> members;
-  for (const json::Member& member : value.members())
-    members.push_back(member.key + ":" + go_text(member.value));
-  std::ranges::sort(members);
-  std::string map;
-  for (const std::string& member : members) (map += map.empty() ? "" : " ") += member;
-  return "map[" + map + "]";
-}
 
 // Strategic merge patches are not decoded from JSON, so their errors about types are others.
 std::string conversion_error(const std::string& error) {
@@ -61,7 +40,7 @@ Result<Body> read_patched(const Expected& expected, PatchType type, const json::
   const bool strategic = type == PatchType::strategic;
   std::string error = without_kind(body.status().message());
   if (strategic) error = conversion_error(error);
-  const std::string shown = strategic ? go_text(patch) : json::print(patched);
+  const std::string shown = strategic ? patch::go_text(patch) : json::print(patched);
   return invalid({}, "", {field_invalid("patch", schema::quoted(shown), error)});
 }
 

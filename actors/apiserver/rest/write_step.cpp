@@ -18,6 +18,7 @@
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/patch/patch.hpp"
 #include "storage/planted/planted.hpp"
@@ -338,6 +339,7 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   }
   auto text = print_value(expected.api_version, expected.kind, current, {});
   SHOAL_ASSIGN(auto document, json::parse(text));
+  SHOAL_TRY(json::check_values(call_.body.view()));
   auto patch = json::parse(call_.body.view());
   if (!patch.ok()) return bad_request(patch.status().message());
   switch (patch_type_) {

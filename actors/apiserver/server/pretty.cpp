@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 
@@ -21,6 +22,10 @@ class PrettyExchange final : public http::ForwardingExchange {
  private:
   static void indent(http::Response& response) {
     const Bytes body = response.whole_body();
+    // Each value gets a line, which is indented by up to two spaces for each level.
+    constexpr size_t indentation_max_bytes = 32u << 20;
+    const json::Extent extent = json::extent_of(body.view());
+    if (extent.values * extent.depth * 2 > indentation_max_bytes) return;
     const auto value = json::parse(body.view());
     if (!value.ok()) return;
     std::string text;

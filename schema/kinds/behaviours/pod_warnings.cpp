@@ -31,6 +31,9 @@ constexpr const char* no_seccomp =
     R"(non-functional in v1.27+; use the "seccompProfile" field instead)";
 constexpr const char* matches_nothing = "a null labelSelector results in matching no pod";
 
+// Each pair of ports can cause a warning. A response has room for fewer than this.
+constexpr size_t warnings_max = 256;
+
 // Collects the warnings about one pod or template.
 class PodWarnings {
  public:
@@ -210,6 +213,7 @@ class PodWarnings {
                                "ContainerPort:" + std::to_string(port.containerPort) +
                                " Protocol:" + port.protocol + " HostIP:" + port.hostIP + "}");
         auto& others = by_number[std::to_string(port.containerPort) + "/" + port.protocol];
+        if (warnings_.size() >= warnings_max) return;
         for (const PortPlace& other : others) compare_ports(place, other);
         others.push_back(place);
         if (port.name.empty()) continue;

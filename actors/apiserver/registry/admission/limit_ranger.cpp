@@ -12,6 +12,7 @@
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
+#include "schema/kinds/size_limits.hpp"
 
 namespace shoal::api {
 namespace {
@@ -126,7 +127,9 @@ class Check {
   }
 
   void add(std::string fault) {
-    if (std::ranges::find(faults_, fault) == faults_.end()) faults_.push_back(std::move(fault));
+    constexpr size_t faults_max = 100;
+    if (faults_.size() < faults_max && std::ranges::find(faults_, fault) == faults_.end())
+      faults_.push_back(std::move(fault));
   }
 
   std::vector<std::string>& faults_;
@@ -159,8 +162,11 @@ bool has_limits(const AdmissionRequest& request) {
 
 Status set_default_limits(AdmissionRequest& request) {
   if (!has_limits(request) || !request.object->is<core::Pod>()) return {};
-  for (const auto& range : request.view.list<core::LimitRange>(request.namespace_))
+  for (const auto& range : request.view.list<core::LimitRange>(request.namespace_)) {
     set_defaults(*range, request.object->as<core::Pod>());
+    // Each default is copied into each container.
+    SHOAL_TRY(check_size(request.object->type(), request.object->get()));
+  }
   return {};
 }
 
