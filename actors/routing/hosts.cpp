@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/reuse.hpp"
@@ -61,9 +62,10 @@ class IngressReader {
                    path.backend, route);
       add_route(rule.host, std::move(route));
     }
+    bool all_have_tls = false;  // a host keeps its first certificate
     for (const auto& tls : spec.tls) {
       for (const auto& name : tls.hosts) add_tls(name, tls.secretName);
-      if (tls.hosts.empty())
+      if (tls.hosts.empty() && !std::exchange(all_have_tls, true))
         for (const auto& rule : spec.rules) add_tls(rule.host, tls.secretName);
     }
   }
@@ -79,7 +81,8 @@ class IngressReader {
     const auto& service = backend.service;
     if (!service) return problems_.push_back("Only Services are supported as backends");
     // The paths of requests have no repeated slashes either.
-    for (size_t at; (at = match.path.find("//")) != match.path.npos;) match.path.erase(at, 1);
+    const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
+    match.path.erase(std::ranges::unique(match.path, are_slashes).begin(), match.path.end());
     if (match.type == Match::Type::prefix && match.path.ends_with('/')) match.path.pop_back();
     const Backend to{.service = ingress_.namespace_ + "/" + service->name,
                      .port_name = service->port.name,
@@ -233,7 +236,9 @@ std::string Hosts::owner_of(const std::string& name) const {
 
 std::vector<std::string> patterns_of(const std::string& host) {
   std::vector<std::string> patterns{host};
-  for (size_t dot = host.find('.'); dot != host.npos; dot = host.find('.', dot + 1))
+  constexpr size_t pattern_max_bytes = 253;  // the host of a request may be much longer
+  const size_t start = host.size() - std::min(host.size(), pattern_max_bytes);
+  for (size_t dot = host.find('.', start); dot != host.npos; dot = host.find('.', dot + 1))
     patterns.push_back("*" + host.substr(dot));
   patterns.emplace_back();
   return patterns;

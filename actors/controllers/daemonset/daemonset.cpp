@@ -63,7 +63,8 @@ void create_pods(const DaemonRound& round, const NodeRules& rules, const Observe
   std::set<std::string> taken;
   for (const auto& pod : observed.owned) taken.insert(pod->metadata.name);
   Random random(round.inputs.seed);
-  const size_t count = std::min(round.create_on.size(), pods_at_once_max(round.inputs.last));
+  const size_t count = std::min({round.create_on.size(), pods_at_once_max(round.inputs.last),
+                                 new_pods_max(pods, observed.owned)});
   for (size_t i = 0; i < count; ++i) {
     core::Pod pod = pod_from(pods, metadata.namespace_, owner);
     generate_name(pod, metadata.name + "-", random, taken);

@@ -6,6 +6,7 @@
 #include "actors/controllers/job/policies.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
+#include "actors/controllers/slow_start.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -159,7 +160,8 @@ JobPodChanges pod_changes(const batch::Job& job, const JobPods& pods, const JobP
       return changes;
     }
   }
-  const size_t count = std::min<size_t>(missing, job_pods_at_once_max);
+  const size_t count = std::min(
+      {size_t(missing), job_pods_at_once_max, new_pods_max(job.spec.template_, progress.active)});
   if (is_indexed(job)) {
     create_indexed(job, progress, count, inputs, changes);
     return changes;

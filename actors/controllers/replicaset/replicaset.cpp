@@ -39,6 +39,7 @@ void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
   Random random(inputs.seed);
   const auto& set = *observed.set;
   const auto owner = controller_reference(*observed.kind, set.metadata);
+  missing = std::min(missing, new_pods_max(set.spec.template_, observed.owned));
   for (size_t i = 0; i < std::min(missing, pods_at_once_max(inputs.last)); ++i) {
     core::Pod pod = pod_from(set.spec.template_, set.metadata.namespace_, owner);
     generate_name(pod, set.metadata.name + "-", random, taken);

@@ -40,6 +40,7 @@ struct Round {
   std::vector<Member> surplus;  // by descending number
   int64_t unavailable = 0;      // number of wanted pods that do not work
   size_t pods_left = 0;         // how many more pods this look may create or delete
+  size_t new_pods_left = 0;     // how many of those it may create
   objects::Plan& plan;
 
   bool ordered() const { return is_ordered(set); }

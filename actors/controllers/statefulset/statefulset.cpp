@@ -128,6 +128,7 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
               .update = *observed.history.owned[*observed.history.current],
               .inputs = inputs,
               .pods_left = pods_at_once_max(inputs.last),
+              .new_pods_left = new_pods_max(set.spec, observed.owned),
               .plan = plan};
   add_members(observed.owned, round);
   report_refusal(set, inputs.last, plan);

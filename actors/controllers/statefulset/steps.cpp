@@ -51,13 +51,13 @@ core::Pod new_pod(const Round& round, int64_t ordinal) {
 }
 
 void create(Round& round, int64_t ordinal) {
-  if (round.pods_left == 0) return;
+  if (round.pods_left == 0 || round.new_pods_left == 0) return;
   const std::string in_the_way = claims_in_the_way(round.set, round.claims, ordinal);
   if (!in_the_way.empty())
     return round.plan.reports.push_back(
         {true, "FailedCreate",
          event_text(round, "Create", ordinal) + "failed error: " + in_the_way});
-  --round.pods_left;
+  --round.pods_left, --round.new_pods_left;
   objects::Unit unit;
   unit.why = std::string(create_pod_why) + member_name(round.set, ordinal);
   write_claims(round.set, round.claims, ordinal, nullptr, true, unit);

@@ -89,6 +89,10 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
   EXPECT_EQ(script(), "");
   EXPECT_EQ(too_large("{ports: [" + repeated("{port: web}", 2000) + "]}"), 1u);
   EXPECT_LT(script().size(), 5u << 20);
+  const std::string nobody = "{podSelector: {matchLabels: {a: b}}}";
+  EXPECT_EQ(too_large("{from: [" + repeated(nobody, 1000) + "]}"), 0u);
+  const std::string many = "{from: [" + repeated(nobody, 6000) + "]}";
+  EXPECT_EQ(too_large(many + ", " + many), 1u) << "too many comparisons, although nothing matches";
 }
 
 TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {

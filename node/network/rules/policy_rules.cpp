@@ -13,6 +13,8 @@ namespace {
 
 // Further rules of a policy are omitted, so that it allows less traffic, never more.
 constexpr size_t policy_rules_max = 1000, policy_bytes_max = 4 << 20;
+// The same applies when its selectors and port names have been compared with this many objects.
+constexpr size_t policy_comparisons_max = 5'000'000;
 
 using Peers = std::vector<networking::NetworkPolicyPeer>;
 using Ports = std::vector<networking::NetworkPolicyPort>;
@@ -58,6 +60,13 @@ std::shared_ptr<const core::Pod> name_server_pod() {
     port.containerPort = 53;
   }
   return pod;
+}
+
+size_t port_count(const core::Pod& pod) {
+  size_t count = 0;
+  for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers})
+    for (const auto& container : *containers) count += container.ports.size();
+  return count;
 }
 
 void append(std::string& list, const std::string& element) {
@@ -166,14 +175,18 @@ class PolicyItems {
     for (const unsigned char c : policy.metadata.uid) chain += std::isalnum(c) ? char(c) : '-';
     std::vector<std::string> rules;
     size_t number = 0, bytes = 0;
+    comparisons_ = 0;
     auto add = [&](const Peers& peers, const Ports& ports) {
-      if (++number > policy_rules_max || bytes > policy_bytes_max) return;
+      if (++number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0)) return;
       const auto pods = peer_pods(policy.metadata.namespace_, peers);
       const bool any =
           peers.empty() || std::ranges::any_of(peers, [](auto& p) { return bool(p.ipBlock); });
       const auto verdict =
           add_ports(chain + "-ports-" + std::to_string(number - 1), ports, bytes, [&] {
-            return &direction == &ingress ? selected : any ? pods_in("") : pods;
+            const PodsByIp& servers = &direction == &ingress ? selected : any ? pods_in("") : pods;
+            size_t offered = 0;
+            for (const auto& [ip, pod] : servers) offered += 1 + port_count(*pod);
+            return may_compare(offered) ? servers : PodsByIp();
           });
       if (peers.empty()) rules.push_back(verdict);
       std::string list;
@@ -188,7 +201,7 @@ class PolicyItems {
       for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
     else
       for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
-    if (number > policy_rules_max || bytes > policy_bytes_max)
+    if (number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0))
       too_large_.emplace(policy.metadata.namespace_, policy.metadata.name);
     items_.chain(chain, std::move(rules));
     return chain;
@@ -200,7 +213,7 @@ class PolicyItems {
     if (ports.empty()) return "accept";
     std::vector<std::string> rules;
     for (const auto& port : ports) {
-      if (bytes > policy_bytes_max) break;
+      if (bytes > policy_bytes_max || !may_compare(0)) break;
       if (const auto match = match_port(port, servers))
         bytes += rules.emplace_back(*match + "accept").size();
     }
@@ -214,6 +227,7 @@ class PolicyItems {
       if (!peer.podSelector && !peer.namespaceSelector) continue;
       const auto selector = peer.podSelector ? parsed(*peer.podSelector) : schema::LabelSelector();
       auto add = [&](const std::string& namespace_) {
+        if (!may_compare(pods_in(namespace_).size() * (1 + selector.requirements().size()))) return;
         for (const auto& [ip, pod] : pods_in(namespace_))
           if (selector.matches(pod->metadata.labels)) out[ip] = pod;
       };
@@ -222,11 +236,15 @@ class PolicyItems {
         continue;
       }
       const auto namespaces = parsed(*peer.namespaceSelector);
-      for (const auto& each : view_.list<core::Namespace>(""))
+      const auto all = view_.list<core::Namespace>("");
+      if (!may_compare(all.size() * (1 + namespaces.requirements().size()))) break;
+      for (const auto& each : all)
         if (namespaces.matches(each->metadata.labels)) add(each->metadata.name);
     }
     return out;
   }
+
+  bool may_compare(size_t count) { return (comparisons_ += count) <= policy_comparisons_max; }
 
   // An empty name stands for all namespaces.
   const PodsByIp& pods_in(const std::string& namespace_) {
@@ -242,6 +260,7 @@ class PolicyItems {
   const LocalNode& node_;
   const PodsByIp local_;
   std::map<std::string, PodsByIp> by_namespace_;
+  size_t comparisons_ = 0;  // for the current policy
   Items items_;
   std::set<std::pair<std::string, std::string>> too_large_;
 };
