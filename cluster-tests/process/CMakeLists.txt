@@ -38,7 +38,7 @@ add_test(NAME identities
          COMMAND ${Python3_EXECUTABLE} -B identities_test.py $<TARGET_FILE:shoald>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(identities PROPERTIES TIMEOUT 600)
-foreach(story fairness front_proxy hostile_clients)
+foreach(story costly_requests fairness front_proxy hostile_clients)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoald>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 600)
