@@ -401,7 +401,9 @@ class Walk {
 
 bool needs_selinux(const core::SELinuxOptions& options) {
   if (options.type == "spc_t" || options.type == "unconfined_t") return false;
-  return !options.type.empty() || !options.user.empty() || !options.role.empty();
+  const bool has_level =
+      !options.level.empty() && options.level != "s0" && options.level != "s0:c0,c1";
+  return has_level || !options.type.empty() || !options.user.empty() || !options.role.empty();
 }
 
 std::vector<PodField> pod_fields(PodRuntime runtime) {

@@ -37,8 +37,8 @@ std::vector<PodField> pod_fields(PodRuntime runtime);
 const PodField* find_pod_field(PodRuntime runtime, std::string_view name);
 
 // Whether the options ask for a confinement that only SELinux gives. The types spc_t and
-// unconfined_t ask for none. A level alone does not count either: it only separates containers that
-// SELinux confines anyway, and Kubernetes' conformance tests set one on every node.
+// unconfined_t ask for none. The levels s0 and s0:c0,c1 do not count either, because Kubernetes'
+// conformance tests set them on every node.
 bool needs_selinux(const core::SELinuxOptions& options);
 
 // "spec.containers[0].tty: has no effect: …", one for each such field that is set. `path` is where

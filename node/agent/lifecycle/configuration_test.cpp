@@ -451,7 +451,7 @@ TEST(Security, fields_that_a_runtime_may_lack_become_requirements) {
                      "seLinuxOptions: {level: s0}, supplementalGroupsPolicy: Merge}"),
             "");
   EXPECT_EQ(required("hostUsers: false, runtimeClassName: r, containers: [{name: a}], "
-                     "securityContext: {sysctls: [{name: a}], seLinuxOptions: {type: a_t}, "
+                     "securityContext: {sysctls: [{name: a}], seLinuxOptions: {level: 's0:c7'}, "
                      "supplementalGroupsPolicy: Strict}"),
             "spec.hostUsers;spec.runtimeClassName;spec.securityContext.sysctls;"
             "spec.securityContext.seLinuxOptions;spec.securityContext.supplementalGroupsPolicy;");
