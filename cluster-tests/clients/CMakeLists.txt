@@ -7,6 +7,8 @@ add_test(NAME client_story_test COMMAND ${Python3_EXECUTABLE} -B client_story_te
 # Recorded requests, against a node without controllers.
 add_test(NAME recording_test COMMAND ${Python3_EXECUTABLE} -B recording_test.py
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME generation_test COMMAND ${Python3_EXECUTABLE} -B generation_test.py
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME recorded_behaviour
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replay
                  --programs $<TARGET_FILE_DIR:shoald>)

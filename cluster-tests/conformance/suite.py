@@ -60,11 +60,16 @@ def compile_suite(folder, jobs):
         (folder / f"{name}.part").rename(folder / name)
 
 
+def cache_folder():
+    """The folder for the programs that are compiled from the present content of go.mod."""
+    folder = CACHE / hashlib.sha256((HERE / "go.mod").read_bytes()).hexdigest()[:12]
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder
+
+
 def build_suite(jobs):
     """Returns the folder with ginkgo and e2e.test. They are compiled once for each content of go.mod."""
-    version = hashlib.sha256((HERE / "go.mod").read_bytes()).hexdigest()[:12]
-    folder = CACHE / version
-    folder.mkdir(parents=True, exist_ok=True)
+    folder = cache_folder()
     with locked(folder):
         if not all((folder / name).exists() for name in ("ginkgo", "e2e.test")):
             print(f"building the suite of Kubernetes {kubernetes_version()} into {folder}; "

@@ -97,7 +97,8 @@ class Mask:
             return sorted(masked, key=managed_fields_order) if key == "managedFields" else masked
         if isinstance(value, str):
             return self.string(value, key)
-        if key in ("nodePort", "healthCheckNodePort") and value and value > LAST_FIXED_NODE_PORT:
+        is_port = key in ("nodePort", "healthCheckNodePort") and isinstance(value, int)
+        if is_port and value > LAST_FIXED_NODE_PORT:
             return "<nodePort>"
         return value
 

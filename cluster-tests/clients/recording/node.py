@@ -9,7 +9,6 @@ from recording.scenario import Request
 
 START_TIMEOUT_S = 120
 REQUEST_TIMEOUT_S = 60
-READY = Request("GET", "/api/v1/namespaces/default/services/kubernetes", {}, None, "admin")
 LOG_LENGTH_MAX = 2000
 
 
@@ -17,6 +16,23 @@ def free_port():
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return probe.getsockname()[1]
+
+
+def wait_until_ready(process, address, log, path):
+    """Returns a client as soon as the server answers `path`. Otherwise ends the server and exits."""
+    client = Client(f"https://{address}", REQUEST_TIMEOUT_S)
+    deadline = time.monotonic() + START_TIMEOUT_S
+    while time.monotonic() < deadline and process.poll() is None:
+        try:
+            if client.ask(Request("GET", path, {}, None, "admin")).status == 200:
+                return client
+        except OSError:
+            client.close()
+        time.sleep(0.1)
+    process.kill()
+    process.wait()
+    sys.exit(f"{process.args[0]} did not become ready within {START_TIMEOUT_S} s. End of its log:\n"
+             + log.read_text()[-LOG_LENGTH_MAX:])
 
 
 def start_node(programs, folder, role=("--name", "n1", "--init"), peer=None):
@@ -35,19 +51,7 @@ def start_node(programs, folder, role=("--name", "n1", "--init"), peer=None):
                "--default-unreachable-toleration-seconds", "300"]
     with log.open("w") as output:
         node = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)
-    client = Client(f"https://{api}", REQUEST_TIMEOUT_S)
-    deadline = time.monotonic() + START_TIMEOUT_S
-    while time.monotonic() < deadline and node.poll() is None:
-        try:
-            if client.ask(READY).status == 200:
-                return node, client
-        except OSError:
-            client.close()
-        time.sleep(0.1)
-    node.kill()
-    node.wait()
-    sys.exit(f"the node did not become ready within {START_TIMEOUT_S} s. End of its log:\n"
-             + log.read_text()[-LOG_LENGTH_MAX:])
+    return node, wait_until_ready(node, api, log, "/api/v1/namespaces/default/services/kubernetes")
 
 
 def start_edge_node(programs, folder, cleanup):

@@ -5,6 +5,7 @@ import json
 import time
 from dataclasses import dataclass
 
+from recording.client import Answer
 from recording.comparison import Difference, compare
 from recording.masks import Mask
 from recording.scenario import Request, fill, find, first_values, request
@@ -19,6 +20,7 @@ class Result:
     name: str  # topic/name: step
     request: str
     differences: list  # empty if the answer equals the recorded one
+    answer: Answer = None  # masked; None if there was no answer
 
 
 def is_reached(poll, answer):
@@ -52,34 +54,39 @@ def masked_headers(headers, mask):
     return {**masked, "etag": "<etag>"} if "etag" in masked else masked
 
 
-def play_step(client, step, values, is_known):
-    """Returns the differences, and adds the captured values to `values`."""
+def masked_answer(client, step, values, is_known=False):
+    """Sends a step's request, and adds the captured values to `values`."""
     asked = request(step, values)
     answer = ask(client, step, asked, is_known)
     mask = Mask(values, asked.path, time.time())
-    differences = compare(step, answer.status, masked_headers(answer.headers, mask),
-                          mask.value(answer.body))
+    masked = Answer(answer.status, masked_headers(answer.headers, mask), mask.value(answer.body))
     for name, pointer in step.get("capture", {}).items():
         try:
             values[name] = copy.deepcopy(find(answer.body, pointer))
         except LookupError:
             values[name] = "<not captured>"
-    return differences
+    return masked
 
 
 def play(client, scenario, known):
     """Yields the result of each step. `known` contains the names of the steps that may differ."""
     values = first_values(scenario.variables)
     for step, name in zip(scenario.steps, scenario.step_names()):
+        answer = None
         try:
-            differences = play_step(client, step, values, name in known)
+            answer = masked_answer(client, step, values, name in known)
+            differences = compare(step, answer.status, answer.headers, answer.body)
         except (OSError, http.client.HTTPException) as error:
             client.close()
             differences = [Difference("status", step["status"], f"no answer: {error!r}")]
         except (LookupError, AttributeError, TypeError) as error:
             # The request is made from an earlier answer, which does not have the expected form.
             differences = [Difference("request", "can be made from earlier answers", repr(error))]
-        yield Result(name, f"{step['method']} {step['path']}", differences)
+        yield Result(name, f"{step['method']} {step['path']}", differences, answer)
+    clean_up(client, scenario, values)
+
+
+def clean_up(client, scenario, values):
     for namespace in scenario.namespaces:
         try:
             delete_namespace(client, fill(namespace, values))

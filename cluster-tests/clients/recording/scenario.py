@@ -53,6 +53,13 @@ class Scenario:
         header, *steps = [json.loads(line) for line in file.read_bytes().splitlines()]
         return cls(header["scenario"], header["vars"], header.get("cleanup_namespaces", []), steps)
 
+    def write(self, file):
+        header = {"scenario": self.name, "vars": self.variables,
+                  "cleanup_namespaces": self.namespaces}
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text("".join(json.dumps(line, separators=(",", ":")) + "\n"
+                                for line in [header, *self.steps]))
+
     @property
     def topic(self):
         return self.name.split("/")[0]

@@ -1,0 +1,91 @@
+"""Tests the parts of differential: generated values, symptoms, shrinking and saving."""
+import json
+import pathlib
+import random
+import tempfile
+import unittest
+
+from generation import examples, values
+from generation.findings import Judge, save
+from generation.resources import custom_resource, places_of
+from generation.scenarios import Sequence, probe_scenarios, step
+from recording.client import Answer
+from recording.record import recorded_step
+from recording.scenario import Scenario
+
+METADATA = {"io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta":
+            {"properties": {"name": {"type": "string"}, "uid": {"type": "string"}}}}
+WIDGETS = custom_resource(examples.DEFINITIONS[0], METADATA)
+PLACES = list(places_of(WIDGETS))
+
+
+class Server:
+    """Returns the body of each request. It refuses those that contain the word `refused`."""
+
+    def __init__(self, refused=None):
+        self.refused = refused
+
+    def ask(self, request, stream=False, max_events=None):
+        if self.refused and self.refused.encode() in request.body:
+            causes = [{"field": f"spec.items[0].{self.refused}", "reason": "FieldValueInvalid"}]
+            return Answer(422, {}, {"status": "Failure", "details": {"causes": causes}})
+        return Answer(200, {}, json.loads(request.body))
+
+
+def scenario(*bodies, **more):
+    return Scenario("differential/widgets", {}, [],
+                    [step(f"write {index}", "PUT", "/", body, **more)
+                     for index, body in enumerate(bodies)])
+
+
+class Generation(unittest.TestCase):
+    def test_places_are_found_in_lists_but_not_in_fields_of_the_server(self):
+        paths = [place.path for place in PLACES]
+        self.assertIn(("spec", "steps", 0, "port"), paths)
+        self.assertNotIn(("metadata", "uid"), paths)
+
+    def test_missing_parents_get_their_required_fields(self):
+        made = values.with_value({}, WIDGETS.root, ("spec", "ports", 0, "port"), -1)
+        self.assertEqual({"spec": {"ports": [{"name": "abc", "port": -1}]}}, made)
+
+    def test_each_field_is_probed(self):
+        names = {one["name"].split()[1] for made in probe_scenarios(PLACES, random.Random(1))
+                 for one in made.steps if "dryRun" in one.get("query", {})}
+        self.assertEqual({".".join(map(str, place.path)) for place in PLACES}, names)
+
+    def test_a_seed_repeats_a_sequence(self):
+        one, same, other = (Sequence(WIDGETS, PLACES, random.Random(seed)).scenario()
+                            for seed in (1, 1, 2))
+        self.assertEqual(one, same)
+        self.assertNotEqual(one, other)
+
+
+class Findings(unittest.TestCase):
+    def test_equal_servers_have_none(self):
+        self.assertEqual([], Judge(Server("b"), Server("b")).findings(scenario({"a": 1}, {"b": 1})))
+
+    def test_a_difference_is_shrunk_to_its_cause(self):
+        judge = Judge(Server("bad"), Server())
+        found, = judge.findings(scenario({"a": 1}, {"a": 1, "x": {"bad": 1, "y": 2}}, {"bad": 2}))
+        self.assertEqual("missing cause items.bad FieldValueInvalid", found.symptom)
+        small = judge.shrunk(found, 50)
+        self.assertEqual([{"x": {"bad": 1}}], [one["body"] for one in small.scenario.steps])
+
+    def test_the_probes_of_a_resource_are_saved_in_one_file(self):
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            for word in ("one", "two", "two"):
+                probe = scenario({word: 1}, query={"dryRun": "All"})
+                save(Judge(Server(word), Server()).findings(probe)[0], folder)
+            saved = Scenario.read(folder / "differential/widgets.jsonl")
+        self.assertEqual([{"one": 1}, {"two": 1}], [one["body"] for one in saved.steps])
+        self.assertEqual([422, 422], [one["status"] for one in saved.steps])
+
+    def test_messages_with_internals_of_go_are_not_compared(self):
+        for message, mode in {"spec: Required value": None, "scheme.go:111": "reason"}.items():
+            answer = Answer(400, {}, {"status": "Failure", "message": message})
+            self.assertEqual(mode, recorded_step({}, answer).get("mode"))
+
+
+if __name__ == "__main__":
+    unittest.main()
