@@ -1,8 +1,10 @@
 #include "actors/controllers/custom_resource/custom_resource.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/objects/codec.hpp"
+#include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
 #include "schema/kinds/custom_definition.hpp"
 
@@ -97,7 +99,37 @@ void establish(const CustomResourceController::Observed& observed, const Inputs&
   plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(next)), why));
 }
 
-void remove_instances(const CustomResourceController::Observed& observed, objects::Plan& plan) {
+// The index has the uids of owners, but not their kinds. So this decodes one dependent of each
+// owner, and all dependents of owners that are of the kind.
+GarbageCollector::Observed garbage_of(const objects::View& view, const schema::Kind& kind) {
+  GarbageCollector::Observed garbage;
+  std::set<std::string> other_owners;
+  const auto may_be_of_kind = [&](const auto& index) {
+    return index.index == "owner" && !other_owners.contains(index.value);
+  };
+  view.snapshot().scan("", "", [&](const store::ObjectPtr& stored) {
+    if (std::ranges::none_of(stored->indexes, may_be_of_kind)) return true;
+    const auto key = objects::split_key(stored->key);
+    AnyObject object{view.find_stored_kind(key.group, key.plural), nullptr};
+    if (object.kind) object.box = view.get(*object.kind, key.namespace_, key.name);
+    if (!object) return true;
+    bool is_dependent = false;
+    for (const auto& owner : object.metadata().ownerReferences) {
+      if (owner.kind == kind.kind && owner.apiVersion.starts_with(std::string(kind.group) + "/"))
+        is_dependent = true;
+      else
+        other_owners.insert(owner.uid);
+    }
+    if (!is_dependent) return true;
+    Situation situation = situation_of(view, object, 1);
+    if (situation.self.needs_action()) garbage.situations.push_back(std::move(situation));
+    return garbage.situations.size() < garbage_at_once_max;
+  });
+  return garbage;
+}
+
+void remove_instances(const CustomResourceController::Observed& observed, const Inputs& inputs,
+                      objects::Plan& plan) {
   const auto& definition = *observed.definition;
   const auto& finalizers = definition.metadata.finalizers;
   if (std::ranges::find(finalizers, definition_finalizer) == finalizers.end()) return;
@@ -107,6 +139,11 @@ void remove_instances(const CustomResourceController::Observed& observed, object
         "the definition " + definition.metadata.name + " is being deleted"));
   if (observed.remain) {
     plan.look_again = observed.doomed.empty() ? instances_check_every : Duration(0);
+    return;
+  }
+  if (!observed.garbage.situations.empty()) {
+    plan = GarbageCollector::reconcile(observed.garbage, inputs);
+    plan.look_again = instances_check_every;
     return;
   }
   CustomResourceDefinition next = definition;
@@ -151,6 +188,7 @@ CustomResourceController::Observed CustomResourceController::observe(const objec
       observed.doomed.push_back(box);
     return observed.doomed.size() < instances_at_once_max;
   });
+  if (!observed.remain) observed.garbage = garbage_of(view, *observed.kind);
   return observed;
 }
 
@@ -160,7 +198,7 @@ objects::Plan CustomResourceController::reconcile(const Observed& observed, cons
   if (observed.definition->metadata.deletionTimestamp.is_zero())
     establish(observed, inputs, plan);
   else
-    remove_instances(observed, plan);
+    remove_instances(observed, inputs, plan);
   return plan;
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/controllers/controller.hpp"
 #include "actors/controllers/custom_resource/accepted_names.hpp"
+#include "actors/controllers/garbage_collector/garbage_collector.hpp"
 
 namespace shoal::controllers {
 
@@ -26,6 +27,9 @@ struct CustomResourceController {
     schema::KindPtr kind;  // null if it was never established, so that there are no objects
     std::vector<objects::BoxPtr> doomed;  // not being deleted yet, at most instances_at_once_max
     bool remain = false;                  // some objects still exist
+    // Objects that were owned by the deleted ones. Once the kind is not served, the garbage collector
+    // cannot tell that their owners are gone, so they are collected before the definition.
+    GarbageCollector::Observed garbage;
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

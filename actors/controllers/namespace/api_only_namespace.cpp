@@ -14,8 +14,8 @@ bool waits_for_node(const core::Pod& pod) {
 
 }  // namespace
 
-ApiOnlyNamespaceController::Observed ApiOnlyNamespaceController::observe(
-    const objects::View& view, const ObjectName& object) {
+ApiOnlyNamespaceController::Observed ApiOnlyNamespaceController::observe(const objects::View& view,
+                                                                         const ObjectName& object) {
   Observed observed{NamespaceController::observe(view, object), {}};
   // Only the content of a deleted namespace is of interest.
   if (observed.namespace_.content.kinds.empty()) return observed;
@@ -31,18 +31,19 @@ objects::Plan ApiOnlyNamespaceController::reconcile(const Observed& observed,
   const auto& namespace_ = observed.namespace_.namespace_;
   if (!namespace_ || namespace_->metadata.deletionTimestamp.is_zero()) return {};
   objects::Plan plan;
-  const auto deleted = inputs.times->began(
-      "deleted", wall_of(namespace_->metadata.deletionTimestamp));
+  const auto deleted =
+      inputs.times->began("deleted", wall_of(namespace_->metadata.deletionTimestamp));
   if (const Duration left = deleted + shown_terminating - inputs.now; left > Duration(0)) {
     plan.look_again = left;
     return plan;
   }
-  if (observed.pods.empty()) return NamespaceController::reconcile(observed.namespace_, inputs);
+  if (observed.pods.empty())
+    return NamespaceController::remove_content(observed.namespace_, inputs);
   for (const auto& pod : observed.pods) {
     auto removal = objects::remove_of(pod->as<core::Pod>());
     removal.grace_s = 0;
-    plan.units.push_back(objects::unit_of(std::move(removal),
-                                          "empty namespace " + namespace_->metadata.name));
+    plan.units.push_back(
+        objects::unit_of(std::move(removal), "empty namespace " + namespace_->metadata.name));
   }
   plan.look_again = Duration(0);
   return plan;

@@ -97,6 +97,14 @@ NamespaceController::Observed NamespaceController::observe(const objects::View& 
 
 objects::Plan NamespaceController::reconcile(const Observed& observed, const Inputs& inputs) {
   if (!observed.namespace_ || observed.namespace_->metadata.deletionTimestamp.is_zero()) return {};
+  const WallTime deleted =
+      inputs.times->began("deleted", wall_of(observed.namespace_->metadata.deletionTimestamp));
+  const Duration left = deleted + content_kept_for - inputs.now;
+  if (left > Duration(0) && !observed.content.kinds.empty()) return {.look_again = left};
+  return remove_content(observed, inputs);
+}
+
+objects::Plan NamespaceController::remove_content(const Observed& observed, const Inputs& inputs) {
   const auto& namespace_ = *observed.namespace_;
   const auto& content = observed.content;
   if (!holds(namespace_)) return {};

@@ -15,6 +15,10 @@ namespace shoal::controllers {
 
 inline constexpr size_t content_at_once_max = 128;  // objects that one plan deletes
 
+// As in Kubernetes, the objects stay for this long. A client that deletes the namespace and then
+// its objects, like `kubectl delete -f`, fails if they are already gone.
+inline constexpr Duration content_kept_for = std::chrono::seconds(5);
+
 // The objects in a namespace that is being deleted.
 struct NamespaceContent {
   struct Doomed {
@@ -36,6 +40,8 @@ struct NamespaceController {
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+  // Like reconcile, but without waiting. The namespace must be being deleted.
+  static objects::Plan remove_content(const Observed& observed, const Inputs& inputs);
   static std::vector<Watch> watches();
 };
 
