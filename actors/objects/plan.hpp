@@ -30,7 +30,7 @@ struct Operation {
   std::string namespace_;
   std::string name;  // create: may be empty if the object has a generateName
   // create, update, update_status: the complete object. An update replaces everything except the
-  // status, a status update only the status.
+  // status, a status update only the status. An update with a Scale writes the subresource scale.
   schema::Box object;
   // update, update_status, remove: refused unless the stored object has this uid and revision.
   Uid uid;

@@ -70,6 +70,7 @@ class Builder {
       kind.conversion =
           std::make_shared<const apiextensions::WebhookConversion>(*conversion->webhook);
     kind.openapi_name = custom::openapi_name({kind.group, kind.version, kind.kind});
+    kind.list_kind = names.listKind.empty() ? names.kind + "List" : names.listKind;
     kind.never_changed =
         definition_.metadata.generation <= 1 && definition_.spec.versions.size() == 1;
     add_subresources(kind);

@@ -46,6 +46,7 @@ struct CustomKind : schema::Kind {
   // Set for the kind of one request, see with_converter().
   std::shared_ptr<Converter> converter;
   schema::KindPtr origin;
+  std::string list_kind;     // for example WidgetList
   std::string openapi_name;  // for example com.example.v1.Widget
   // Keeps valid what the members of schema::Kind refer to.
   std::deque<std::string> texts;

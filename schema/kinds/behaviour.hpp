@@ -71,6 +71,9 @@ struct Behaviour {
   // Adds a fault for each change that is not allowed. Both objects have their defaults.
   void (*validate_update)(const schema::Box& next, const schema::Box& old,
                           std::vector<Cause>& faults) = nullptr;
+  // Adds a fault for each violation in a status that a client writes.
+  void (*validate_status)(const schema::Box& next, const schema::Box& old,
+                          std::vector<Cause>& faults) = nullptr;
   std::span<const ObjectPart> parts = {};
   // Whether a change of metadata increases metadata.generation. By default, none does.
   bool (*counts_change)(const meta::ObjectMeta& next, const meta::ObjectMeta& old) = nullptr;
@@ -79,6 +82,9 @@ struct Behaviour {
   std::string_view spec_annotation = {};
   // Warnings about a valid object, for the client that wrote it.
   void (*warn)(const schema::Box& object, std::vector<std::string>& warnings) = nullptr;
+  // Which updates get these warnings, too.
+  enum class WarnedUpdates : uint8_t { all, new_generation, none };
+  WarnedUpdates warned_updates = WarnedUpdates::all;
   // How many seconds a deleted object may stay to shut down; 0: it is deleted at once. `asked` is
   // what the request says, or -1. Only kinds with this function have a grace period.
   int64_t (*grace)(const schema::Box& object, int64_t asked) = nullptr;

@@ -9,9 +9,11 @@ constexpr size_t annotations_max_bytes = 256 * 1024;
 
 void validate_owner(const meta::OwnerReference& owner, const std::string& path, Faults& faults) {
   const std::string version = owner.apiVersion.substr(owner.apiVersion.find('/') + 1);
-  if (version.empty())
+  if (owner.apiVersion.empty())
+    faults.push_back(schema::required(path + ".apiVersion", "must not be empty"));
+  else if (version.empty() || version.find('/') != std::string::npos)
     faults.push_back(schema::invalid(path + ".apiVersion", schema::quoted(owner.apiVersion),
-                                     "version must not be empty"));
+                                     "must be <group>/<version> or <version>"));
   const std::string* rest[] = {&owner.kind, &owner.name, &owner.uid};
   const char* names[] = {".kind", ".name", ".uid"};
   for (size_t i = 0; i < 3; ++i)
@@ -48,18 +50,15 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
   }
 }
 
+// Most built-in kinds have a further rule; see actors/apiserver/registry/metadata_rules.hpp.
 void validate_finalizers(const std::vector<std::string>& finalizers, const std::string& path,
                          Faults& faults) {
-  static constexpr std::string_view standard[] = {"kubernetes", "orphan", "foregroundDeletion"};
-  for (size_t i = 0; i < finalizers.size(); ++i) {
-    const std::string& name = finalizers[i];
+  for (const std::string& name : finalizers)
     add_invalid(faults, path, name, schema::check_qualified_name(name));
-    const bool qualified = name.find('/') != std::string::npos;
-    if (!qualified && std::ranges::find(standard, name) == std::end(standard))
-      faults.push_back(
-          schema::invalid(path + "[" + std::to_string(i) + "]", schema::quoted(name),
-                          "name is neither a standard finalizer name nor is it fully qualified"));
-  }
+  if (std::ranges::count(finalizers, "orphan") &&
+      std::ranges::count(finalizers, "foregroundDeletion"))
+    faults.push_back(schema::invalid(path, as_json(finalizers),
+                                     "finalizer orphan and foregroundDeletion cannot be both set"));
 }
 
 }  // namespace

@@ -71,8 +71,7 @@ struct StatefulSetSpec {
 
 struct StatefulSetUpdateStrategy {
   # How a StatefulSet updates its pods when the template changes.
-  type @0 :Text $Api.proto(1) $Api.default("\"RollingUpdate\"")
-      $Api.enum(["OnDelete", "Recreate", "RollingUpdate"]);
+  type @0 :Text $Api.proto(1) $Api.enum(["OnDelete", "Recreate", "RollingUpdate"]);
   # RollingUpdate replaces pods automatically, from the highest number to the lowest. OnDelete
   # updates a pod only after you have deleted it. Recreate deletes all pods at once. Defaults to
   # RollingUpdate.

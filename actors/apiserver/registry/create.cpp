@@ -1,5 +1,6 @@
 #include "actors/apiserver/authorization/escalation.hpp"
 #include "actors/apiserver/registry/managed_fields.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/service_ip.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
@@ -143,6 +144,8 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   }
   planned.transaction.guards.push_back(log::guard::Absent{key});
   put_object(view, kind, object, FreeCapacity::reduced, planned.transaction);
+  warn_of_name(kind, metadata.name, planned.warnings);
+  warn_of_finalizers(kind, metadata, nullptr, planned.warnings);
   if (behaviour.warn) behaviour.warn(object, planned.warnings);
   warn_of_runtime(context.pod_runtime, object, planned.warnings);
   planned.object = custom::as_read(kind, std::move(object));

@@ -87,14 +87,6 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   return changes;
 }
 
-// Kubernetes stores no time for replicas that were set through the scale subresource.
-api::Time time_of_write(const WriteContext& context, const apply::FieldOwner& manager,
-                        apply::Entries& entries) {
-  if (manager.subresource != "scale") return api::Time::from_unix_ns(to_unix_ns(context.now));
-  const auto own = apply::find_entry(entries, manager, apply::operation_update);
-  return own == entries.end() ? api::Time() : own->time;
-}
-
 // The entries that the write starts from.
 apply::Entries entries_before(const Written& written, apply::Entries sent) {
   const apply::Entries none;
@@ -125,7 +117,7 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
   };
   const apply::FieldOwner manager{context.manager.name, std::string(kind.api_version),
                                   std::string(written.subresource)};
-  const api::Time now = time_of_write(context, manager, entries);
+  const api::Time now = api::Time::from_unix_ns(to_unix_ns(context.now));
   return apply::after_update(std::move(entries), manager, now, find_changes);
 }
 

@@ -1,8 +1,10 @@
 #include <algorithm>
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "schema/kinds/autoscaling.hpp"
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/pod.hpp"
 #include "storage/store/held_body.hpp"
@@ -157,6 +159,8 @@ Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::
     case Verb::create:
       return plan_create(context, view, *o.kind, o.namespace_, o.object.clone());
     case Verb::update:
+      if (o.object.is<autoscaling::Scale>())
+        return plan_scale(context, view, *o.kind, o.namespace_, o.name, o.object);
       return plan_change(context, view, o, Part::main);
     case Verb::update_status:
       return plan_status(context, view, o);

@@ -3,12 +3,15 @@
 #include "actors/apiserver/authorization/escalation.hpp"
 #include "actors/apiserver/registry/admission/quota_usage.hpp"
 #include "actors/apiserver/registry/managed_fields.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/service_ip.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/disabled_fields.hpp"
+#include "schema/kinds/pod.hpp"
+#include "schema/kinds/quota.hpp"
 #include "schema/kinds/runtime_warnings.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -63,7 +66,7 @@ Status check_identity(const schema::Kind& kind, const meta::ObjectMeta& next,
 void keep_identity(meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   next.name = old.name;
   next.namespace_ = old.namespace_;
-  next.generateName = old.generateName;
+
   next.uid = old.uid;
   next.resourceVersion = old.resourceVersion;
   next.creationTimestamp = old.creationTimestamp;
@@ -97,7 +100,9 @@ bool keeps_metadata(const schema::Kind& kind) {
       "admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
       "flowcontrol.apiserver.k8s.io", "resource.k8s.io",      "storage.k8s.io",
       "storagemigration.k8s.io"};
-  return custom::as_custom(kind) || std::ranges::find(groups, kind.group) != std::end(groups);
+  return custom::as_custom(kind) || kind.kind == "ServiceCIDR" ||
+         kind.kind == "PodCertificateRequest" ||
+         std::ranges::find(groups, kind.group) != std::end(groups);
 }
 
 // An update of the object does not change the status. An update of the status changes only the
@@ -111,6 +116,9 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   schema::Box merged = old.clone();
   copy_field(*kind.structure, "status", next, merged);
   if (!keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
+  if (merged.is<core::Pod>())
+    objects::metadata_of(kind, merged).ownerReferences =
+        objects::metadata_of(kind, old).ownerReferences;
   if (kind.kind == "Deployment")
     objects::metadata_of(kind, merged).labels = objects::metadata_of(kind, old).labels;
   next = std::move(merged);
@@ -131,11 +139,45 @@ const ObjectPart* find_part(const Behaviour& behaviour, std::string_view subreso
   return found == behaviour.parts.end() ? nullptr : &*found;
 }
 
+Status check_status(const schema::Kind& kind, const schema::Box& next, const schema::Box& old) {
+  Causes causes;
+  if (const auto check = behaviour_of(kind).validate_status) check(next, old, causes);
+  if (causes.empty()) return {};
+  return invalid(resource_name(kind), objects::metadata_of(kind, old).name, std::move(causes));
+}
+
+bool is_warned(const Behaviour& behaviour, const meta::ObjectMeta& next,
+               const meta::ObjectMeta& old) {
+  using enum Behaviour::WarnedUpdates;
+  if (!behaviour.warn || behaviour.warned_updates == none) return false;
+  return behaviour.warned_updates == all || next.generation != old.generation;
+}
+
 bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& next,
                             const meta::ObjectMeta& old) {
   if (old.deletionTimestamp.is_zero() || !next.finalizers.empty()) return false;
   if (old.finalizers.empty()) return false;
   return !behaviour.grace || next.deletionGracePeriodSeconds.value_or(0) == 0;
+}
+
+void add_write(const objects::View& view, const schema::Kind& kind, const schema::Box& next,
+               const schema::Box& old, bool main_part_changed, PlannedWrite& planned) {
+  const auto& metadata = objects::metadata_of(kind, next);
+  auto stored = view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));
+  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  if (last_finalizer_is_gone(behaviour_of(kind), metadata, objects::metadata_of(kind, old)) &&
+      !holds_content(next)) {
+    drop_object(kind, next, planned.transaction);
+    planned.removed = true;
+  } else {
+    put_object(view, kind, next,
+               main_part_changed ? FreeCapacity::reduced : FreeCapacity::unchanged,
+               planned.transaction);
+    const auto& write = planned.transaction.writes.front();
+    planned.unchanged = write.body == store::body_of(*stored) &&
+                        write.encoding == store::encoding_of(*stored) &&
+                        planned.transaction.records.empty();
+  }
 }
 
 }  // namespace
@@ -158,6 +200,8 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const bool of_status = part == Part::status || (own && own->in_status);
   drop_newer_fields(view, kind, next, planned.warnings);
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
+  if (context.by_client && part == Part::main)
+    SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
   merge_parts(kind, of_status, next, old);
   keep_identity(objects::metadata_of(kind, next), old_metadata);
   SHOAL_TRY(check_finalizers(kind, objects::metadata_of(kind, next), old_metadata));
@@ -178,6 +222,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
                              planned.transaction));
   if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, next, &old));
   SHOAL_TRY(validate(kind, next, &old, own));
+  if (context.by_client && of_status) SHOAL_TRY(check_status(kind, next, old));
   if (part != Part::scale) SHOAL_TRY(validate(request));
   // This is no task of the plugin ResourceQuota: without the plugin, the controller would wait
   // forever for the counters to become correct.
@@ -190,22 +235,11 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
                                                 behaviour.counts_change(metadata, old_metadata))))
     ++metadata.generation;
 
-  if (behaviour.warn && of_spec) behaviour.warn(next, planned.warnings);
+  warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
+  if (part == Part::main && is_warned(behaviour, metadata, old_metadata))
+    behaviour.warn(next, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
-  auto stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
-  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
-  if (last_finalizer_is_gone(behaviour, metadata, old_metadata) && !holds_content(next)) {
-    drop_object(kind, next, planned.transaction);
-    planned.removed = true;
-  } else {
-    put_object(view, kind, next,
-               main_part_changed ? FreeCapacity::reduced : FreeCapacity::unchanged,
-               planned.transaction);
-    const auto& write = planned.transaction.writes.front();
-    planned.unchanged = write.body == store::body_of(*stored) &&
-                        write.encoding == store::encoding_of(*stored) &&
-                        planned.transaction.records.empty();
-  }
+  add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));
   return planned;
 }

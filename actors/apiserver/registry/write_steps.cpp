@@ -5,6 +5,7 @@
 
 #include "actors/apiserver/registry/admission/policy_rules.hpp"
 #include "actors/apiserver/registry/admission/quota_usage.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/service_ip.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
@@ -29,15 +30,6 @@ std::vector<NodeName> touched_nodes(const schema::Box& object) {
   if (!object.is<core::Pod>()) return {};
   const auto& node = object.as<core::Pod>().spec.nodeName;
   return node.empty() ? std::vector<NodeName>{} : std::vector<NodeName>{node};
-}
-
-// Names cannot change, so only those of new objects are checked. Errors in the name are listed
-// first.
-void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Causes& causes) {
-  Causes found;
-  for (auto& fault : schema::check_format(kind.name_format, metadata.name))
-    found.push_back(field_invalid("metadata.name", "\"" + metadata.name + "\"", fault));
-  causes.insert(causes.begin(), found.begin(), found.end());
 }
 
 // Without a subresource for it, the status is a field like any other.
@@ -101,6 +93,7 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
       if (known.field.starts_with("spec.")) std::erase(causes, known);
   }
   if (behaviour.validate) behaviour.validate(kind, object, old, causes);
+  check_finalizer_names(kind, objects::metadata_of(kind, object), causes);
   validate_policy(object, causes);
   const auto validate_update = part ? part->validate : behaviour.validate_update;
   if (!old)
@@ -126,6 +119,14 @@ bool main_part_differs(const schema::Kind& kind, const schema::Box& a, const sch
     if (is_main_part(kind, field) && !schema::equal_field(field, a.get(), b.get())) return true;
   }
   return false;
+}
+
+void add_admission(PlannedWrite admission, PlannedWrite& planned) {
+  auto& guards = planned.transaction.guards;
+  auto& added = admission.transaction.guards;
+  guards.insert(guards.end(), added.begin(), added.end());
+  planned.warnings.insert(planned.warnings.begin(), admission.warnings.begin(),
+                          admission.warnings.end());
 }
 
 bool holds_content(const schema::Box& object) {

@@ -25,6 +25,7 @@ struct ResponseFormat {
 struct Forms {
   bool protobuf = true;  // custom resources do not have it; only their metadata does
   bool table = true;     // objects that are never stored, such as reviews, do not have it
+  bool list = false;     // the path is that of a list, which can also be watched
 };
 
 // Parses the Accept header. Empty means JSON. The first supported type is used; q-values are

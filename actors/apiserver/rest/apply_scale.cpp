@@ -1,8 +1,8 @@
-// Server-side apply to the subresource scale. The managed fields of a scale are those of the object
-// that concern its replicas, and are stored with the object.
+// Server-side apply to the subresource scale.
 
 #include <algorithm>
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/versions.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/body.hpp"
@@ -15,84 +15,6 @@
 
 namespace shoal::api {
 namespace {
-
-constexpr std::string_view scale_version = "autoscaling/v1";
-
-using FieldPath = std::vector<std::string>;
-
-const FieldPath& replicas_in_scale() {
-  static const FieldPath path{"f:spec", "f:replicas"};
-  return path;
-}
-
-// .spec.replicas as elements of a FieldSet.
-FieldPath elements_of(std::string_view path) {
-  FieldPath elements;
-  if (path.starts_with('.')) path.remove_prefix(1);
-  while (!path.empty()) {
-    const size_t dot = std::min(path.find('.'), path.size());
-    elements.push_back("f:" + std::string(path.substr(0, dot)));
-    path.remove_prefix(std::min(dot + 1, path.size()));
-  }
-  return elements;
-}
-
-// Where a version of the kind has its replicas; empty: nowhere.
-FieldPath replicas_path(const schema::Kind& kind, std::string_view api_version) {
-  const auto* custom = custom::as_custom(kind);
-  if (!custom) return elements_of(kind.scale_spec);
-  const auto found =
-      std::ranges::find(*custom->versions, api_version, &custom::DefinedVersion::api_version);
-  return found == custom->versions->end() ? FieldPath() : elements_of(found->scale_spec);
-}
-
-apply::FieldSet set_of(const FieldPath& path) {
-  apply::FieldSet set;
-  set.insert(path);
-  return set;
-}
-
-bool same_manager(const meta::ManagedFieldsEntry& a, const meta::ManagedFieldsEntry& b) {
-  return a.manager == b.manager && a.operation == b.operation && a.subresource == b.subresource;
-}
-
-// Returns the entries that own the replicas, in terms of the scale.
-apply::Entries entries_of_scale(const schema::Kind& kind, const apply::Entries& entries) {
-  apply::Entries found;
-  for (const auto& entry : entries) {
-    const FieldPath path = replicas_path(kind, entry.apiVersion);
-    if (path.empty() || !apply::fields_of(entry).contains(path)) continue;
-    auto& added = found.emplace_back(entry);
-    added.apiVersion = scale_version;
-    added.fieldsV1 = api::Json::trusted(apply::print_fields(set_of(replicas_in_scale())));
-  }
-  return found;
-}
-
-// Puts the entries of the scale back into those of the object. Like Kubernetes, stores no time for
-// new ones.
-apply::Entries merged_entries(const schema::Kind& kind, apply::Entries entries,
-                              apply::Entries of_scale) {
-  std::erase_if(entries, [&](meta::ManagedFieldsEntry& entry) {
-    const FieldPath path = replicas_path(kind, entry.apiVersion);
-    const apply::FieldSet fields = apply::fields_of(entry);
-    if (path.empty() || !fields.contains(path)) return false;
-    const auto same = std::ranges::find_if(
-        of_scale, [&](const auto& other) { return same_manager(entry, other); });
-    if (same != of_scale.end()) return of_scale.erase(same), false;
-    const apply::FieldSet left = apply::subtract(fields, set_of(path));
-    entry.fieldsV1 = api::Json::trusted(apply::print_fields(left));
-    return left.empty();
-  });
-  const auto fields = set_of(replicas_path(kind, kind.api_version));
-  for (const auto& entry : of_scale)
-    if (apply::fields_of(entry).contains(replicas_in_scale()))
-      entries.push_back(
-          apply::make_entry({entry.manager, std::string(kind.api_version), entry.subresource},
-                            entry.operation, fields, {}));
-  apply::sort_entries(entries);
-  return entries;
-}
 
 class ScaleVersion final : public apply::Versions {
  public:
@@ -130,9 +52,8 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
   SHOAL_ASSIGN(const Body body,
                read_tree(expected_body(call), applied->object, FieldValidation::ignore));
   const apply::Entries managed = merged_entries(kind, entries, std::move(applied->entries));
-  WriteContext recorded = context;  // the object already has its managed fields
-  recorded.manager.name.clear();
-  SHOAL_ASSIGN(auto planned, plan_scale(recorded, view, call, body.value, &managed));
+  SHOAL_ASSIGN(auto planned, plan_scale(context, view, kind, call.target.namespace_,
+                                        call.target.name, body.value, &managed));
   put_first(warnings, planned.warnings);
   return planned;
 }

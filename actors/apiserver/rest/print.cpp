@@ -83,6 +83,8 @@ std::string protobuf_of(const schema::Kind& kind, const schema::Box& object,
 }
 
 std::string list_kind(const schema::Kind& kind, As as) {
+  const auto* custom = custom::as_custom(kind);
+  if (custom && as == As::object) return custom->list_kind;
   return (as == As::partial_metadata ? std::string(partial_kind) : std::string(kind.kind)) + "List";
 }
 
@@ -133,9 +135,8 @@ std::string json_list(const schema::Kind& kind, std::span<const objects::BoxPtr>
                       const ListTail& tail, const PrintOptions& options) {
   json::Writer out(items.size() * 1024 + 512);
   begin_json_list(kind, tail, options.response_format, out);
-  // Objects in a list omit apiVersion and kind, because the list defines them. Partial objects have
-  // a different kind and therefore include them.
-  bool head = options.response_format.as == As::partial_metadata;
+  // Built-in objects in a list omit apiVersion and kind, because the list defines them.
+  bool head = options.response_format.as == As::partial_metadata || custom::as_custom(kind);
   for (const auto& item : items) json_of(kind, *item, options, head, false, out);
   schema::end_json_list(out);
   return out.take();
@@ -218,7 +219,7 @@ std::string print_item(const schema::Kind& kind, const schema::Box& object, bool
   }
   json::Writer out(4096);
   out.put(',');
-  schema::encode_json(*kind.structure, object.get(), out);
+  json_of(kind, object, {}, custom::as_custom(kind) != nullptr, false, out);
   return out.take();
 }
 

@@ -1,5 +1,6 @@
 // Subresources whose type differs from that of the object they change.
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/print.hpp"
@@ -21,19 +22,6 @@ std::string api_version(std::string_view group, std::string_view version) {
   return group.empty() ? std::string(version) : std::string(group) + "/" + std::string(version);
 }
 
-int32_t integer_at(const schema::Kind& kind, const schema::Box& object, std::string_view path) {
-  auto found = schema::get_at(*kind.structure, object.get(), path);
-  return found && found->is_integer() ? static_cast<int32_t>(found->integer()) : 0;
-}
-
-Status no_replicas(const schema::Kind& kind) {
-  const std::string why =
-      "the spec replicas field \"" + std::string(kind.scale_spec) + "\" does not exist";
-  StatusDetails details;
-  details.causes.push_back({"", why, ""});
-  return {Code::internal, "Internal error occurred: " + why, std::move(details)};
-}
-
 }  // namespace
 
 Expected expected_body(const Call& call) {
@@ -44,13 +32,6 @@ Expected expected_body(const Call& call) {
 }
 
 namespace {
-
-// Selectors of custom resources are text in a JSON field.
-std::string selector_of(const schema::Kind& kind, const schema::Box& object) {
-  return custom::as_custom(kind)
-             ? schema::text_at(*kind.structure, object.get(), kind.scale_selector)
-             : text_at(object, kind.scale_selector);
-}
 
 // Scale is not a kind with objects of its own, but it is printed like one.
 const schema::Kind& kind_of_scale() {
@@ -80,69 +61,6 @@ Result<std::string> print_scale(const schema::Kind& kind, const schema::Box& obj
                                 const PrintOptions& options) {
   SHOAL_ASSIGN(const schema::Box scale, scale_of(kind, object));
   return print_object(kind_of_scale(), scale, options);
-}
-
-Result<schema::Box> scale_of(const schema::Kind& kind, const schema::Box& object) {
-  const auto& metadata = objects::metadata_of(kind, object);
-  if (custom::as_custom(kind) && !schema::get_at(*kind.structure, object.get(), kind.scale_spec))
-    return no_replicas(kind);
-  autoscaling::Scale scale;
-  scale.metadata.name = metadata.name;
-  scale.metadata.namespace_ = metadata.namespace_;
-  scale.metadata.uid = metadata.uid;
-  scale.metadata.resourceVersion = metadata.resourceVersion;
-  scale.metadata.creationTimestamp = metadata.creationTimestamp;
-  scale.spec.replicas = integer_at(kind, object, kind.scale_spec);
-  scale.status.replicas = integer_at(kind, object, kind.scale_status);
-  scale.status.selector = selector_of(kind, object);
-  return schema::Box::of(std::move(scale));
-}
-
-Result<schema::Box> scaled(const schema::Kind& kind, const schema::Box& object,
-                           const schema::Box& scale) {
-  const auto& asked = scale.as<autoscaling::Scale>();
-  // The replicas of custom resources are validated with the object.
-  if (asked.spec.replicas < 0 && !custom::as_custom(kind))
-    return invalid({"autoscaling", "scales", "Scale"}, objects::metadata_of(kind, object).name,
-                   {field_invalid("spec.replicas", std::to_string(asked.spec.replicas),
-                                  "must be greater than or equal to 0")});
-  schema::Box next = object.clone();
-  auto& metadata = objects::metadata_of(kind, next);
-  metadata.resourceVersion = asked.metadata.resourceVersion;
-  if (!asked.metadata.uid.empty()) metadata.uid = asked.metadata.uid;
-  SHOAL_TRY(schema::set_at(*kind.structure, next.get(), kind.scale_spec,
-                           json::Value(int64_t{asked.spec.replicas})));
-  return next;
-}
-
-void add_admission(PlannedWrite admission, PlannedWrite& planned) {
-  auto& guards = planned.transaction.guards;
-  auto& added = admission.transaction.guards;
-  guards.insert(guards.end(), added.begin(), added.end());
-  planned.warnings.insert(planned.warnings.begin(), admission.warnings.begin(),
-                          admission.warnings.end());
-}
-
-Result<PlannedWrite> plan_scale(const WriteContext& context, const objects::View& view,
-                                const Call& call, const schema::Box& scale,
-                                const std::vector<meta::ManagedFieldsEntry>* managed) {
-  auto existing = view.get(*call.kind, call.target.namespace_, call.target.name);
-  if (!existing) return not_found(resource_name(*call.kind), call.target.name);
-  // A custom resource may lack the field that holds the number of replicas.
-  auto current = scale_of(*call.kind, *existing);
-  const auto old = current.ok() ? std::move(*current) : schema::Box::of(autoscaling::Scale{});
-  schema::Box admitted = scale.clone();
-  PlannedWrite admission;
-  const ResourceAction action{Action::update, *call.kind, "scale", call.target.namespace_,
-                              call.target.name};
-  AdmissionRequest request{action, context, view, &old, &admitted, admission};
-  SHOAL_TRY(admit(request));
-  SHOAL_ASSIGN(schema::Box next, scaled(*call.kind, *existing, admitted));
-  if (managed) objects::metadata_of(*call.kind, next).managedFields = *managed;
-  SHOAL_ASSIGN(auto planned, plan_update(context, view, *call.kind, call.target.namespace_,
-                                         call.target.name, std::move(next), Part::scale));
-  add_admission(std::move(admission), planned);
-  return planned;
 }
 
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/authorization/authorizer.hpp"
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/admission_options.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
@@ -79,6 +80,29 @@ WriteContext context_of(const WriteContext& context, Body& body) {
   WriteContext own = context;
   own.manager.empty_lists = std::move(body.empty_lists);
   return own;
+}
+
+// A PUT creates a missing object of these kinds.
+bool is_created_by_update(const schema::Kind& kind) {
+  constexpr std::string_view names[] = {
+      "ClusterRole", "ClusterRoleBinding", "Endpoints",    "Event",  "Lease", "LimitRange",
+      "Role",        "RoleBinding",        "RuntimeClass", "Service"};
+  return !custom::as_custom(kind) && std::ranges::count(names, kind.kind) != 0;
+}
+
+Result<PlannedWrite> create_by_update(const WriteContext& context, const objects::View& view,
+                                      const Call& call, schema::Box object) {
+  auto& metadata = objects::metadata_of(*call.kind, object);
+  // The client has read an object that was deleted since.
+  if (!metadata.uid.empty())
+    return conflict(
+        resource_name(*call.kind), call.target.name,
+        "Precondition failed: UID in precondition: " + metadata.uid + ", UID in object meta: ");
+  metadata.resourceVersion.clear();
+  SHOAL_ASSIGN(auto planned,
+               plan_create(context, view, *call.kind, call.target.namespace_, std::move(object)));
+  planned.created = true;
+  return planned;
 }
 
 // These kinds are older than the garbage collector of Kubernetes.
@@ -312,11 +336,17 @@ Result<PlannedWrite> WriteStep::update(const objects::View& view, const WriteCon
   if (part)
     SHOAL_TRY(check_version_given(view, *call_.kind, call_.target.namespace_, call_.target.name,
                                   body_.value));
-  if (part)
+  if (part == Part::main && is_created_by_update(*call_.kind) &&
+      objects::metadata_of(*call_.kind, body_.value).name == call_.target.name &&
+      !view.snapshot().get(
+          objects::key_of(*call_.kind, call_.target.namespace_, call_.target.name)))
+    planned = create_by_update(context_of(context, body_), view, call_, std::move(body_.value));
+  else if (part)
     planned = plan_update(context_of(context, body_), view, *call_.kind, call_.target.namespace_,
                           call_.target.name, std::move(body_.value), *part);
   else if (call_.subresource->name == "scale")
-    planned = plan_scale(context, view, call_, body_.value);
+    planned = plan_scale(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
+                         body_.value);
   else if (call_.subresource->name == "finalize")
     planned = plan_finalize(context, view, call_, body_.value);
   if (planned.ok()) put_first(body_.warnings, planned->warnings);
@@ -362,7 +392,8 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   Result<PlannedWrite> planned =
       part ? plan_update(context_of(context, body), view, *call_.kind, call_.target.namespace_,
                          call_.target.name, std::move(body.value), *part)
-           : plan_scale(context, view, call_, body.value);
+           : plan_scale(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
+                        body.value);
   if (planned.ok()) put_first(body.warnings, planned->warnings);
   return planned;
 }

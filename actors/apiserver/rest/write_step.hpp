@@ -104,19 +104,9 @@ Result<RemoveOptions> remove_options(const Call& call, bool& dry_run);
 
 // Subresources with a type of their own, which are not part of the object (subresource.cpp,
 // eviction.cpp).
-Result<schema::Box> scale_of(const schema::Kind& kind, const schema::Box& object);
 struct PrintOptions;
 Result<std::string> print_scale(const schema::Kind& kind, const schema::Box& object,
                                 const PrintOptions& options);
-// Returns the object with the replicas, and the expected version, of the scale.
-Result<schema::Box> scaled(const schema::Kind& kind, const schema::Box& object,
-                           const schema::Box& scale);
-// Adds the guards and warnings of the admission plugins to the write that the request leads to.
-void add_admission(PlannedWrite admission, PlannedWrite& planned);
-// With `managed`, the object gets these managed fields.
-Result<PlannedWrite> plan_scale(const WriteContext& context, const objects::View& view,
-                                const Call& call, const schema::Box& scale,
-                                const std::vector<meta::ManagedFieldsEntry>* managed = nullptr);
 Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::View& view,
                                   const Call& call, const schema::Box& binding);
 Result<PlannedWrite> plan_eviction(const WriteContext& context, const objects::View& view,

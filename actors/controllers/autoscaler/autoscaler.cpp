@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/apiserver/rest/write_step.hpp"
+#include "actors/apiserver/request/errors.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
@@ -19,6 +20,15 @@ using Target = AutoscalerController::Target;
 
 constexpr Duration await_samples = 1s;
 constexpr std::string_view rescale_why = "New size: ";
+
+// Writes through the subresource scale, so that admission policies for the object do not apply.
+objects::Operation scale_to(const AnyObject& target, int32_t replicas) {
+  autoscaling::Scale scale = api::scale_of(*target.kind, *target.box)->as<autoscaling::Scale>();
+  scale.spec.replicas = replicas;
+  objects::Operation operation = objects::update_of(*target.kind, target.box->clone());
+  operation.object = schema::Box::of(std::move(scale));
+  return operation;
+}
 
 Result<Target> target_of(const objects::View& view, const Autoscaler& autoscaler) {
   const auto& wanted = autoscaler.spec.scaleTargetRef;
@@ -155,12 +165,7 @@ class Evaluation {
 
   void rescale(int32_t replicas, const std::string& reason) {
     const AnyObject& target = observed_.target->object;
-    schema::Box scaled = target.box->clone();
-    Status status = last_refusal();
-    if (status.ok())
-      status =
-          schema::set_at(*target.kind->structure, scaled.get(), target.kind->scale_spec, replicas);
-    if (!status.ok()) {
+    if (const Status status = last_refusal(); !status.ok()) {
       inputs_.times->seen("refused");
       return fail("AbleToScale", "FailedUpdateScale",
                   "the HPA controller was unable to update the target scale: ", status.message());
@@ -176,7 +181,7 @@ class Evaluation {
     next_.status.desiredReplicas = replicas;
     next_.status.lastScaleTime = now();
     unit_.why = std::string(rescale_why) + size + "; reason: " + reason;
-    unit_.operations.push_back(objects::update_of(*target.kind, std::move(scaled)));
+    unit_.operations.push_back(scale_to(target, replicas));
     unit_.reports.push_back({false, "SuccessfulRescale", unit_.why});
   }
 

@@ -5,6 +5,7 @@
 #include "actors/objects/codec.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
+#include "schema/kinds/autoscaling.hpp"
 #include "schema/kinds/meta.hpp"
 #include "schema/values/time.hpp"
 #include "schema/walk/json_encode.hpp"
@@ -73,6 +74,10 @@ void print_change(const objects::Operation& o, const objects::View& view, std::s
   auto stored = view.get(*o.kind, o.namespace_, o.name);
   if (!stored) {
     out += "    (it is not there)\n";
+    return;
+  }
+  if (o.object.is<autoscaling::Scale>()) {
+    out += "    scale to " + std::to_string(o.object.as<autoscaling::Scale>().spec.replicas) + "\n";
     return;
   }
   for (const auto& line : differences(tree_of(*o.kind, *stored), tree_of(*o.kind, o.object)))

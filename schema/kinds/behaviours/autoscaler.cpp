@@ -2,14 +2,14 @@
 #include "schema/kinds/autoscaling_v2.hpp"
 #include "schema/kinds/behaviours/autoscaler_versions.hpp"
 #include "schema/kinds/cells.hpp"
+#include "schema/kinds/rules.hpp"
 #include "schema/kinds/rules_of.hpp"
+#include "schema/walk/validate.hpp"
 
 namespace shoal {
 namespace {
 
 using autoscaling_v2::MetricTarget;
-
-constexpr int32_t cpu_usage_default = 80;
 
 void default_metrics(autoscaling_v2::HorizontalPodAutoscalerSpec& spec) {
   if (!spec.metrics.empty()) return;
@@ -23,7 +23,7 @@ void default_metrics(autoscaling_v2::HorizontalPodAutoscalerSpec& spec) {
 
 std::string target_text(const MetricTarget& target) {
   if (target.averageUtilization) return std::to_string(*target.averageUtilization) + "%";
-  if (target.averageValue) return target.averageValue->to_string() + " (avg)";
+  if (target.averageValue) return target.averageValue->to_string();
   return target.value ? target.value->to_string() : "<auto>";
 }
 
@@ -51,10 +51,14 @@ std::string metric_text(const autoscaling_v2::MetricSpec& metric,
            target_text(metric.containerResource->target);
   if (metric.pods)
     return current_text(current_of(status.pods)) + "/" + target_text(metric.pods->target);
+  const auto total_or_average = [](const MetricTarget& target) {
+    return target.averageValue ? target.averageValue->to_string() + " (avg)" : target_text(target);
+  };
   if (metric.object)
-    return current_text(current_of(status.object)) + "/" + target_text(metric.object->target);
+    return current_text(current_of(status.object)) + "/" + total_or_average(metric.object->target);
   if (metric.external)
-    return current_text(current_of(status.external)) + "/" + target_text(metric.external->target);
+    return current_text(current_of(status.external)) + "/" +
+           total_or_average(metric.external->target);
   return std::string(cell_unknown);
 }
 
@@ -73,25 +77,33 @@ void write_targets(const schema::Box& object, const Ages& ages, json::Writer& ou
   out.text(or_else(text, cell_none));
 }
 
-void write_cpu_target(const schema::Box& object, const Ages& ages, json::Writer& out) {
-  const auto& autoscaler = object.as<autoscaling::HorizontalPodAutoscaler>();
-  const auto& target = autoscaler.spec.targetCPUUtilizationPercentage;
-  const auto& current = autoscaler.status.currentCPUUtilizationPercentage;
-  if (!target) return out.text(cell_none);
-  out.text("cpu: " + (current ? std::to_string(*current) + "%" : std::string(cell_unknown)) + "/" +
-           std::to_string(*target) + "%");
+schema::Box as_v2(const schema::Box& object) {
+  schema::Box stored(*autoscaler_conversion.stored);
+  autoscaler_conversion.to_stored(object, stored);
+  return stored;
+}
+
+void write_v1_targets(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  write_targets(as_v2(object), ages, out);
+}
+
+// The annotations of v1 can hold everything that v2 has, so the same rules apply.
+void validate_as_v2(const schema::Kind&, const schema::Box& object, const schema::Box*,
+                    Faults& faults) {
+  const schema::Box stored = as_v2(object);
+  faults = schema::validate(stored.type(), stored.get(), nullptr, rules());
 }
 
 const schema::Rules autoscaler_rules[] = {
     rules_of<autoscaling_v2::HorizontalPodAutoscalerSpec, default_metrics, nullptr>()};
 const Cell autoscaler_cells[] = {{"Targets", write_targets}};
-const Cell autoscaler_v1_cells[] = {{"Targets", write_cpu_target}};
+const Cell autoscaler_v1_cells[] = {{"Targets", write_v1_targets}};
 
 }  // namespace
 
 const Behaviour autoscaling_v2::HorizontalPodAutoscaler::behaviour{.rules = autoscaler_rules,
                                                                    .cells = autoscaler_cells};
 const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
-    .conversion = &autoscaler_conversion, .cells = autoscaler_v1_cells};
+    .conversion = &autoscaler_conversion, .validate = validate_as_v2, .cells = autoscaler_v1_cells};
 
 }  // namespace shoal

@@ -3,8 +3,11 @@
 #include <algorithm>
 
 #include "schema/json/parse.hpp"
+#include "schema/json/writer.hpp"
 #include "schema/kinds/autoscaling_v1.hpp"
 #include "schema/kinds/autoscaling_v2.hpp"
+#include "schema/kinds/behaviours/autoscaler_annotations.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/walk/json_encode.hpp"
 
@@ -37,27 +40,42 @@ const int32_t* cpu_current(const v2::MetricStatus& metric) {
 }
 
 template <class T>
-void put_list(const std::vector<T>& list, std::string_view key, meta::ObjectMeta& metadata) {
-  if (list.empty()) return;
-  json::Writer out;
-  out.begin_array();
-  for (const T& element : list) schema::encode_json(T::descriptor(), &element, out);
-  out.end_array();
-  metadata.annotations[key] = out.take();
+json::Value tree_of_part(const T& value) {
+  auto tree = json::parse(as_json(value));
+  return tree.ok() ? std::move(*tree) : json::Value();
 }
 
-// Removes the annotation and returns its content. Invalid elements, which a client may have
-// written, are left out.
+// `part` is set for metrics, which have another form in v1.
 template <class T>
-std::vector<T> take_list(std::string_view key, meta::ObjectMeta& metadata) {
-  std::vector<T> list;
+void put_list(const std::vector<T>& list, std::string_view key, std::optional<MetricPart> part,
+              meta::ObjectMeta& metadata) {
+  json::Array elements;
+  for (const T& element : list)
+    elements.push_back(part ? metric_to_v1(tree_of_part(element), *part) : tree_of_part(element));
+  if (!elements.empty()) metadata.annotations[key] = json::print(json::Value(std::move(elements)));
+}
+
+// Removes the annotation and returns its content; null if it is missing or no JSON.
+json::Value take_annotation(std::string_view key, meta::ObjectMeta& metadata) {
   const std::string* text = metadata.annotations.get(key);
-  const auto tree = text ? json::parse(*text) : Result<json::Value>(json::Value());
-  if (tree.ok() && tree->is_array())
-    for (const json::Value& element : tree->elements())
-      if (!schema::decode_json_tree(element, T::descriptor(), &list.emplace_back()).ok())
-        list.pop_back();
+  if (!text) return {};
+  auto tree = json::parse(*text);
   metadata.annotations.erase(key);
+  return tree.ok() ? std::move(*tree) : json::Value();
+}
+
+// Invalid elements, which a client may have written, are left out.
+template <class T>
+std::vector<T> take_list(std::string_view key, std::optional<MetricPart> part,
+                         meta::ObjectMeta& metadata) {
+  std::vector<T> list;
+  const json::Value tree = take_annotation(key, metadata);
+  if (!tree.is_array()) return list;
+  for (const json::Value& element : tree.elements())
+    if (!schema::decode_json_tree(part ? metric_from_v1(element, *part) : element, T::descriptor(),
+                                  &list.emplace_back())
+             .ok())
+      list.pop_back();
   return list;
 }
 
@@ -83,10 +101,12 @@ void autoscaler_from_stored(const schema::Box& stored, schema::Box& object) {
   to.status.desiredReplicas = from.status.desiredReplicas;
   for (const auto& metric : from.status.currentMetrics)
     if (const int32_t* cpu = cpu_current(metric)) to.status.currentCPUUtilizationPercentage = *cpu;
-  put_list(others, metrics_key, to.metadata);
-  put_list(from.status.currentMetrics, current_metrics_key, to.metadata);
-  put_list(from.status.conditions, conditions_key, to.metadata);
-  if (from.spec.behavior) put_list(std::vector{*from.spec.behavior}, behavior_key, to.metadata);
+  put_list(others, metrics_key, MetricPart::spec, to.metadata);
+  put_list(from.status.currentMetrics, current_metrics_key, MetricPart::status, to.metadata);
+  put_list(from.status.conditions, conditions_key, std::nullopt, to.metadata);
+  if (from.spec.behavior)
+    to.metadata.annotations[behavior_key] =
+        json::print(behavior_to_v1(tree_of_part(*from.spec.behavior)));
 }
 
 v2::MetricSpec cpu_metric(int32_t target) {
@@ -107,19 +127,30 @@ void autoscaler_to_stored(const schema::Box& object, schema::Box& stored) {
                             from.spec.scaleTargetRef.apiVersion};
   to.spec.minReplicas = from.spec.minReplicas;
   to.spec.maxReplicas = from.spec.maxReplicas;
-  if (from.spec.targetCPUUtilizationPercentage)
-    to.spec.metrics.push_back(cpu_metric(*from.spec.targetCPUUtilizationPercentage));
-  std::ranges::move(take_list<v2::MetricSpec>(metrics_key, to.metadata),
-                    std::back_inserter(to.spec.metrics));
-  for (auto& behavior : take_list<v2::HorizontalPodAutoscalerBehavior>(behavior_key, to.metadata))
-    to.spec.behavior = std::move(behavior);
+  to.spec.metrics = take_list<v2::MetricSpec>(metrics_key, MetricPart::spec, to.metadata);
+  if (from.spec.targetCPUUtilizationPercentage || to.spec.metrics.empty())
+    to.spec.metrics.push_back(
+        cpu_metric(from.spec.targetCPUUtilizationPercentage.value_or(cpu_usage_default)));
+  const json::Value behavior = behavior_from_v1(take_annotation(behavior_key, to.metadata));
+  if (behavior.is_object() &&
+      !schema::decode_json_tree(behavior, v2::HorizontalPodAutoscalerBehavior::descriptor(),
+                                &to.spec.behavior.emplace())
+           .ok())
+    to.spec.behavior.reset();
   to.status.observedGeneration = from.status.observedGeneration;
   to.status.lastScaleTime = from.status.lastScaleTime;
   to.status.currentReplicas = from.status.currentReplicas;
   to.status.desiredReplicas = from.status.desiredReplicas;
-  to.status.currentMetrics = take_list<v2::MetricStatus>(current_metrics_key, to.metadata);
+  to.status.currentMetrics =
+      take_list<v2::MetricStatus>(current_metrics_key, MetricPart::status, to.metadata);
+  if (to.status.currentMetrics.empty() && from.status.currentCPUUtilizationPercentage) {
+    auto& metric = to.status.currentMetrics.emplace_back();
+    metric.type = "Resource";
+    metric.resource.emplace().name = "cpu";
+    metric.resource->current.averageUtilization = from.status.currentCPUUtilizationPercentage;
+  }
   to.status.conditions =
-      take_list<v2::HorizontalPodAutoscalerCondition>(conditions_key, to.metadata);
+      take_list<v2::HorizontalPodAutoscalerCondition>(conditions_key, std::nullopt, to.metadata);
 }
 
 }  // namespace

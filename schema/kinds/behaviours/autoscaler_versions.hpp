@@ -6,6 +6,8 @@
 
 namespace shoal {
 
+inline constexpr int32_t cpu_usage_default = 80;  // percent, for an autoscaler without metrics
+
 extern const Conversion autoscaler_conversion;
 
 }  // namespace shoal

@@ -11,6 +11,14 @@ void count_change(schema::Box& next, const schema::Box& old) {
   if (!(driver.spec == old.as<storage::CSIDriver>().spec)) ++driver.metadata.generation;
 }
 
+void warn_of_driver(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& spec = object.as<storage::CSIDriver>().spec;
+  if (!spec.tokenRequests.empty() && !spec.serviceAccountTokenInSecrets)
+    warnings.emplace_back(
+        "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true "
+        "to prevent possible logging of tokens in volume attributes");
+}
+
 // Like Kubernetes, this reports the field with a name that it does not have.
 void validate_driver_update(const schema::Box& next, const schema::Box& old,
                             std::vector<Cause>& faults) {
@@ -22,7 +30,10 @@ void validate_driver_update(const schema::Box& next, const schema::Box& old,
 
 }  // namespace
 
-const Behaviour storage::CSIDriver::behaviour{.prepare_update = count_change,
-                                              .validate_update = validate_driver_update};
+const Behaviour storage::CSIDriver::behaviour{
+    .prepare_update = count_change,
+    .validate_update = validate_driver_update,
+    .warn = warn_of_driver,
+    .warned_updates = Behaviour::WarnedUpdates::new_generation};
 
 }  // namespace shoal

@@ -54,8 +54,13 @@ const schema::Rules replica_set_rules[] = {
 }  // namespace
 
 const Behaviour apps::Deployment::behaviour{
-    .rules = deployment_rules, .counts_change = annotations_change, .warn = warn_of_deployment};
-const Behaviour apps::ReplicaSet::behaviour{.rules = replica_set_rules,
-                                            .warn = warn_of_template<apps::ReplicaSet>};
+    .rules = deployment_rules,
+    .counts_change = annotations_change,
+    .warn = warn_of_deployment,
+    .warned_updates = Behaviour::WarnedUpdates::new_generation};
+const Behaviour apps::ReplicaSet::behaviour{
+    .rules = replica_set_rules,
+    .warn = warn_of_template<apps::ReplicaSet>,
+    .warned_updates = Behaviour::WarnedUpdates::new_generation};
 
 }  // namespace shoal

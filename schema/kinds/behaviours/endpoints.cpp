@@ -49,6 +49,17 @@ void endpoint_slice_cells(const schema::Box& row, const Ages& ages, json::Writer
   out.text(ages(slice.metadata.creationTimestamp));
 }
 
+void warn_of_slice(const schema::Box& object, std::vector<std::string>& warnings) {
+  if (object.as<discovery::EndpointSlice>().addressType == "FQDN")
+    warnings.emplace_back("spec.addressType: FQDN endpoints are deprecated");
+}
+
+// The field exists only for older versions of the API; clients of v1 cannot write it.
+void drop_topology(schema::Box& object) {
+  for (auto& endpoint : object.as<discovery::EndpointSlice>().endpoints)
+    endpoint.deprecatedTopology.clear();
+}
+
 bool labels_change(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   return !(next.labels == old.labels);
 }
@@ -56,7 +67,12 @@ bool labels_change(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
 }  // namespace
 
 const Behaviour core::Endpoints::behaviour{.write_row = endpoints_cells};
-const Behaviour discovery::EndpointSlice::behaviour{.counts_change = labels_change,
-                                                    .write_row = endpoint_slice_cells};
+const Behaviour discovery::EndpointSlice::behaviour{
+    .prepare_create = [](schema::Box& object, const Author&) { drop_topology(object); },
+    .prepare_update = [](schema::Box& next, const schema::Box&) { drop_topology(next); },
+    .counts_change = labels_change,
+    .warn = warn_of_slice,
+    .warned_updates = Behaviour::WarnedUpdates::none,
+    .write_row = endpoint_slice_cells};
 
 }  // namespace shoal

@@ -71,7 +71,9 @@ const Cell ip_address_cells[] = {{"ParentRef", write_address_parent}};
 }  // namespace
 
 const Behaviour networking::NetworkPolicy::behaviour{.rules = network_policy_rules};
-const Behaviour networking::Ingress::behaviour{.warn = warn_of_ingress, .cells = ingress_cells};
+const Behaviour networking::Ingress::behaviour{.warn = warn_of_ingress,
+                                               .warned_updates = Behaviour::WarnedUpdates::none,
+                                               .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};
 const Behaviour networking::IPAddress::behaviour{.cells = ip_address_cells};
 

@@ -1,6 +1,7 @@
 #include <limits>
 
 #include "schema/kinds/batch.hpp"
+#include "schema/kinds/behaviours/job_status.hpp"
 #include "schema/kinds/behaviours/pod_warnings.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/paths.hpp"
@@ -62,7 +63,9 @@ void write_job_status(const schema::Box& object, const Ages& ages, json::Writer&
     if (has_job_condition(job, finished)) return out.text(finished);
   if (!job.metadata.deletionTimestamp.is_zero()) return out.text("Terminating");
   if (has_job_condition(job, "Suspended")) return out.text("Suspended");
-  out.text(has_job_condition(job, "FailureTarget") ? "FailureTarget" : "Running");
+  for (std::string_view ending : {"FailureTarget", "SuccessCriteriaMet"})
+    if (has_job_condition(job, ending)) return out.text(ending);
+  out.text("Running");
 }
 
 void write_completions(const schema::Box& object, const Ages& ages, json::Writer& out) {
@@ -172,12 +175,15 @@ void warn_of_cron_job(const schema::Box& object, std::vector<std::string>& warni
 
 }  // namespace
 
-const Behaviour batch::CronJob::behaviour{.warn = warn_of_cron_job};
+const Behaviour batch::CronJob::behaviour{
+    .warn = warn_of_cron_job, .warned_updates = Behaviour::WarnedUpdates::new_generation};
 const Behaviour batch::Job::behaviour{.rules = job_rules,
                                       .prepare_create = prepare_job,
                                       .validate_create = validate_new_job,
                                       .validate_update = validate_job_update,
+                                      .validate_status = validate_job_status,
                                       .warn = warn_of_template<batch::Job>,
+                                      .warned_updates = Behaviour::WarnedUpdates::new_generation,
                                       .cells = job_cells};
 
 }  // namespace shoal

@@ -48,7 +48,8 @@ void node_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
   out.text(address(node, "InternalIP"));
   out.text(address(node, "ExternalIP"));
   out.text(or_else(system.osImage, cell_unknown));
-  out.text(or_else(system.kernelVersion, cell_unknown));
+  out.text(std::string(or_else(system.kernelVersion, cell_unknown)) +
+           (system.architecture.empty() ? "" : " (" + system.architecture + ")"));
   out.text(or_else(system.containerRuntimeVersion, cell_unknown));
 }
 
@@ -68,10 +69,17 @@ void validate_node_update(const schema::Box& next, const schema::Box& old, Fault
           schema::duplicate(item_path("status", "addresses", i), as_json(addresses[i])));
 }
 
+void warn_of_node(const schema::Box& object, std::vector<std::string>& warnings) {
+  if (!object.as<core::Node>().spec.externalID.empty())
+    warnings.emplace_back("spec.externalID: this field is deprecated, and is unused by Kubernetes");
+}
+
 }  // namespace
 
 // A node registers itself together with its status.
-const Behaviour core::Node::behaviour{
-    .keeps_status = true, .validate_update = validate_node_update, .write_row = node_cells};
+const Behaviour core::Node::behaviour{.keeps_status = true,
+                                      .validate_update = validate_node_update,
+                                      .warn = warn_of_node,
+                                      .write_row = node_cells};
 
 }  // namespace shoal

@@ -151,8 +151,28 @@ void write_claim_modes(const schema::Box& object, const Ages& ages, json::Writer
   out.text(claim.spec.volumeName.empty() ? "" : access_modes_text(claim.status.accessModes));
 }
 
+void warn_of_class_annotation(const meta::ObjectMeta& metadata,
+                              std::vector<std::string>& warnings) {
+  constexpr std::string_view key = "volume.beta.kubernetes.io/storage-class";
+  if (metadata.annotations.contains(key))
+    warnings.push_back(key_path("metadata.annotations", key) +
+                       R"(: deprecated since v1.8; use "storageClassName" attribute instead)");
+}
+
+void warn_of_claim(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& claim = object.as<core::PersistentVolumeClaim>();
+  warn_of_class_annotation(claim.metadata, warnings);
+  for (const auto& [field, amounts] : {std::pair("requests", &claim.spec.resources.requests),
+                                       {"limits", &claim.spec.resources.limits}})
+    if (const auto* size = amounts->get("storage"); size && size->milli_value() % 1000 != 0)
+      warnings.push_back(std::string("spec.resources.") + field +
+                         "[storage]: fractional byte value " + schema::quoted(size->to_string()) +
+                         " is invalid, must be an integer");
+}
+
 void warn_of_persistent_volume(const schema::Box& object, std::vector<std::string>& warnings) {
   const auto& spec = object.as<core::PersistentVolume>().spec;
+  warn_of_class_annotation(object.as<core::PersistentVolume>().metadata, warnings);
   if (spec.persistentVolumeReclaimPolicy == "Recycle")
     warnings.push_back(
         "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, "
@@ -173,6 +193,7 @@ const Behaviour core::PersistentVolume::behaviour{.prepare_create = prepare_volu
                                                   .cells = volume_cells};
 const Behaviour core::PersistentVolumeClaim::behaviour{.prepare_create = prepare_claim,
                                                        .validate_update = validate_claim_update,
+                                                       .warn = warn_of_claim,
                                                        .cells = claim_cells};
 const Behaviour storage::VolumeAttributesClass::behaviour{
     .prepare_create = prepare_attributes_class, .validate_update = validate_attributes_update};

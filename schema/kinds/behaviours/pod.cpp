@@ -49,6 +49,7 @@ const Behaviour core::Pod::behaviour{.prepare_create = prepare_pod,
                                      .validate_update = validate_pod_update,
                                      .parts = pod_parts(),
                                      .warn = warn_of_object,
+                                     .warned_updates = Behaviour::WarnedUpdates::none,
                                      .grace = pod_grace,
                                      .write_row = pod_cells};
 

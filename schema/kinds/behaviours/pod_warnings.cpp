@@ -17,7 +17,11 @@ constexpr std::pair<std::string_view, std::string_view> old_node_labels[] = {
     {"failure-domain.beta.kubernetes.io/region",
      R"(deprecated since v1.17; use "topology.kubernetes.io/region" instead)"},
     {"failure-domain.beta.kubernetes.io/zone",
-     R"(deprecated since v1.17; use "topology.kubernetes.io/zone" instead)"}};
+     R"(deprecated since v1.17; use "topology.kubernetes.io/zone" instead)"},
+    {"app.kubernetes.io/created-by", "deprecated since v1.9"},
+    {"scheduler.alpha.kubernetes.io/preferAvoidPods",
+     "deprecated since v1.22; use Taints and Tolerations instead"},
+    {"node-role.kubernetes.io/master", R"(use "node-role.kubernetes.io/control-plane" instead)"}};
 
 constexpr std::pair<std::string_view, std::string_view> old_annotations[] = {
     {"scheduler.alpha.kubernetes.io/critical-pod",

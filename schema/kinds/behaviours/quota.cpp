@@ -28,6 +28,18 @@ void validate_quota_update(const schema::Box& next, const schema::Box& old, Faul
     faults.push_back(schema::invalid("spec.scopes", as_json(scopes), "field is immutable"));
 }
 
+void warn_of_quota(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& hard = object.as<core::ResourceQuota>().spec.hard;
+  for (const std::string name : {"cpu", "memory", "storage", "ephemeral-storage"}) {
+    std::string requested = "requests." + name;
+    if (!hard.contains(requested) && (name == "cpu" || name == "memory")) requested = name;
+    const auto *request = hard.get(requested), *limit = hard.get("limits." + name);
+    if (request && limit && *limit < *request)
+      warnings.push_back("ResourceQuota " + requested + " (" + request->to_string() +
+                         ") should be less than limits." + name + " (" + limit->to_string() + ")");
+  }
+}
+
 std::string used_and_hard(const core::ResourceQuota& quota, bool limits) {
   std::vector<std::string> words;
   for (const auto& [name, hard] : quota.status.hard) {
@@ -54,6 +66,8 @@ const Cell quota_cells[] = {{"Request", write_quota_requests}, {"Limit", write_q
 
 const Behaviour core::LimitRange::behaviour{.rules = limit_range_rules};
 const Behaviour core::ResourceQuota::behaviour{.validate_update = validate_quota_update,
+                                               .warn = warn_of_quota,
+                                               .warned_updates = Behaviour::WarnedUpdates::none,
                                                .cells = quota_cells};
 
 }  // namespace shoal

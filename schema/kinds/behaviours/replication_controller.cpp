@@ -1,4 +1,5 @@
 #include "schema/kinds/behaviour.hpp"
+#include "schema/kinds/behaviours/pod_warnings.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/replication.hpp"
 
@@ -22,6 +23,11 @@ void validate_status(const core::ReplicationControllerStatus& status, const std:
                   path, faults);
 }
 
+void warn_of_controller(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& pods = object.as<core::ReplicationController>().spec.template_;
+  if (pods) warn_of_pod(pods->metadata, pods->spec, "spec.template", warnings);
+}
+
 const schema::Rules replication_controller_rules[] = {
     rules_of<core::ReplicationController, default_replication_controller,
              validate_replication_controller>(),
@@ -29,6 +35,9 @@ const schema::Rules replication_controller_rules[] = {
 
 }  // namespace
 
-const Behaviour core::ReplicationController::behaviour{.rules = replication_controller_rules};
+const Behaviour core::ReplicationController::behaviour{
+    .rules = replication_controller_rules,
+    .warn = warn_of_controller,
+    .warned_updates = Behaviour::WarnedUpdates::new_generation};
 
 }  // namespace shoal

@@ -80,9 +80,25 @@ void validate_service_update(const schema::Box& next, const schema::Box& old, Fa
 
 void warn_of_service(const schema::Box& object, std::vector<std::string>& warnings) {
   const auto& spec = object.as<core::Service>().spec;
-  if (!spec.externalIPs.empty())
-    warnings.push_back(
-        "spec.externalIPs is deprecated and may no longer be implemented in some clusters");
+  const auto warn_if = [&](bool applies, const char* warning) {
+    if (applies) warnings.emplace_back(warning);
+  };
+  const bool headless = spec.type == "ClusterIP" && spec.clusterIP == "None";
+  const bool is_alias = spec.type == "ExternalName", external = !spec.externalIPs.empty();
+  warn_if(object.as<core::Service>().metadata.annotations.contains(
+              "service.kubernetes.io/topology-aware-hints"),
+          "annotation service.kubernetes.io/topology-aware-hints is deprecated, please use "
+          "service.kubernetes.io/topology-mode instead");
+  warn_if(headless && !spec.loadBalancerIP.empty(),
+          "spec.loadBalancerIP is ignored for headless services");
+  warn_if(headless && external, "spec.externalIPs is ignored for headless services");
+  warn_if(headless && spec.sessionAffinity != "None",
+          "spec.SessionAffinity is ignored for headless services");
+  warn_if(external && !headless && !is_alias,
+          "spec.externalIPs is deprecated and may no longer be implemented in some clusters");
+  warn_if(external && is_alias, "spec.externalIPs is ignored when spec.type is \"ExternalName\"");
+  warn_if(!is_alias && !spec.externalName.empty(),
+          "spec.externalName is ignored when spec.type is not \"ExternalName\"");
   for (size_t i = 0; i < spec.externalIPs.size(); ++i)
     if (spec.externalIPs[i].find(':') != std::string::npos)
       warnings.push_back(item_path("spec", "externalIPs", i) +

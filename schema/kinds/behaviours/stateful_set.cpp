@@ -10,8 +10,12 @@
 namespace shoal {
 namespace {
 
+// Unlike for other workloads, an explicit type RollingUpdate gets no settings. A client that has
+// never set them can therefore change the type to OnDelete.
 void default_stateful_strategy(apps::StatefulSetUpdateStrategy& strategy) {
-  if (strategy.type == "RollingUpdate" && !strategy.rollingUpdate) strategy.rollingUpdate.emplace();
+  if (!strategy.type.empty()) return;
+  strategy.type = "RollingUpdate";
+  if (!strategy.rollingUpdate) strategy.rollingUpdate.emplace();
 }
 
 void default_daemon_strategy(apps::DaemonSetUpdateStrategy& strategy) {
@@ -60,6 +64,10 @@ void validate_stateful_status(const apps::StatefulSetStatus& status, const std::
 
 void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& warnings) {
   warn_of_template<apps::StatefulSet>(object, warnings);
+  if (object.as<apps::StatefulSet>().spec.revisionHistoryLimit.value_or(0) < 0)
+    warnings.emplace_back(
+        "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= "
+        "0 is recommended");
   const auto& metadata = object.as<apps::StatefulSet>().metadata;
   const auto* replace = metadata.annotations.get(replace_unready_annotation);
   if (replace && *replace != "true" && *replace != "false")
@@ -80,11 +88,13 @@ const schema::Rules daemon_set_rules[] = {
 
 const Behaviour apps::StatefulSet::behaviour{.rules = stateful_set_rules,
                                              .warn = warn_of_stateful_set};
-const Behaviour apps::DaemonSet::behaviour{.rules = daemon_set_rules,
-                                           .prepare_create = prepare_daemon_set,
-                                           .prepare_update = prepare_daemon_set_update,
-                                           .validate_update = validate_daemon_set_update,
-                                           .spec_annotation = template_generation,
-                                           .warn = warn_of_template<apps::DaemonSet>};
+const Behaviour apps::DaemonSet::behaviour{
+    .rules = daemon_set_rules,
+    .prepare_create = prepare_daemon_set,
+    .prepare_update = prepare_daemon_set_update,
+    .validate_update = validate_daemon_set_update,
+    .spec_annotation = template_generation,
+    .warn = warn_of_template<apps::DaemonSet>,
+    .warned_updates = Behaviour::WarnedUpdates::new_generation};
 
 }  // namespace shoal
