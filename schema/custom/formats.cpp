@@ -43,20 +43,12 @@ bool is_duration(std::string_view text) {
          re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), amount);
 }
 
-// Removes leading zeros of the four numbers, which Kubernetes accepts.
-std::string without_zeros(std::string_view address) {
-  std::string plain;
-  for (size_t i = 0; i < address.size(); ++i) {
-    const bool first = plain.empty() || plain.back() == '.';
-    const bool more = i + 1 < address.size() && is_digit(address[i + 1]);
-    if (!(first && more && address[i] == '0')) plain += address[i];
-  }
-  return plain;
+// These formats accept the ambiguous notations that built-in fields refuse ("must not …").
+bool is_readable(const schema::Faults& faults) {
+  return faults.empty() || faults[0].starts_with("must not");
 }
-
 bool is_ip(std::string_view text) {
-  const bool v6 = text.find(':') != std::string_view::npos;
-  return schema::check_ip(v6 ? std::string(text) : without_zeros(text)).empty();
+  return is_readable(schema::check_ip(text));
 }
 bool is_ipv4(std::string_view text) {
   return text.find('.') != std::string_view::npos && is_ip(text);
@@ -65,11 +57,7 @@ bool is_ipv6(std::string_view text) {
   return text.find(':') != std::string_view::npos && is_ip(text);
 }
 bool is_cidr(std::string_view text) {
-  const size_t slash = text.find('/');
-  if (slash == std::string_view::npos || text.find(':') != std::string_view::npos)
-    return schema::check_cidr(text).empty();
-  return schema::check_cidr(without_zeros(text.substr(0, slash)) + std::string(text.substr(slash)))
-      .empty();
+  return is_readable(schema::check_cidr(text));
 }
 
 // 6, 8 or 20 bytes, as 01:23:45:67:89:ab, 01-23-45-67-89-ab, 0123.4567.89ab or 0123456789ab.

@@ -150,7 +150,7 @@ void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& leve
   const auto& spec = level.spec;
   if ((level.metadata.name == "exempt") != (spec.type == "Exempt"))
     faults.push_back(schema::invalid("spec.type", schema::quoted(spec.type),
-                                     "type must be 'Exempt' if and only if `name` is 'exempt'"));
+                                     "must be 'Exempt' if and only if `name` is 'exempt'"));
   if (spec.type != "Exempt" && spec.type != "Limited")
     faults.push_back(
         schema::not_supported("spec.type", schema::quoted(spec.type), {"Exempt", "Limited"}));

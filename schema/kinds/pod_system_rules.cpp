@@ -72,8 +72,7 @@ void each_security_context(const core::PodSpec& spec, const std::string& path, V
 void validate_host_users(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   const auto refuse = [&](bool given, const char* field) {
     if (given)
-      faults.push_back(
-          schema::forbidden(join_path(path, field), "when `pod.Spec.HostUsers` is false"));
+      faults.push_back(schema::forbidden(join_path(path, field), "when `hostUsers` is false"));
   };
   if (!spec.hostUsers.value_or(true)) {
     refuse(spec.hostNetwork, "hostNetwork");
@@ -146,7 +145,7 @@ void validate_os(const core::PodSpec& spec, const std::string& path, Faults& fau
 
 void validate_system(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   if (spec.hostPID && spec.shareProcessNamespace.value_or(false))
-    faults.push_back(schema::invalid(path + ".securityContext.shareProcessNamespace", "true",
+    faults.push_back(schema::invalid(path + ".shareProcessNamespace", "true",
                                      "ShareProcessNamespace and HostPID cannot both be enabled"));
   if (spec.securityContext) validate_sysctls(spec, path + ".securityContext.sysctls", faults);
   validate_host_users(spec, path, faults);

@@ -60,8 +60,7 @@ void validate_permissions(const std::vector<rbac::PolicyRule>& rules, bool names
   for (size_t i = 0; i < rules.size(); ++i) {
     const auto& rule = rules[i];
     const std::string path = item_path("", "rules", i), urls = path + ".nonResourceURLs";
-    if (rule.verbs.empty())
-      faults.push_back(schema::required(path + ".verbs", "verbs must contain at least one value"));
+    if (rule.verbs.empty()) faults.push_back(schema::required(path + ".verbs"));
     if (!rule.nonResourceURLs.empty()) {
       const std::string text = as_json(rule.nonResourceURLs);
       if (namespaced)
@@ -87,6 +86,10 @@ void validate_role(const rbac::Role& role, const std::string&, Faults& faults) {
 
 void validate_cluster_role(const rbac::ClusterRole& role, const std::string&, Faults& faults) {
   validate_permissions(role.rules, false, faults);
+  if (role.aggregationRule && role.aggregationRule->clusterRoleSelectors.empty())
+    faults.push_back(schema::required(
+        "aggregationRule.clusterRoleSelectors",
+        "at least one clusterRoleSelector required if aggregationRule is non-nil"));
 }
 
 }  // namespace

@@ -4,6 +4,18 @@
 namespace shoal {
 namespace {
 
+void validate_whole_pages(const std::string& name, const api::Quantity& amount,
+                          const std::string& path, Faults& faults) {
+  constexpr std::string_view prefix = "hugepages-";
+  if (!name.starts_with(prefix)) return;
+  const auto page = api::Quantity::parse(std::string_view(name).substr(prefix.size()));
+  if (page.ok() && page->milli_value() > 0 && amount.milli_value() % page->milli_value() == 0)
+    return;
+  faults.push_back(
+      schema::invalid(key_path(path, name), schema::quoted(amount.to_string()),
+                      amount.to_string() + " is not positive integer multiple of " + name));
+}
+
 void compare_with_limit(const std::string& name, const api::Quantity& request,
                         const Amounts& limits, const std::string& path, Faults& faults) {
   const api::Quantity* limit = limits.get(name);
@@ -42,12 +54,14 @@ void validate_resources(const core::ResourceRequirements& resources, const std::
   for (const auto& [name, limit] : resources.limits) {
     validate_resource_name(name, use, key_path(path + ".limits", name), faults);
     validate_resource_amount(name, limit, key_path(path + ".limits", name), faults);
+    validate_whole_pages(name, limit, path + ".limits", faults);
     note(name);
   }
   for (const auto& [name, request] : resources.requests) {
     validate_resource_name(name, use, key_path(path + ".requests", name), faults);
     validate_resource_amount(name, request, key_path(path + ".requests", name), faults);
     compare_with_limit(name, request, resources.limits, path, faults);
+    validate_whole_pages(name, request, path + ".requests", faults);
     note(name);
   }
   if (huge && !base) faults.push_back(schema::forbidden(path, "HugePages require cpu or memory"));

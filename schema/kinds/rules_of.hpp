@@ -139,6 +139,10 @@ void validate_service_spec(const core::ServiceSpec& spec, const std::string& pat
 void validate_service_addresses(const core::ServiceSpec& spec, const std::string& path,
                                 Faults& faults);
 
+// Checks an address in the status of a Service or an Ingress.
+void validate_balancer_address(const std::string& ip, const std::string& hostname,
+                               const std::string& path, Faults& faults);
+
 // endpoint_rules.cpp
 void validate_endpoint_slice(const discovery::EndpointSlice& slice, const std::string& path,
                              Faults& faults);

@@ -21,11 +21,12 @@ void validate_label_keys(const std::vector<std::string>& keys,
                 schema::check_label_key(keys[i]));
 }
 
-bool selects_by(const schema::Boxed<meta::LabelSelector>& selector, const std::string& key) {
+// A new pod gets one requirement for each of its matchLabelKeys, so only a further one is a fault.
+bool selects_twice_by(const schema::Boxed<meta::LabelSelector>& selector, const std::string& key) {
   if (!selector) return false;
-  const auto has_key = [&key](const auto& wanted) { return wanted.key == key; };
-  return selector->matchLabels.contains(key) ||
-         std::ranges::any_of(selector->matchExpressions, has_key);
+  const auto count =
+      std::ranges::count(selector->matchExpressions, key, &meta::LabelSelectorRequirement::key);
+  return count + (selector->matchLabels.contains(key) ? 1 : 0) > 1;
 }
 
 // A node can be selected by one field only, its name.
@@ -88,7 +89,7 @@ void validate_spread(const core::TopologySpreadConstraint& constraint, const std
   const auto& keys = constraint.matchLabelKeys;
   validate_label_keys(keys, constraint.labelSelector, path + ".matchLabelKeys", faults);
   for (size_t i = 0; i < keys.size(); ++i)
-    if (selects_by(constraint.labelSelector, keys[i]))
+    if (selects_twice_by(constraint.labelSelector, keys[i]))
       faults.push_back(schema::invalid(item_path(path, "matchLabelKeys", i),
                                        schema::quoted(keys[i]),
                                        "exists in both matchLabelKeys and labelSelector"));

@@ -63,6 +63,16 @@ bool validate_each(const core::ServiceSpec& spec, const std::string& path, Fault
 
 }  // namespace
 
+void validate_balancer_address(const std::string& ip, const std::string& hostname,
+                               const std::string& path, Faults& faults) {
+  if (!ip.empty()) add_invalid(faults, path + ".ip", ip, schema::check_ip(ip));
+  if (hostname.empty()) return;
+  add_invalid(faults, path + ".hostname", hostname, schema::check_dns1123_subdomain(hostname));
+  if (schema::check_ip(hostname).empty())
+    faults.push_back(schema::invalid(path + ".hostname", schema::quoted(hostname),
+                                     "must be a DNS name, not an IP address"));
+}
+
 void validate_service_addresses(const core::ServiceSpec& spec, const std::string& path,
                                 Faults& faults) {
   if (spec.type == "ExternalName") return;

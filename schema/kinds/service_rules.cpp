@@ -102,9 +102,9 @@ void validate_balancing(const core::ServiceSpec& spec, const std::string& path, 
   const bool balanced = spec.type == "LoadBalancer";
   const bool outside = balanced || spec.type == "NodePort" || !spec.externalIPs.empty();
   if (!balanced && !spec.loadBalancerSourceRanges.empty())
-    faults.push_back(schema::forbidden(path + ".loadBalancerSourceRanges", for_balancers));
+    faults.push_back(schema::forbidden(path + ".LoadBalancerSourceRanges", for_balancers));
   for (size_t i = 0; balanced && i < spec.loadBalancerSourceRanges.size(); ++i)
-    add_invalid(faults, item_path(path, "loadBalancerSourceRanges", i),
+    add_invalid(faults, item_path(path, "LoadBalancerSourceRanges", i),
                 spec.loadBalancerSourceRanges[i],
                 schema::check_cidr(spec.loadBalancerSourceRanges[i]));
   if (!balanced && spec.allocateLoadBalancerNodePorts)

@@ -38,6 +38,10 @@ void validate_selector(const schema::Boxed<meta::LabelSelector>& selector,
   if (selector && selector->matchLabels.empty() && selector->matchExpressions.empty())
     faults.push_back(schema::invalid(path + ".selector", "{}",
                                      std::string("empty selector is invalid for ") + name));
+  else if (selector && !schema::label_selector_of(*selector).ok())
+    faults.push_back(
+        schema::invalid(path + ".selector", as_json(*selector),
+                        name == std::string_view("deployment") ? "invalid label selector" : ""));
   else
     validate_selected(selector, pods.metadata.labels, path + ".template", faults);
 }

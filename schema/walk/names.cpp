@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 
 namespace shoal::schema {
 namespace {
@@ -43,6 +44,31 @@ bool is_subdomain(std::string_view text) {
 bool is_name_part(std::string_view text) {
   const auto inside = [](char c) { return letter_or_digit(c) || c == '-' || c == '_' || c == '.'; };
   return shaped(text, inside, letter_or_digit);
+}
+
+constexpr std::string_view mapped_prefix("\0\0\0\0\0\0\0\0\0\0\xff\xff", 12);
+
+// Returns the 4 or 16 bytes of an IP address.
+std::optional<std::string> address_bytes(std::string_view text) {
+  const std::string terminated(text);
+  const bool v6 = text.find(':') != text.npos;
+  std::string bytes(v6 ? 16 : 4, '\0');
+  if (text.find('\0') != text.npos ||
+      inet_pton(v6 ? AF_INET6 : AF_INET, terminated.c_str(), bytes.data()) != 1)
+    return std::nullopt;
+  return bytes;
+}
+
+// Only for IPv4, where programs disagree on whether such numbers are octal.
+std::string without_leading_zeros(std::string_view text) {
+  if (text.find(':') != text.npos) return std::string(text);
+  std::string plain;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const bool begins_number = plain.empty() || !digit(plain.back());
+    if (!begins_number || text[i] != '0' || i + 1 == text.size() || !digit(text[i + 1]))
+      plain += text[i];
+  }
+  return plain;
 }
 
 std::string longer_than(size_t limit) {
@@ -183,25 +209,30 @@ Faults check_header_name(std::string_view name) {
 }
 
 Faults check_ip(std::string_view text) {
-  char out[16];
-  const std::string terminated(text);
-  const bool contained = terminated.find('\0') == std::string::npos;
-  if (contained && (inet_pton(AF_INET, terminated.c_str(), out) == 1 ||
-                    inet_pton(AF_INET6, terminated.c_str(), out) == 1))
+  if (const auto bytes = address_bytes(text)) {
+    if (bytes->size() == 16 && bytes->starts_with(mapped_prefix))
+      return {"must not be an IPv4-mapped IPv6 address"};
     return {};
+  }
+  if (address_bytes(without_leading_zeros(text))) return {"must not have leading 0s"};
   return {"must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"};
 }
 
 Faults check_cidr(std::string_view text) {
-  const size_t slash = text.find('/');
-  unsigned bits = 0;
-  if (slash != std::string_view::npos && check_ip(text.substr(0, slash)).empty()) {
-    const char* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data() + slash + 1, end, bits);
-    const unsigned most = text.find(':') == std::string_view::npos ? 32 : 128;
-    if (parsed.ec == std::errc() && parsed.ptr == end && bits <= most) return {};
-  }
-  return {"must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"};
+  const std::string plain = without_leading_zeros(text);
+  const size_t slash = plain.find('/');
+  const auto bytes = slash == plain.npos ? std::nullopt : address_bytes(plain.substr(0, slash));
+  size_t bits = 0;
+  const char* end = plain.data() + plain.size();
+  const auto parsed = std::from_chars(bytes ? plain.data() + slash + 1 : end, end, bits);
+  if (!bytes || parsed.ec != std::errc() || parsed.ptr != end || bits > bytes->size() * 8)
+    return {"must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"};
+  if (plain != text) return {"must not have leading 0s in IP or prefix length"};
+  if (bytes->starts_with(mapped_prefix)) return {"must not have an IPv4-mapped IPv6 address"};
+  for (size_t bit = bits; bit < bytes->size() * 8; ++bit)
+    if ((*bytes)[bit / 8] & (0x80 >> bit % 8))
+      return {"must not have bits set beyond the prefix length"};
+  return {};
 }
 
 Faults check_path_segment(std::string_view name) {

@@ -71,7 +71,7 @@ class Parser {
     if (!is_word()) return expected("identifier");
     out.key = token_;
     if (const Faults faults = check_label_key(out.key); !faults.empty())
-      return refuse("key: " + invalid("", schema::quoted(out.key), faults[0]).message);
+      return refuse("<nil>: " + invalid("", schema::quoted(out.key), faults[0]).message);
     advance();
     out.op = absent ? Operator::absent : Operator::exists;
     if (absent || token_.empty() || token_ == ",") return true;
@@ -106,7 +106,7 @@ class Parser {
   bool list(std::vector<std::string>& values) {
     if (token_ != "(") return refuse("found '" + token_ + "' expected: '('");
     advance();
-    if (token_ == ")") return refuse("for 'in', 'notin' operators, values set can't be empty");
+
     for (;;) {
       values.push_back(is_word() ? token_ : "");
       if (is_word()) advance();
@@ -128,9 +128,10 @@ class Parser {
       const bool integer = !value.empty() && value.size() < 19 &&
                            value.find_first_not_of("0123456789", value[0] == '-') == value.npos;
       if (ordered && !integer)
-        return refuse(place + invalid("", schema::quoted(value),
-                                      "for 'Gt', 'Lt' operators, the value must be an integer")
-                                  .message);
+        return refuse("values[" + std::to_string(i) + "]: " +
+                      invalid("", schema::quoted(value),
+                              "for 'Gt', 'Lt' operators, the value must be an integer")
+                          .message);
       if (const Faults faults = check_label_value(value); !faults.empty())
         return refuse(place + invalid("", schema::quoted(value), faults[0]).message);
     }

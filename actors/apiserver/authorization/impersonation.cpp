@@ -81,9 +81,8 @@ Result<std::shared_ptr<const Impersonation>> impersonation_of(
   if (!other || !other->user.empty()) return std::shared_ptr<const Impersonation>(std::move(other));
   if (other->groups.empty() && other->extra.empty() && other->uid.empty())
     return std::shared_ptr<const Impersonation>();
-  return Status(Code::internal,
-                "Internal error occurred: requested groups, extra attributes or a "
-                "UID without impersonating a user");
+  return Status(Code::bad_request,
+                "requested groups, extra attributes or a UID without impersonating a user");
 }
 
 Result<Caller> impersonate(const Authorizer& authorizer, const Caller& caller,

@@ -176,7 +176,10 @@ void write_response_kind(json::Writer& out, std::string_view group, std::string_
 void write_aggregated_resource(json::Writer& out, const Kind& kind) {
   out.begin_object();
   text(out, "resource", kind.plural);
-  write_response_kind(out, kind.group, kind.version, kind.kind);
+  // Built-in kinds leave out the group and version where they are those of the resource.
+  const bool is_built_in = kind.self.expired();
+  write_response_kind(out, is_built_in ? "" : kind.group, is_built_in ? "" : kind.version,
+                      kind.kind);
   text(out, "scope", kind.namespaced ? "Namespaced" : "Cluster");
   text(out, "singularResource", kind.singular);
   words(out, "verbs", kind.verbs);
@@ -188,7 +191,8 @@ void write_aggregated_resource(json::Writer& out, const Kind& kind) {
     for (const auto& sub : kind.subresources) {
       out.begin_object();
       text(out, "subresource", sub.name);
-      write_response_kind(out, sub.group, sub.version, sub.kind);
+      const bool implied = is_built_in && sub.group == kind.group && sub.version == kind.version;
+      write_response_kind(out, implied ? "" : sub.group, implied ? "" : sub.version, sub.kind);
       words(out, "verbs", sub.verbs);
       out.end_object();
     }
@@ -202,8 +206,7 @@ void write_aggregated_group(json::Writer& out, Kinds kinds, std::string_view gro
   out.plain_key("metadata");
   out.begin_object();
   if (!group.empty()) text(out, "name", group);
-  out.plain_key("creationTimestamp");
-  out.null();
+
   out.end_object();
   out.plain_key("versions");
   out.begin_array();

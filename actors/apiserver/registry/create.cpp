@@ -102,6 +102,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
     return bad_request("resourceVersion should not be set on objects to be created");
   SHOAL_TRY(check_namespace(kind, namespace_, metadata));
   clear_system_fields(metadata);
+  drop_repeated_owners(metadata, planned.warnings);
   set_defaults(kind, object);
   const auto clear_status = [&] {
     if (kind.has_status && !behaviour.keeps_status) clear_field(*kind.structure, "status", object);

@@ -1,15 +1,31 @@
 #include "actors/apiserver/registry/metadata_rules.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/objects/codec.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/walk/names.hpp"
 #include "schema/walk/validate.hpp"
 
 namespace shoal::api {
 namespace {
+
+// The names of folders in Kubernetes' storage, which differ from the plural for some kinds.
+std::string_view registry_folder(const schema::Kind& kind) {
+  if (kind.plural == "ingresses") return "ingress";
+  if (kind.plural == "apiservices") return "apiregistration.k8s.io/apiservices";
+  if (kind.plural == "customresourcedefinitions")
+    return "apiextensions.k8s.io/customresourcedefinitions";
+  if (!kind.group.empty()) return kind.plural;
+  if (kind.plural == "replicationcontrollers") return "controllers";
+  if (kind.plural == "nodes") return "minions";
+  if (kind.plural == "services") return "services/specs";
+  if (kind.plural == "endpoints") return "services/endpoints";
+  return kind.plural;
+}
 
 bool lacks_domain(const std::string& finalizer) {
   return finalizer.find('/') == std::string::npos && finalizer != "kubernetes" &&
@@ -27,14 +43,13 @@ bool requires_domains(const schema::Kind& kind) {
 
 }  // namespace
 
-void check_finalizer_names(const schema::Kind& kind, const meta::ObjectMeta& metadata,
-                           Causes& causes) {
-  const auto& names = metadata.finalizers;
+void check_finalizer_names(const schema::Kind& kind, const std::vector<std::string>& names,
+                           const std::string& path, Causes& causes) {
   for (size_t i = 0; i < names.size() && causes.size() < schema::causes_max; ++i)
     if (lacks_domain(names[i]) && requires_domains(kind))
-      causes.push_back(schema::invalid(
-          "metadata.finalizers[" + std::to_string(i) + "]", schema::quoted(names[i]),
-          "name is neither a standard finalizer name nor is it fully qualified"));
+      causes.push_back(
+          schema::invalid(path + "[" + std::to_string(i) + "]", schema::quoted(names[i]),
+                          "name is neither a standard finalizer name nor is it fully qualified"));
 }
 
 void warn_of_finalizers(const schema::Kind& kind, const meta::ObjectMeta& metadata,
@@ -96,6 +111,68 @@ Status check_deletion_kept(const schema::Kind& kind, const meta::ObjectMeta& nex
     causes.push_back(schema::invalid("metadata.deletionGracePeriodSeconds",
                                      std::to_string(*grace_s), "field is immutable"));
   return causes.empty() ? Status() : invalid(resource_name(kind), old.name, std::move(causes));
+}
+
+Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
+                   const std::string& namespace_, const std::string& name) {
+  if (!asked.namespace_.empty() && asked.namespace_ != namespace_ && kind.namespaced)
+    return bad_request(
+        "the namespace of the provided object does not match the namespace sent on the request");
+  if (asked.name.empty())
+    return bad_request("the name of the object (" + name +
+                       " based on URL) was undeterminable: name must be provided");
+  if (asked.name != name)
+    return bad_request("the name of the object (" + asked.name +
+                       ") does not match the name on the URL (" + name + ")");
+  return {};
+}
+
+std::string wrong_uid(const schema::Kind& kind, const Uid& asked, const std::string& namespace_,
+                      const std::string& name, const Uid& stored) {
+  std::string key = "/registry/" + std::string(registry_folder(kind)) + "/";
+  if (kind.namespaced) key += namespace_ + "/";
+  return "StorageError: invalid object, Code: 4, Key: " + key + name +
+         ", ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: " +
+         asked + ", UID in object meta: " + stored;
+}
+
+Status check_uid(const schema::Kind& kind, const schema::Box& next, const schema::Box& old) {
+  const auto& asked = objects::metadata_of(kind, next).uid;
+  const auto& has = objects::metadata_of(kind, old);
+  if (asked.empty() || asked == has.uid) return {};
+  return invalid(resource_name(kind), has.name,
+                 {field_invalid("metadata.uid", "\"" + asked + "\"", "field is immutable")});
+}
+
+bool status_keeps_metadata(const schema::Kind& kind) {
+  constexpr std::string_view groups[] = {
+      "admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
+      "flowcontrol.apiserver.k8s.io", "resource.k8s.io",      "storage.k8s.io",
+      "storagemigration.k8s.io"};
+  return custom::as_custom(kind) || kind.kind == "ServiceCIDR" ||
+         kind.kind == "PodCertificateRequest" ||
+         std::ranges::find(groups, kind.group) != std::end(groups);
+}
+
+void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& warnings) {
+  if (metadata.ownerReferences.size() < 2) return;
+  std::map<std::string, size_t> first_with_uid;
+  std::vector<meta::OwnerReference> kept;
+  std::string repeated;
+  for (auto& owner : metadata.ownerReferences) {
+    const auto [first, is_new] = first_with_uid.emplace(owner.uid, kept.size());
+    if (!is_new && kept[first->second] == owner)
+      (repeated += repeated.empty() ? "" : ", ") += owner.uid;
+    else
+      kept.push_back(std::move(owner));
+  }
+  metadata.ownerReferences = std::move(kept);
+  if (!repeated.empty())
+    warnings.push_back(
+        ".metadata.ownerReferences contains duplicate entries; API server dedups owner references "
+        "in 1.20+, and may reject such requests as early as 1.24; please fix your requests; "
+        "duplicate UID(s) observed: " +
+        repeated);
 }
 
 }  // namespace shoal::api

@@ -68,6 +68,10 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
   schema::Box object = existing->clone();
   auto& metadata = objects::metadata_of(kind, object);
   SHOAL_TRY(check_preconditions(kind, options, metadata));
+  if (kind.group == "scheduling.k8s.io" && kind.kind == "PriorityClass" &&
+      name.starts_with("system-"))
+    return forbidden(resource_name(kind), name,
+                     "this is a system priority class and cannot be deleted");
   PlannedWrite planned;
   if (!options.admitted) {
     const ResourceAction action{Action::remove, kind, "", namespace_, name};

@@ -145,8 +145,8 @@ void drop_address(const core::Service& old, core::Service& service, log::Transac
 Status claim_cluster_ip(const objects::View& view, uint64_t seed, core::Service& service,
                         log::Transaction& transaction) {
   auto& spec = service.spec;
-  if (spec.type == "ExternalName") return {};
   if (!spec.clusterIP.empty() && spec.clusterIPs.empty()) spec.clusterIPs = {spec.clusterIP};
+  if (spec.type == "ExternalName") return {};
   SHOAL_TRY(check_addresses(service));
   SHOAL_TRY(settle_families(service));
   if (!has_address(service)) return {};

@@ -18,46 +18,14 @@
 namespace shoal::api {
 namespace {
 
-// The names of folders in Kubernetes' storage, which differ from the plural for some kinds.
-std::string_view registry_folder(const schema::Kind& kind) {
-  if (kind.plural == "ingresses") return "ingress";
-  if (kind.plural == "apiservices") return "apiregistration.k8s.io/apiservices";
-  if (kind.plural == "customresourcedefinitions")
-    return "apiextensions.k8s.io/customresourcedefinitions";
-  if (!kind.group.empty()) return kind.plural;
-  if (kind.plural == "nodes") return "minions";
-  if (kind.plural == "services") return "services/specs";
-  if (kind.plural == "endpoints") return "services/endpoints";
-  return kind.plural;
-}
-
-// This is the message of Kubernetes' storage layer, which clients know.
-std::string wrong_uid(const schema::Kind& kind, const Uid& asked, const meta::ObjectMeta& old) {
-  std::string key = "/registry/" + std::string(registry_folder(kind)) + "/";
-  if (kind.namespaced) key += old.namespace_ + "/";
-  return "StorageError: invalid object, Code: 4, Key: " + key + old.name +
-         ", ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: " +
-         asked + ", UID in object meta: " + old.uid;
-}
-
-// The body and the path must name the same object.
-Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,
-                   const std::string& namespace_, const std::string& name) {
-  if (!asked.name.empty() && asked.name != name)
-    return bad_request("the name of the object (" + asked.name +
-                       ") does not match the name on the URL (" + name + ")");
-  if (!asked.namespace_.empty() && asked.namespace_ != namespace_ && kind.namespaced)
-    return bad_request("the namespace of the object (" + asked.namespace_ +
-                       ") does not match the namespace on the request (" + namespace_ + ")");
-  return {};
-}
-
 Status check_identity(const schema::Kind& kind, const meta::ObjectMeta& next,
                       const meta::ObjectMeta& old) {
   auto resource = resource_name(kind);
   if (!next.uid.empty() && next.uid != old.uid)
-    return conflict(resource, old.name, wrong_uid(kind, next.uid, old));
-  if (!next.resourceVersion.empty() && next.resourceVersion != old.resourceVersion)
+    return conflict(resource, old.name,
+                    wrong_uid(kind, next.uid, old.namespace_, old.name, old.uid));
+  if (!next.resourceVersion.empty() && next.resourceVersion != "0" &&
+      next.resourceVersion != old.resourceVersion)
     return conflict(resource, old.name, object_modified);
   return {};
 }
@@ -94,17 +62,6 @@ Status check_finalizers(const schema::Kind& kind, const meta::ObjectMeta& next,
                                       added + "}")});
 }
 
-// Whether updates of the status leave the metadata as it is. This is so in newer API groups.
-bool keeps_metadata(const schema::Kind& kind) {
-  constexpr std::string_view groups[] = {
-      "admissionregistration.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io",
-      "flowcontrol.apiserver.k8s.io", "resource.k8s.io",      "storage.k8s.io",
-      "storagemigration.k8s.io"};
-  return custom::as_custom(kind) || kind.kind == "ServiceCIDR" ||
-         kind.kind == "PodCertificateRequest" ||
-         std::ranges::find(groups, kind.group) != std::end(groups);
-}
-
 // An update of the object does not change the status. An update of the status changes only the
 // status and, for some kinds, metadata such as labels.
 void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
@@ -115,7 +72,7 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   }
   schema::Box merged = old.clone();
   copy_field(*kind.structure, "status", next, merged);
-  if (!keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
+  if (!status_keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
   if (merged.is<core::Pod>())
     objects::metadata_of(kind, merged).ownerReferences =
         objects::metadata_of(kind, old).ownerReferences;
@@ -185,12 +142,13 @@ void add_write(const objects::View& view, const schema::Kind& kind, const schema
 Result<PlannedWrite> plan_update(const WriteContext& context, const objects::View& view,
                                  const schema::Kind& kind, const std::string& namespace_,
                                  const std::string& name, schema::Box next, Part part) {
+  SHOAL_TRY(check_place(kind, objects::metadata_of(kind, next), namespace_, name));
   auto existing = view.get(kind, namespace_, name);
   if (!existing) return not_found(resource_name(kind), name);
   const schema::Box& old = *existing;
   const Behaviour& behaviour = behaviour_of(kind);
   const auto& old_metadata = objects::metadata_of(kind, old);
-  SHOAL_TRY(check_place(kind, objects::metadata_of(kind, next), namespace_, name));
+
   SHOAL_TRY(check_identity(kind, objects::metadata_of(kind, next), old_metadata));
   PlannedWrite planned;
   const std::string_view subresource =
@@ -199,6 +157,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const ObjectPart* own = of_spec ? nullptr : find_part(behaviour, subresource);
   const bool of_status = part == Part::status || (own && own->in_status);
   drop_newer_fields(view, kind, next, planned.warnings);
+  drop_repeated_owners(objects::metadata_of(kind, next), planned.warnings);
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
   if (context.by_client && part == Part::main)
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
@@ -231,7 +190,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
                  planned.transaction);
   keep_times(kind, next, old);
   const bool main_part_changed = main_part_differs(kind, next, old);
-  if (kind.generation && (main_part_changed || (behaviour.counts_change &&
+  if (kind.generation && (main_part_changed || (of_spec && behaviour.counts_change &&
                                                 behaviour.counts_change(metadata, old_metadata))))
     ++metadata.generation;
 

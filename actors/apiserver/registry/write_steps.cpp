@@ -96,7 +96,8 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
       if (known.field.starts_with("spec.")) std::erase(causes, known);
   }
   if (behaviour.validate) behaviour.validate(kind, object, old, causes);
-  check_finalizer_names(kind, objects::metadata_of(kind, object), causes);
+  check_finalizer_names(kind, objects::metadata_of(kind, object).finalizers, "metadata.finalizers",
+                        causes);
   validate_policy(object, causes);
   const auto validate_update = part ? part->validate : behaviour.validate_update;
   if (!old)

@@ -76,13 +76,20 @@ bool is_available(const ResponseFormat& format, const Forms& forms) {
 Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, Forms forms) {
   accept = trimmed(accept);
   if (accept.empty()) return ResponseFormat{};
+  bool has_known_type = false;
   while (!accept.empty()) {
-    const auto response_format = clause(take(accept, ','), watch);
+    std::string_view asked = take(accept, ',');
+    const auto response_format = clause(asked, watch);
+    has_known_type |= !response_format && !watch && media_of(take(asked, ';'));
     if (response_format && is_available(*response_format, forms)) return *response_format;
   }
+  if (has_known_type)
+    return Status(Code::not_acceptable,
+                  "only the following media types are accepted: " + std::string(representations));
   std::string message = "406: Not Acceptable\n\nAvailable representations: ";
   message += forms.protobuf ? representations : text_representations;
-  if (watch) message += forms.protobuf ? watch_representations : text_watch_representations;
+  if (watch || forms.list)
+    message += forms.protobuf ? watch_representations : text_watch_representations;
   return Status(Code::not_acceptable, std::move(message), StatusDetails{});
 }
 
@@ -105,12 +112,12 @@ Result<PatchType> patch_type(std::string_view content_type, bool has_strategic) 
   if (type == "application/strategic-merge-patch+json" && has_strategic)
     return PatchType::strategic;
   if (type == "application/apply-patch+yaml") return PatchType::apply;
-  return Status(Code::unsupported_media_type,
-                "the body of the request was in an unknown format - accepted media types include: "
-                "application/json-patch+json, application/merge-patch+json, " +
-                    std::string(has_strategic ? "application/strategic-merge-patch+json, " : "") +
-                    "application/apply-patch+yaml, application/apply-patch+cbor",
-                StatusDetails{});
+  if (type != "application/strategic-merge-patch+json" && has_strategic)
+    return Status(Code::unsupported_media_type, "415: Unsupported Media Type", StatusDetails{});
+  return Status(
+      Code::unsupported_media_type,
+      "the body of the request was in an unknown format - accepted media types include: "
+      "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml");
 }
 
 std::string_view content_type(const ResponseFormat& response_format, bool watch) {

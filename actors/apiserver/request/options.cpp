@@ -27,7 +27,7 @@ Result<VersionMatch> version_match(std::string_view text) {
   return invalid(list_options_name, "",
                  {{"FieldValueNotSupported",
                    "Unsupported value: \"" + std::string(text) +
-                       "\": supported values: \"Exact\", \"NotOlderThan\"",
+                       "\": supported values: \"Exact\", \"NotOlderThan\", \"\"",
                    "resourceVersionMatch"}});
 }
 
@@ -90,12 +90,17 @@ Result<ListOptions> list_options(const Query& query, bool watch) {
     SHOAL_ASSIGN(o.timeout_s, integer(query, "timeoutSeconds"));
   }
   SHOAL_ASSIGN(o.match, version_match(query_value(query, "resourceVersionMatch")));
-  SHOAL_TRY(parse_version(o.resource_version));
+  if (const auto version = parse_version(o.resource_version); !version.ok())
+    return watch ? version.status()
+                 : bad_request("invalid resource version: " + version.status().message());
+  SHOAL_TRY(check_list(o, query_has(query, "sendInitialEvents")));
   // Version 0 means any available version, and ignores the limit.
   if (o.resource_version == "0") o.limit = 0;
   if (!o.continue_token.empty() && !o.resource_version.empty() && o.resource_version != "0")
     return bad_request("specifying resource version is not allowed when using continue");
-  SHOAL_TRY(check_list(o, query_has(query, "sendInitialEvents")));
+  // The pages of a list that names a version are those of exactly this version.
+  if (!watch && o.limit > 0 && !o.resource_version.empty() && o.match == VersionMatch::unset)
+    o.match = VersionMatch::exact;
   return o;
 }
 
@@ -145,7 +150,10 @@ Result<WriteOptions> write_options(const Query& query, Verb verb, bool applies) 
   check_field_manager(o.field_manager, causes);
   const auto dry_run = query_value(query, "dryRun");
   if (!dry_run.empty() && dry_run != "All")
-    causes.push_back(not_supported("dryRun", dry_run, "\"All\""));
+    causes.push_back(
+        {"FieldValueNotSupported",
+         "Unsupported value: [\"" + std::string(dry_run) + "\"]: supported values: \"All\"",
+         "dryRun"});
   o.dry_run = dry_run == "All";
   const auto validation = query_value(query, "fieldValidation");
   if (validation == "Ignore")
@@ -154,7 +162,7 @@ Result<WriteOptions> write_options(const Query& query, Verb verb, bool applies) 
     o.field_validation = FieldValidation::strict;
   else if (!validation.empty() && validation != "Warn")
     causes.push_back(
-        not_supported("fieldValidation", validation, "\"Ignore\", \"Strict\", \"Warn\""));
+        not_supported("fieldValidation", validation, "\"\", \"Ignore\", \"Strict\", \"Warn\""));
   if (causes.empty()) return o;
   const std::string kind(options_kind(verb));
   return invalid({"meta.k8s.io", kind, kind}, "", std::move(causes));

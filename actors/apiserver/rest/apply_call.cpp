@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/registry/managed_fields.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/versions.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
@@ -51,7 +52,7 @@ bool is_in_status(const Call& call) {
          });
 }
 
-// A configuration for the object cannot set its status, and one for the status nothing else.
+// A configuration for the object cannot set its status, and one for the status cannot set the spec.
 void drop_other_part(const Call& call, Value& configuration) {
   if (!is_in_status(call)) {
     if (call.kind->has_status) configuration.erase("status");
@@ -60,11 +61,15 @@ void drop_other_part(const Call& call, Value& configuration) {
   std::erase_if(configuration.members(), [](const json::Member& member) {
     return member.key != "status" && member.key != "metadata";
   });
-  if (Value* metadata = configuration.find("metadata"); metadata && metadata->is_object())
-    std::erase_if(metadata->members(), [](const json::Member& member) {
-      return member.key != "name" && member.key != "namespace" && member.key != "uid" &&
-             member.key != "resourceVersion";
-    });
+  Value* metadata = configuration.find("metadata");
+  if (!metadata || !metadata->is_object()) return;
+  if (call.kind->kind == "Deployment") metadata->erase("labels");
+  if (call.kind->kind == "Pod") metadata->erase("ownerReferences");
+  if (!status_keeps_metadata(*call.kind)) return;
+  std::erase_if(metadata->members(), [](const json::Member& member) {
+    return member.key != "name" && member.key != "namespace" && member.key != "uid" &&
+           member.key != "resourceVersion";
+  });
 }
 
 // The stored object without its managed fields, which are returned separately. If there are none,
@@ -155,19 +160,19 @@ Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View
   WriteContext recorded = context;  // the object already has its managed fields
   recorded.manager.name.clear();
   if (existing) {
+    SHOAL_TRY(check_uid(kind, object, *existing));
     SHOAL_ASSIGN(auto planned, plan_update(recorded, view, kind, target.namespace_, target.name,
                                            std::move(object), part_of(call).value_or(Part::main)));
     put_first(warnings, planned.warnings);
     return planned;
   }
-  const auto& metadata = objects::metadata_of(kind, object);
+  auto& metadata = objects::metadata_of(kind, object);
+  metadata.resourceVersion.clear();
   if (!metadata.uid.empty())
     return conflict(resource_name(kind), target.name,
                     "uid mismatch: the provided object specified uid " + metadata.uid +
                         ", and no existing object was found");
-  if (!metadata.name.empty() && metadata.name != target.name)
-    return bad_request("the name of the object (" + metadata.name +
-                       ") does not match the name on the URL (" + target.name + ")");
+  SHOAL_TRY(check_place(kind, metadata, target.namespace_, target.name));
   SHOAL_ASSIGN(auto planned,
                plan_create(recorded, view, kind, target.namespace_, std::move(object)));
   planned.created = true;

@@ -46,8 +46,14 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
 
   const auto& entries = objects::metadata_of(kind, *existing).managedFields;
   SHOAL_ASSIGN(const schema::Box scale, scale_of(kind, *existing));
-  auto applied =
-      apply::apply({tree_of(scale), entries_of_scale(kind, entries)}, request, ScaleVersion());
+  apply::Entries owners = entries_of_scale(kind, entries);
+  if (owners.empty() && scale.as<autoscaling::Scale>().spec.replicas != 0) {
+    apply::FieldSet replicas;
+    replicas.insert(std::vector<std::string>{"f:spec", "f:replicas"});
+    owners.push_back(apply::make_entry({"before-first-apply", std::string(scale_version), "scale"},
+                                       apply::operation_update, replicas, {}));
+  }
+  auto applied = apply::apply({tree_of(scale), std::move(owners)}, request, ScaleVersion());
   if (!applied) return explained(applied.status(), call, request.configuration);
   SHOAL_ASSIGN(const Body body,
                read_tree(expected_body(call), applied->object, FieldValidation::ignore));

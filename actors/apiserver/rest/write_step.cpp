@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/authorization/authorizer.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/admission_options.hpp"
@@ -58,15 +59,6 @@ bool is_bindings(const Call& call) {
   return call.kind->group.empty() && call.kind->plural == "bindings";
 }
 
-// A different uid in a patch is an invalid change of the field, not a failed precondition.
-Status check_uid(const schema::Kind& kind, const schema::Box& next, const schema::Box& old) {
-  const auto& asked = objects::metadata_of(kind, next).uid;
-  const auto& has = objects::metadata_of(kind, old);
-  if (asked.empty() || asked == has.uid) return {};
-  return invalid(resource_name(kind), has.name,
-                 {field_invalid("metadata.uid", "\"" + asked + "\"", "field is immutable")});
-}
-
 bool is_waiting(const WriteContext& context) {
   return context.inquiry && context.inquiry->is_waiting();
 }
@@ -98,7 +90,7 @@ Result<PlannedWrite> create_by_update(const WriteContext& context, const objects
   if (!metadata.uid.empty())
     return conflict(
         resource_name(*call.kind), call.target.name,
-        "Precondition failed: UID in precondition: " + metadata.uid + ", UID in object meta: ");
+        wrong_uid(*call.kind, metadata.uid, call.target.namespace_, call.target.name, ""));
   metadata.resourceVersion.clear();
   SHOAL_ASSIGN(auto planned,
                plan_create(context, view, *call.kind, call.target.namespace_, std::move(object)));
@@ -371,7 +363,11 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   SHOAL_ASSIGN(auto document, json::parse(text));
   SHOAL_TRY(json::check_values(call_.body.view()));
   auto patch = json::parse(call_.body.view());
-  if (!patch.ok()) return bad_request(patch.status().message());
+  if (!patch.ok())
+    return patch.status().code() == Code::too_large ? patch.status()
+                                                    : bad_request("invalid JSON patch");
+  if (patch_type_ == PatchType::merge && !patch->is_object())
+    return bad_request("error decoding patch: the patch is not an object");
   switch (patch_type_) {
     case PatchType::json: {
       SHOAL_ASSIGN(document, patch::apply_json_patch(std::move(document), *patch));

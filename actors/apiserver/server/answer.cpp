@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "schema/json/parse.hpp"
+#include "schema/yaml/print.hpp"
 
 namespace shoal::api {
 namespace {
@@ -51,6 +53,18 @@ class WarningExchange final : public http::ForwardingExchange {
   const std::vector<std::string> warnings_;
 };
 
+// Answers are printed as JSON. Larger ones stay so, which is valid YAML too, because a tree needs
+// many times the memory of its text.
+void convert_to_yaml(Answer& answer) {
+  constexpr size_t converted_max_bytes = 1 << 20;
+  size_t size = answer.body.size();
+  for (const Bytes& part : answer.rest) size += part.size();
+  if (size > converted_max_bytes) return;
+  for (const Bytes& part : answer.rest) answer.body += part.view();
+  answer.rest.clear();
+  if (const auto tree = json::parse(answer.body)) answer.body = yaml::print(*tree);
+}
+
 }  // namespace
 
 std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
@@ -60,6 +74,7 @@ std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
 }
 
 void respond(http::Exchange& exchange, Answer answer) {
+  if (answer.content_type == "application/yaml") convert_to_yaml(answer);
   http::Response response;
   response.status = answer.status;
   if (!answer.content_type.empty())

@@ -101,7 +101,8 @@ Status negotiate(Call& call, std::string_view accept) {
   const bool is_action = call.subresource && call.target.verb == Verb::create;  // such as eviction
   SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, call.target.verb == Verb::watch,
                                                       {.protobuf = !custom::as_custom(*call.kind),
-                                                       .table = is_stored && !is_action}));
+                                                       .table = is_stored && !is_action,
+                                                       .list = call.target.verb == Verb::list}));
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/signer_name.hpp"
+#include "schema/pkix/der.hpp"
 
 namespace shoal {
 namespace {
@@ -147,6 +148,23 @@ void validate_approval(const schema::Box& next_box, const schema::Box& old_box, 
   for (std::string_view type : {"Approved", "Denied", "Failed"})
     if (count_conditions(next, type) < count_conditions(old, type))
       refuse_condition("remove", type, faults);
+  for (size_t i = 0; i < next.size(); ++i) {
+    const std::string place = item_path("status", "conditions", i);
+    const bool decides =
+        next[i].type == "Approved" || next[i].type == "Denied" || next[i].type == "Failed";
+    std::vector<std::string> allowed = {"False", "True", "Unknown"};
+    if (decides) allowed = {"True"};
+    if (next[i].status.empty())
+      faults.push_back(schema::required(place + ".status"));
+    else if (std::ranges::count(allowed, next[i].status) == 0)
+      faults.push_back(
+          schema::not_supported(place + ".status", schema::quoted(next[i].status), allowed));
+  }
+  if (count_conditions(next, "Approved") > 0 && count_conditions(next, "Denied") > 0)
+    faults.push_back(schema::invalid(
+        "status.conditions",
+        schema::quoted(R"({conditions[{"type": "Approved"}], conditions[{"type": "Denied"}]})"),
+        R"(must specify at most one of: `conditions[{"type": "Approved"}]`, `conditions[{"type": "Denied"}]`)"));
 }
 
 void validate_signer_status(const schema::Box& next_box, const schema::Box& old_box,
@@ -159,7 +177,15 @@ void validate_signer_status(const schema::Box& next_box, const schema::Box& old_
       refuse_condition("add", type, faults);
   if (!old.certificate.empty() && next.certificate != old.certificate)
     faults.push_back(schema::forbidden("status.certificate",
-                                       "existing certificate content may not be modified"));
+                                       "updates may not modify existing certificate content"));
+  if (next.certificate.empty() || next.certificate == old.certificate) return;
+  std::string_view rest = next.certificate;
+  const auto block = next_pem_block(rest);
+  if (!block || block->type != "CERTIFICATE")
+    faults.push_back(schema::invalid(
+        "status.certificate", "\"<certificate data>\"",
+        block ? "only CERTIFICATE PEM blocks are allowed, found " + schema::quoted(block->type)
+              : "must contain at least one CERTIFICATE PEM block"));
 }
 
 constexpr ObjectPart signing_request_parts[] = {

@@ -1,5 +1,7 @@
 #include "schema/kinds/apps.hpp"
+#include "schema/kinds/behaviours/collisions.hpp"
 #include "schema/kinds/behaviours/pod_warnings.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/kinds/rules_of.hpp"
 
 namespace shoal {
@@ -55,6 +57,7 @@ const schema::Rules replica_set_rules[] = {
 
 const Behaviour apps::Deployment::behaviour{
     .rules = deployment_rules,
+    .validate_status = validate_collisions<apps::Deployment>,
     .counts_change = annotations_change,
     .warn = warn_of_deployment,
     .warned_updates = Behaviour::WarnedUpdates::new_generation};

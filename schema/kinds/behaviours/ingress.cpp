@@ -5,6 +5,7 @@
 
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/networking.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/kinds/rules_of.hpp"
 
 namespace shoal {
@@ -52,6 +53,26 @@ void write_address_parent(const schema::Box& object, const Ages& ages, json::Wri
   out.text(text + "/" + parent->name);
 }
 
+void write_class_name(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& metadata = object.as<networking::IngressClass>().metadata;
+  const auto* marked = metadata.annotations.get("ingressclass.kubernetes.io/is-default-class");
+  out.text(metadata.name + (marked && *marked == "true" ? " (default)" : ""));
+}
+
+void validate_ingress_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+  const auto& ingress = next.as<networking::Ingress>().status.loadBalancer.ingress;
+  for (size_t i = 0; i < ingress.size(); ++i)
+    validate_balancer_address(ingress[i].ip, ingress[i].hostname,
+                              item_path("status.loadBalancer", "ingress", i), faults);
+}
+
+void validate_policy_types(const networking::NetworkPolicySpec& spec, const std::string& path,
+                           Faults& faults) {
+  if (spec.policyTypes.size() > 2)
+    faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
+                                     "may not specify more than two policyTypes"));
+}
+
 void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnings) {
   constexpr std::string_view old_class = "kubernetes.io/ingress.class";
   const auto& ingress = object.as<networking::Ingress>();
@@ -61,17 +82,19 @@ void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnin
 }
 
 const schema::Rules network_policy_rules[] = {
-    rules_of<networking::NetworkPolicySpec, default_policy_types, nullptr>()};
+    rules_of<networking::NetworkPolicySpec, default_policy_types, validate_policy_types>()};
 const Cell ingress_cells[] = {{"Hosts", write_ingress_hosts},
                               {"Address", write_ingress_address},
                               {"Ports", write_ingress_ports}};
-const Cell ingress_class_cells[] = {{"Parameters", write_class_parameters}};
+const Cell ingress_class_cells[] = {{"Name", write_class_name},
+                                    {"Parameters", write_class_parameters}};
 const Cell ip_address_cells[] = {{"ParentRef", write_address_parent}};
 
 }  // namespace
 
 const Behaviour networking::NetworkPolicy::behaviour{.rules = network_policy_rules};
-const Behaviour networking::Ingress::behaviour{.warn = warn_of_ingress,
+const Behaviour networking::Ingress::behaviour{.validate_status = validate_ingress_status,
+                                               .warn = warn_of_ingress,
                                                .warned_updates = Behaviour::WarnedUpdates::none,
                                                .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};

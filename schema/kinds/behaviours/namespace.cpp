@@ -1,5 +1,7 @@
+#include <algorithm>
 #include "schema/kinds/behaviour.hpp"
 #include "schema/kinds/core.hpp"
+#include "schema/kinds/paths.hpp"
 
 namespace shoal {
 namespace {
@@ -7,7 +9,18 @@ namespace {
 void prepare_namespace(schema::Box& object, const Author& author) {
   auto& namespace_ = object.as<core::Namespace>();
   namespace_.status.phase = "Active";
-  namespace_.spec.finalizers = {"kubernetes"};
+  auto& finalizers = namespace_.spec.finalizers;
+  if (std::ranges::count(finalizers, "kubernetes") == 0) finalizers.emplace_back("kubernetes");
+}
+
+void validate_phase(const schema::Box& next, const schema::Box&, Faults& faults) {
+  const auto& namespace_ = next.as<core::Namespace>();
+  const bool deleted = !namespace_.metadata.deletionTimestamp.is_zero();
+  if (namespace_.status.phase != (deleted ? "Terminating" : "Active"))
+    faults.push_back(
+        schema::invalid("status.Phase", schema::quoted(namespace_.status.phase),
+                        deleted ? "may only be 'Terminating' if `deletionTimestamp` is not empty"
+                                : "may only be 'Active' if `deletionTimestamp` is empty"));
 }
 
 void prepare_namespace_update(schema::Box& next, const schema::Box& old) {
@@ -20,6 +33,7 @@ void prepare_namespace_update(schema::Box& next, const schema::Box& old) {
 }  // namespace
 
 const Behaviour core::Namespace::behaviour{.prepare_create = prepare_namespace,
-                                           .prepare_update = prepare_namespace_update};
+                                           .prepare_update = prepare_namespace_update,
+                                           .validate_status = validate_phase};
 
 }  // namespace shoal

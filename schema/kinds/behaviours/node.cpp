@@ -61,6 +61,8 @@ void validate_node_update(const schema::Box& next, const schema::Box& old, Fault
   if (!before.providerID.empty() && spec.providerID != before.providerID)
     faults.push_back(
         schema::invalid("spec.providerID", "null", "field cannot be modified once set"));
+  if (spec.externalID != before.externalID)
+    faults.push_back(schema::forbidden("spec.externalID", "may not be updated"));
   const auto& addresses = next.as<core::Node>().status.addresses;
   for (size_t i = 1; i < addresses.size(); ++i)
     if (std::find(addresses.begin(), addresses.begin() + static_cast<long>(i), addresses[i]) !=

@@ -7,6 +7,7 @@
 #include "schema/kinds/behaviours/pod_qos.hpp"
 #include "schema/kinds/behaviours/pod_warnings.hpp"
 #include "schema/kinds/container.hpp"
+#include "schema/kinds/paths.hpp"
 
 namespace shoal {
 namespace {
@@ -34,10 +35,48 @@ void copy_apparmor_annotation(const core::Pod& pod, core::Container& container) 
   own->appArmorProfile = *profile;
 }
 
+// Adds a requirement for each of the keys that the pod has a label for.
+void select_like_pod(const Labels& labels, const std::vector<std::string>& keys, const char* how,
+                     schema::Boxed<meta::LabelSelector>& selector) {
+  for (const std::string& key : keys) {
+    const std::string* value = labels.get(key);
+    if (!value || !selector) continue;
+    auto& wanted = selector->matchExpressions.emplace_back();
+    wanted.key = key;
+    wanted.operator_ = how;
+    wanted.values = {*value};
+  }
+}
+
+void merge_label_keys(core::Pod& pod) {
+  const Labels& labels = pod.metadata.labels;
+  for (auto& constraint : pod.spec.topologySpreadConstraints)
+    select_like_pod(labels, constraint.matchLabelKeys, "In", constraint.labelSelector);
+  const auto merge_term = [&](core::PodAffinityTerm& term) {
+    select_like_pod(labels, term.matchLabelKeys, "In", term.labelSelector);
+    select_like_pod(labels, term.mismatchLabelKeys, "NotIn", term.labelSelector);
+  };
+  const auto merge_all = [&](auto& affinity) {
+    if (!affinity) return;
+    for (auto& term : affinity->requiredDuringSchedulingIgnoredDuringExecution) merge_term(term);
+    for (auto& weighted : affinity->preferredDuringSchedulingIgnoredDuringExecution)
+      merge_term(weighted.podAffinityTerm);
+  };
+  if (!pod.spec.affinity) return;
+  merge_all(pod.spec.affinity->podAffinity);
+  merge_all(pod.spec.affinity->podAntiAffinity);
+}
+
+void validate_new_pod(const schema::Box& object, Faults& faults) {
+  if (!object.as<core::Pod>().spec.ephemeralContainers.empty())
+    faults.push_back(schema::forbidden("spec.ephemeralContainers", "cannot be set on create"));
+}
+
 void prepare_pod(schema::Box& object, const Author& author) {
   auto& pod = object.as<core::Pod>();
   for (auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
     for (auto& container : *containers) copy_apparmor_annotation(pod, container);
+  merge_label_keys(pod);
   pod.status.phase = "Pending";
   pod.status.qosClass = qos_class(pod.spec);
   if (!pod.spec.schedulingGates.empty()) hold_back(pod);
@@ -61,6 +100,7 @@ void warn_of_object(const schema::Box& object, std::vector<std::string>& warning
 }  // namespace
 
 const Behaviour core::Pod::behaviour{.prepare_create = prepare_pod,
+                                     .validate_create = validate_new_pod,
                                      .validate_update = validate_pod_update,
                                      .parts = pod_parts(),
                                      .warn = warn_of_object,

@@ -14,6 +14,7 @@ namespace {
 void prepare_service_update(schema::Box& next, const schema::Box& old) {
   auto& spec = next.as<core::Service>().spec;
   const auto& before = old.as<core::Service>().spec;
+  if (spec.type != "LoadBalancer") next.as<core::Service>().status.loadBalancer.ingress.clear();
   const bool same_list = spec.clusterIPs == before.clusterIPs;
   if (spec.clusterIP != before.clusterIP && same_list) {
     if (spec.clusterIP.empty())
@@ -76,6 +77,21 @@ void validate_service_update(const schema::Box& next, const schema::Box& old, Fa
   validate_kept({"clusterIPs", "clusterIP", spec.clusterIPs, before.clusterIPs}, spec, faults);
   if (!is_headless(spec) && !is_headless(before))
     validate_kept({"ipFamilies", "ipFamily", spec.ipFamilies, before.ipFamilies}, spec, faults);
+}
+
+void validate_service_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+  const auto& service = next.as<core::Service>();
+  const auto& ingress = service.status.loadBalancer.ingress;
+  if (service.spec.type != "LoadBalancer" && !ingress.empty())
+    return faults.push_back(schema::forbidden(
+        "status.loadBalancer.ingress", "may only be used when `spec.type` is 'LoadBalancer'"));
+  for (size_t i = 0; i < ingress.size(); ++i) {
+    const std::string place = item_path("status.loadBalancer", "ingress", i);
+    if (ingress[i].ip.empty() && ingress[i].ipMode)
+      faults.push_back(
+          schema::forbidden(place + ".ipMode", "may not be specified when `ip` is not set"));
+    validate_balancer_address(ingress[i].ip, ingress[i].hostname, place, faults);
+  }
 }
 
 void warn_of_service(const schema::Box& object, std::vector<std::string>& warnings) {
@@ -155,6 +171,7 @@ void service_cells(const schema::Box& row, const Ages& ages, json::Writer& out) 
 
 const Behaviour core::Service::behaviour{.prepare_update = prepare_service_update,
                                          .validate_update = validate_service_update,
+                                         .validate_status = validate_service_status,
                                          .warn = warn_of_service,
                                          .write_row = service_cells};
 

@@ -2,6 +2,7 @@
 
 #include "schema/kinds/stateful_set.hpp"
 
+#include "schema/kinds/behaviours/collisions.hpp"
 #include "schema/kinds/behaviours/pod_warnings.hpp"
 #include "schema/kinds/daemon_set.hpp"
 #include "schema/kinds/paths.hpp"
@@ -16,6 +17,11 @@ void default_stateful_strategy(apps::StatefulSetUpdateStrategy& strategy) {
   if (!strategy.type.empty()) return;
   strategy.type = "RollingUpdate";
   if (!strategy.rollingUpdate) strategy.rollingUpdate.emplace();
+}
+
+void default_claim_templates(apps::StatefulSetSpec& spec) {
+  for (auto& claim : spec.volumeClaimTemplates)
+    if (claim.status.phase.empty()) claim.status.phase = "Pending";
 }
 
 void default_daemon_strategy(apps::DaemonSetUpdateStrategy& strategy) {
@@ -78,7 +84,7 @@ void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& w
 const schema::Rules stateful_set_rules[] = {
     rules_of<apps::StatefulSetStatus, nullptr, validate_stateful_status>(),
     rules_of<apps::StatefulSetUpdateStrategy, default_stateful_strategy, nullptr>(),
-    rules_of<apps::StatefulSetSpec, nullptr, validate_stateful_set_spec>()};
+    rules_of<apps::StatefulSetSpec, default_claim_templates, validate_stateful_set_spec>()};
 const schema::Rules daemon_set_rules[] = {
     rules_of<apps::DaemonSet, default_generation, nullptr>(),
     rules_of<apps::DaemonSetUpdateStrategy, default_daemon_strategy, nullptr>(),
@@ -86,13 +92,16 @@ const schema::Rules daemon_set_rules[] = {
 
 }  // namespace
 
-const Behaviour apps::StatefulSet::behaviour{.rules = stateful_set_rules,
-                                             .warn = warn_of_stateful_set};
+const Behaviour apps::StatefulSet::behaviour{
+    .rules = stateful_set_rules,
+    .validate_status = validate_collisions<apps::StatefulSet>,
+    .warn = warn_of_stateful_set};
 const Behaviour apps::DaemonSet::behaviour{
     .rules = daemon_set_rules,
     .prepare_create = prepare_daemon_set,
     .prepare_update = prepare_daemon_set_update,
     .validate_update = validate_daemon_set_update,
+    .validate_status = validate_collisions<apps::DaemonSet>,
     .spec_annotation = template_generation,
     .warn = warn_of_template<apps::DaemonSet>,
     .warned_updates = Behaviour::WarnedUpdates::new_generation};

@@ -72,7 +72,7 @@ Status check_default_priority(AdmissionRequest& request) {
   const auto other = default_class(request.view);
   if (!other || (request.old && other->metadata.name == next.metadata.name)) return {};
   return refuse(request, "PriorityClass " + other->metadata.name +
-                             " is already marked as globalDefault. Only one default can exist");
+                             " is already marked as default. Only one default can exist");
 }
 
 }  // namespace shoal::api
