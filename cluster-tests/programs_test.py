@@ -10,6 +10,7 @@ from process.privileges import needs_root
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCRIPTS = {
     "process/outage": (["--fault", "kill-node"], "outage-writer"),
+    "addons/run": ([], "shoal"),
     "bench/api": ([], "shoal"),
     "bench/idle": ([], "shoal"),
     "bench/pods": ([], "shoal"),
