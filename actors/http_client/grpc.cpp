@@ -16,12 +16,6 @@
 namespace shoal::http {
 namespace {
 
-constexpr size_t message_head_bytes = 5;  // a flag for compression and the length
-
-std::string message_head(size_t size) {
-  return {'\0', char(size >> 24), char(size >> 16), char(size >> 8), char(size)};
-}
-
 std::string percent_decoded(std::string_view text) {
   std::string out;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -117,7 +111,7 @@ class GrpcSocket {
 class GrpcExchange {
  public:
   explicit GrpcExchange(const GrpcCall& call)
-      : call_(call), body_(message_head(call.request.size()) + call.request), unsent_(body_) {
+      : call_(call), body_(grpc_head(call.request.size()) + call.request), unsent_(body_) {
     nghttp2_session_callbacks* callbacks = nullptr;
     nghttp2_session_callbacks_new(&callbacks);
     nghttp2_session_callbacks_set_on_header_callback(callbacks, on_header);
@@ -141,16 +135,27 @@ class GrpcExchange {
       if (over_) break;
       SHOAL_ASSIGN(const size_t got, socket.receive(buffer, sizeof buffer));
       if (nghttp2_session_mem_recv(session_, buffer, got) < 0) return connection_broke();
-      if (received_.size() > call_.answer_bytes_max + message_head_bytes)
+      if (call_.on_message) deliver_messages();
+      if (received_.size() > call_.answer_bytes_max + grpc_head_bytes)
         return Status(Code::too_large, "the answer is too large");
     }
-    if (code_ && code_ != GrpcCode::ok) return GrpcAnswer{*code_, error_, {}};
-    if (!code_ || !received_.starts_with(message_head(received_.size() - message_head_bytes)))
+    if (code_ && (code_ != GrpcCode::ok || call_.on_message)) return GrpcAnswer{*code_, error_, {}};
+    if (!code_ || !received_.starts_with(grpc_head(received_.size() - grpc_head_bytes)))
       return Status(Code::unavailable, "the server does not speak gRPC");
-    return GrpcAnswer{GrpcCode::ok, {}, received_.substr(message_head_bytes)};
+    return GrpcAnswer{GrpcCode::ok, {}, received_.substr(grpc_head_bytes)};
   }
 
  private:
+  void deliver_messages() {
+    while (received_.size() >= grpc_head_bytes) {
+      size_t size = 0;
+      for (size_t i = 1; i < grpc_head_bytes; ++i) size = size << 8 | uint8_t(received_[i]);
+      if (received_.size() - grpc_head_bytes < size) return;
+      call_.on_message(received_.substr(grpc_head_bytes, size));
+      received_.erase(0, grpc_head_bytes + size);
+    }
+  }
+
   void submit() {
     nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, nullptr, 0);
     const std::pair<const char*, std::string> fields[] = {
@@ -207,6 +212,10 @@ class GrpcExchange {
 };
 
 }  // namespace
+
+std::string grpc_head(size_t size) {
+  return {'\0', char(size >> 24), char(size >> 16), char(size >> 8), char(size)};
+}
 
 Result<GrpcAnswer> call_grpc(const GrpcCall& call) {
   GrpcSocket socket(call);
