@@ -30,7 +30,7 @@ class Drivers(DriverTest):
     def start_driver(cls, node):
         # Only Debian's own interpreter finds the package python3-grpcio.
         subprocess.run(["/usr/bin/python3", "-c", "import grpc"], check=True)
-        driver = subprocess.Popen(["nsenter", "-t", str(cls.cluster.nodes[node]["guard_pid"]), "-m", "/usr/bin/python3",
+        driver = subprocess.Popen(["nsenter", "-t", str(cls.cluster.nodes[node]["guard_pid"]), "-m", "/usr/bin/python3", "-B",
                                    Path(__file__).resolve().with_name("fake_driver.py"), cls.disks, node],
                                   stdin=subprocess.PIPE)
         cls.addClassCleanup(lambda: driver.poll() is None and driver.communicate())
@@ -104,7 +104,7 @@ class Drivers(DriverTest):
                 self.cluster.shoal("kill", "--process", "n2")
                 self.cluster.wait_event("stays", "FailedMount", "on fire")
                 self.post(f"{DEFAULT}/configmaps", "late", data={"new": ""})
-                until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/data/pods/*/volumes/late/new")))
+                until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/kubelet/pods/*/volumes/kubernetes.io~configmap/late/new")))
             until("the calls repeated", lambda: self.methods("kept"), "Stage Publish Publish Stage Publish".__eq__)
         until("the deleted pod released", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish"))
         until("its record removed", lambda: len(self.cluster.on_node("ls /var/lib/kubelet/shoal", "n2").split()) == 1)

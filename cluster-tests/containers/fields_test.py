@@ -176,7 +176,8 @@ class Fields(ContainerTest):
 
     def test_a_log_is_rotated(self):
         script = "yes $(seq 300) | head -n 10000; while sleep 0.2; do echo more; done"
-        logs = self.data() / "pods" / self.cluster.create(pod("verbose", script))["metadata"]["uid"] / "logs/app"
+        uid = self.cluster.create(pod("verbose", script))["metadata"]["uid"]
+        logs = self.cluster.folder / f"nodes/n1/log/pods/default_verbose_{uid}/app"
         until("a second file", lambda: (logs / "0.log.0").exists() and (logs / "0.log").exists() and
               "more" in (logs / "0.log").read_text())
         self.assertEqual(10000, self.cluster.logs("verbose").count(" 300\n"))

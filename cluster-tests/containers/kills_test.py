@@ -86,9 +86,9 @@ class Kills(ContainerTest):
     def test_shoald(self):
         with self.undisturbed(), self.killed(*self.program("shoald", self.data())):
             self.meanwhile()
-            stale = self.data() / "pods/deleted-meanwhile/volumes/secret"
+            stale = "/var/lib/kubelet/pods/deleted-meanwhile/volumes/kubernetes.io~secret/key"
             self.cluster.on_node(f"mkdir -p {stale} && mount -t tmpfs secret {stale}")
-        until("the folder of an unknown pod removed", lambda: not stale.exists())
+        until("the folder of an unknown pod removed", lambda: not (self.pods_folder() / "deleted-meanwhile").exists())
 
     def test_shoald_stops_with_its_guard_and_is_started_again(self):
         with self.undisturbed():
@@ -133,7 +133,7 @@ class Kills(ContainerTest):
         names = [f"starts-{i}" for i in range(6)]
         for name in names:
             self.cluster.create(pod(name))
-        until("a first container", lambda: list(self.data().glob("pods/*/logs/app/0.log")))
+        until("a first container", lambda: list(self.cluster.folder.glob("nodes/n1/log/pods/*/app/0.log")))
         self.cluster.shoal("kill", "--process", "n1")
         for name in names:
             self.cluster.wait_ready(name)
@@ -193,8 +193,8 @@ class Kills(ContainerTest):
         self.cluster.wait_container("wiped", lambda c: c["restartCount"] > 0 and c["ready"])
 
     def test_a_full_disk_delays_a_pod(self):
-        pods = self.data() / "pods"
-        until("the folders of earlier pods removed", lambda: not list(pods.iterdir()))
+        pods = "/var/lib/kubelet/pods"
+        until("the folders of earlier pods removed", lambda: not list(self.pods_folder().iterdir()))
         self.cluster.on_node(f"mount -t tmpfs -o nr_inodes=1 full {pods}")
         self.cluster.create(pod("cramped"))
         self.cluster.wait_event("cramped", "FailedMount", "No space left on device")

@@ -11,6 +11,7 @@ PIDS = min(int(Path("/proc/sys/kernel", name).read_text()) for name in ("pid_max
 FLAGS = [f"--system-reserved=memory={MEMORY - (400 << 20)},pid={PIDS - 400}", "--eviction-pressure-seconds=3",
          "--eviction-hard=memory.available<200Mi,nodefs.available<8Mi,nodefs.inodesFree<500",
          "--eviction-soft=pid.available<200", "--eviction-soft-seconds=1"]
+PODS_DIR = "/var/lib/kubelet/pods"
 CGROUP_V2 = Path("/sys/fs/cgroup/cgroup.controllers").exists()
 
 
@@ -26,7 +27,7 @@ def fill(path, mebibytes):
 class Pressure(ContainerTest):
     @classmethod
     def setUpClass(cls):
-        cls.cluster.on_node(f"mount -t tmpfs -o size=32m,nr_inodes=1000 small {cls.data()}/pods")
+        cls.cluster.on_node(f"mount -t tmpfs -o size=32m,nr_inodes=1000 small {PODS_DIR}")
         cls.cluster.create(pod("bystander"))
         cls.cluster.wait_ready("bystander")
 
@@ -63,18 +64,18 @@ class Pressure(ContainerTest):
 
         whole = start("whole", resources={"limits": {"cpu": "300m", "memory": "40Mi"}})
         burstable = start("burstable", app={"resources": {"requests": {"cpu": "250m"}, "limits": {"memory": "100Mi"}}})
-        for cgroup, limit in ("pods", 400 << 20), (f"pods/{whole}", 40 << 20), (f"pods/burstable/{burstable}", 100 << 20):
+        for cgroup, limit in ("kubepods", 400 << 20), (f"kubepods/pod{whole}", 40 << 20), (f"kubepods/burstable/pod{burstable}", 100 << 20):
             self.wait_setting(cgroup, ("memory.limit_in_bytes", limit), ("memory.max", limit))
-        self.wait_setting(f"pods/{whole}", ("cpu.cfs_quota_us", 30000), ("cpu.max", 30000))
-        self.wait_setting("pods/burstable", ("cpu.shares", 256), ("cpu.weight", 10))
-        self.wait_setting("pods/besteffort", ("cpu.shares", 2), ("cpu.weight", 1))
+        self.wait_setting(f"kubepods/pod{whole}", ("cpu.cfs_quota_us", 30000), ("cpu.max", 30000))
+        self.wait_setting("kubepods/burstable", ("cpu.shares", 256), ("cpu.weight", 10))
+        self.wait_setting("kubepods/besteffort", ("cpu.shares", 2), ("cpu.weight", 1))
         score = until("the OOM score", lambda: self.cluster.logs("burstable"))
         self.assertEqual(min(999, 1000 - 1000 * (100 << 20) // MEMORY), int(score))
         self.assertEqual("200Mi", self.cluster.api.get(NODE)["status"]["allocatable"]["memory"])
         for cores in 1, 2, 1:
             limits = {"resources": {"limits": {"cpu": cores}}}
             self.cluster.patch("burstable/resize", {"spec": {"containers": [{"name": "app", **limits}]}})
-            self.wait_setting(f"pods/burstable/{burstable}", ("cpu.cfs_quota_us", cores * 100000), ("cpu.max", cores * 100000))
+            self.wait_setting(f"kubepods/burstable/pod{burstable}", ("cpu.cfs_quota_us", cores * 100000), ("cpu.max", cores * 100000))
             self.cluster.wait_container("burstable", lambda c: c["resources"]["limits"]["cpu"] == str(cores))
 
     def test_memory(self):
@@ -95,7 +96,7 @@ class Pressure(ContainerTest):
         self.cluster.create(pod("job", "trap 'killall sleep; echo stopping; sleep 20; exit 0' TERM; for i in $(seq 220); do sleep 999 & done; wait",
                                 terminationGracePeriodSeconds=30, restartPolicy="Never"))
         until("the signal", lambda: self.cluster.logs("job"))
-        until("the record", lambda: self.cluster.on_node(f"grep -ls pids {self.data()}/pods/*/evicted; true"))
+        until("the record", lambda: self.cluster.on_node(f"grep -ls pids {PODS_DIR}/*/evicted; true"))
         self.cluster.shoal("kill", "--process", "n1")
         self.evicted("job", "low on resource: pids")
 
@@ -120,7 +121,7 @@ class Pressure(ContainerTest):
         deep = "/v" + "/d" * 300
         self.cluster.create(writer("deep", f"mkdir -p {deep}; {fill(deep + '/f', 2)}", {"sizeLimit": "1Mi"}))
         self.evicted("deep", "exceeds the limit")
-        until("the files deleted", lambda: not self.cluster.on_node(f"find {self.data()}/pods -name d -prune"))
+        until("the files deleted", lambda: not self.cluster.on_node(f"find {PODS_DIR} -name d -prune"))
         self.evicted("volume", 'Usage of EmptyDir volume "v" exceeds the limit "1Mi"')
         for name in "total", "hosts", "message":
             self.evicted(name, "exceeds the total limit of containers 1Mi")
@@ -132,14 +133,14 @@ class Pressure(ContainerTest):
 
     def test_under_lasting_pressure_only_critical_pods_run(self):
         self.cluster.delete_pods()
-        self.cluster.on_node(fill(self.data() / "pods/foreign", 28))
+        self.cluster.on_node(fill(f"{PODS_DIR}/foreign", 28))
         self.wait_taints("disk")
         self.cluster.shoal("kill", "n1/resources")
         self.cluster.create(pod("bystander", nodeName="n1", priorityClassName="system-node-critical"))
         self.cluster.create(pod("refused", nodeName="n1"))
         self.evicted("refused", "The node had condition: [DiskPressure]")
         self.cluster.wait_ready("bystander")
-        self.cluster.on_node(f"rm {self.data()}/pods/foreign")
+        self.cluster.on_node(f"rm {PODS_DIR}/foreign")
 
 
 if __name__ == "__main__":

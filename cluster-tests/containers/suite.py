@@ -14,9 +14,9 @@ from containers import ContainerCluster, until
 # Each command prints one line for each thing that belongs to a pod.
 REMAINS = """
 ctr -n k8s.io containers ls -q
-ls /run/netns {data}/pods | grep -v ':$'
-grep -E '{data}/|/run/containerd/|/run/netns/cni' /proc/mounts
-find /sys/fs/cgroup -path '*/{cgroup}/pods/*' -type d ! -name burstable ! -name besteffort ! -name lease-bound -prune
+find /run/netns /var/lib/kubelet/pods /var/log/pods /var/log/containers -mindepth 1 -prune 2>&-
+grep -E '/var/lib/kubelet/|/run/containerd/|/run/netns/cni' /proc/mounts
+find /sys/fs/cgroup -path '*/{cgroup}/kubepods/*' -type d ! -name burstable ! -name besteffort ! -name lease-bound -prune
 ls {data}/pod-addresses/shoal | grep '^[0-9]'
 ip -o link | grep ': veth'
 iptables -t nat -S | grep CNI-DN-
@@ -32,6 +32,11 @@ class ContainerTest(unittest.TestCase):
     @classmethod
     def data(cls):
         return cls.cluster.folder / "nodes/n1/data"
+
+    @classmethod
+    def pods_folder(cls, node="n1"):
+        """Returns what the node sees as /var/lib/kubelet/pods, without the mounts below it."""
+        return cls.cluster.folder / "nodes" / node / "kubelet/pods"
 
     @classmethod
     def remains(cls):

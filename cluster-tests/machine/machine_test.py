@@ -14,8 +14,8 @@ FETCH = "for i in $(seq 20); do busybox wget -qO- http://{} 2>/dev/null && break
 REMAINS = f"""sleep 1; set +e
 find /sys/fs/cgroup /run/systemd/transient /run/systemd/system.control -name '*[-_]????[-_]????[-_]????[-_]*' -prune
 systemctl list-units --all --no-legend 'shoal-*_????_*' 'cri-containerd-*'
-find /run/netns {DATA}/pods {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*'
-grep -E '{DATA}/|/run/containerd/' /proc/mounts
+find /run/netns {DATA}/pods /var/lib/kubelet/pods /var/log/pods /var/log/containers {DATA}/pod-addresses/shoal -mindepth 1 -prune ! -name lock ! -name 'last_*' 2>&-
+grep -E '{DATA}/|/var/lib/kubelet/|/run/containerd/' /proc/mounts
 ip -o link show type veth
 pgrep -a 'containerd-shim|shoal-shim'
 true"""
@@ -66,13 +66,13 @@ class AnyRuntime:
 
     def test_limits_survive_a_reload_of_systemd(self):
         script = f"cat /proc/self/oom_score_adj; {IDLE}"
-        whole = "pods/" + self.start(pod("whole", script, limits("705m", "64Mi")))
-        part = "pods/burstable/" + self.start(pod("part", app={"resources": {"requests": {"cpu": "250m"}}}))
+        whole = "kubepods/pod" + self.start(pod("whole", script, limits("705m", "64Mi")))
+        part = "kubepods/burstable/pod" + self.start(pod("part", app={"resources": {"requests": {"cpu": "250m"}}}))
         self.start(pod("rest", script))
         for name, score in ("whole", -997), ("rest", 1000):
             self.assertEqual(score, int(until("the OOM score", lambda: self.node.logs(name))))
-        wanted = {("pods", "memory.max"): str(400 * MI), ("pods", "cpu.weight"): "39",
-                  ("pods/burstable", "cpu.weight"): "10", ("pods/besteffort", "cpu.weight"): "1",
+        wanted = {("kubepods", "memory.max"): str(400 * MI), ("kubepods", "cpu.weight"): "39",
+                  ("kubepods/burstable", "cpu.weight"): "10", ("kubepods/besteffort", "cpu.weight"): "1",
                   (whole, "memory.max"): str(64 * MI), (whole, "cpu.max"): f"{self.quota_of_705m} 100000",
                   (part, "memory.max"): "max", (part, "cpu.weight"): "10"}
         self.wait_files(wanted)
@@ -152,7 +152,7 @@ class AnyRuntime:
             self.node.wait_container("web", lambda c: c["ready"] and c["restartCount"] == restarts)
             until("the data", lambda: self.node.logs("web"), lambda log: log == "start\nhook\nstop\nstart\n" + "start\n" * restarts)
             self.assertEqual("hello\n", self.node.output(pod(f"client-{restarts}", fetch)))
-            self.wait_files({(f"pods/{uid}", "memory.max"): str(64 * MI), ("pods", "memory.max"): str(400 * MI)})
+            self.wait_files({(f"kubepods/pod{uid}", "memory.max"): str(64 * MI), ("kubepods", "memory.max"): str(400 * MI)})
         self.assertEqual([], re.findall(rb"Waiting for process.*", guest.console.read_bytes()[earlier:]))
 
 
@@ -163,7 +163,7 @@ class Containerd(AnyRuntime):
         self.assertRegex(self.node.output(pod("client", script)), r"Address: 10\.0\.2\.2\s+API 0")
 
     def test_resize(self):
-        cgroup = "pods/" + self.start(pod("app", app=limits("700m", "64Mi")))
+        cgroup = "kubepods/pod" + self.start(pod("app", app=limits("700m", "64Mi")))
         for cpu, memory in (900, 96), (600, 48):
             self.node.patch("app/resize", {"spec": {"containers": [{"name": "app", "resources": dict.fromkeys(
                 ("limits", "requests"), {"cpu": f"{cpu}m", "memory": f"{memory}Mi"})}]}})

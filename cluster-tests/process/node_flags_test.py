@@ -3,6 +3,8 @@
     node_flags_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
 import os
+import socket
+import ssl
 import subprocess
 
 import api
@@ -33,6 +35,29 @@ class NodeFlagsTest(group.Group):
         self.assertIn("pods of its previous runtime", said)
         client = node.start().ready()
         node.until(lambda: "process://" in str(client.get("/api/v1/nodes/n1")))
+
+    def test_a_node_registers_with_its_labels_taints_and_maximum_of_pods(self):
+        self.grow(2, "--node-labels=disk=ssd", "--register-with-taints=gpu=a100:NoSchedule", "--provider-id=metal://7", "--max-pods=42")
+        node = group.await_true("n2 has a status", lambda: (found := self.client.get("/api/v1/nodes/n2"))["status"].get("allocatable") and found)
+        self.assertEqual([node["metadata"]["labels"]["disk"], node["spec"]["providerID"], node["status"]["allocatable"]["pods"]],
+                         ["ssd", "metal://7", "42"])
+        self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
+
+    def test_a_node_that_joins_has_a_certificate_for_the_cluster_ip_of_the_api(self):
+        founder = self.start("founder", "--init", "--service-cluster-ip-range=10.50.0.0/16")
+        founder.ready()
+        joined = self.start("joined", "--join", f"{founder.host}:{founder.peer_port}", "--token-file", str(founder.data / "join-token"))
+        tls = api.tls_of(founder.data / "admin.kubeconfig")
+        tls.check_hostname = True
+
+        def verifies():
+            try:
+                with socket.create_connection((joined.host, joined.api_port)) as link, tls.wrap_socket(link, server_hostname="10.50.0.1"):
+                    return True
+            except (ConnectionError, ssl.SSLCertVerificationError):
+                return False
+
+        self.await_true("the certificate names 10.50.0.1", verifies)
 
     def test_logs_and_the_kubeconfig_work_with_a_certificate_of_another_ca(self):
         certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"

@@ -75,6 +75,11 @@ struct NodeFacts {
   std::string machine_id, system_uuid, boot_id, kernel_version, os_image;
   std::string architecture = "amd64";                       // as named by Go
   std::vector<std::pair<std::string, std::string>> labels;  // in addition to the well-known labels
+  struct Taint {
+    std::string key, value, effect;
+  };
+  std::vector<Taint> taints;  // of a new Node object; afterwards, they belong to administrators
+  std::string provider_id;    // is set if the Node object has none
 };
 // Measures this machine, from /proc, /etc/os-release and uname. Reads files, so call it only once.
 NodeFacts measure_node(const std::string& disk_path);
@@ -101,6 +106,7 @@ Prober make_prober();
 Prober always_answering();
 
 class NodeShutdown;
+class PolicyGate;
 class StaticPods;
 struct Machine;
 struct PodMeasures;
@@ -151,7 +157,7 @@ struct AgentSetup {
   NodeFacts facts;
   // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.
   std::string pods_dir;
-  std::string cgroup_parent;  // "/shoal/n1/pods"; empty: no cgroups
+  std::string cgroup_parent;  // "/shoal/kubepods"; empty: no cgroups
   // Whether processes of this lease-bound pod may start. `unavailable` means that it has no lease
   // now; other errors are for the user. Any thread. Null: there are no processes to fence.
   std::function<Status(const Uid&)> check_lease;
@@ -160,8 +166,10 @@ struct AgentSetup {
   // node; each pod has its own address on which its programs can listen. If empty, pods use the
   // node's address.
   std::string pod_cidr;
-  bool publish_pod_cidr = true;  // false for loopback ranges
-  std::string volumes_dir;       // contains the folders of local-path volumes
+  bool publish_pod_cidr = true;             // false for loopback ranges
+  std::string volumes_dir;                  // contains the folders of local-path volumes
+  bool routes_services = false;             // pods of this node can reach cluster IPs
+  std::shared_ptr<PolicyGate> policy_gate;  // null: this node enforces no NetworkPolicies
   std::string cluster_domain = "cluster.local";
   std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
   runtime::Resolver node_resolver;

@@ -196,6 +196,11 @@ void AgentActor::relist() {
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(runtime_timeout, [this, asked](Result<All> all) {
+    if (const auto& measures = setup().measures; measures && setup().hosted_by.empty()) {
+      measures->relist_duration.observe(context().now() - asked);
+      if (relisted_) measures->relist_interval.observe(asked - *relisted_);
+    }
+    relisted_ = asked;
     if (!all.ok()) return;
     std::map<Uid, Shown> shown;
     for (auto& each : *all) {
@@ -269,7 +274,7 @@ void AgentActor::see_own_node(const objects::View& view) {
   if (object && object->revision == node_seen_) return;
   auto stored = view.get<core::Node>("", setup().node);
   core::Node node = stored ? *stored : new_node(setup());
-  set_resources(setup().facts, node.status);
+  set_resources(setup(), node.status);
   admission_.see_node(node);
 }
 

@@ -80,6 +80,7 @@ class AgentActor final
   std::set<Uid> orphans_;       // pods that are being killed because they should not run here
   std::map<Uid, Shown> found_;  // pods found by the last adoption whose actors have not started yet
   bool look_due_ = false;
+  std::optional<MonoTime> relisted_;
   MonoTime looked_{};
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.

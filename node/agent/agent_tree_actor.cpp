@@ -88,6 +88,7 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->static_pods = nullptr;
   setup->facts.reserved_cpu = setup->facts.reserved_memory = setup->facts.reserved_storage = {};
   setup->check_lease = nullptr;
+  setup->policy_gate = nullptr;
   setup->pod_cidr = std::move(pod_cidr);
   setup->publish_pod_cidr = true;
   setup->facts.hostname = setup->node;

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/routing/node_label.hpp"
+#include "node/plugins/pod_requests.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -33,14 +34,13 @@ api::Time time_of(WallTime t) {
   return api::Time::from_unix_ns(to_unix_ns(t));
 }
 
-std::vector<std::pair<std::string, std::string>> labels_of(const AgentSetup& setup) {
+std::map<std::string, std::string> labels_of(const AgentSetup& setup) {
   const auto& facts = setup.facts;
-  std::vector<std::pair<std::string, std::string>> labels = facts.labels;
-  labels.emplace_back("kubernetes.io/hostname",
-                      facts.hostname.empty() ? setup.node : facts.hostname);
+  std::map<std::string, std::string> labels(facts.labels.begin(), facts.labels.end());
+  labels.emplace("kubernetes.io/hostname", facts.hostname.empty() ? setup.node : facts.hostname);
   for (const char* prefix : {"kubernetes.io/", "beta.kubernetes.io/"}) {
-    labels.emplace_back(std::string(prefix) + "os", "linux");
-    labels.emplace_back(std::string(prefix) + "arch", facts.architecture);
+    labels.emplace(std::string(prefix) + "os", "linux");
+    labels.emplace(std::string(prefix) + "arch", facts.architecture);
   }
   return labels;
 }
@@ -65,8 +65,9 @@ void set_condition(core::NodeStatus& status, const std::string& type, bool value
 
 }  // namespace
 
-void set_resources(const NodeFacts& facts, core::NodeStatus& status) {
-  const auto stored = std::move(status.capacity);
+void set_resources(const AgentSetup& setup, core::NodeStatus& status) {
+  const NodeFacts& facts = setup.facts;
+  const auto stored = std::move(status.capacity), stored_allocatable = status.allocatable;
   status.capacity = {{"cpu", facts.cpu},
                      {"memory", facts.memory},
                      {"ephemeral-storage", facts.ephemeral_storage},
@@ -77,6 +78,11 @@ void set_resources(const NodeFacts& facts, core::NodeStatus& status) {
   for (const auto& [name, amount] : stored)
     if (name.find('/') != std::string::npos) status.capacity[name] = amount;
   status.allocatable = status.capacity;
+  // Of the devices of a plugin, only the healthy ones are allocatable. DriverSync writes that.
+  for (const auto& [name, amount] : stored_allocatable)
+    if (name.find('/') != std::string::npos && status.capacity.contains(name) && setup.drivers &&
+        setup.drivers->may_have_plugin(name))
+      status.allocatable[name] = amount;
   status.allocatable["cpu"] -= facts.reserved_cpu;
   status.allocatable["memory"] -= facts.reserved_memory;
   status.allocatable["ephemeral-storage"] -= facts.reserved_storage;
@@ -89,12 +95,15 @@ core::Node new_node(const AgentSetup& setup) {
     node.spec.podCIDR = setup.pod_cidr;
     node.spec.podCIDRs = {setup.pod_cidr};
   }
+  for (const auto& [key, value, effect] : setup.facts.taints)
+    node.spec.taints.push_back({key, value, effect});
   correct_labels(setup, node);
   return node;
 }
 
 bool correct_labels(const AgentSetup& setup, core::Node& node) {
-  bool changed = false;
+  bool changed = node.spec.providerID.empty() && !setup.facts.provider_id.empty();
+  if (changed) node.spec.providerID = setup.facts.provider_id;
   std::vector<std::string> obsolete;
   for (const auto& [key, value] : node.metadata.labels)
     if (routing::is_ingress_label(key) &&
@@ -121,7 +130,7 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
                              WallTime now) {
   const auto& facts = setup.facts;
   core::NodeStatus status = stored;
-  set_resources(facts, status);
+  set_resources(setup, status);
   for (const auto& [type, yes, no] : pressure_conditions) {
     const bool holds = report.pressures.contains(type);
     const auto& [reason, message] = holds ? yes : no;

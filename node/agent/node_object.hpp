@@ -14,11 +14,11 @@ inline constexpr Duration lease_renewal = 40s;
 inline constexpr int32_t lease_duration_s = 160;  // clients wait for four renewals
 
 core::Node new_node(const AgentSetup& setup);
-// Updates the labels that this node manages, and the annotation with the host of a simulated node.
-// Others are not changed. Returns false if nothing has changed.
+// Updates the labels that this node manages, a missing provider ID, and the annotation with the
+// host of a simulated node. Others are not changed. Returns false if nothing has changed.
 bool correct_labels(const AgentSetup& setup, core::Node& node);
 // Capacity, and what of it pods may use.
-void set_resources(const NodeFacts& facts, core::NodeStatus& status);
+void set_resources(const AgentSetup& setup, core::NodeStatus& status);
 // Returns the new status. It is equal to `stored` if nothing has to be written.
 core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilities& runtime,
                              const core::NodeStatus& stored, const NodeReport& report, bool ready,

@@ -80,9 +80,25 @@ TEST(LogText, a_follower_gets_the_tail_and_then_everything) {
 TEST(NodeObject, extended_resources_stay_and_become_allocatable) {
   core::NodeStatus status;
   status.capacity = {{"cpu", api::Quantity::of(99)}, {"example.com/dongle", api::Quantity::of(4)}};
-  set_resources(NodeFacts(), status);
+  set_resources(AgentSetup(), status);
   EXPECT_EQ(status.allocatable["example.com/dongle"].value(), 4);
   EXPECT_EQ(status.allocatable["cpu"].value(), 1);
+}
+
+TEST(NodeObject, taints_are_set_once_but_labels_are_kept) {
+  AgentSetup setup;
+  setup.node = "n1";
+  setup.facts.labels = {{"disk", "ssd"}, {"kubernetes.io/hostname", "other"}};
+  setup.facts.taints = {{"gpu", "", "NoSchedule"}};
+  setup.facts.provider_id = "metal://7";
+  core::Node node = new_node(setup);
+  EXPECT_EQ(node.spec.taints.size(), 1u);
+  EXPECT_EQ(node.spec.providerID, "metal://7");
+  node.spec.taints.clear();
+  setup.facts.provider_id = "metal://8";  // the API refuses a change
+  EXPECT_FALSE(correct_labels(setup, node));
+  node.metadata.labels.erase("disk");
+  EXPECT_TRUE(correct_labels(setup, node));
 }
 
 TEST(NodeObject, a_simulated_node_names_its_host_so_that_it_dies_with_it) {

@@ -7,6 +7,7 @@
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -151,6 +152,7 @@ Sources PodActor::sources(const objects::View& view) const {
     return all;
   };
   const auto& facts = setup().facts;
+  s.routes_services = setup().routes_services;
   s.node_ip = facts.internal_ip;
   s.pod_ip = shown_ ? shown_->ip : "";
   s.node_cpu = facts.cpu - facts.reserved_cpu;
@@ -188,11 +190,13 @@ void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
 
 void PodActor::look() {
   if (!known_) return;
+  const MonoTime began = context().now();
   const objects::View view = setup().view();
   const PodPtr pod = own_pod(view);
   if (pod && !remembered_) {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
+    if (pod->status.startTime.is_zero()) starting_since_ = began;
   }
   note_deletion(pod.value.get(), view);
   if (pod) note_ephemeral(memory_, *pod);
@@ -210,6 +214,7 @@ void PodActor::look() {
   Duration again = actions.look_again.value_or(Duration::max());
   if (!config_errors_.empty() || !volumes_error_.empty()) again = std::min<Duration>(again, 5s);
   if (again < Duration::max()) look_in(again);
+  if (setup().measures) setup().measures->pod_sync.observe(context().now() - began);
 }
 
 // Volumes are written before the sandbox is created, again when their sources have changed, and
@@ -261,7 +266,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
 
 void PodActor::send_volumes(std::vector<VolumePlan> plans) {
   auto done = here<Status>(
-      [this](Status status) {
+      [this, began = context().now()](Status status) {
+        if (setup().measures)
+          setup().measures->volumes_written(context().now() - began, status.ok());
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
         if (status.ok()) volumes_backoff_ = {};
         if (status.ok() || !wants_volumes_) return look();
@@ -312,11 +319,14 @@ void PodActor::report(const PodInput& in, const core::Pod& pod) {
   if (in.rejection && !is_terminal(pod.status.phase))
     record_problem(in.rejection->reason.c_str(), in.rejection->message);
   report_problems(pod, status);
+  if (starting_since_ && status.phase == "Running" && setup().measures)
+    setup().measures->pod_start.observe(context().now() - *std::exchange(starting_since_, {}));
   if (status == pod.status) return;
   bool starting =
       pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
   bool often = reported_ && !is_terminal(status.phase);
-  if ((starting || often) && context().now() < report_after_)
+  const bool urgent = waits_for_policies_ && status.podIP != pod.status.podIP;
+  if ((starting || often) && !urgent && context().now() < report_after_)
     return look_in(report_after_ - context().now());
   send_report(false, std::move(status), pod.metadata.resourceVersion);
 }

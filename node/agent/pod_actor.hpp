@@ -70,6 +70,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   // pod_work_actor.cpp: carrying out actions
   void carry_out(const PodActions& actions, const core::Pod* pod, const objects::View& view);
   bool may_start(const core::Pod& pod);
+  void check_policies(const core::Pod& pod, const objects::View& view);
   void run_sandbox(const core::Pod& pod);
   void remove_sandbox();
   void start_container(const StartContainer& start, const core::Pod& pod,
@@ -118,6 +119,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   Status plan_claim(const core::Pod& pod, const core::Volume& volume, const objects::View& view,
                     VolumePlan& plan) const;
   Status add_devices(const core::Container& container, runtime::ContainerSpec& spec);
+  void start_with_devices(runtime::ContainerSpec spec, const core::Container& container,
+                          const std::string& field);
 
   // pod_probes_actor.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
@@ -176,6 +179,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   bool reported_ = false;
   bool removal_reported_ = false;
   MonoTime report_after_{};
+  std::optional<MonoTime> waits_for_policies_;  // since when
+  std::optional<MonoTime> starting_since_;      // until a new pod runs
   bool waits_for_drivers_ = false;  // to set up its volumes and devices, or to release them
   std::shared_ptr<const plugins::Prepared> prepared_;
   // By reason and field: the last message and its time.

@@ -1,10 +1,11 @@
-// The part of PodActor that asks for the volumes of CSI drivers and the devices of ResourceClaims.
+// The part of PodActor that asks for the volumes of CSI drivers and for devices.
 
 #include <algorithm>
 
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/plugins/pod_requests.hpp"
+#include "node/plugins/rules/devices.hpp"
 #include "node/plugins/rules/needs.hpp"
 #include "node/volumes/claimed_volume.hpp"
 
@@ -16,7 +17,9 @@ void PodActor::ask_drivers(const core::Pod& pod, const objects::View& view) {
     return each.csi || each.persistentVolumeClaim || each.ephemeral;
   };
   if (!setup().drivers) return;
-  if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_be_csi)) return;
+  if (pod.spec.resourceClaims.empty() && std::ranges::none_of(pod.spec.volumes, may_be_csi) &&
+      (is_static_uid(name_->uid) || !plugins::wants_extended_resources(pod)))
+    return;
   const bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
   if (ended ? shown_ || memory_.sandbox_starting : !waited && !plugins::needs_drivers(view, pod))
     return;
@@ -53,6 +56,10 @@ Status PodActor::plan_claim(const core::Pod& pod, const core::Volume& volume,
 
 Status PodActor::add_devices(const core::Container& container, runtime::ContainerSpec& spec) {
   if (!setup().files) return {};
+  if (setup().drivers && is_static_uid(name_->uid))
+    for (const auto& [name, amount] : container.resources.limits)
+      if (plugins::is_extended_resource(name) && setup().drivers->may_have_plugin(name))
+        return {Code::invalid, "a static pod cannot use the device plugin for " + name};
   SHOAL_TRY(plugins::add_devices(prepared_ ? *prepared_ : plugins::Prepared(), container, spec));
   if (spec.cdi_devices.empty()) return {};
   const std::string version = runtime().capabilities().version;
@@ -62,6 +69,20 @@ Status PodActor::add_devices(const core::Container& container, runtime::Containe
                    "containerd " + version + " passes " + spec.cdi_devices[0] +
                        " to the container only from version 1.7, and only with enable_cdi = true");
   return {};
+}
+
+void PodActor::start_with_devices(runtime::ContainerSpec spec, const core::Container& container,
+                                  const std::string& field) {
+  if (!prepared_ || !prepared_->pre_start.contains(container.name))
+    return send_start(std::move(spec), container, field);
+  const auto reply = reply_here<Done>(
+      2 * plugins::device_call_timeout, [this, spec, container, field](const Result<Done>& ready) {
+        if (ready.ok()) return send_start(spec, container, field);
+        start_failed(container.name, ready.status(), "PreStartHookError", field);
+      });
+  setup().drivers->before_start({name_->uid, container.name, [reply](const Status& status) {
+                                   reply.answer(status.ok() ? Result<Done>(Done{}) : status);
+                                 }});
 }
 
 }  // namespace shoal::agent

@@ -5,6 +5,8 @@
 #include <memory>
 
 #include "schema/metrics/metrics.hpp"
+#include "schema/vocab/ids.hpp"
+#include "schema/vocab/time.hpp"
 
 namespace shoal::agent {
 
@@ -13,14 +15,37 @@ struct PodMeasures {
   metrics::Counter& sandboxes;
   metrics::Counter& sandbox_errors;
   void container(bool init, bool started);
-  void probe(std::string_view type, bool success);
+  // `method` is that of CRI, such as RunPodSandbox.
+  void runtime_call(std::string_view method, Duration took, bool ok);
+  void volumes_written(Duration took, bool ok);
+  metrics::Histogram& pod_start;
+  metrics::Histogram& pod_sync;
+  metrics::Histogram& cgroup_update;
+  metrics::Histogram& relist_duration;
+  metrics::Histogram& relist_interval;
+  metrics::Family<metrics::Counter>& evictions;
   metrics::Gauge& status_waiting;
   metrics::Gauge& status_in_flight;
+
+  // The counts of probes end with their pod, so they are not in the registry.
+  struct Probe {
+    std::string container, type;
+    bool success = false;
+    auto operator<=>(const Probe&) const = default;
+  };
+  void probe(const Uid& pod, const Probe& probe);
+  std::map<Probe, uint64_t> probes_of(const Uid& pod) const;
+  void forget(const Uid& pod);
 
  private:
   metrics::Family<metrics::Counter>& containers_;
   metrics::Family<metrics::Counter>& container_errors_;
-  metrics::Family<metrics::Counter>& probes_;
+  metrics::Family<metrics::Counter>& runtime_calls_;
+  metrics::Family<metrics::Counter>& runtime_errors_;
+  metrics::Family<metrics::Histogram>& runtime_durations_;
+  metrics::Family<metrics::Histogram>& volume_durations_;
+  mutable std::mutex mutex_;
+  std::map<Uid, std::map<Probe, uint64_t>> probes_;
 };
 
 // The values that one agent adds to the gauges. They are subtracted when it is destroyed.

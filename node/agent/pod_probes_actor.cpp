@@ -168,7 +168,8 @@ void PodActor::run_probe(const RunProbe& run, const core::Pod& pod) {
   auto ended = here<Status>(
       [this, run, probe = *probe, attempt,
        field = field_of(pod, run.container)](const Status& result) {
-        if (setup().measures) setup().measures->probe(word_of(run.kind), result.ok());
+        if (setup().measures && !removal_reported_)
+          setup().measures->probe(name_->uid, {run.container, word_of(run.kind), result.ok()});
         if (!result.ok() && has_attempt(run.container, attempt))
           record_event(true, "Unhealthy",
                        fmt::format("{} probe failed: {}", word_of(run.kind), result.message()),

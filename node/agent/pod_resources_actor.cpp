@@ -4,6 +4,7 @@
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/pod_actor.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 
 namespace shoal::agent {
@@ -31,7 +32,7 @@ void PodActor::keep_resources(const PodPtr& pod) {
   setup().files->post([pod, resources = parts_->resources,
                        logs = memory_.eviction || pod->status.reason == "Evicted",
                        folder = pod_folder(setup().pods_dir, name_->uid)] {
-    release_storage(pod->spec, folder, logs);
+    release_storage(folder, logs);
     resources->mark_released(pod->metadata.uid);
   });
 }
@@ -49,7 +50,8 @@ void PodActor::finish_shutdown(const core::Pod& pod) {
 void PodActor::limit_sandbox(const core::Pod& pod) {
   const auto wanted = memory_.sandbox_removing ? std::nullopt : sandbox_limits(input(&pod));
   if (std::exchange(sandbox_limits_, wanted) == wanted || !wanted) return;
-  const auto limited = [this](const Status& status) {
+  const auto limited = [this, began = context().now()](const Status& status) {
+    if (setup().measures) setup().measures->cgroup_update.observe(context().now() - began);
     if (status.ok()) return;
     sandbox_limits_.reset();
     record_problem("FailedCreatePodContainer",

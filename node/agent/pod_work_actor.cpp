@@ -9,6 +9,7 @@
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/agent/policy_gate.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/lease_bound.hpp"
@@ -19,6 +20,8 @@ namespace {
 
 constexpr Duration runtime_retry = 1s;
 constexpr Duration resize_retry = 5s;
+constexpr Duration quiet_policy_wait = 5s;  // a longer wait becomes an Event
+constexpr std::string_view policy_keys = "networking.k8s.io/networkpolicies/";
 
 }  // namespace
 
@@ -34,6 +37,7 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
                          const objects::View& view) {
   for (const auto& stop : actions.stop) stop_container(stop, pod);
   for (const auto& remove : actions.remove) remove_container(remove);
+  if (pod) check_policies(*pod, view);
   for (const auto& start : actions.start)
     if (may_start(*pod)) start_container(start, *pod, view);
   for (const auto& resize : actions.resize) resize_container(resize, *pod);
@@ -43,6 +47,7 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
   if (actions.delete_object && !reporting_ && !waits_for_drivers_) send_report(true, {});
   if (actions.gone && !removal_reported_) {
     removal_reported_ = true;
+    if (setup().measures) setup().measures->forget(name_->uid);
     if (setup().files)
       setup().files->post(
           [folder = pod_folder(setup().pods_dir, name_->uid)] { remove_pod_folder(folder); });
@@ -59,6 +64,25 @@ bool PodActor::may_start(const core::Pod& pod) {
   if (!soon) record_problem("FailedFencing", lease.message());
   look_in(soon ? 100ms : 5000ms);
   return false;
+}
+
+// The rules come from the address in the pod's status. Other nodes apply the same write at about
+// the same time. A static pod does not wait, because it must start without the API.
+void PodActor::check_policies(const core::Pod& pod, const objects::View& view) {
+  const auto notify = [this, back = context().reentry()] {
+    back.post([this] { look(); }, "policies");
+  };
+  const bool concerned = setup().policy_gate && shown_ && shown_->ready &&
+                         shown_->containers.empty() && !pod.spec.hostNetwork &&
+                         !is_static_uid(name_->uid) && pod.metadata.deletionTimestamp.is_zero();
+  if (!concerned || setup().policy_gate->is_open(name_->uid, shown_->ip,
+                                                 view.snapshot().count(policy_keys) > 0, notify))
+    return waits_for_policies_.reset();
+  if (!waits_for_policies_) waits_for_policies_ = context().now();
+  if (context().now() - *waits_for_policies_ >= quiet_policy_wait)
+    record_problem("NetworkNotReady", "The containers wait until node " + setup().node +
+                                          " has applied the NetworkPolicies for this pod");
+  look_in(quiet_policy_wait);
 }
 
 void PodActor::run_sandbox(const core::Pod& pod) {
@@ -132,6 +156,7 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
   }
   const ImageMemory& image = memory->image;
   if (image.name != container->image || !image.found) return request_image(pod, *container, view);
+  if (waits_for_policies_) return;
   auto spec = container_spec(pod, *container, start.attempt, places(), sources(view), volume_plans_,
                              *image.found);
   if (Status status = spec.ok() ? add_devices(*container, *spec) : spec.status(); !status.ok()) {
@@ -145,7 +170,7 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
     spec->resources.oom_score_adj = oom_score_of(*before, admitted, setup().facts.memory.value());
   }
   memory->starting = true;
-  send_start(std::move(*spec), *container, field_of(pod, start.name));
+  start_with_devices(std::move(*spec), *container, field_of(pod, start.name));
 }
 
 void PodActor::send_start(runtime::ContainerSpec spec, const core::Container& container,

@@ -178,7 +178,7 @@ spec:
 )");
   ASSERT_TRUE(eventually([&] { return replica_.is_ready("web"); })) << replica_.phase("web");
   Uid uid = replica_.pod("web")->metadata.uid;
-  std::string page = dir_ + "/pods/" + uid + "/volumes/page/index.html";
+  std::string page = dir_ + "/pods/" + uid + "/volumes/kubernetes.io~configmap/page/index.html";
   auto content = [&] {
     std::ifstream in(page);
     return std::string(std::istreambuf_iterator<char>(in), {});

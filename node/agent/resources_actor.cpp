@@ -5,6 +5,7 @@
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/node_object.hpp"
 #include "node/agent/node_shutdown.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 
 namespace shoal::agent {
@@ -170,6 +171,7 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   }
   uncertain_since_.reset();
   parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
+  if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
   await_victim();
   (void)actor.send(PodLook{});

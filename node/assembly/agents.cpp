@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <cstdio>
-#include <filesystem>
 #include <set>
 
 #include "actors/routing/node_label.hpp"
@@ -14,7 +13,9 @@
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/node_shutdown.hpp"
 #include "node/agent/pod_measures.hpp"
+#include "node/agent/policy_gate.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
+#include "node/assembly/pod_folders.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/logging/logging.hpp"
 #include "node/plugins/pod_requests.hpp"
@@ -46,7 +47,8 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   setup->catch_up = common.catch_up;
   setup->propose = common.propose;
   setup->tokens = common.tokens;
-  setup->facts = agent::measure_node(options.data_dir);
+  setup->facts = agent::measure_node(
+      options.runtime == RuntimeChoice::cri ? options.containers.kubelet_dir : options.data_dir);
   setup->facts.hostname = options.name;
   if (!options.zone.empty())
     setup->facts.labels.emplace_back("topology.kubernetes.io/zone", options.zone);
@@ -54,9 +56,17 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
     setup->facts.labels.emplace_back(routing::ingress_node_label, "true");
   for (const auto& [port, secure] : options.gateway_ports)
     setup->facts.labels.emplace_back(routing::port_label(secure, port), "true");
+  const Registration& registration = options.registration;
+  std::ranges::copy(registration.labels, std::back_inserter(setup->facts.labels));
+  for (const auto& [key, value, effect] : registration.taints)
+    setup->facts.taints.push_back({key, value, effect});
+  setup->facts.provider_id = registration.provider_id;
+  setup->facts.pods = registration.pods_max;
+  setup->routes_services = options.manage_network;
+  if (options.manage_network) setup->policy_gate = std::make_shared<agent::PolicyGate>();
   setup->facts.internal_ip = options.advertise;
   setup->facts.kubelet_port = options.listen_kubelet.port;
-  setup->pods_dir = options.data_dir + "/pods";
+  setup->pods_dir = pods_folder(options);
   setup->volumes_dir = options.volumes_path();
   setup->pod_cidr = common.pod_cidr;
   setup->publish_pod_cidr = !common.pod_cidr.starts_with("127.");
@@ -66,28 +76,11 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   return setup;
 }
 
-// Exists while the node uses containerd.
-std::string cri_folder(const Options& options) {
-  return options.data_dir + "/cri";
-}
-
-bool has_sandboxes(const Options& options, RuntimeChoice runtime) {
-  std::error_code error;
-  for (const auto& pod : std::filesystem::directory_iterator(options.data_dir + "/pods", error))
-    if (exists(pod.path() / (runtime == RuntimeChoice::cri ? "cri" : "shim"), error)) return true;
-  return false;
-}
-
 Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
                                                        const agent::AgentSetup& setup,
                                                        runtime::EventSink events) {
   // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
   shim::write_file("/proc/self/oom_score_adj", "-999");
-  std::error_code error;
-  if (options.runtime == RuntimeChoice::cri)
-    std::filesystem::create_directory(cri_folder(options), error);
-  else
-    std::filesystem::remove_all(cri_folder(options), error);
   if (options.runtime == RuntimeChoice::process)
     return runtime::open_process_runtime(
         {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir, options.volumes_path()}},
@@ -97,20 +90,25 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
       {.socket = containers.socket,
        .node = setup.node,
        .pods_dir = setup.pods_dir,
+       .logs_dir = containers.pod_logs_dir,
        .seccomp_dir = options.data_dir + "/seccomp",
        .cni_config_dir = containers.cni_config_dir,
        .addresses_dir = options.data_dir + "/pod-addresses",
        .pod_cidr = setup.pod_cidr,
        .pull_timeout = containers.pull_timeout,
        .images = {containers.image_gc_threshold_percent, containers.image_gc_age},
-       .cgroup_driver = containers.cgroup_driver},
+       .cgroup_driver = containers.cgroup_driver,
+       .on_call =
+           [measures = setup.measures](std::string_view method, Duration took, bool ok) {
+             if (measures) measures->runtime_call(method, took, ok);
+           }},
       std::move(events));
 }
 
 // Without root, cgroups cannot be created, so pods have no limits.
 agent::Machine machine_of(const Options& options) {
-  return {options.resources, options.data_dir + "/pods",
-          geteuid() == 0 ? "/" + options.cgroup_root + "/pods" : "",
+  return {options.resources, pods_folder(options),
+          geteuid() == 0 ? "/" + options.cgroup_root + "/kubepods" : "",
           options.containers.cgroup_driver};
 }
 
@@ -166,8 +164,8 @@ Status settle_runtime(Options& options) {
   using enum RuntimeChoice;
   if (options.runtime == simulated) return {};
   const auto exists = [](const std::string& path) { return access(path.c_str(), F_OK) == 0; };
-  const bool used_cri = exists(cri_folder(options)) || has_sandboxes(options, cri);
-  if (!options.runtime_given && exists(options.data_dir + "/pods"))
+  const bool used_cri = exists(cri_folder(options));
+  if (!options.runtime_given && (used_cri || exists(options.data_dir + "/pods")))
     options.runtime = used_cri ? cri : process;
   if (has_sandboxes(options, options.runtime == cri ? process : cri))
     return {Code::invalid,
@@ -176,6 +174,7 @@ Status settle_runtime(Options& options) {
   if (options.runtime != RuntimeChoice::cri) return {};
   const std::string instead = ", or pass --runtime process to run programs of this host as pods";
   if (geteuid() != 0) return {Code::invalid, "containers need root. Run shoald as root" + instead};
+  SHOAL_TRY(check_kubelet_folder(options));
   // A node that has run containers waits for containerd, because the cluster may need its replica.
   const ContainerOptions& containers = options.containers;
   if (options.runtime_given || used_cri || exists(containers.socket)) return {};
@@ -195,6 +194,7 @@ Agents::~Agents() = default;
 
 Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSetup common) {
   std::unique_ptr<Agents> agents(new Agents());
+  if (options.runtime != RuntimeChoice::simulated) SHOAL_TRY(claim_folders(options));
   auto setup = common_setup(options, common);
   setup->record_event = common.record_event;
   if (common.metrics) setup->measures = std::make_shared<agent::PodMeasures>(*common.metrics);
@@ -227,8 +227,12 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
   host.drivers = nullptr;
   host.facts.kubelet_port = 0;
-  std::erase_if(host.facts.labels,
-                [](const auto& label) { return routing::is_ingress_label(label.first); });
+  host.facts.taints.clear();
+  host.facts.provider_id.clear();
+  std::erase_if(host.facts.labels, [&](const auto& label) {
+    return routing::is_ingress_label(label.first) ||
+           options.registration.labels.contains(label.first);
+  });
   for (uint32_t n = 0; n < options.simulated_nodes; ++n) {
     auto name = options.name + "-sim-" + std::to_string(n);
     auto made =

@@ -14,7 +14,7 @@ CertificatesActor::CertificatesActor(Context& context, std::function<Status()> r
     : Actor(context), renew_(std::move(renew)) {}
 
 Status CertificatesActor::start() {
-  send_later(check_every, Renew{});
+  send_later(pause_, Renew{});
   return {};
 }
 
@@ -23,7 +23,8 @@ void CertificatesActor::on(const Renew&) {
   if (!status.ok())
     log_event(Severity::error,
               "event=certificate_not_renewed reason=" + quoted_text(status.message()));
-  send_later(check_every, Renew{});
+  pause_ = std::min(2 * pause_, check_every);
+  send_later(pause_, Renew{});
 }
 
 }  // namespace shoal::node

@@ -19,6 +19,8 @@ class CertificatesActor final : public Actor<CertificatesActor, Renew> {
 
  private:
   std::function<Status()> renew_;
+  // Short at first, because a new node learns the address of the Service kubernetes only now.
+  Duration pause_ = std::chrono::milliseconds(100);
 };
 
 }  // namespace shoal::node

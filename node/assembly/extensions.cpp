@@ -22,6 +22,12 @@ aggregator::BuiltInApi metrics_api(const std::string& version,
   return {usage::metrics_group, version, usage::metrics_resources(version), serve};
 }
 
+bool is_available(const auto& api_service) {
+  return std::ranges::any_of(api_service.status.conditions, [](const auto& condition) {
+    return condition.type == "Available" && condition.status == "True";
+  });
+}
+
 }  // namespace
 
 std::shared_ptr<api::Extensions> Node::make_extensions() {
@@ -51,6 +57,13 @@ std::shared_ptr<api::Extensions> Node::make_extensions() {
                                   std::string(api::group_authenticated)}};
     made->read_as(autoscaler, path, [reply](auto body) { reply.answer(std::move(body)); });
   };
+  metrics_.gauges_read("aggregator_unavailable_apiservice",
+                       "Whether the server of an APIService is unavailable", {"name"},
+                       [this](const metrics::Registry::Emit& emit) {
+                         const auto all = state_->view().derived<aggregator::ApiServices>();
+                         for (const auto& [key, service] : all->remote)
+                           emit({service->metadata.name}, is_available(*service) ? 0 : 1);
+                       });
   const auto is_leader = [this] { return state_->leadership().leader() == state_->member(); };
   using aggregator::AvailabilityActor;
   extension_actors_.push_back(

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <ctime>
 
+#include "node/agent/node_object.hpp"
 #include "node/options/options.hpp"
 
 // Statistics of the heap, if it is jemalloc.
@@ -94,6 +95,10 @@ void measure_process(metrics::Registry& registry) {
                        {"kind"}, read_heap);
   registry.gauges("shoal_build_info", "1, labelled with the version of shoal", {"version"})
       .with({version})
+      .set(1);
+  registry
+      .gauges("kubernetes_build_info", "1, labelled with the version of the API", {"git_version"})
+      .with({agent::kubelet_version})
       .set(1);
 }
 

@@ -7,6 +7,7 @@
 #include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/http/tls_channel.hpp"
 #include "actors/apiserver/registry/admission/admission.hpp"
+#include "actors/apiserver/registry/service_ranges.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/cluster/cluster_epoch.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
@@ -200,11 +201,19 @@ Status Node::make_agents() {
   return {};
 }
 
+// A node that has just joined learns the range from its replica, not from its flags.
+Ipv4Range Node::service_range() const {
+  return api::cluster_service_range(state_->view(),
+                                    options_.service_range.value_or(api::default_service_range));
+}
+
 // Open connections keep the certificate they began with.
 Status Node::renew_certificates() {
   std::lock_guard lock(certificates_mutex_);
   Status failed;
+  const bool outdated = certified_range_ != service_range();
   for (auto& certificate : certificates_) {
+    if (outdated) certificate.expire();
     Status status = certificate.renew(clock_.wall());
     if (failed.ok()) failed = std::move(status);
   }
@@ -242,7 +251,9 @@ Renewed Node::api_certificate(Renewed::Source source) {
             if (!issued)
               return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
             SHOAL_ASSIGN(const auto signer, authority());
-            return server_certificate(signer, options_, now);
+            Options named = options_;
+            named.service_range = certified_range_ = service_range();
+            return server_certificate(signer, named, now);
           },
           [this, source](const tls::KeyPair& pair) { return install_certificate(pair, source); },
           source};

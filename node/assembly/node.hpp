@@ -64,6 +64,7 @@ class Node {
   Status join_links();
   Status make_agents();
   Status make_syncs();
+  Ipv4Range service_range() const;
   Status serve_api();
   Renewed api_certificate(Renewed::Source source);
   Status install_certificate(const tls::KeyPair& certificate, Renewed::Source source);
@@ -116,6 +117,7 @@ class Node {
   cluster::Member self_;
   std::mutex certificates_mutex_;
   std::vector<Renewed> certificates_;
+  Ipv4Range certified_range_;  // its first address is in the certificate of the API server
   std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
   // Presented to the API servers of other nodes.
   std::atomic<std::shared_ptr<const tls::KeyPair>> inner_client_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/cluster/rules/member.hpp"
 #include "node/assembly/measures.hpp"
 #include "node/assembly/parts.hpp"
 
@@ -49,6 +50,15 @@ void measure_content(metrics::Registry& registry, State& state) {
                       number([](State& s) { return s.state_bytes(); }));
   registry.gauge_read("shoal_log_size_bytes", "Size of the log, in bytes",
                       number([](State& s) { return s.log_bytes(); }));
+}
+
+void measure_members(metrics::Registry& registry, State& state) {
+  registry.gauges_read(
+      "shoal_member_declared_dead", "Whether the leader has declared a replica or witness dead",
+      {"member"}, [&state](const metrics::Registry::Emit& emit) {
+        for (const auto& [name, member] : cluster::members_of(state.store().snapshot()))
+          if (!member.edge) emit({name}, member.dead ? 1 : 0);
+      });
 }
 
 }  // namespace
@@ -98,6 +108,7 @@ Branches branches_of(const std::vector<ActorView>& tree) {
 void measure_replica(metrics::Registry& registry, State& state) {
   measure_leadership(registry, state);
   measure_held(registry, state);
+  measure_members(registry, state);
   measure_content(registry, state);
 }
 

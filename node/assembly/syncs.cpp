@@ -2,11 +2,11 @@
 
 #include <unistd.h>
 
-#include <filesystem>
 #include <future>
 
 #include "actors/apiserver/server/catch_up.hpp"
 #include "node/agent/node_writes.hpp"
+#include "node/agent/policy_gate.hpp"
 #include "node/assembly/node.hpp"
 #include "node/network/acme/issuer.hpp"
 #include "node/network/ingress/ingress_sync.hpp"
@@ -87,18 +87,14 @@ std::optional<objects::View> current_view(const SyncSetup& setup) {
   return setup.view();
 }
 
-Result<SyncSpec> drivers_of(const agent::AgentSetup& agent, const Options& options,
-                            const Clock& clock) {
+SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
-  // The agent deletes the folders of pods, and must never reach into a volume of a driver.
-  if (std::error_code error; std::filesystem::equivalent(folder, options.data_dir, error))
-    return Status(Code::invalid, "--kubelet-dir and --data-dir must be different folders");
   const auto plan = [&agent, &clock](const objects::View& view, const objects::Operation& write) {
     const NodeEpoch epoch = view.snapshot().node_epoch(agent.node);
     return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
   };
-  return plugins::driver_sync({agent.node, folder, agent.pods_dir, agent.drivers, plan,
-                               agent.propose, agent.tokens, &clock, agent.runtime.get()});
+  return plugins::driver_sync({agent.node, folder, agent.drivers, plan, agent.propose, agent.tokens,
+                               &clock, agent.runtime.get()});
 }
 
 }  // namespace
@@ -118,8 +114,12 @@ Status Node::make_syncs() {
       if (!runtime) return done(std::vector<network::Sandbox>());
       runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
     };
+    const auto enforced = [gate = agents_->own_setup().policy_gate](bool policies, auto pods) {
+      if (gate) gate->update(policies, std::move(pods));
+    };
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer,
-                                    sandboxes, [setup] { return current_view(setup); }, sockets});
+                                    sandboxes, [setup] { return current_view(setup); }, sockets,
+                                    enforced});
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
@@ -137,9 +137,8 @@ Status Node::make_syncs() {
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)
     specs.push_back(volume_deletion({options_.volumes_path(), is_here, propose(), &clock_}));
-  if (!options_.api_only && agents_->own_setup().drivers) {
-    SHOAL_ASSIGN(specs.emplace_back(), drivers_of(agents_->own_setup(), options_, clock_));
-  }
+  if (!options_.api_only && agents_->own_setup().drivers)
+    specs.push_back(drivers_of(agents_->own_setup(), options_, clock_));
   syncs_ = std::make_unique<Syncs>(setup, std::move(specs));
   return {};
 }

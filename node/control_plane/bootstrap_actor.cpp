@@ -1,5 +1,6 @@
 #include "node/control_plane/bootstrap_actor.hpp"
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 
@@ -7,6 +8,7 @@ namespace shoal::node {
 namespace {
 
 constexpr Duration look_soon = std::chrono::milliseconds(5);
+constexpr Duration look_at_members = std::chrono::milliseconds(250);
 constexpr Duration look_rarely = std::chrono::seconds(2);
 constexpr Duration outcome_timeout = std::chrono::seconds(31);  // more than a proposal takes
 
@@ -22,9 +24,18 @@ Status BootstrapActor::start() {
 
 void BootstrapActor::on(const Look&) {
   const auto leader = setup_->leadership->leader();
-  if (leader == setup_->self && write_missing()) return;  // looks again after the outcomes
+  if (leader == setup_->self && is_due() && write_missing()) return;  // looks again afterwards
   if (leader) setup_->done->store(true);
-  send_later(leader ? look_rarely : look_soon, Look{});
+  send_later(leader ? look_at_members : look_soon, Look{});
+}
+
+// Pods must stop using the API server of a dead node soon. Everything else may wait.
+bool BootstrapActor::is_due() {
+  const Revision members =
+      setup_->view().snapshot().last_change(store::Resources::place_of(cluster::members_prefix));
+  if (std::exchange(members_seen_, members) == members && context().now() < due_) return false;
+  due_ = context().now() + look_rarely;
+  return true;
 }
 
 // Returns true if something was missing and is written now.
@@ -53,6 +64,7 @@ bool BootstrapActor::write_missing() {
 void BootstrapActor::note_outcome(bool committed) {
   ++(committed ? committed_ : refused_);
   if (--pending_ > 0) return;
+  due_ = {};
   if (committed_ == 0) setup_->done->store(true);
   send_later(refused_ ? look_soon : Duration::zero(), Look{});
 }

@@ -37,11 +37,14 @@ class BootstrapActor final : public Actor<BootstrapActor, Look> {
   void on(const Look&);
 
  private:
+  bool is_due();
   bool write_missing();
   void note_outcome(bool committed);
   void add_defaults(const objects::View& view, objects::Plan& plan);
 
   std::shared_ptr<const BootstrapSetup> setup_;
+  MonoTime due_{};  // of the next comparison, unless the members change before
+  Revision members_seen_;
   // The transactions that are under way together.
   size_t pending_ = 0, committed_ = 0, refused_ = 0;
   // Set when this node has once found that no default object is missing.

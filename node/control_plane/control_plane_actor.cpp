@@ -42,8 +42,14 @@ ActorSpec ControlPlane::bootstrap() const {
 
 controllers::ApiServers ControlPlane::api_servers() const {
   controllers::ApiServers servers;
+  // The Service has one port for all endpoints. Port 0 stands for one that the kernel has chosen.
+  const auto uses_port = [&](const std::string& address) {
+    return address.empty() || address.ends_with(":0") ||
+           address.ends_with(":" + std::to_string(setup_.api_port));
+  };
   for (const auto& [name, member] : setup_.members())
-    if (!member.dead && !member.witness) servers.addresses.push_back(member.host);
+    if (!member.dead && member.has_replica() && uses_port(member.api))
+      servers.addresses.push_back(member.host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;
   servers.root_certificate = setup_.root_certificate();

@@ -52,7 +52,7 @@ Status PodLeases::check(const Uid& pod) const {
   if (left <= 0 && table_->count_valid(now) == guard::leases_max)
     return cannot_fence("it has " + std::to_string(guard::leases_max) + " of them already");
   const pid_t fence = table_->fence_pid.load();
-  const std::string cgroup = cgroup_folder(driver_, cgroup_parent_ + "/" + pod);
+  const std::string cgroup = cgroup_folder(driver_, shim::pod_cgroup(cgroup_parent_, pod));
   const std::string limit_file =
       std::string(table_->folder()) + cgroup.substr(cgroup.rfind('/')) + "/pids.max";
   if (left < lease_left_min_ns || fence <= 0 || kill(fence, 0) != 0 ||

@@ -165,24 +165,24 @@ class Fenced : public Guarded {
             std::to_string(getpid());
     root_ += "-" + std::to_string(boot_now_ns());  // the fence of the last test may still run
     std::error_code error;
-    ASSERT_TRUE(std::filesystem::create_directories(root_ + "/lease-bound/pod/app", error))
+    ASSERT_TRUE(std::filesystem::create_directories(root_ + "/lease-bound/podu/app", error))
         << "this test needs root and cgroups";
     for (const char* parent : {"", "/lease-bound"})
       std::ofstream(root_ + parent + "/cgroup.subtree_control") << "+pids";
     guard("live");
     ASSERT_EQ(starts(1).size(), 1u);
     table_ = map_leases((dir_ + "/leases-1").c_str());
-    ASSERT_TRUE(table_ && table_->grant("pod", INT64_MAX, 0) &&
+    ASSERT_TRUE(table_ && table_->grant("u", INT64_MAX, 0) &&
                 table_->set_folder(root_ + "/lease-bound"));
     for (pod_ = fork(); pod_ == 0;) pause();
-    std::ofstream(root_ + "/lease-bound/pod/app/cgroup.procs") << pod_;
+    std::ofstream(root_ + "/lease-bound/podu/app/cgroup.procs") << pod_;
     ASSERT_TRUE(soon([&] { return table_->fence_pid > 0; }));
   }
   void TearDown() override {
     if (table_) table_->leases[0].deadline_ns = 0;
     if (pod_ > 0) kill(pod_, SIGKILL), waitpid(pod_, nullptr, 0);
     Guarded::TearDown();
-    for (const char* folder : {"/lease-bound/pod/app", "/lease-bound/pod", "/lease-bound", ""})
+    for (const char* folder : {"/lease-bound/podu/app", "/lease-bound/podu", "/lease-bound", ""})
       rmdir((root_ + folder).c_str());
   }
   static bool soon(const std::function<bool()>& condition) {
@@ -198,7 +198,7 @@ class Fenced : public Guarded {
   }
   std::string process_limit() const {
     std::string limit;
-    std::ifstream(root_ + "/lease-bound/pod/pids.max") >> limit;
+    std::ifstream(root_ + "/lease-bound/podu/pids.max") >> limit;
     return limit;
   }
   std::string root_;
@@ -210,7 +210,7 @@ TEST_F(Fenced, a_pod_cannot_start_processes_between_two_leases) {
   expect_kill_at_deadline();
   EXPECT_EQ(process_limit(), "0");
   EXPECT_TRUE(soon([&] { return table_->fence_pid == 0; }));
-  table_->grant("pod", INT64_MAX, 0);
+  table_->grant("u", INT64_MAX, 0);
   EXPECT_TRUE(soon([&] { return process_limit() == "max"; }));
 }
 
@@ -275,9 +275,11 @@ TEST(LeaseTable, slices_have_the_leases_of_their_pods) {
   static LeaseTable table{};
   EXPECT_TRUE(table.set_folder("/sys/fs/cgroup/n.slice/n-lease_bound.slice"));
   table.grant("a-b", 100, 0);
-  EXPECT_EQ(table.deadline_of_cgroup("a-b"), 100);
-  EXPECT_EQ(table.deadline_of_cgroup("n-lease_bound-a_b.slice"), 100);
-  for (const std::string& other : {std::string("n-a_b_c"), {"n-"}, {""}, std::string(200, 'a')})
+  EXPECT_EQ(table.deadline_of_cgroup("poda-b"), 100);
+  EXPECT_EQ(table.deadline_of_cgroup("a-b"), 0);
+  EXPECT_EQ(table.deadline_of_cgroup("n-lease_bound-poda_b.slice"), 100);
+  for (const std::string& other :
+       {std::string("n-poda_b_c"), {"n-"}, {""}, "pod" + std::string(200, 'a')})
     EXPECT_EQ(table.deadline_of_cgroup(other + ".slice"), 0);
 }
 

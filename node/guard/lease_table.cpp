@@ -58,11 +58,14 @@ int64_t LeaseTable::deadline_of(std::string_view pod) const {
 }
 
 int64_t LeaseTable::deadline_of_cgroup(std::string_view name) const {
-  constexpr std::string_view suffix = ".slice";
-  if (!name.ends_with(suffix)) return deadline_of(name);
-  name.remove_suffix(suffix.size());
+  constexpr std::string_view prefix = "pod", suffix = ".slice";
+  const bool slice = name.ends_with(suffix);
+  if (slice) name.remove_suffix(suffix.size()), name.remove_prefix(name.rfind('-') + 1);
+  if (!name.starts_with(prefix)) return 0;
+  name.remove_prefix(prefix.size());
+  if (!slice) return deadline_of(name);
   char uid[sizeof Lease::pod];
-  const size_t size = name.copy(uid, sizeof uid, name.rfind('-') + 1);
+  const size_t size = name.copy(uid, sizeof uid);
   std::replace(uid, uid + size, '_', '-');
   return deadline_of({uid, size});
 }

@@ -1,5 +1,7 @@
 #include "node/kubelet_api/kubelet_actor.hpp"
 
+#include <filesystem>
+
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/usage/machine.hpp"
@@ -7,6 +9,7 @@
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/machine/machine.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 #include "node/plugins/pod_requests.hpp"
 #include "node/shim/host/files.hpp"
@@ -69,6 +72,40 @@ std::vector<NodePod> active_pods(const agent::AgentSetup& setup) {
   return pods;
 }
 
+std::string pod_metrics(const agent::AgentSetup& setup, const VolumesOfPods& volumes) {
+  const auto active = active_pods(setup);
+  std::vector<const core::Pod*> pods;
+  for (const NodePod& pod : active) pods.push_back(&*pod.object);
+  return print_pod_metrics(setup.node, pods, volumes);
+}
+
+api::Answer probes_answer(const agent::AgentSetup& setup) {
+  if (!setup.measures) return metrics_answer({});
+  const auto pods = active_pods(setup);
+  std::vector<ProbeCount> probes;
+  for (const auto& [pod, uid] : pods)
+    for (const auto& [probe, count] : setup.measures->probes_of(uid))
+      probes.push_back({&*pod, probe.container, probe.type, probe.success, count});
+  return metrics_answer(print_probe_metrics(probes));
+}
+
+CgroupCounters read_cgroup(const shim::CgroupLayout& layout, const std::string& cgroup) {
+  const bool v2 = layout.version == shim::CgroupVersion::v2;
+  // With cgroup v1, each controller has its name in one folder, and its files begin with that name.
+  const std::string hierarchies = layout.pids.substr(0, layout.pids.rfind('/') + 1);
+  CgroupCounters counters = parse_cgroup_counters(v2, [&](const std::string& file) {
+    const std::string root = v2 ? layout.pids : hierarchies + file.substr(0, file.find('.'));
+    return shim::read_file(root + cgroup + "/" + file);
+  });
+  counters.cgroup = cgroup;
+  for (const auto& [number, disk] : std::exchange(counters.disks, {})) {
+    std::error_code unknown;
+    const auto device = std::filesystem::read_symlink("/sys/dev/block/" + number, unknown);
+    counters.disks[unknown ? number : "/dev/" + device.filename().string()] = disk;
+  }
+  return counters;
+}
+
 struct VolumePlace {
   Uid pod;
   std::string name, claim, path;
@@ -83,7 +120,7 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
     const auto prepared = drivers[uid].answer.prepared;
     for (const core::Volume& volume : pod->spec.volumes) {
       const std::string claim = controllers::claim_of(*pod, volume);
-      agent::VolumePlan plan{.name = volume.name};
+      agent::VolumePlan plan{.name = volume.name, .parent = agent::parent_folder_of(volume)};
       if (prepared && prepared->volumes.contains(volume.name))
         plan.host_path = prepared->volumes.at(volume.name).path;
       else if (!claim.empty() &&
@@ -102,8 +139,12 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
 void KubeletActor::on(const ReadPage& m) {
   if (m.page == Page::health) return m.done({.content_type = "text/plain", .body = "ok"});
   if (m.page == Page::pods) return m.done(pods_answer(*m.node));
-  if (m.page == Page::metrics) return m.done(metrics_answer(m.metrics->render()));
+  if (m.page == Page::probe_metrics) return m.done(probes_answer(*m.node));
   auto& node = nodes_[m.node->node];
+  if (m.page == Page::metrics)
+    return measure_volumes(*m.node, node, [m, &node] {
+      m.done(metrics_answer(m.metrics->render() + pod_metrics(*m.node, node.volumes)));
+    });
   if (context().now() - node.last.read < reuse_for) return m.done(stats_answer(m.page, node.last));
   if (node.waiting.size() >= waiting_requests_max)
     return m.done(api::status_answer(
@@ -116,7 +157,11 @@ void KubeletActor::on(const ReadPage& m) {
   if (m.node->machine) {
     measure_machine(*m.node, node);
     measure_networks(*m.node, node);
-    if (m.page == Page::summary) measure_volumes(*m.node, node);
+    measure_cgroups(*m.node, node);
+  }
+  if (m.page == Page::summary) {
+    ++node.missing_parts;
+    measure_volumes(*m.node, node, [this, &node] { finish_part(node); });
   }
   measure_pods(*m.node, node);
   finish_part(node);
@@ -149,12 +194,27 @@ void KubeletActor::measure_networks(const agent::AgentSetup& setup, Measurements
   });
 }
 
-void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node) {
-  if (node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for) return;
-  if (std::exchange(node.measuring_volumes, true)) return;
+void KubeletActor::measure_cgroups(const agent::AgentSetup& setup, Measurements& node) {
+  using Cgroups = decltype(NodeStats::cgroups);
   ++node.missing_parts;
-  const auto in_time =
-      reply_here<Done>(volumes_wait_max, [this, &node](const Result<Done>&) { finish_part(node); });
+  const auto reply = reply_here<Cgroups>(measure_timeout, [this, &node](Result<Cgroups> all) {
+    if (all.ok()) node.next.cgroups = std::move(*all);
+    finish_part(node);
+  });
+  setup.measuring->post([reply, machine = setup.machine, pods = active_pods(setup)] {
+    Cgroups all;
+    for (const auto& [pod, uid] : pods)
+      for (const std::string& cgroup : machine->container_cgroups(uid))
+        all[pod->metadata.uid].push_back(read_cgroup(machine->layout, cgroup));
+    reply.answer(std::move(all));
+  });
+}
+
+void KubeletActor::measure_volumes(const agent::AgentSetup& setup, Measurements& node,
+                                   const std::function<void()>& then) {
+  const bool fresh = node.volumes_read && context().now() - *node.volumes_read < reuse_volumes_for;
+  if (!setup.machine || fresh || std::exchange(node.measuring_volumes, true)) return then();
+  const auto in_time = reply_here<Done>(volumes_wait_max, [then](const Result<Done>&) { then(); });
   const auto store = [this, &node, in_time](const VolumesOfPods& all) {
     node.volumes = all;
     node.volumes_read = context().now();

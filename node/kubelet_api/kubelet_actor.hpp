@@ -38,7 +38,9 @@ class KubeletActor final : public Actor<KubeletActor, ReadPage> {
   };
   void measure_machine(const agent::AgentSetup& setup, Measurements& node);
   void measure_networks(const agent::AgentSetup& setup, Measurements& node);
-  void measure_volumes(const agent::AgentSetup& setup, Measurements& node);
+  void measure_cgroups(const agent::AgentSetup& setup, Measurements& node);
+  void measure_volumes(const agent::AgentSetup& setup, Measurements& node,
+                       const std::function<void()>& then);
   void measure_pods(const agent::AgentSetup& setup, Measurements& node);
   void finish_part(Measurements& node);
 

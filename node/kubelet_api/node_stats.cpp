@@ -1,7 +1,5 @@
 #include "node/kubelet_api/node_stats.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <sstream>
 
@@ -9,7 +7,6 @@
 #include "schema/json/value.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/kinds/pod.hpp"
-#include "schema/metrics/escape.hpp"
 
 namespace shoal::kubelet {
 namespace {
@@ -24,18 +21,6 @@ void add_containers(const PodStats& pod, Usage& sum) {
     sum.nano_cores += each.nano_cores;
     sum.memory_bytes += each.memory_bytes;
   }
-}
-
-Usage usage_of(const PodStats& pod) {
-  Usage sum{pod.started_s};
-  add_containers(pod, sum);
-  return sum;
-}
-
-Usage usage_of(const NodeStats& node) {
-  Usage sum;
-  for (const auto& [uid, pod] : node.pods) add_containers(pod, sum);
-  return node.machine.value_or(sum);
 }
 
 Value summary_of(json::Member identity, const Usage& used, const std::string& time) {
@@ -105,53 +90,19 @@ Value node_summary(const NodeStats& node, const std::string& time) {
   return out;
 }
 
-// Prometheus' text format. Unlike metrics::Registry, it prints the time of each sample, which
-// metrics-server requires.
-class MetricsPage {
- public:
-  using Labels = std::map<std::string_view, std::string_view>;
-  explicit MetricsPage(WallTime time) : time_ms_(to_unix_ns(time) / 1'000'000) {}
-
-  void add(const std::string& name, std::string_view help, const Labels& labels, auto value) {
-    std::string& family = families_[name];
-    if (family.empty())
-      family = fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help,
-                           name.ends_with("_total") ? "counter" : "gauge");
-    family += fmt::format("{}{} {} {}\n", name, print_labels(labels), value, time_ms_);
-  }
-
-  void add_usage(const std::string& of, const Labels& labels, const Usage& used) {
-    add(of + "_cpu_usage_seconds_total", "CPU time since the start", labels,
-        double(used.cpu_ns) / 1e9);
-    add(of + "_memory_working_set_bytes", "Memory in use", labels, used.memory_bytes);
-    if (of == "container")
-      add("container_start_time_seconds", "Unix time of the start", labels, used.started_s);
-  }
-
-  std::string text() const {
-    std::string all;
-    for (const auto& [name, family] : families_) all += family;
-    return all;
-  }
-
- private:
-  static std::string print_labels(const Labels& labels) {
-    std::string out;
-    for (const auto& [name, value] : labels) {
-      out += fmt::format("{}{}=\"", out.empty() ? '{' : ',', name);
-      metrics::append_escaped(value, true, out);
-      out += '"';
-    }
-    return out.empty() ? out : out + "}";
-  }
-
-  const int64_t time_ms_;
-  std::map<std::string, std::string> families_;
-};
-
-constexpr std::string_view scrape_error_help = "1 if some pods could not be measured";
-
 }  // namespace
+
+Usage usage_of(const PodStats& pod) {
+  Usage sum{pod.started_s};
+  add_containers(pod, sum);
+  return sum;
+}
+
+Usage usage_of(const NodeStats& node) {
+  Usage sum;
+  for (const auto& [uid, pod] : node.pods) add_containers(pod, sum);
+  return node.machine.value_or(sum);
+}
 
 NetworkStats parse_network_counters(const std::string& text) {
   NetworkStats all;
@@ -163,9 +114,11 @@ NetworkStats parse_network_counters(const std::string& text) {
     const std::string name = json::repair_utf8(line.substr(begin, colon - begin));
     if (name == "lo" || name.starts_with("veth") || name.starts_with("vh")) continue;
     std::istringstream numbers(line.substr(colon + 1));
-    int64_t columns[11] = {};
+    int64_t columns[12] = {};
     for (int64_t& each : columns) numbers >> each;
-    if (numbers) all.push_back({name, columns[0], columns[2], columns[8], columns[10]});
+    if (numbers)
+      all.push_back({name, columns[0], columns[2], columns[8], columns[10], columns[1], columns[3],
+                     columns[9], columns[11]});
   }
   return all;
 }
@@ -173,6 +126,7 @@ NetworkStats parse_network_counters(const std::string& text) {
 void NodeStats::add(const core::Pod& pod, const std::vector<runtime::ContainerStats>& measured) {
   const auto& status = pod.status;
   PodStats stats{pod.metadata.namespace_, pod.metadata.name, status.startTime.unix_s()};
+  stats.host_network = pod.spec.hostNetwork;
   for (const auto* list : {&status.containerStatuses, &status.initContainerStatuses,
                            &status.ephemeralContainerStatuses})
     for (const auto& known : *list)
@@ -224,43 +178,6 @@ std::string print_summary(const NodeStats& node) {
     if (node.volumes.contains(uid)) add_volumes(node.volumes.at(uid), pod.namespace_, pods.back());
   }
   return json::print(Value(Members{{"node", node_summary(node, time)}, {"pods", std::move(pods)}}));
-}
-
-std::string print_resource_metrics(const NodeStats& node) {
-  MetricsPage page(node.time);
-  page.add("resource_scrape_error", scrape_error_help, {}, int(node.incomplete));
-  page.add_usage("node", {}, usage_of(node));
-  for (const auto& [uid, pod] : node.pods) {
-    MetricsPage::Labels labels{{"namespace", pod.namespace_}, {"pod", pod.name}};
-    page.add_usage("pod", labels, usage_of(pod));
-    for (const auto& [name, each] : pod.containers) {
-      labels["container"] = name;
-      page.add_usage("container", labels, each);
-    }
-  }
-  return page.text();
-}
-
-std::string print_cadvisor_metrics(const NodeStats& node) {
-  MetricsPage page(node.time);
-  page.add("container_scrape_error", scrape_error_help, {}, int(node.incomplete));
-  page.add("machine_cpu_cores", "Logical processors", {}, node.cores);
-  page.add("machine_memory_bytes", "Installed memory", {}, node.memory_capacity_bytes);
-  if (node.machine) page.add_usage("container", {{"id", "/"}}, *node.machine);
-  for (const auto& [uid, pod] : node.pods) {
-    for (const auto& [name, each] : pod.containers) {
-      const MetricsPage::Labels labels{{"container", name},
-                                       {"image", each.image},
-                                       {"name", each.id},
-                                       {"namespace", pod.namespace_},
-                                       {"pod", pod.name}};
-      page.add_usage("container", labels, each);
-      if (each.layer_inodes > 0)
-        page.add("container_fs_usage_bytes", "Size of the writable layer", labels,
-                 each.layer_bytes);
-    }
-  }
-  return page.text();
 }
 
 }  // namespace shoal::kubelet

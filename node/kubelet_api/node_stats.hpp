@@ -3,6 +3,7 @@
 // that shoal does not measure are omitted. Pure.
 
 #include "node/agent/eviction/victims.hpp"
+#include "node/kubelet_api/cgroup_counters.hpp"
 #include "node/runtime/runtime.hpp"
 
 namespace shoal::kubelet {
@@ -22,6 +23,7 @@ struct ContainerStats : Usage {
 struct InterfaceStats {
   std::string name;
   int64_t received_bytes = 0, receive_errors = 0, sent_bytes = 0, send_errors = 0;
+  int64_t received_packets = 0, receive_drops = 0, sent_packets = 0, send_drops = 0;
 };
 using NetworkStats = std::vector<InterfaceStats>;
 // Reads the format of /proc/net/dev. Omits the loopback and the node's ends of the links to pods.
@@ -38,6 +40,7 @@ struct PodStats {
   std::string namespace_, name;
   int64_t started_s = 0;
   std::map<std::string, ContainerStats> containers;  // those that run, by name
+  bool host_network = false;
 };
 
 struct NodeStats {
@@ -50,6 +53,7 @@ struct NodeStats {
   std::map<Uid, PodStats> pods;
   NetworkStats network;
   std::map<Uid, NetworkStats> pod_networks;
+  std::map<Uid, std::vector<CgroupCounters>> cgroups;  // of containers; disks by their paths
   VolumesOfPods volumes;
   bool incomplete = false;  // the runtime has not answered for some pod
 
@@ -59,8 +63,22 @@ struct NodeStats {
   void set_rates(const NodeStats& earlier);
 };
 
+Usage usage_of(const PodStats& pod);
+Usage usage_of(const NodeStats& node);
+
 std::string print_summary(const NodeStats& node);           // /stats/summary
 std::string print_resource_metrics(const NodeStats& node);  // /metrics/resource
 std::string print_cadvisor_metrics(const NodeStats& node);  // /metrics/cadvisor
+// The series of /metrics that describe the node's pods, and that the registry therefore lacks.
+std::string print_pod_metrics(const std::string& node, const std::vector<const core::Pod*>& pods,
+                              const VolumesOfPods& volumes);
+
+struct ProbeCount {
+  const core::Pod* pod = nullptr;
+  std::string container, type;
+  bool success = false;
+  uint64_t count = 0;
+};
+std::string print_probe_metrics(const std::vector<ProbeCount>& probes);  // /metrics/probes
 
 }  // namespace shoal::kubelet

@@ -113,7 +113,10 @@ class PolicySync final : public node::Sync {
   static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/"};
 
   explicit PolicySync(const NetworkSetup& setup)
-      : node_(setup.node), sandboxes_(setup), writer_("network", setup.writer) {}
+      : node_(setup.node),
+        on_enforced_(setup.on_enforced),
+        sandboxes_(setup),
+        writer_("network", setup.writer) {}
 
   bool in_progress() const override { return sandboxes_.is_open() || ask_again_; }
 
@@ -134,6 +137,7 @@ class PolicySync final : public node::Sync {
     SHOAL_TRY(apply_table(table_, verify));
     if (kernel_has_ipv6()) SHOAL_TRY(apply_table(ipv6_table_, verify));
     if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
+    on_enforced_(has_policies_, interfaces_.connected());
     return runtime_status_;
   }
 
@@ -183,6 +187,7 @@ class PolicySync final : public node::Sync {
   }
 
   const LocalNode node_;
+  const decltype(NetworkSetup::on_enforced) on_enforced_;
   SandboxQuery sandboxes_;
   Revision asked_at_;       // the last change before the query began
   bool ask_again_ = false;  // its answer may be older than a pod

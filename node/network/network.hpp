@@ -20,6 +20,8 @@ struct NetworkSetup {
   // Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
   std::function<std::optional<objects::View>()> current_view;
   std::shared_ptr<KeptSockets> sockets;
+  // Called whenever the kernel has the current rules for NetworkPolicies. Must not block.
+  std::function<void(bool has_policies, ConnectedPods)> on_enforced;
 };
 
 // Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.

@@ -33,10 +33,22 @@ struct ContainerOptions {
   std::string socket = "/run/containerd/containerd.sock";
   std::string cni_config_dir = "/etc/cni/net.d";
   std::string kubelet_dir = "/var/lib/kubelet";
+  std::string pod_logs_dir = "/var/log/pods";
   Duration pull_timeout = std::chrono::minutes(10);
   uint32_t image_gc_threshold_percent = 85;
   Duration image_gc_age = std::chrono::minutes(2);
   runtime::CgroupDriver cgroup_driver = runtime::CgroupDriver::cgroupfs;
+};
+
+// What the Node object says about this node, with the flags of the kubelet.
+struct Registration {
+  struct Taint {
+    std::string key, value, effect;
+  };
+  std::map<std::string, std::string> labels;
+  std::vector<Taint> taints;  // only for a new Node object
+  std::string provider_id;
+  int64_t pods_max = 110;
 };
 
 // A front proxy authenticates users, and names them in headers (--requestheader-*).
@@ -63,6 +75,7 @@ struct Options {
   RuntimeChoice runtime = RuntimeChoice::cri;
   bool runtime_given = false;  // by --runtime
   ContainerOptions containers;
+  Registration registration;
   agent::ResourcePolicy resources;
   std::string pod_manifest_path;           // folder of static pods; empty: none
   std::string pod_cidr;                    // this node's range of pod addresses

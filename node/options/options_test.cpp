@@ -32,6 +32,24 @@ TEST(Options, the_kubelet_api_has_its_usual_port_only_if_the_api_has) {
   EXPECT_NE(refused({"--name=a", "--listen-kubelet=0.0.0.0:0"}), "accepted");
 }
 
+TEST(Options, a_node_has_labels_taints_and_a_maximum_of_pods) {
+  const auto run = parse({"--name=a", "--init", "--node-labels=disk=ssd,example.com/bare",
+                          "--register-with-taints=gpu=a100:NoSchedule,new:NoExecute",
+                          "--provider-id=metal://7", "--max-pods=250"});
+  ASSERT_TRUE(run.ok()) << run.status().message();
+  const Registration& node = run->options.registration;
+  EXPECT_EQ(node.labels, (decltype(node.labels){{"disk", "ssd"}, {"example.com/bare", ""}}));
+  ASSERT_EQ(node.taints.size(), 2u);
+  EXPECT_EQ(node.taints[0].value + node.taints[1].key + node.taints[1].effect, "a100newNoExecute");
+  EXPECT_EQ(node.pods_max, 250);
+  for (const std::string flag :
+       {"--node-labels=a=b c", "--node-labels==b", "--node-labels=node-role.kubernetes.io/worker",
+        "--register-with-taints=a=b", "--register-with-taints=a:NoSchedule,a=b:NoSchedule",
+        "--max-pods=0", "--max-pods=4097"})
+    EXPECT_TRUE(refused({"--name=a", "--init", flag}).starts_with(flag.substr(0, flag.find('='))))
+        << flag;
+}
+
 TEST(Options, a_member_that_looks_for_the_others_needs_no_token) {
   auto run = parse({"--name", "a", "--join", "10.0.0.1:7443"});
   ASSERT_TRUE(run.ok());

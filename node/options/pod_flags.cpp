@@ -1,6 +1,8 @@
 // The flags that say how a node runs pods.
 
 #include "node/options/flags.hpp"
+#include "schema/kinds/node_labels.hpp"
+#include "schema/walk/names.hpp"
 
 namespace shoal::node {
 namespace {
@@ -11,7 +13,10 @@ void add_container_flags(po::options_description& flags) {
   flags.add_options()("cri-socket", text(),
                       "socket of containerd (default: /run/containerd/containerd.sock)")(
       "kubelet-dir", text(),
-      "folder in which CSI and DRA drivers register and mount volumes (default: /var/lib/kubelet)")(
+      "folder for the volumes of pods and the sockets of drivers (default: /var/lib/kubelet)")(
+      "pod-logs-dir", text(),
+      "folder for the logs of pods; the folder containers next to it gets links to them (default: "
+      "/var/log/pods)")(
       "cni-config-dir", text(),
       "folder in which containerd looks for the pod network; shoald writes 90-shoal.conflist there "
       "(default: /etc/cni/net.d)")("image-pull-seconds", number(),
@@ -22,6 +27,16 @@ void add_container_flags(po::options_description& flags) {
       "how long an image must be unused before it may be removed (default: 120)")(
       "cgroup-driver", text(),
       "cgroupfs, or systemd if containerd has SystemdCgroup = true (default: cgroupfs)");
+}
+
+void add_registration_flags(po::options_description& flags) {
+  auto add = flags.add_options();
+  add("node-labels", po::value<std::vector<std::string>>(),
+      "labels that this node keeps on its Node object, such as disk=ssd,example.com/rack=7");
+  add("register-with-taints", po::value<std::vector<std::string>>(),
+      "taints with which this node creates its Node object, such as gpu=true:NoSchedule");
+  add("provider-id", po::value<std::string>(), "the name of this machine at its cloud provider");
+  add("max-pods", po::value<int64_t>(), "how many pods this node runs at most (default: 110)");
 }
 
 void add_real_node_flags(po::options_description& flags) {
@@ -71,9 +86,11 @@ Status set_containers(const po::variables_map& given, RuntimeChoice runtime, Con
       return wrong(flag->long_name(), "needs --runtime cri");
   for (auto [flag, path] : {std::pair("cri-socket", &o.socket),
                             {"cni-config-dir", &o.cni_config_dir},
-                            {"kubelet-dir", &o.kubelet_dir}}) {
+                            {"kubelet-dir", &o.kubelet_dir},
+                            {"pod-logs-dir", &o.pod_logs_dir}}) {
     if (given.count(flag)) *path = given[flag].as<std::string>();
     if (!path->starts_with('/')) return wrong(flag, "must be an absolute path");
+    while (path->size() > 1 && path->ends_with('/')) path->pop_back();
   }
   for (auto [flag, time] :
        {std::pair("image-pull-seconds", &o.pull_timeout), {"image-gc-seconds", &o.image_gc_age}}) {
@@ -112,9 +129,62 @@ Status set_resource_policy(const po::variables_map& given, agent::ResourcePolicy
   return set_seconds(given, "eviction-pressure-seconds", policy.transition);
 }
 
+// Splits KEY or KEY=VALUE, for labels and taints.
+Result<std::pair<std::string, std::string>> parse_label(const std::string& text) {
+  const size_t equals = text.find('=');
+  const std::string key = text.substr(0, equals),
+                    value = equals == text.npos ? "" : text.substr(equals + 1);
+  for (const auto& faults : {schema::check_label_key(key), schema::check_label_value(value)})
+    if (!faults.empty()) return Status(Code::invalid, "'" + text + "': " + faults.front());
+  return std::pair(key, value);
+}
+
+Status add_label(const std::string& text, Registration& node) {
+  SHOAL_ASSIGN(const auto label, parse_label(text));
+  if (!core::node_may_set_label(label.first))
+    return {Code::invalid,
+            "a node may not give itself the label " + label.first + "; use kubectl label node"};
+  node.labels[label.first] = label.second;
+  return {};
+}
+
+Status add_taint(const std::string& text, Registration& node) {
+  const size_t colon = text.rfind(':');
+  const std::string effect = colon == text.npos ? "" : text.substr(colon + 1);
+  if (effect != "NoSchedule" && effect != "PreferNoSchedule" && effect != "NoExecute")
+    return {Code::invalid,
+            "'" + text + "' must end with :NoSchedule, :PreferNoSchedule or :NoExecute"};
+  SHOAL_ASSIGN(const auto label, parse_label(text.substr(0, colon)));
+  for (const auto& other : node.taints)
+    if (other.key == label.first && other.effect == effect)
+      return {Code::invalid, "'" + text + "' has the key and the effect of another taint"};
+  node.taints.push_back({label.first, label.second, effect});
+  return {};
+}
+
+Status set_registration(const po::variables_map& given, Options& o) {
+  constexpr int64_t pods_limit = 4096;  // agent::pods_per_node_max
+  po::options_description flags;
+  add_registration_flags(flags);
+  for (const auto& flag : flags.options())
+    if (given.count(flag->long_name()) && (o.api_only || o.witness))
+      return wrong(flag->long_name(), "cannot be given with --api-only or --witness");
+  Registration& node = o.registration;
+  SHOAL_TRY(set_entries(given, "node-labels", node, add_label));
+  SHOAL_TRY(set_entries(given, "register-with-taints", node, add_taint));
+  if (!o.zone.empty() && node.labels.contains("topology.kubernetes.io/zone"))
+    return wrong("node-labels", "--zone sets the label topology.kubernetes.io/zone already");
+  set_text(given, "provider-id", node.provider_id);
+  if (given.count("max-pods")) node.pods_max = given["max-pods"].as<int64_t>();
+  if (node.pods_max < 1 || node.pods_max > pods_limit)
+    return wrong("max-pods", "must be between 1 and " + std::to_string(pods_limit));
+  return {};
+}
+
 }  // namespace
 
 void add_pod_flags(po::options_description& flags) {
+  add_registration_flags(flags);
   add_container_flags(flags);
   add_real_node_flags(flags);
 }
@@ -124,6 +194,7 @@ Status set_pod_options(const po::variables_map& given, Options& o) {
   if (o.api_only || o.witness) o.runtime = RuntimeChoice::simulated;
   o.runtime_given = given.count("runtime") > 0;
   SHOAL_TRY(set_runtime(given, o.runtime));
+  SHOAL_TRY(set_registration(given, o));
   SHOAL_TRY(set_containers(given, o.runtime, o.containers));
   po::options_description flags;
   add_real_node_flags(flags);

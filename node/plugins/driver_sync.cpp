@@ -6,6 +6,7 @@
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/objects/operation.hpp"
+#include "node/plugins/device_plugins.hpp"
 #include "node/plugins/operations.hpp"
 #include "node/plugins/pod_requests.hpp"
 #include "node/plugins/registry.hpp"
@@ -55,8 +56,9 @@ class DriverSync final : public node::Sync {
  public:
   DriverSync(DriverSetup setup, const std::function<void()>& wake)
       : setup_(std::move(setup)),
-        folders_{setup_.kubelet_dir, setup_.pods_dir},
+        folders_{setup_.kubelet_dir},
         registry_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
+        devices_(folders_, wake),
         remove_slices_at_(setup_.clock->mono() + driver_return_wait),
         jobs_(wake) {
     setup_.requests->on_request(wake);
@@ -67,8 +69,9 @@ class DriverSync final : public node::Sync {
 
  private:
   Status restore();
+  Status update_devices(MonoTime now);
   void driver_changed(const DriverName& driver);
-  Status accept(const objects::View& view, const core::Node& node, const Plugin& plugin) const;
+  Status accept(const objects::View& view, const core::Node& node, const Plugin& plugin);
   void serve_pods(Round& round);
   void release_deleted(Round& round, const std::set<Uid>& deleted);
   PodAnswer prepare(Round& round, const core::Pod& pod, const PodRequest& request);
@@ -83,6 +86,7 @@ class DriverSync final : public node::Sync {
   const DriverSetup setup_;
   const Folders folders_;
   Registry registry_;
+  DevicePlugins devices_;
   Ledger ledger_;
   bool restored_ = false, announcing_ = false, waiting_ = false, writing_ = false;
   Status write_error_;
@@ -100,16 +104,29 @@ Status DriverSync::run(const objects::View& view, bool) {
   if (node)
     registry_.scan(
         jobs_, [this, view, node](auto& plugin) { return accept(view, *node, plugin); }, now);
+  const Status devices_saved = update_devices(now);
   Round round{view, now, registry_.plugins(), setup_.requests->all()};
   waiting_ = !node;
-  if (!round.requests.empty() || !ledger_.entries().empty()) serve_pods(round);
+  if (!round.requests.empty() || !ledger_.entries().empty() || !devices_.pods().empty())
+    serve_pods(round);
   if (node) plan_node_writes(round, *node);
-  return write_one(round);
+  SHOAL_TRY(write_one(round));
+  return devices_saved;
+}
+
+Status DriverSync::update_devices(MonoTime now) {
+  const Status saved = devices_.update(now);
+  std::set<std::string> resources;
+  for (const auto& [name, resource] : devices_.ledger().resources) resources.insert(name);
+  setup_.requests->set_plugin_resources(std::move(resources));
+  for (const auto& start : setup_.requests->take_starts()) devices_.before_start(jobs_, start);
+  return saved;
 }
 
 Status DriverSync::restore() {
   SHOAL_ASSIGN(const auto uses, open_folders(folders_));
-  std::set<Uid> pods;
+  devices_.start(setup_.clock->mono());
+  std::set<Uid> pods = devices_.pods();
   for (const Use& use : uses) ledger_.restore(use), pods.insert(use.pod);
   setup_.requests->set_restored(std::move(pods));
   restored_ = true;
@@ -122,8 +139,9 @@ void DriverSync::driver_changed(const DriverName& driver) {
 }
 
 // All drivers share one CSINode, so one with invalid values would keep the others out of it.
-Status DriverSync::accept(const objects::View& view, const core::Node& node,
-                          const Plugin& plugin) const {
+Status DriverSync::accept(const objects::View& view, const core::Node& node, const Plugin& plugin) {
+  if (plugin.driver.type == DriverType::device)
+    return devices_.add(plugin.driver.name, plugin.endpoint);
   SHOAL_TRY(check_topology(node, plugin));
   for (const auto& write : plan_announcement(view, node, {{plugin.driver, plugin}}))
     SHOAL_TRY(setup_.plan(view, write));
@@ -136,6 +154,8 @@ void DriverSync::serve_pods(Round& round) {
   std::set<Uid> deleted;
   for (const auto& [id, entry] : ledger_.entries())
     if (!round.pods.contains(entry.use.pod)) deleted.insert(entry.use.pod);
+  for (const Uid& uid : devices_.pods())
+    if (!round.pods.contains(uid)) deleted.insert(uid);
   for (const auto& [uid, request] : round.requests) {
     if (request.revision > round.view.revision()) {
       waiting_ = true;  // the view may not contain the pod yet
@@ -191,6 +211,12 @@ PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodReque
         prepared.devices.emplace(name, device);
     }
   }
+  if (ready && !answer.prepared) {
+    const Status status = devices_.prepare(jobs_, pod, prepared, round.now);
+    ready = status.ok();
+    if (is_worth_reporting(status, request, round.now))
+      answer.problem = {"FailedAllocateDevices", "Cannot allocate devices: " + status.message()};
+  }
   if (ready && !answer.prepared) answer.prepared = std::make_shared<Prepared>(std::move(prepared));
   waiting_ |= !answer.prepared;
   return answer;
@@ -241,6 +267,7 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
 }
 
 Status DriverSync::release(Round& round, const Uid& pod) {
+  devices_.release(pod);
   Status result;
   for (const auto& [id, entry] : ledger_.entries()) {
     if (entry.use.pod != pod) continue;
@@ -281,6 +308,7 @@ void DriverSync::plan_node_writes(Round& round, const core::Node& node) {
     next.status.volumesInUse.assign(round.volumes_in_use.begin(), round.volumes_in_use.end());
     round.writes.push_back(objects::update_status_of(std::move(next)));
   }
+  if (auto write = devices_.ledger().plan_capacity(node)) round.writes.push_back(std::move(*write));
   // After a restart, the CSINode keeps its drivers until they have been asked.
   announcing_ |= registry_.has_asked_all();
   if (!announcing_) return;

@@ -18,7 +18,7 @@ class PodRequests;
 
 struct DriverSetup {
   NodeName node;
-  std::string kubelet_dir, pods_dir;
+  std::string kubelet_dir;
   std::shared_ptr<PodRequests> requests;
   // Plans a write as this node. Returns nothing if it would change nothing. Any thread.
   std::function<Result<std::optional<log::Transaction>>(const objects::View&,

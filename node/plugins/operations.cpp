@@ -53,7 +53,7 @@ Status remove_mount_point(std::filesystem::path path, int parents) {
 
 Result<std::vector<Use>> open_folders(const Folders& folders) {
   for (const auto& path : {folders.registry(), folders.records(), folders.kubelet + "/plugins",
-                           folders.kubelet + "/pods"})
+                           folders.pods(), folders.device_plugins()})
     if (!shim::make_folders(path, 0750)) return disk_error(path);
   std::vector<Use> uses;
   std::error_code error;
@@ -95,7 +95,8 @@ JobResult Operation::set_up(const SetUp& plan) const {
 }
 
 Status Operation::tear_down(const std::vector<Call>& calls, bool last) const {
-  if (!agent::unmount_below(agent::pod_folder(folders.pods, use.pod) + "/subpaths"))
+  if (!agent::unmount_below(agent::pod_folder(folders.pods(), use.pod) + "/" +
+                            agent::pinned_sub_paths))
     return {Code::unavailable, "a subPath of the pod is still mounted"};
   for (const Call& call : calls) {
     const Status status = call_driver(*this, call).status();

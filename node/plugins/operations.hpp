@@ -10,8 +10,9 @@ namespace shoal::plugins {
 
 struct Folders {
   std::string kubelet;  // shared with the drivers
-  std::string pods;     // of the agent
+  std::string pods() const { return kubelet + "/pods"; }
   std::string registry() const { return kubelet + "/plugins_registry"; }
+  std::string device_plugins() const { return kubelet + "/device-plugins"; }
   std::string records() const { return kubelet + "/shoal"; }
 };
 

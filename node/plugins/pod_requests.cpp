@@ -16,6 +16,29 @@ PodAnswer PodRequests::ask(const Uid& pod, PodRequest request) {
   return {};
 }
 
+void PodRequests::before_start(StartRequest request) {
+  std::lock_guard lock(mutex_);
+  starts_[{request.pod, request.container}] = request;
+  if (wake_) wake_();
+}
+
+bool PodRequests::may_have_plugin(const std::string& resource) const {
+  std::lock_guard lock(mutex_);
+  return !plugin_resources_ || plugin_resources_->contains(resource);
+}
+
+std::vector<StartRequest> PodRequests::take_starts() {
+  std::lock_guard lock(mutex_);
+  std::vector<StartRequest> all;
+  for (auto& [container, request] : std::exchange(starts_, {})) all.push_back(std::move(request));
+  return all;
+}
+
+void PodRequests::set_plugin_resources(std::set<std::string> resources) {
+  std::lock_guard lock(mutex_);
+  plugin_resources_ = std::move(resources);
+}
+
 void PodRequests::on_request(std::function<void()> wake) {
   std::lock_guard lock(mutex_);
   wake_ = std::move(wake);

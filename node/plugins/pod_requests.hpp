@@ -31,16 +31,30 @@ struct PodRequest {
   PodAnswer answer = {};
 };
 
+inline constexpr Duration device_call_timeout = std::chrono::seconds(30);
+
+// Asks device plugins to prepare the devices of a container that is about to start.
+struct StartRequest {
+  Uid pod;
+  std::string container;
+  std::function<void(Status)> done;  // is not called if the Sync restarts
+};
+
 class PodRequests {
  public:
   // For pods. Can be repeated, and returns the current answer.
   PodAnswer ask(const Uid& pod, PodRequest request);
+  void before_start(StartRequest request);
+  // Whether a device plugin has registered the resource. True as long as that is not known.
+  bool may_have_plugin(const std::string& resource) const;
 
   // For the Sync.
   void on_request(std::function<void()> wake);
   std::map<Uid, PodRequest> all() const;
   void answer(const Uid& pod, const PodAnswer& answer);
   void forget(const Uid& pod);
+  std::vector<StartRequest> take_starts();
+  void set_plugin_resources(std::set<std::string> resources);
   // Names the pods of an earlier process. Afterwards, pods that never asked are released at once.
   void set_restored(std::set<Uid> pods);
 
@@ -48,6 +62,8 @@ class PodRequests {
   mutable std::mutex mutex_;
   std::map<Uid, PodRequest> requests_;
   std::optional<std::set<Uid>> restored_;
+  std::map<std::pair<Uid, std::string>, StartRequest> starts_;
+  std::optional<std::set<std::string>> plugin_resources_;
   std::function<void()> wake_;
 };
 

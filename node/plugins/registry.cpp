@@ -17,6 +17,7 @@ constexpr Duration node_info_timeout = std::chrono::minutes(1);  // drivers may 
 Result<Plugin> examine(const Jobs& jobs, const std::string& info, const std::string& socket,
                        const Registry::Accept& accept) {
   SHOAL_ASSIGN(Plugin plugin, read_plugin(info, socket));
+  if (plugin.driver.type == DriverType::device) SHOAL_TRY(accept(plugin));
   if (plugin.driver.type != DriverType::csi) return plugin;
   auto ask = [&](const char* method) {
     return jobs.call(plugin.endpoint, plugin.service + method, "", node_info_timeout);

@@ -49,7 +49,7 @@ struct SandboxSpec {
   std::string pod_namespace;
   std::string name;
   std::string hostname;  // empty: the pod's name
-  // Relative to the root of each cgroup hierarchy, such as "/shoal/n1/pods"; empty: no cgroup.
+  // Relative to the root of each cgroup hierarchy, such as "/shoal/kubepods"; empty: no cgroup.
   std::string cgroup_parent;
   bool host_network = false;
   bool host_pid = false;
@@ -81,7 +81,8 @@ struct Mount {
   enum class Propagation : uint8_t { none, to_container, both } propagation = Propagation::none;
   // The end of host_path that lies inside a volume, such as "/logs/a"; empty: the whole volume.
   std::string sub_path = {};
-  std::string image = {};  // the ID of an image whose files are mounted instead of host_path
+  std::string image = {};   // the ID of an image whose files are mounted instead of host_path
+  std::string volume = {};  // the name in the pod's spec; empty if it is not a volume of the pod
 };
 
 // For all fields, 0 means no limit.
@@ -137,6 +138,7 @@ struct ContainerSpec {
 
   std::vector<Mount> devices;            // device files of the host
   std::vector<std::string> cdi_devices;  // by their names in the Container Device Interface
+  Pairs annotations;                     // for the runtime, from device plugins
 };
 
 inline constexpr size_t termination_message_bytes_max = 4096;

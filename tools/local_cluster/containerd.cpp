@@ -56,11 +56,13 @@ Status mount_private_state(const NodePlan& node) {
     std::filesystem::create_directories(folder, error);
     if (mount("shoal", folder, "tmpfs", 0, "mode=755") != 0) return errno_status(folder);
   }
-  // The manifests of drivers name this path. Its content must survive the node.
-  const std::string own = node.folder + "/kubelet", kubelet = "/var/lib/kubelet";
-  for (const auto& folder : {own, kubelet}) std::filesystem::create_directories(folder, error);
-  if (mount(own.c_str(), kubelet.c_str(), nullptr, MS_BIND, nullptr) != 0)
-    return errno_status(kubelet);
+  // The manifests of drivers and log collectors name these paths. Their content survives the node.
+  for (const std::filesystem::path path : {"/var/lib/kubelet", "/var/log"}) {
+    const auto own = node.folder / path.filename();
+    for (const auto& folder : {own, path}) std::filesystem::create_directories(folder, error);
+    if (mount(own.c_str(), path.c_str(), nullptr, MS_BIND, nullptr) != 0)
+      return errno_status(path.string());
+  }
   // For mountPropagation. The mounts are private already, so nothing propagates to the host.
   if (mount("none", "/", nullptr, MS_REC | MS_SHARED, nullptr) == 0) return {};
   return errno_status("making mounts shared");

@@ -46,7 +46,15 @@ struct ProxyTarget {
 
 // A read-only endpoint of the kubelet API, which the process of the node answers itself.
 struct KubeletRequest {
-  enum class Page : uint8_t { health, pods, summary, metrics, resource_metrics, cadvisor_metrics };
+  enum class Page : uint8_t {
+    health,
+    pods,
+    summary,
+    metrics,
+    resource_metrics,
+    cadvisor_metrics,
+    probe_metrics
+  };
   std::string node;
   Page page = Page::health;
 

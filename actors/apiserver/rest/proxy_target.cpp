@@ -16,7 +16,8 @@ namespace {
 
 // In the order of KubeletRequest::Page.
 constexpr std::string_view kubelet_paths[] = {
-    "/healthz", "/pods", "/stats/summary", "/metrics", "/metrics/resource", "/metrics/cadvisor"};
+    "/healthz",          "/pods",          "/stats/summary", "/metrics", "/metrics/resource",
+    "/metrics/cadvisor", "/metrics/probes"};
 
 // [SCHEME:]NAME[:PORT], the form in which the path names the object.
 struct ProxiedName {

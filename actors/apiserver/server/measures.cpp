@@ -85,6 +85,7 @@ struct Measures::Series {
   const Clock& clock;
   metrics::Family<metrics::Counter>& requests;
   metrics::Family<metrics::Histogram>& seconds;
+  metrics::Family<metrics::Histogram>& sli_seconds;
   metrics::Family<metrics::Gauge>& longrunning;
   metrics::Family<metrics::Histogram>& response_bytes;
   metrics::Family<metrics::Counter>& watch_events;
@@ -138,11 +139,16 @@ class MeasuredExchange final : public http::ForwardingExchange {
                n.scope, component, code})
         .add();
     if (n.longrunning) return;
+    const auto took = series_->clock.mono() - began_;
     series_->seconds
         .with({n.verb, n.dry_run ? "All" : "", n.group, n.version, n.resource, n.subresource,
                n.scope, component})
-        .observe(series_->clock.mono() - began_);
-    if (n.writes || n.resource.empty()) return;
+        .observe(took);
+    if (n.resource.empty()) return;
+    series_->sli_seconds
+        .with({n.verb, n.group, n.version, n.resource, n.subresource, n.scope, component})
+        .observe(took);
+    if (n.writes) return;
     series_->response_bytes
         .with({n.verb, n.group, n.version, n.resource, n.subresource, n.scope, component})
         .observe(static_cast<double>(bytes));
@@ -164,6 +170,11 @@ Measures::Series::Series(metrics::Registry& registry, const Clock& of_node)
       seconds(registry.histograms(
           "apiserver_request_duration_seconds", "Time from a request's arrival to its answer",
           {"verb", "dry_run", "group", "version", "resource", "subresource", "scope", "component"},
+          metrics::request_seconds)),
+      sli_seconds(registry.histograms(
+          "apiserver_request_sli_duration_seconds",
+          "Time to answer a request for a resource, for service level objectives",
+          {"verb", "group", "version", "resource", "subresource", "scope", "component"},
           metrics::request_seconds)),
       longrunning(registry.gauges(
           "apiserver_longrunning_requests", "Watches and other long requests under way",

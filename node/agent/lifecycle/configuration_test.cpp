@@ -132,9 +132,10 @@ core::Service service(const std::string& name, const std::string& address) {
 }
 
 // Services of two namespaces; "kubernetes" is the API's own.
-std::string service_env(const std::string& pod_yaml) {
+std::string service_env(const std::string& pod_yaml, bool routes_services = false) {
   auto pod = pod_of("spec: {" + pod_yaml + "containers: [{name: app}]}");
   Sources from = sources();
+  from.routes_services = routes_services;
   from.services = [](const std::string& namespace_) {
     std::vector<std::shared_ptr<const core::Service>> list;
     auto api = service("kubernetes", "10.96.0.1"), web = service("my-web", "10.96.0.7");
@@ -157,7 +158,7 @@ std::string service_env(const std::string& pod_yaml) {
   return out;
 }
 
-// Pods use the API server of their node.
+// Without routes to cluster IPs, pods use the API server of their node.
 const char* const api_env =
     "KUBERNETES_SERVICE_HOST=192.0.2.1\nKUBERNETES_SERVICE_PORT=6443\n"
     "KUBERNETES_SERVICE_PORT_HTTPS=6443\nKUBERNETES_PORT=tcp://192.0.2.1:6443\n"
@@ -174,6 +175,14 @@ TEST(Environment, services_are_variables) {
                         "MY_WEB_PORT_53_UDP_PORT=53\nMY_WEB_PORT_53_UDP_ADDR=10.96.0.7\n") +
                 api_env);
   EXPECT_EQ(service_env("enableServiceLinks: false, "), api_env);
+}
+
+TEST(Environment, the_variables_of_the_api_name_its_service) {
+  EXPECT_EQ(service_env("enableServiceLinks: false, ", /*routes_services=*/true),
+            "KUBERNETES_SERVICE_HOST=10.96.0.1\nKUBERNETES_SERVICE_PORT=443\n"
+            "KUBERNETES_SERVICE_PORT_HTTPS=443\nKUBERNETES_PORT=tcp://10.96.0.1:443\n"
+            "KUBERNETES_PORT_443_TCP=tcp://10.96.0.1:443\nKUBERNETES_PORT_443_TCP_PROTO=tcp\n"
+            "KUBERNETES_PORT_443_TCP_PORT=443\nKUBERNETES_PORT_443_TCP_ADDR=10.96.0.1\n");
 }
 
 std::string files(const std::string& yaml) {
@@ -280,7 +289,7 @@ spec:
   EXPECT_EQ(spec->resources.cpu_quota_us, 50'000);
   EXPECT_EQ(spec->resources.memory_limit_bytes, 64 << 20);
   ASSERT_EQ(spec->mounts.size(), 2u);
-  EXPECT_EQ(spec->mounts[0].host_path, "/pods/u1/volumes/v/x/y");
+  EXPECT_EQ(spec->mounts[0].host_path, "/pods/u1/volumes/kubernetes.io~empty-dir/v/x/y");
   EXPECT_EQ(spec->mounts[1].host_path, "/data");
   EXPECT_EQ(spec->mounts[1].container_path, "/h");
   EXPECT_TRUE(spec->mounts[1].read_only);
@@ -294,9 +303,9 @@ TEST(Specs, a_sub_path_is_cleaned_and_needs_all_its_variables) {
         mounts_of(pod.spec.containers[0], {{.name = "v"}}, "", {{"A", "secret"}, {"E", ""}});
     return mounts.ok() ? mounts->at(0).host_path : mounts.status().message();
   };
-  EXPECT_EQ(mounted("subPath: ./a//b/"), "/volumes/v/a/b");
-  EXPECT_EQ(mounted("subPath: ./"), "/volumes/v");
-  EXPECT_EQ(mounted("subPathExpr: $$(E)/$(A)/"), "/volumes/v/$(E)/secret");
+  EXPECT_EQ(mounted("subPath: ./a//b/"), "/volumes/kubernetes.io~empty-dir/v/a/b");
+  EXPECT_EQ(mounted("subPath: ./"), "/volumes/kubernetes.io~empty-dir/v");
+  EXPECT_EQ(mounted("subPathExpr: $$(E)/$(A)/"), "/volumes/kubernetes.io~empty-dir/v/$(E)/secret");
   EXPECT_EQ(mounted("subPathExpr: $(A)/$(E)"), "missing value for E");
   EXPECT_EQ(mounted("subPathExpr: $(OTHER)"), "missing value for OTHER");
   EXPECT_EQ(mounted("subPathExpr: ../$(A)"), "subPath leaves the volume: ../$(A)");

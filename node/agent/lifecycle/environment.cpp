@@ -53,10 +53,10 @@ void put_service(runtime::Pairs& variables, const core::Service& service) {
   }
 }
 
-// The variables of the API's service name the API server of the pod's node. It is reachable even
-// where cluster IPs are not routed, and the death of another node does not affect it.
-void put_api(runtime::Pairs& variables, core::Service service, const std::string& node_ip) {
-  service.spec.clusterIP = node_ip;
+// Where cluster IPs are not routed, the variables name the API server of the pod's node instead.
+void put_api(runtime::Pairs& variables, core::Service service, const Sources& sources) {
+  if (sources.routes_services) return put_service(variables, service);
+  service.spec.clusterIP = sources.node_ip;
   for (auto& port : service.spec.ports) port.port = port.targetPort.number();
   put_service(variables, service);
 }
@@ -76,14 +76,14 @@ void put_services(const core::Pod& pod, const Sources& sources, runtime::Pairs& 
       const bool is_named_so = service->metadata.name == api_name;
       has_own_api = has_own_api || is_named_so;
       if (is_named_so && pod.metadata.namespace_ == api_namespace)
-        put_api(variables, *service, sources.node_ip);
+        put_api(variables, *service, sources);
       else
         put_service(variables, *service);
     }
   if (has_own_api) return;
   for (const auto& service : list(std::string(api_namespace)))
     if (service->metadata.name == api_name && routed(*service))
-      put_api(variables, *service, sources.node_ip);
+      put_api(variables, *service, sources);
 }
 
 class Environment {

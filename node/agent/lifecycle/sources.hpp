@@ -41,6 +41,7 @@ struct Sources {
   bool runs_images = false;  // false for the process and simulated runtimes
   // The volumes exist already, so one whose source is missing does not hold up the others.
   bool volumes_exist = false;
+  bool routes_services = false;  // pods of this node can reach cluster IPs
   std::string node_ip;
   std::string pod_ip;
   api::Quantity node_cpu, node_memory, node_storage;  // allocatable

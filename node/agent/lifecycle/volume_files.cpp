@@ -167,6 +167,7 @@ Status plan_volume(const core::Pod& pod, const core::Volume& volume, const Sourc
                    VolumePlan& plan) {
   auto files = [&](const std::optional<int32_t>& mode) {
     plan.kind = VolumePlan::Kind::files;
+    plan.parent = parent_folder_of(volume);
     return FilesOf(pod, sources, plan, static_cast<uint32_t>(mode.value_or(0644)));
   };
   if (const auto& v = volume.emptyDir) {
@@ -245,9 +246,16 @@ Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources
   return plans;
 }
 
+const char* parent_folder_of(const core::Volume& volume) {
+  if (volume.configMap) return "volumes/kubernetes.io~configmap";
+  if (volume.secret) return "volumes/kubernetes.io~secret";
+  if (volume.downwardAPI) return "volumes/kubernetes.io~downward-api";
+  return volume.projected ? "volumes/kubernetes.io~projected" : empty_dir_volumes;
+}
+
 std::string volume_path(const VolumePlan& plan, const std::string& pod_dir) {
   if (!plan.host_path.empty()) return plan.host_path;
-  return pod_dir + "/volumes/" + plan.name;
+  return pod_dir + "/" + plan.parent + "/" + plan.name;
 }
 
 Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
@@ -268,6 +276,7 @@ Result<std::vector<runtime::Mount>> mounts_of(const core::Container& container,
     if (at.find("..") != at.npos) at = std::filesystem::path(at).lexically_normal();
     mounts.push_back({volume_path(*plan, pod_dir) + sub, std::move(at), read_only});
     mounts.back().sub_path = sub;
+    mounts.back().volume = plan->name;
     if (plan->kind == VolumePlan::Kind::image) mounts.back().image = plan->name;
     using enum runtime::Mount::Propagation;
     if (mount.mountPropagation == "HostToContainer") mounts.back().propagation = to_container;

@@ -21,6 +21,11 @@ struct VolumeFile {
   bool operator==(const VolumeFile&) const = default;
 };
 
+// Folders below that of a pod, with the names of the kubelet. Backup tools look for volumes there.
+inline constexpr const char* empty_dir_volumes = "volumes/kubernetes.io~empty-dir";
+inline constexpr const char* csi_volumes = "volumes/kubernetes.io~csi";  // belongs to the drivers
+inline constexpr const char* pinned_sub_paths = "volume-subpaths";
+
 struct VolumePlan {
   enum class Kind : uint8_t { folder, host_path, files, image, persistent } kind = Kind::folder;
   std::string name;
@@ -32,8 +37,9 @@ struct VolumePlan {
   bool in_memory = false;         // an emptyDir with the medium Memory
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
   bool read_only = false;
-  std::string outdated = {};     // why the files cannot be updated and stay as they are
-  bool check_all_files = false;  // for their group, even if the top folder has it
+  std::string outdated = {};               // why the files cannot be updated and stay as they are
+  bool check_all_files = false;            // for their group, even if the top folder has it
+  const char* parent = empty_dir_volumes;  // below the pod's folder, unless it has a host_path
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume
@@ -42,7 +48,8 @@ inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files
 // for.
 Result<std::vector<VolumePlan>> plan_volumes(const core::Pod& pod, const Sources& sources);
 
-// Returns the path of a volume: <pod_dir>/volumes/<name>, or a path of the host.
+const char* parent_folder_of(const core::Volume& volume);  // VolumePlan::parent
+// Returns the path of a volume: <pod_dir>/<parent>/<name>, or a path of the host.
 std::string volume_path(const VolumePlan& plan, const std::string& pod_dir);
 
 // Returns the mounts of a container, taking subPath and subPathExpr into account. Returns

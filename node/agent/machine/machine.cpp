@@ -123,12 +123,10 @@ std::vector<std::string> folders_in(const std::string& folder) {
 // Finds the containers of a pod without the runtime. They are named by their cgroups.
 PodUsage containers_in_cgroups(const Machine& machine, const Uid& uid) {
   PodUsage usage;
-  for (const char* qos : {"", burstable_cgroup, best_effort_cgroup, lease_bound_cgroup}) {
-    const std::string pod = cgroup_folder(machine.driver, machine.pods_cgroup + qos + "/" + uid);
-    for (const std::string& name : folders_in(machine.layout.pids + pod)) {
-      const std::string id = name.substr(name.rfind('-') + 1);  // systemd: cri-containerd-ID.scope
-      usage.containers[pod + "/" + name].id = id.substr(0, id.find('.'));
-    }
+  for (const std::string& cgroup : machine.container_cgroups(uid)) {
+    const std::string name = cgroup.substr(cgroup.rfind('/') + 1);
+    const std::string id = name.substr(name.rfind('-') + 1);  // systemd: cri-containerd-ID.scope
+    usage.containers[cgroup].id = id.substr(0, id.find('.'));
   }
   return usage;
 }
@@ -147,13 +145,7 @@ void kill_and_delete_files(const Machine& machine, const Uid& pod) {
       remove_tree(at->path());
   }
   const std::string folder = pod_folder(machine.pods_dir, pod);
-  core::PodSpec spec;
-  for (const std::string& name : folders_in(folder + "/volumes")) {
-    if (name.find('~') != name.npos) continue;  // CSI volumes, if this is also --kubelet-dir
-    spec.volumes.emplace_back().name = name;
-    spec.volumes.back().emptyDir.emplace();
-  }
-  release_storage(spec, folder, true);
+  release_storage(folder, true);
   // Containers can write to these files. The runtime still needs them to remove the pod.
   for (std::filesystem::directory_iterator at(folder + "/cri", error), end; !error && at != end;
        at.increment(error))
@@ -259,8 +251,8 @@ std::optional<Uid> Machine::evict_from_full_disk() const {
     PodUsage usage = containers_in_cgroups(*this, pod);
     measure_layers(usage, device);
     int64_t bytes = 0;
-    for (const char* part : {"/volumes", "/logs", "/cri"})
-      bytes += usage_below(pod_folder(pods_dir, pod) + part, device).bytes;
+    for (const char* part : {empty_dir_volumes, "logs/.", "cri"})
+      bytes += usage_below(pod_folder(pods_dir, pod) + "/" + part, device).bytes;
     for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
     int32_t priority = 0;
     int64_t request = 0;
@@ -285,9 +277,19 @@ void Machine::release_reserve() const {
   if (!reserve_folder.empty()) node::release_disk_reserve(reserve_folder);
 }
 
+std::vector<std::string> Machine::container_cgroups(const Uid& pod) const {
+  std::vector<std::string> all;
+  if (pods_cgroup.empty()) return all;
+  for (const char* qos : {"", burstable_cgroup, best_effort_cgroup, lease_bound_cgroup}) {
+    const std::string parent = cgroup_folder(driver, shim::pod_cgroup(pods_cgroup + qos, pod));
+    for (const std::string& name : folders_in(layout.pids + parent))
+      all.push_back(parent + "/" + name);
+  }
+  return all;
+}
+
 std::string Machine::network_counters(const Uid& pod) const {
-  if (pods_cgroup.empty()) return {};
-  for (const auto& [cgroup, container] : containers_in_cgroups(*this, pod).containers)
+  for (const std::string& cgroup : container_cgroups(pod))
     if (pid_t pid = 0; std::ifstream(layout.pids + cgroup + "/cgroup.procs") >> pid)
       return shim::read_file("/proc/" + std::to_string(pid) + "/net/dev");
   return {};
@@ -297,9 +299,7 @@ void Machine::measure_cgroup(PodUsage& usage) const {
   if (pods_cgroup.empty()) return;
   const auto cgroup =
       shim::pod_cgroup(cgroup_parent_of(*usage.pod, pods_cgroup), usage.pod->metadata.uid);
-  shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
-  // Earlier versions put every pod directly into the cgroup of all pods.
-  if (used.pids == 0) used = cgroup_usage(layout, pods_cgroup + "/" + usage.pod->metadata.uid);
+  const shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
   usage.memory_bytes = std::max(usage.memory_bytes, int64_t(used.working_set_bytes));
   usage.pids = int64_t(used.pids);
 }
@@ -309,7 +309,7 @@ void Machine::measure_files(PodUsage& usage) const {
   const std::string folder = pod_folder(pods_dir, usage.pod->metadata.uid);
   for (const auto& volume : spec.volumes)
     if (volume.emptyDir)
-      usage.volumes[volume.name] = usage_below(folder + "/volumes/" + volume.name);
+      usage.volumes[volume.name] = usage_below(volume_path({.name = volume.name}, folder));
   measure_layers(usage);
   usage.runtime_files = usage_below(folder + "/cri");
   const auto add_logs = [&](const auto& containers) {

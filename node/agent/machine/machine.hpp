@@ -17,7 +17,7 @@ std::optional<VolumeUsage> measure_volume(const std::string& path);
 struct Machine {
   ResourcePolicy policy;
   std::string pods_dir;
-  std::string pods_cgroup;  // "/shoal/pods"; empty: no cgroups
+  std::string pods_cgroup;  // "/shoal/kubepods"; empty: no cgroups
   runtime::CgroupDriver driver = {};
   runtime::Resources pods_limits = {};  // of that cgroup: the capacity minus what is reserved
   std::string reserve_folder = {};      // empty: the runtime needs no disk space to remove a pod
@@ -40,6 +40,8 @@ struct Machine {
   void keep_reserve() const;
   void release_reserve() const;  // only if the disk is full
 
+  // Returns the cgroups below that of the pod, relative to the root of each hierarchy.
+  std::vector<std::string> container_cgroups(const Uid& pod) const;
   // Returns /proc/PID/net/dev of a process of the pod, or an empty text.
   std::string network_counters(const Uid& pod) const;
   void measure_cgroup(PodUsage& usage) const;

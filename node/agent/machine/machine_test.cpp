@@ -23,9 +23,10 @@ class FullDisk : public testing::Test {
     pod.metadata.uid = uid, pod.spec.priority = priority;
     pod.spec.containers.emplace_back().resources.requests["ephemeral-storage"] =
         api::Quantity::bytes(request_kib << 10);
-    std::filesystem::create_directories("/tmp/" + uid + "/volumes/v");
+    std::filesystem::create_directories("/tmp/" + uid + "/volumes/kubernetes.io~empty-dir/v");
     machine_.record_rank(pod);
-    std::ofstream("/tmp/" + uid + "/volumes/v/file") << std::string(used_kib << 10, 'x');
+    std::ofstream("/tmp/" + uid + "/volumes/kubernetes.io~empty-dir/v/file")
+        << std::string(used_kib << 10, 'x');
   }
   std::optional<Uid> fill_and_evict() {
     std::ofstream("/tmp/other") << std::string(1 << 20, 'x');
@@ -50,14 +51,15 @@ TEST_F(FullDisk, large_pods_are_evicted_by_request_and_priority) {
 TEST_F(FullDisk, a_volume_is_measured_by_its_files_unless_it_has_a_file_system_of_its_own) {
   add_pod("a", 100, 0);
   add_pod("b", 200, 0);
-  const auto folder = measure_volume("/tmp/a/volumes/v"), whole = measure_volume("/tmp");
+  const auto folder = measure_volume("/tmp/a/volumes/kubernetes.io~empty-dir/v"),
+             whole = measure_volume("/tmp");
   ASSERT_TRUE(folder && whole);
   EXPECT_EQ(folder->used.bytes, 100 << 10);
   EXPECT_EQ(folder->used.inodes, 2);
   EXPECT_EQ(folder->bytes.available, 700 << 10);
   EXPECT_EQ(whole->used.bytes, 300 << 10);
   EXPECT_EQ(whole->bytes.capacity, 1000 << 10);
-  EXPECT_FALSE(measure_volume("/tmp/a/volumes/v/file"));
+  EXPECT_FALSE(measure_volume("/tmp/a/volumes/kubernetes.io~empty-dir/v/file"));
 }
 
 TEST_F(FullDisk, a_pod_cannot_hide_data_in_its_hosts_file) {
@@ -70,9 +72,11 @@ TEST_F(FullDisk, a_pod_cannot_hide_data_in_its_hosts_file) {
 
 TEST_F(FullDisk, files_that_are_mounted_into_a_volume_are_kept) {
   add_pod("pod", 200, 0);
-  for (const char* folder : {"/tmp/host/data", "/tmp/pod/volumes/v/inner"})
+  for (const char* folder : {"/tmp/host/data", "/tmp/pod/volumes/kubernetes.io~empty-dir/v/inner"})
     std::filesystem::create_directories(folder);
-  ASSERT_EQ(mount("/tmp/host", "/tmp/pod/volumes/v/inner", nullptr, MS_BIND, nullptr), 0);
+  ASSERT_EQ(mount("/tmp/host", "/tmp/pod/volumes/kubernetes.io~empty-dir/v/inner", nullptr, MS_BIND,
+                  nullptr),
+            0);
   EXPECT_EQ(fill_and_evict(), "pod");
   EXPECT_TRUE(std::filesystem::exists("/tmp/host/data"));
 }

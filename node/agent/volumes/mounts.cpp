@@ -63,7 +63,7 @@ std::optional<std::vector<std::string>> mounts_below(const std::string& folder) 
   std::vector<std::string> found;
   std::ifstream in("/proc/self/mounts");
   for (std::string source, path, rest; in >> source >> path && std::getline(in, rest);)
-    if (path = unescaped_path(path); path.starts_with(folder + "/")) found.push_back(path);
+    if (path = unescaped_path(path); (path + "/").starts_with(folder + "/")) found.push_back(path);
   return in.eof() ? std::optional(found) : std::nullopt;
 }
 
@@ -90,10 +90,11 @@ Status mount_memory_volumes(const std::vector<VolumePlan>& plans, const std::str
 }
 
 Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_dir, bool pin) {
-  const std::string folder = pod_dir + "/subpaths/" + spec.name;
   for (size_t i = 0; i < spec.mounts.size(); ++i) {
     runtime::Mount& mount = spec.mounts[i];
     if (mount.sub_path.empty() || !mount.image.empty()) continue;
+    const std::string folder =
+        pod_dir + "/" + pinned_sub_paths + "/" + mount.volume + "/" + spec.name;
     const std::string target = folder + "/" + std::to_string(i);
     const Fd source = open_sub_path(mount);
     if (!source || (pin && !(shim::make_folders(folder, 0700) && pin_at(source, target)))) {

@@ -10,11 +10,11 @@ namespace shoal::agent {
 Status mount_memory_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
 
 // Creates the missing subPaths of a container. Returns `invalid` if a symbolic link leads one out
-// of its volume. With `pin`, each is also mounted below <pod_dir>/subpaths/, and the spec then
+// of its volume. With `pin`, each is also mounted below pinned_sub_paths, and the spec then
 // names that path, because other containers can replace a subPath with a link at any time.
 Status prepare_sub_paths(runtime::ContainerSpec& spec, const std::string& pod_dir, bool pin);
 
-// Returns true if nothing is mounted below the folder any more.
+// Returns true if nothing is mounted at or below the folder any more.
 bool unmount_below(const std::string& folder);
 
 }  // namespace shoal::agent

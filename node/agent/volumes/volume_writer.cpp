@@ -1,7 +1,6 @@
 #include "node/agent/volumes/volume_writer.hpp"
 
 #include <fcntl.h>
-#include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -15,6 +14,7 @@
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/remove_tree.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -146,6 +146,7 @@ Status write_files(const VolumePlan& plan, const std::string& folder) {
 Status make_empty(const VolumePlan& plan, const std::string& path) {
   std::error_code error;
   if (fs::exists(path, error)) return {};
+  SHOAL_TRY(make_folder(fs::path(path).parent_path(), 0755));
   SHOAL_TRY(make_folder(path, 0777));
   if (!plan.group || geteuid() != 0) return {};
   bool given = chown(path.c_str(), uid_t(-1), *plan.group) == 0 && chmod(path.c_str(), 02777) == 0;
@@ -171,6 +172,20 @@ Status check_host_path(const VolumePlan& plan) {
   if (type == "BlockDevice" && !fs::is_block_file(status)) return wrong("a block device");
   if (type == "Socket" && !fs::is_socket(status)) return wrong("a socket file");
   return {};
+}
+
+std::vector<fs::path> entries_of(const std::string& folder) {
+  std::vector<fs::path> all;
+  std::error_code error;
+  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    all.push_back(at->path());
+  return all;
+}
+
+void remove_unless_mounted(const std::string& path) {
+  std::error_code ignored;
+  if (!fs::is_directory(fs::symlink_status(path, ignored)) || unmount_below(path))
+    remove_tree(path);
 }
 
 }  // namespace
@@ -203,32 +218,29 @@ Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& po
   return {};
 }
 
-void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool logs) {
-  unmount_below(pod_dir + "/subpaths");
-  std::error_code error;
-  for (const auto& volume : spec.volumes) {
-    if (!volume.emptyDir) continue;
-    const std::string path = pod_dir + "/volumes/" + volume.name;
-    while (umount2(path.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW) == 0) continue;
-    if (unmount_below(path)) remove_tree(path);
-  }
-  if (!logs) return;
-  // pods_with_files() needs the folder itself.
-  for (const auto& container : fs::directory_iterator(pod_dir + "/logs", error))
-    fs::remove_all(container.path(), error);
+void release_storage(const std::string& pod_dir, bool logs) {
+  unmount_below(pod_dir + "/" + pinned_sub_paths);
+  remove_unless_mounted(pod_dir + "/" + empty_dir_volumes);
+  if (logs) runtime::remove_pod_logs(pod_dir);
 }
 
 std::vector<Uid> pods_with_files(const std::string& pods_dir) {
   std::vector<Uid> uids;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(pods_dir, error))
-    if (fs::exists(entry.path() / "volumes", error) || fs::exists(entry.path() / "logs", error))
-      uids.push_back(entry.path().filename());
+  std::error_code ignored;
+  for (const fs::path& entry : entries_of(pods_dir))
+    if (fs::is_directory(entry, ignored) && entry.filename() != "lost+found")
+      uids.push_back(entry.filename());
   return uids;
 }
 
+// A driver may mount a persistent volume at any moment, so its folder is never entered.
 void remove_pod_folder(const std::string& pod_dir) {
-  if (unmount_below(pod_dir)) remove_tree(pod_dir);
+  runtime::remove_pod_logs(pod_dir);
+  const std::string volumes = pod_dir + "/volumes", of_drivers = pod_dir + "/" + csi_volumes;
+  for (const std::string& folder : {pod_dir, volumes})
+    for (const fs::path& entry : entries_of(folder))
+      if (entry != volumes && entry != of_drivers) remove_unless_mounted(entry);
+  for (const std::string& folder : {of_drivers, volumes, pod_dir}) rmdir(folder.c_str());
 }
 
 }  // namespace shoal::agent

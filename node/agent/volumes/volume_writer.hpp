@@ -17,13 +17,14 @@ namespace shoal::agent {
 Status write_volumes(const std::vector<VolumePlan>& plans, const std::string& pod_dir);
 
 // Deletes the emptyDir volumes of a pod that will never run again, and optionally its logs.
-void release_storage(const core::PodSpec& spec, const std::string& pod_dir, bool logs);
+void release_storage(const std::string& pod_dir, bool logs);
 
-// Returns the pods that have volumes or logs below `pods_dir`.
+// Returns the pods that have a folder below `pods_dir`.
 std::vector<Uid> pods_with_files(const std::string& pods_dir);
 
 // Deletes the pod's folder with its volumes and logs. Symbolic links are not followed. The folder
-// stays if something below it cannot be unmounted.
+// stays if something below it cannot be unmounted, or until CSI drivers have released their
+// volumes.
 void remove_pod_folder(const std::string& pod_dir);
 
 }  // namespace shoal::agent

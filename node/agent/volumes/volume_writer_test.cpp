@@ -27,10 +27,11 @@ class Volumes : public testing::Test {
     return write_volumes({plan}, dir_);
   }
   std::string read(const std::string& name) const {
-    std::ifstream in(dir_ + "/volumes/v/" + name);
+    std::ifstream in(volumes() + "/v/" + name);
     return {std::istreambuf_iterator<char>(in), {}};
   }
-  std::string version() const { return fs::read_symlink(dir_ + "/volumes/v/..data"); }
+  std::string version() const { return fs::read_symlink(volumes() + "/v/..data"); }
+  std::string volumes() const { return dir_ + "/" + empty_dir_volumes; }
   std::string dir_;
 };
 
@@ -39,9 +40,9 @@ TEST_F(Volumes, files_have_their_modes_and_stand_behind_links) {
   EXPECT_EQ(read("a"), "one");
   EXPECT_EQ(read("d/b"), "two");
   struct stat facts {};
-  ASSERT_EQ(stat((dir_ + "/volumes/v/a").c_str(), &facts), 0);
+  ASSERT_EQ(stat((volumes() + "/v/a").c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0400u);
-  EXPECT_TRUE(fs::is_symlink(dir_ + "/volumes/v/a"));
+  EXPECT_TRUE(fs::is_symlink(volumes() + "/v/a"));
 }
 
 TEST_F(Volumes, a_file_may_have_the_longest_key_as_its_name) {
@@ -57,13 +58,13 @@ TEST_F(Volumes, any_user_can_pass_through_folders_whatever_the_umask) {
   scratch.name = "scratch";
   ASSERT_TRUE(write_volumes({scratch}, dir_).ok());
   runtime::ContainerSpec spec;
-  spec.mounts = {{.host_path = dir_ + "/volumes/scratch/sub/path", .sub_path = "/sub/path"}};
+  spec.mounts = {{.host_path = volumes() + "/scratch/sub/path", .sub_path = "/sub/path"}};
   EXPECT_EQ(prepare_sub_paths(spec, dir_, false), Status());
   umask(before);
   ASSERT_TRUE(written.ok());
   auto mode = [&](const std::string& path) {
     struct stat facts {};
-    return stat((dir_ + "/volumes/" + path).c_str(), &facts) == 0 ? facts.st_mode & 0777 : 0;
+    return stat((volumes() + "/" + path).c_str(), &facts) == 0 ? facts.st_mode & 0777 : 0;
   };
   EXPECT_EQ(mode("v/d"), 0755u);
   EXPECT_EQ(mode("v/d/e"), 0755u);
@@ -79,14 +80,14 @@ TEST_F(Volumes, a_change_replaces_all_files_at_once_and_leaves_nothing_old) {
   ASSERT_TRUE(write({{"a", "three"}}).ok());
   EXPECT_NE(version(), before);
   EXPECT_EQ(read("a"), "three");
-  EXPECT_FALSE(fs::exists(dir_ + "/volumes/v/b"));
-  EXPECT_FALSE(fs::exists(dir_ + "/volumes/v/" + before));
+  EXPECT_FALSE(fs::exists(volumes() + "/v/b"));
+  EXPECT_FALSE(fs::exists(volumes() + "/v/" + before));
 }
 
 TEST_F(Volumes, an_interrupted_write_does_not_disturb_the_next_one) {
   ASSERT_TRUE(write({{"a", "one"}}).ok());
-  fs::create_directories(dir_ + "/volumes/v/..v2/a");
-  fs::create_symlink("nowhere", dir_ + "/volumes/v/..data_tmp");
+  fs::create_directories(volumes() + "/v/..v2/a");
+  fs::create_symlink("nowhere", volumes() + "/v/..data_tmp");
   ASSERT_TRUE(write({{"a", "two"}}).ok());
   EXPECT_EQ(read("a"), "two");
 }
@@ -95,9 +96,9 @@ TEST_F(Volumes, an_empty_folder_keeps_what_a_container_wrote) {
   VolumePlan plan;
   plan.name = "scratch";
   ASSERT_TRUE(write_volumes({plan}, dir_).ok());
-  std::ofstream(dir_ + "/volumes/scratch/file") << "kept";
+  std::ofstream(volumes() + "/scratch/file") << "kept";
   ASSERT_TRUE(write_volumes({plan}, dir_).ok());
-  EXPECT_TRUE(fs::exists(dir_ + "/volumes/scratch/file"));
+  EXPECT_TRUE(fs::exists(volumes() + "/scratch/file"));
 }
 
 TEST_F(Volumes, follow_the_change_policy_only_before_the_pod_starts) {
@@ -155,8 +156,8 @@ TEST_F(Volumes, in_memory_have_the_sticky_bit) {
       mount_memory_volumes(
           {{.name = "a", .in_memory = true}, {.name = "b", .group = 77, .in_memory = true}}, dir_),
       Status());
-  EXPECT_EQ(fs::status(dir_ + "/volumes/a").permissions(), fs::perms(01777));
-  EXPECT_EQ(fs::status(dir_ + "/volumes/b").permissions(), fs::perms(03777));
+  EXPECT_EQ(fs::status(volumes() + "/a").permissions(), fs::perms(01777));
+  EXPECT_EQ(fs::status(volumes() + "/b").permissions(), fs::perms(03777));
   EXPECT_TRUE(unmount_below(dir_));
 }
 
@@ -173,6 +174,20 @@ TEST_F(Volumes, a_host_path_must_be_what_it_claims) {
     plan.host_path_type = type;
     EXPECT_EQ(write_volumes({plan}, dir_).ok(), type == "CharDevice");
   }
+}
+
+TEST_F(Volumes, those_of_drivers_are_neither_unmounted_nor_deleted) {
+  const std::string target = dir_ + "/" + csi_volumes + "/pv";
+  ASSERT_EQ(mount_memory_volumes({{.name = "pv", .in_memory = true, .parent = csi_volumes},
+                                  {.name = "scratch", .in_memory = true}},
+                                 dir_),
+            Status());
+  std::ofstream(target + "/file") << "kept";
+  release_storage(dir_, true);
+  remove_pod_folder(dir_);
+  EXPECT_TRUE(fs::exists(target + "/file"));
+  EXPECT_FALSE(fs::exists(volumes()));
+  EXPECT_TRUE(unmount_below(target));
 }
 
 TEST_F(Volumes, the_folder_goes_without_following_links_out_of_it) {

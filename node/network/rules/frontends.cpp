@@ -118,6 +118,15 @@ bool is_own_name_server(const IndexedService& entry) {
          entry.service->spec.selector.empty() && entry.slices.empty();
 }
 
+// A node whose shoald hangs cannot remove itself from its own rules, but it can remove any other
+// node that fails. So its pods use the API servers of other nodes, if there are any.
+void avoid_own_api_server(const IndexedService& entry, const LocalNode& node, Frontend& frontend) {
+  const auto& metadata = entry.service->metadata;
+  if (metadata.namespace_ != "default" || metadata.name != "kubernetes") return;
+  const auto is_own = [&](const Address& each) { return each.ip == node.ip; };
+  if (!std::ranges::all_of(frontend.backends, is_own)) std::erase_if(frontend.backends, is_own);
+}
+
 }  // namespace
 
 bool is_too_large(const IndexedService& entry) {
@@ -148,6 +157,7 @@ std::vector<Frontend> frontends_of(const IndexedService& entry, const LocalNode&
       frontend.backends = frontend.serving = {{node.dns_ip, 53}};
       frontend.local_backends.emplace();  // other machines must not use the node as a resolver
     }
+    avoid_own_api_server(entry, node, frontend);
     frontend.affinity_s = affinity_of(spec);
     out.push_back(frontend);
     if (spec.internalTrafficPolicy == "Local") out.back().backends = candidates.on_this_node();

@@ -39,6 +39,23 @@ TEST_F(NetworkRules, enforce_network_policies) {
   check("testdata/network_policies.txt");
 }
 
+TEST_F(NetworkRules, send_pods_to_their_own_api_server_only_if_there_is_no_other) {
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: kubernetes}\n"
+      "spec: {clusterIP: 10.96.0.1, ports: [{port: 443}]}");
+  const auto uses_own = [&](const std::string& endpoints) {
+    stage_.run(
+        "given\nkind: EndpointSlice\naddressType: IPv4\nports: [{port: 6443}]\n"
+        "metadata: {name: a, labels: {kubernetes.io/service-name: kubernetes}}\nendpoints: " +
+        endpoints);
+    const std::string changes = script();
+    EXPECT_PRED_FORMAT2(testing::IsSubstring, " . 6443", changes);
+    return changes.find("10.0.0.1 . 6443") != changes.npos;
+  };
+  EXPECT_FALSE(uses_own("[{addresses: [10.0.0.1]}, {addresses: [10.0.0.2]}]"));
+  EXPECT_TRUE(uses_own("[{addresses: [10.0.0.1]}]"));
+}
+
 TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
   std::string ports = "{port: 1}", ips = "192.0.2.1";
   for (int i = 2; i <= 500; ++i) {
@@ -119,7 +136,9 @@ TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {
   EXPECT_FALSE(allows(6, {ip, "other", "default", "a"}));
   EXPECT_FALSE(allows(6, {"10.244.1.3", uid}));
   EXPECT_TRUE(interfaces.has_unconfirmed());
+  EXPECT_TRUE(interfaces.connected().empty());
   EXPECT_TRUE(allows(7, {ip, uid}));
+  EXPECT_EQ(interfaces.connected(), (ConnectedPods{{uid, ip}}));
   EXPECT_TRUE(allows(7, {})) << "while the runtime is down";
   EXPECT_FALSE(interfaces.has_unconfirmed());
   EXPECT_FALSE(allows(8, {ip, "other"}));

@@ -274,6 +274,7 @@ Items PodInterfaces::update(
   const auto before = std::exchange(confirmed_, {});
   auto assumed_before = std::exchange(assumed_, {});
   has_unconfirmed_ = false;
+  connected_.clear();
   bool asked = false;
   std::optional<std::vector<Sandbox>> sandboxes;
   const auto owns = [&](const core::Pod& pod, uint32_t interface) {
@@ -294,10 +295,13 @@ Items PodInterfaces::update(
     items.hook("bridge-spoofing", "type filter hook prerouting priority -300",
                {"iif " + std::to_string(routed.bridge) + " fib saddr . iif oif missing drop"});
   for (const auto& [ip, pod] : by_ip(view.by_index<core::Pod>("node", node.name))) {
-    if (!contains(node.pod_range, ip)) continue;
+    const auto& uid = pod->metadata.uid;
+    if (!contains(node.pod_range, ip)) {
+      connected_[uid] = pod->status.podIP;
+      continue;
+    }
     items.element("pods", print_ipv4(ip));
     const uint32_t interface = routed.interface_of(ip);
-    const auto& uid = pod->metadata.uid;
     if (interface != 0 && owns(*pod, interface)) {
       confirmed_.emplace(uid, interface);
     } else {
@@ -307,6 +311,7 @@ Items PodInterfaces::update(
       if (assumed_.try_emplace(uid, interface).first->second != interface) continue;
     }
     items.element("interfaces", print_ipv4(ip) + " . " + std::to_string(interface));
+    connected_[uid] = pod->status.podIP;
   }
   return items;
 }

@@ -29,6 +29,8 @@ struct Sandbox {
   std::string ip, uid, namespace_, name;
 };
 
+using ConnectedPods = std::map<Uid, std::string>;  // their addresses
+
 // A new pod can get an address that is still in the status of its predecessor. PodInterfaces allows
 // the address in a pod's status only at the interface of that pod's sandbox, so the new pod has no
 // traffic until the rules are its own. Pods on a bridge share one interface, and lack this
@@ -42,10 +44,13 @@ class PodInterfaces {
                const std::function<std::optional<std::vector<Sandbox>>()>& list_sandboxes);
   // Whether the last update has left the interface of a pod unconfirmed.
   bool has_unconfirmed() const { return has_unconfirmed_; }
+  // The pods whose packets the rules of the last update let through to the policies.
+  const ConnectedPods& connected() const { return connected_; }
 
  private:
   std::set<std::pair<std::string, uint32_t>> confirmed_;  // uids of pods, with their interfaces
   std::map<std::string, uint32_t> assumed_;               // likewise
+  ConnectedPods connected_;
   bool has_unconfirmed_ = false;
 };
 

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "actors/objects/operation.hpp"
+#include "node/plugins/rules/devices.hpp"
 #include "node/volumes/bound/bound_volume.hpp"
 #include "schema/kinds/resource.hpp"
 
@@ -130,7 +131,7 @@ Status add_claim_entry(const View& view, const core::Pod& pod, const core::PodRe
 }  // namespace
 
 bool needs_drivers(const View& view, const core::Pod& pod) {
-  return !pod.spec.resourceClaims.empty() ||
+  return !pod.spec.resourceClaims.empty() || wants_extended_resources(pod) ||
          std::ranges::any_of(pod.spec.volumes, [&](const core::Volume& entry) {
            if (controllers::claim_of(pod, entry).empty()) return bool(entry.csi);
            const auto volume = agent::bound_volume(view, pod, entry);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/objects/operation.hpp"
+#include "node/plugins/rules/devices.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/kinds/resource.hpp"
 #include "schema/kinds/storage.hpp"
@@ -20,6 +21,7 @@ bool is_driver_name(const std::string& name) {
 std::string service_of(DriverType type, std::string_view version) {
   if (type == DriverType::csi)
     return version.starts_with("1.") || version.starts_with("v1.") ? "/csi.v1.Node/" : "";
+  if (type == DriverType::device) return version == device_api_version ? device_service : "";
   if (version != "v1.DRAPlugin" && version != "v1beta1.DRAPlugin") return {};
   return "/k8s.io.kubelet.pkg.apis.dra." + std::string(version) + "/";
 }
@@ -37,11 +39,17 @@ storage::CSINodeDriver entry_of(const Plugin& plugin) {
 Result<Plugin> read_plugin(std::string_view info, const std::string& socket) {
   const Fields fields(info);
   const std::string type = fields.text(1);
-  if (type != "CSIPlugin" && type != "DRAPlugin")
-    return Status(Code::invalid, "only the plugin types CSIPlugin and DRAPlugin are supported");
-  Plugin plugin{.driver = {type == "CSIPlugin" ? DriverType::csi : DriverType::dra, fields.text(2)},
+  const std::map<std::string_view, DriverType> types = {{"CSIPlugin", DriverType::csi},
+                                                        {"DRAPlugin", DriverType::dra},
+                                                        {"DevicePlugin", DriverType::device}};
+  if (!types.contains(type))
+    return Status(Code::invalid, "the plugin type must be CSIPlugin, DRAPlugin or DevicePlugin");
+  Plugin plugin{.driver = {types.at(type), fields.text(2)},
                 .endpoint = fields.text(3).empty() ? socket : fields.text(3)};
-  if (!is_driver_name(plugin.driver.name))
+  const bool of_devices = plugin.driver.type == DriverType::device;
+  if (of_devices && !is_extended_resource(plugin.driver.name))
+    return Status(Code::invalid, "the resource must have a name such as example.com/device");
+  if (!of_devices && !is_driver_name(plugin.driver.name))
     return Status(Code::invalid,
                   "the name of a driver must be a DNS name of at most 63 characters");
   if (!plugin.endpoint.starts_with('/'))
@@ -51,7 +59,8 @@ Result<Plugin> read_plugin(std::string_view info, const std::string& socket) {
     if (!plugin.service.empty()) return plugin;
   }
   return Status(Code::invalid,
-                "the driver must support CSI 1.x, v1.DRAPlugin or v1beta1.DRAPlugin");
+                "the driver must support CSI 1.x, v1.DRAPlugin or v1beta1.DRAPlugin; a device "
+                "plugin must support v1beta1");
 }
 
 void read_csi_node(std::string_view info, std::string_view capabilities, Plugin& plugin) {

@@ -15,7 +15,7 @@ using runtime::cri::Fields;
 using runtime::cri::Message;
 
 // Stored in records.
-enum class DriverType : uint8_t { csi = 0, dra = 1 };
+enum class DriverType : uint8_t { csi = 0, dra = 1, device = 2 };
 
 struct DriverName {
   DriverType type = DriverType::csi;

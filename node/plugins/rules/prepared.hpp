@@ -2,6 +2,7 @@
 // What drivers have set up for a pod, and how its containers get it. Pure.
 
 #include <map>
+#include <set>
 
 #include "node/runtime/spec.hpp"
 #include "schema/kinds/pod.hpp"
@@ -22,6 +23,9 @@ struct PreparedDevice {
 struct Prepared {
   std::map<std::string, PublishedVolume> volumes;      // by the name in spec.volumes
   std::multimap<std::string, PreparedDevice> devices;  // by the name in spec.resourceClaims
+  // By the name of the container: the ContainerAllocateResponses of device plugins.
+  std::multimap<std::string, std::string> allocations;
+  std::set<std::string> pre_start;  // containers that need PodRequests::before_start()
 };
 
 // Adds the block volumes and the devices that the container refers to. Returns `invalid` if one of

@@ -79,7 +79,11 @@ Result<std::string> Client::send(std::string_view method, const Message& request
                             .cancelled = [&] { return closed_ || (cancelled && cancelled()); },
                             .on_connected = std::move(on_connected)};
   if (call.cancelled()) return Status(Code::unavailable, "context canceled");
+  const MonoTime began = system_clock().mono();
   auto answer = http::call_grpc(call);
+  if (on_call_)
+    on_call_(method, system_clock().mono() - began,
+             answer.ok() && answer->code == http::GrpcCode::ok);
   if (answer.status().code() == Code::not_found)
     return Status(Code::unavailable, "cannot connect to the container runtime at " + socket_ +
                                          ": " + answer.status().message());

@@ -17,7 +17,9 @@ inline constexpr Duration change_timeout = 120s;  // for calls that create or re
 
 class Client {
  public:
-  explicit Client(std::string socket) : socket_(std::move(socket)) {}
+  using OnCall = std::function<void(std::string_view method, Duration took, bool ok)>;
+  explicit Client(std::string socket, OnCall on_call = {})
+      : socket_(std::move(socket)), on_call_(std::move(on_call)) {}
 
   // Returns the encoded response.
   Result<std::string> call(std::string_view method, const Message& request,
@@ -42,6 +44,7 @@ class Client {
                            std::function<void(int socket)> on_connected) const;
 
   const std::string socket_;
+  const OnCall on_call_;
   std::atomic<bool> closed_ = false;
   mutable std::mutex mutex_;
   std::pair<std::string, std::string> version_ = {"cri", "unknown"};

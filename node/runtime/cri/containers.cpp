@@ -7,8 +7,8 @@
 
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/log_format.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 #include "node/shim/host/files.hpp"
-#include "node/shim/host/log_files.hpp"
 #include "schema/json/parse.hpp"
 
 namespace shoal::runtime::cri {
@@ -19,6 +19,11 @@ constexpr Duration grace_max = std::chrono::hours(24 * 365);  // keeps deadlines
 
 std::string message_file(const std::string& container, uint32_t attempt) {
   return container + "." + std::to_string(attempt) + ".message";
+}
+
+LoggingPod logging_pod_of(std::string_view sandbox_config) {
+  const Fields metadata = Fields(sandbox_config).message(1);
+  return {.namespace_ = metadata.text(3), .name = metadata.text(1), .uid = metadata.text(2)};
 }
 
 // Errors of the runtime itself keep their code, because the agent retries them without backoff.
@@ -84,14 +89,22 @@ Result<std::string> Pods::create_container(const Uid& uid, ContainerSpec spec,
   if (!spec.target.empty() && target_id.empty())
     return Status(Code::bad_request, "unable to find target container " + spec.target);
   SHOAL_TRY(failed_as(Code::bad_request, add_own_mounts(uid, spec)));
-  if (!shim::make_folders(spec.log_path.substr(0, spec.log_path.rfind('/')), 0700))
-    return Status(Code::bad_request, shim::with_errno("cannot create the folder for the log"));
   ContainerPlace place{sandbox_id, stored_config(uid), target_id, options_.seccomp_dir};
+  const LoggingPod pod = logging_pod_of(place.sandbox_config);
+  const std::string log_folder = log_folder_in(place.sandbox_config);
+  SHOAL_TRY(
+      failed_as(Code::bad_request, create_log_folder(log_folder, options_.pods_dir + "/" + uid)));
+  if (!shim::make_folders(log_folder + "/" + spec.name, 0750))
+    return Status(Code::bad_request, shim::with_errno("cannot create the folder for the log"));
+  spec.log_path = log_folder + "/" + spec.name + "/" + std::to_string(spec.attempt) + ".log";
   place.cgroup_files = container_cgroup_files(cgroups_, cgroup_of(place.sandbox_config));
   const auto created =
       client_.call("CreateContainer", create_container_request(spec, place), change_timeout);
   SHOAL_TRY(failed_as(Code::bad_request, created.status()));
-  return read_id(*created);
+  const std::string id = read_id(*created);
+  SHOAL_TRY(failed_as(Code::bad_request,
+                      link_container_log(log_folder, pod, spec.name, id, spec.log_path)));
+  return id;
 }
 
 Status Pods::start_container(const Uid& uid, ContainerSpec spec, std::string& id) {
@@ -113,6 +126,7 @@ Status Pods::start_container(const Uid& uid, ContainerSpec spec, std::string& id
     }
     // This fails while the runtime still works on the interrupted start.
     SHOAL_TRY(failed_as(Code::unavailable, client_.remove("RemoveContainer", id_request(each.id))));
+    remove_container_log(status.log_path);
   }
   SHOAL_ASSIGN(id, create_container(uid, std::move(spec), target_id));
   const auto started = client_.start("StartContainer", id_request(id));
@@ -141,8 +155,7 @@ Status Pods::remove_container(const ContainerKey& key) {
   SHOAL_ASSIGN(const ContainerStatus status, inspect(key, *id));
   SHOAL_TRY(client_.remove("RemoveContainer", id_request(*id)));
   unlink((folder(key.pod_uid) + "/" + message_file(key.name, key.attempt)).c_str());
-  for (const LogFile& file : full_log_files(status.log_path)) unlink(file.path.c_str());
-  unlink(status.log_path.c_str());
+  remove_container_log(status.log_path);
   return {};
 }
 

@@ -160,7 +160,7 @@ class CriRuntime final : public Runtime {
   const CriOptions options_;
   std::recursive_mutex replying_;
   MonoTime collected_ = system_clock().mono();
-  cri::Client client_{options_.socket};
+  cri::Client client_{options_.socket, options_.on_call};
   cri::Pods pods_{client_, options_};
   cri::Images images_{client_, options_};
   cri::Workers pulls_{pulls_max};
@@ -176,8 +176,9 @@ Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink 
     return Status(Code::invalid, "the folder for pods must be an absolute path");
   if (!shim::make_folders(options.pods_dir, 0700))
     return Status(Code::internal, shim::with_errno("cannot create " + options.pods_dir));
-  const std::string network = cri::cni_config(options.pod_cidr, options.addresses_dir);
-  if (shim::read_file(options.cni_config_dir + "/" + cni_config_name) != network)
+  const std::string present = shim::read_file(options.cni_config_dir + "/" + cni_config_name);
+  const std::string network = cri::cni_config(options.pod_cidr, options.addresses_dir, present);
+  if (network != present)
     SHOAL_TRY(cri::write_driver_file(options.cni_config_dir, cni_config_name, network, 0600));
   return std::unique_ptr<Runtime>(
       std::make_unique<CriRuntime>(std::move(options), std::move(events)));

@@ -21,6 +21,7 @@ struct CriOptions {
   std::string socket;
   std::string node;
   std::string pods_dir;
+  std::string logs_dir;        // see logs/pod_logs.hpp
   std::string seccomp_dir;     // contains the localhost profiles
   std::string cni_config_dir;  // receives the configuration of the pod network
   std::string addresses_dir;   // CNI records the addresses in use here
@@ -28,6 +29,8 @@ struct CriOptions {
   Duration pull_timeout = 600s;
   cri::ImagePolicy images;
   CgroupDriver cgroup_driver = CgroupDriver::cgroupfs;
+  // Called after each call of containerd, on any thread. May be null.
+  std::function<void(std::string_view method, Duration took, bool ok)> on_call = {};
 };
 
 // Succeeds even if containerd is not running; calls then fail with Code::unavailable. Destroying

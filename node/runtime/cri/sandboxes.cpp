@@ -10,6 +10,7 @@
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/hosts_file.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
@@ -81,8 +82,9 @@ Status Pods::check_cgroup_driver(const std::string& handler) const {
 
 Result<std::string> Pods::create_sandbox(const SandboxSpec& spec) {
   SHOAL_TRY(check_cgroup_driver(spec.handler));
-  const auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
-                                     options_.cgroup_driver);
+  const auto log_folder =
+      log_folder_of(options_.logs_dir, {spec.pod_namespace, spec.name, spec.uid});
+  const auto config = sandbox_config(spec, options_.node, log_folder, options_.cgroup_driver);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
   SHOAL_TRY(ensure_cgroup(cgroups_, cgroup_of(config), {}));
   const Message request = run_sandbox_request(config, spec.handler);

@@ -39,7 +39,7 @@ Result<LogChunk> read_newest(std::shared_ptr<const shim::Fd> file, uint64_t begi
 }
 
 Result<LogChunk> read_full(const LogFile& file, uint64_t offset) {
-  shim::Fd fd(open(file.path.c_str(), O_RDONLY | O_CLOEXEC));
+  shim::Fd fd(open(file.path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   if (!fd) return Status(Code::unavailable, "the log was rotated; try again");
   auto chunk = read_from(fd.get(), file.begin, offset);
   if (chunk.ok()) chunk->at_end = false;
@@ -53,7 +53,7 @@ Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset) {
   for (int i = 0; i < rotations_met_max; ++i) {
     // The current file is opened before the others are listed. It begins where the last of them
     // ends, unless the log was rotated in between.
-    shim::Fd growing(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    shim::Fd growing(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
     auto full = full_log_files(path);
     if (!full.empty()) offset = std::max(offset, full.front().begin);
     for (const auto& file : full)

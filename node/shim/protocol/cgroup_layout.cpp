@@ -62,7 +62,7 @@ CgroupLayout cgroup_layout(std::string_view mounts) {
 
 std::string pod_cgroup(std::string_view parent, std::string_view uid) {
   std::string path(parent);
-  path += '/', path += uid;
+  path += "/pod", path += uid;
   return path;
 }
 

@@ -23,8 +23,8 @@ struct CgroupLayout {
 
 CgroupLayout cgroup_layout(std::string_view proc_mounts);
 
-// Return "<parent>/<uid>" and "<parent>/<uid>/<name>.<attempt>". Two containers never share a
-// cgroup.
+// Return "<parent>/pod<uid>", the kubelet's name, and "<parent>/pod<uid>/<name>.<attempt>". Two
+// containers never share a cgroup.
 std::string pod_cgroup(std::string_view parent, std::string_view uid);
 std::string container_cgroup(std::string_view parent, std::string_view uid, std::string_view name,
                              uint32_t attempt);

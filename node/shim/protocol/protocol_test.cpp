@@ -143,7 +143,7 @@ TEST(CgroupLayout, limits_become_writes) {
 TEST(CgroupLayout, numbers_are_found_by_their_whole_key) {
   EXPECT_EQ(oom_kills("oom_kill_disable 0\nunder_oom 0\noom_kill 2\n"), 2);
   EXPECT_EQ(oom_kills("oom_kill_disable 1\n"), 0);
-  EXPECT_EQ(container_cgroup("/n1", "u", "app", 3), "/n1/u/app.3");
+  EXPECT_EQ(container_cgroup("/n1", "u", "app", 3), "/n1/podu/app.3");
 }
 
 }  // namespace

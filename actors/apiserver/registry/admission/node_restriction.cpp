@@ -9,6 +9,7 @@
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/node.hpp"
+#include "schema/kinds/node_labels.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/walk/select.hpp"
 #include "schema/walk/validate.hpp"
@@ -17,38 +18,12 @@ namespace shoal::api {
 namespace {
 
 constexpr std::string_view lease_namespace = "kube-node-lease";
-constexpr std::string_view restricted_domain = "node-restriction.kubernetes.io";
-// Labels of Kubernetes that a node may set on its own Node object.
-constexpr std::string_view own_labels[] = {"beta.kubernetes.io/arch",
-                                           "beta.kubernetes.io/instance-type",
-                                           "beta.kubernetes.io/os",
-                                           "failure-domain.beta.kubernetes.io/region",
-                                           "failure-domain.beta.kubernetes.io/zone",
-                                           "kubernetes.io/arch",
-                                           "kubernetes.io/hostname",
-                                           "kubernetes.io/os",
-                                           "node.kubernetes.io/instance-type",
-                                           "topology.kubernetes.io/region",
-                                           "topology.kubernetes.io/zone"};
-
-bool in_domain(std::string_view name, std::string_view domain) {
-  return name == domain || (name.ends_with(domain) && name[name.size() - domain.size() - 1] == '.');
-}
-
-bool may_set_label(std::string_view label) {
-  const auto slash = label.find('/');
-  const auto domain = slash == label.npos ? std::string_view() : label.substr(0, slash);
-  if (in_domain(domain, restricted_domain)) return false;
-  if (!in_domain(domain, "kubernetes.io") && !in_domain(domain, "k8s.io")) return true;
-  return std::find(std::begin(own_labels), std::end(own_labels), label) != std::end(own_labels) ||
-         in_domain(domain, "kubelet.kubernetes.io") || in_domain(domain, "node.kubernetes.io");
-}
 
 // Returns the labels that differ and that a node may not change, separated by commas.
 std::string forbidden_labels(const schema::Labels& next, const schema::Labels& old) {
   std::string out;
   const auto add = [&](const std::string& label) {
-    if (!may_set_label(label)) out += (out.empty() ? "" : ", ") + label;
+    if (!core::node_may_set_label(label)) out += (out.empty() ? "" : ", ") + label;
   };
   schema::Labels changed;
   for (const auto& [key, value] : next)

@@ -21,6 +21,10 @@ Result<api::Quantity> parse_amount(const std::string& text) {
 
 }  // namespace
 
+std::string_view name_of(Signal signal) {
+  return signal_names[size_t(signal)];
+}
+
 Status parse_threshold(const std::string& entry, Thresholds& thresholds) {
   const size_t less = entry.find('<');
   const auto* name = std::ranges::find(signal_names, std::string_view(entry).substr(0, less));

@@ -12,6 +12,8 @@ namespace shoal::agent {
 // If several resources are scarce, the first one is reclaimed.
 enum class Signal : uint8_t { memory, pids, node_bytes, node_inodes, image_bytes, image_inodes };
 
+std::string_view name_of(Signal signal);  // such as "memory.available"
+
 struct Threshold {
   int64_t amount = 0;  // bytes, inodes or processes
   double percent = 0;  // of the capacity

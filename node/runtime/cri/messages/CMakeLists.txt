@@ -1,2 +1,2 @@
 # The pure part of the CRI driver: protobuf messages, the CNI configuration, unused images.
-shoal_module(cri_messages PURE LINKS runtime protobuf json)
+shoal_module(cri_messages PURE LINKS runtime shim_protocol protobuf json)

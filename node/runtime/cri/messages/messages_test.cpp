@@ -57,6 +57,19 @@ TEST(CriResponses, damaged_bytes_give_bounded_values) {
   }
 }
 
+TEST(CniConfig, keeps_the_plugins_that_others_have_chained) {
+  const std::string own = cni_config("10.244.1.0/24", "/addresses", "");
+  const std::string mesh = R"(,{"type":"mesh-cni","log_level":"info"}]})";
+  const std::string chained = own.substr(0, own.rfind(']')) + mesh;
+  EXPECT_EQ(cni_config("10.244.1.0/24", "/addresses", chained), chained);
+  const std::string moved = cni_config("10.244.2.0/24", "/addresses", chained);
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, mesh, moved);
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, R"("subnet":"10.244.2.0/24")", moved);
+  for (const char* damaged :
+       {"{", "[]", R"({"plugins": 1})", R"({"plugins": [1, {"type": "ptp"}]})"})
+    EXPECT_EQ(cni_config("10.244.1.0/24", "/addresses", damaged), own) << damaged;
+}
+
 TEST(UnusedImages, a_container_uses_the_images_of_its_volumes) {
   ContainerSpec spec;
   spec.mounts = {{.image = "a"}, {.host_path = "/host"}, {.image = "b"}};

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "node/shim/protocol/cgroup_layout.hpp"
+#include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 
 namespace shoal::runtime::cri {
@@ -137,6 +139,16 @@ Message mount_message(const Mount& mount) {
       .number(5, int(mount.propagation));
 }
 
+// Returns null unless the network list has the plugin that shoal has put there.
+json::Value* own_ipam(json::Value& network) {
+  json::Value* plugins = network.find("plugins");
+  if (!plugins || !plugins->is_array()) return nullptr;
+  for (json::Value& plugin : plugins->elements())
+    if (const json::Value* type = plugin.find("type"); type && type->text_or_empty() == "ptp")
+      return plugin.find("ipam");
+  return nullptr;
+}
+
 }  // namespace
 
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
@@ -146,7 +158,8 @@ std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
   dns.texts(1, spec.resolver.servers)
       .texts(2, spec.resolver.searches)
       .texts(3, spec.resolver.options);
-  const auto cgroup = spec.cgroup_parent.empty() ? "" : spec.cgroup_parent + "/" + spec.uid;
+  const auto cgroup =
+      spec.cgroup_parent.empty() ? "" : shim::pod_cgroup(spec.cgroup_parent, spec.uid);
   on_linux.text(1, cgroup_folder(driver, cgroup))
       .message(2, sandbox_security(spec))
       .map(3, spec.sysctls);
@@ -170,6 +183,10 @@ std::string cgroup_of(std::string_view sandbox_config) {
   return Fields(sandbox_config).message(8).text(1);
 }
 
+std::string log_folder_in(std::string_view sandbox_config) {
+  return Fields(sandbox_config).text(3);
+}
+
 Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler) {
   return Message().text(1, sandbox_config).text(2, handler);
 }
@@ -178,7 +195,8 @@ Message create_container_request(const ContainerSpec& spec, const ContainerPlace
   const Fields sandbox(place.sandbox_config);
   Pairs labels = pod_labels(sandbox.message(1), sandbox.entry(6, node_label));
   labels.emplace_back("io.kubernetes.container.name", spec.name);
-  Pairs annotations = {{image_annotation, spec.image}};
+  Pairs annotations = spec.annotations;
+  annotations.emplace_back(image_annotation, spec.image);
   if (spec.message_from_log) annotations.emplace_back(message_from_log_annotation, "true");
   for (size_t count = 0; const Mount& mount : spec.mounts)
     if (!mount.image.empty())
@@ -259,7 +277,15 @@ Message pull_request(const std::string& image, const RegistryLogin& login) {
   return image_request(image).message(2, Message().text(1, login.username).text(2, login.password));
 }
 
-std::string cni_config(const std::string& pod_cidr, const std::string& address_folder) {
+std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,
+                       const std::string& present) {
+  auto network = json::parse(present);
+  if (json::Value* ipam = network.ok() ? own_ipam(*network) : nullptr) {
+    const json::Value before = *ipam;
+    ipam->set("subnet", pod_cidr);
+    ipam->set("dataDir", address_folder);
+    return *ipam == before ? present : json::print(*network) + "\n";
+  }
   return R"({"cniVersion": "1.0.0", "name": "shoal", "plugins": [
   {"type": "ptp", "ipam": {"type": "host-local", "routes": [{"dst": "0.0.0.0/0"}],
     "subnet": )" +

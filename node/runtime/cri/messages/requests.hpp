@@ -15,10 +15,11 @@ inline constexpr const char* image_annotation = "shoal.dev/image";
 inline constexpr const char* volume_image_annotation = "shoal.dev/volume-image-";
 inline constexpr const char* message_from_log_annotation = "shoal.dev/message-from-log";
 
-// Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/<uid>.
+// Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/pod<uid>.
 std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
                            const std::string& log_folder, CgroupDriver driver = {});
 std::string cgroup_of(std::string_view sandbox_config);
+std::string log_folder_in(std::string_view sandbox_config);
 Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler);
 
 struct ContainerPlace {
@@ -50,7 +51,9 @@ Message image_request(const std::string& image);  // ImageStatus and RemoveImage
 Message pull_request(const std::string& image, const RegistryLogin& login);
 
 // Returns the CNI network list for a node: a veth pair and a route for each pod, addresses from
-// `pod_cidr` that are recorded in `address_folder`, and host ports.
-std::string cni_config(const std::string& pod_cidr, const std::string& address_folder);
+// `pod_cidr` that are recorded in `address_folder`, and host ports. Service meshes chain
+// their plugins into this list, so only the range and the folder are changed in a `present` one.
+std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,
+                       const std::string& present);
 
 }  // namespace shoal::runtime::cri
