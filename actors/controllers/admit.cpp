@@ -46,6 +46,14 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
   return transaction;
 }
 
+About target_of(const objects::Unit& unit) {
+  const auto needs_it = [](const objects::Report& report) { return report.field == about_target; };
+  if (std::ranges::none_of(unit.reports, needs_it)) return {};
+  const auto& first = unit.operations.front();
+  return {std::string(first.kind->api_version), std::string(first.kind->kind), first.namespace_,
+          first.name, first.uid};
+}
+
 }  // namespace
 
 api::Caller caller_of(const ControllerRow& row) {
@@ -82,7 +90,8 @@ Admitted admit(const api::WriteContext& context, const objects::View& view,
     } else if (transaction->writes.empty() && transaction->records.empty()) {
       ++admitted.settled.committed;
     } else {
-      admitted.proposals.push_back({unit.why, std::move(*transaction), unit.reports});
+      admitted.proposals.push_back(
+          {unit.why, std::move(*transaction), unit.reports, target_of(unit)});
     }
   }
   return admitted;

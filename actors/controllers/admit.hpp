@@ -8,6 +8,7 @@
 
 #include "actors/apiserver/registry/write.hpp"
 #include "actors/controllers/controller.hpp"
+#include "actors/controllers/event_aggregator.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::controllers {
@@ -22,6 +23,7 @@ struct Proposal {
   std::string why;
   log::Transaction transaction;          // origin and sequence are set by the proposer
   std::vector<objects::Report> reports;  // become Events once the transaction is committed
+  About target = {};                     // set if a report is about_target
 };
 
 struct Admitted {

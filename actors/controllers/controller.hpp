@@ -75,6 +75,16 @@ struct LastPlan {
   std::vector<Refused> reasons;  // at most refused_kept_max, the first ones
 };
 
+// The flags of a node that concern the pods of dead nodes.
+struct FailoverTimes {
+  Duration default_toleration = std::chrono::minutes(5);  // of the taint `unreachable`
+  Duration early_replacement = std::chrono::seconds(3);   // after a node was declared dead
+};
+
+// A report of a unit with this `field` is not about the plan's object, but about the object that
+// the unit's first operation changes.
+inline constexpr const char* about_target = "(target)";
+
 // Everything a decision may depend on besides the observed objects.
 struct Inputs {
   WallTime now{};
@@ -84,6 +94,9 @@ struct Inputs {
   FactTimes* times = nullptr;
   const api::Tokens* tokens = nullptr;  // issues tokens of service accounts; null: there are none
   const usage::Table* usage = nullptr;  // what the pods of autoscalers use; null: not measured
+  FailoverTimes failover = {};
+  // Since when this node has been running with a leader. max(): it has none now.
+  WallTime leader_since = WallTime::min();
 };
 
 // A change as watches report it. `before` is null for a new object, `after` for a deleted one.

@@ -62,6 +62,7 @@ void ControllerActor::look_at(const ObjectName& name) {
     times_.erase(found);
   }
   request.first_look = unseen_.contains(name);
+  request.leader_since = check_leader();
   auto round = round_;
   request.reply = reply_here<LookPtr>(world_.setup->bounds.look_deadline,
                                       [this, name, round](Result<LookPtr> result) {
@@ -124,7 +125,8 @@ void ControllerActor::propose_waiting() {
     Job& job = found->second;
     Proposal next = std::move(job.waiting.front());
     job.waiting.pop_front();
-    Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction)};
+    Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction),
+              std::move(next.target)};
     if (may_propose(unit, next.transaction)) {
       ++job.in_flight;
       propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction));
@@ -177,8 +179,11 @@ void ControllerActor::note_outcome(Job& job, const Unit& unit,
     return;
   }
   ++job.last.committed;
-  for (const auto& report : unit.reports)
-    events_.note(job.about, report, context().wall(), context().now());
+  for (auto report : unit.reports) {
+    const bool of_target = report.field == about_target;
+    if (of_target) report.field.clear();
+    events_.note(of_target ? unit.target : job.about, report, context().wall(), context().now());
+  }
   write_events_later();
 }
 

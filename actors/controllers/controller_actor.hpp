@@ -62,12 +62,14 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
     std::string why;
     std::vector<objects::Report> reports;
     std::vector<std::string> keys;  // the keys it writes
+    About target;
   };
   enum class Phase : uint8_t { idle, raising, hosting };
 
   // controller_epoch_actor.cpp: taking over and losing the shard, and reading changes
   void poll();
   void check_host();
+  MonoTime check_leader();
   void raise_epoch();
   void hosting_if_included();
   void lose();
@@ -100,8 +102,10 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
   // Counts periods of hosting; answers to requests of an earlier one are ignored.
   uint64_t round_ = 0;
   ShardEpoch epoch_;
-  Revision seen_;       // all changes up to here have been read
-  Revision committed_;  // the newest revision committed by this actor
+  MonoTime leader_seen_ = context().now();   // the last check that found a leader
+  MonoTime leader_since_ = MonoTime::min();  // the end of the last outage
+  Revision seen_;                            // all changes up to here have been read
+  Revision committed_;                       // the newest revision committed by this actor
   // Objects whose last look included changes after seen_, and up to which revision. Under load,
   // changes are read late, and each of them would cause another look.
   std::map<ObjectName, Revision> looked_ahead_;

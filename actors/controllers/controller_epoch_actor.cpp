@@ -39,7 +39,17 @@ void ControllerActor::on(const Changed&) {
   read_changes();
 }
 
+// Returns the value for LookAt::leader_since.
+MonoTime ControllerActor::check_leader() {
+  if (!world_.setup->has_leader) return leader_since_;
+  if (!world_.setup->has_leader()) return MonoTime::max();
+  const MonoTime now = context().now();
+  if (now - std::exchange(leader_seen_, now) > world_.setup->bounds.outage_min) leader_since_ = now;
+  return leader_since_;
+}
+
 void ControllerActor::poll() {
+  check_leader();
   check_host();
   read_changes();
   passivate();

@@ -39,6 +39,8 @@ void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, co
   auto removal = remove_abandoned(pod, node_is_lost, inputs.now);
   plan.units.push_back(
       objects::unit_of(std::move(removal), "the lease of " + metadata.name + " has expired"));
+  plan.units.back().reports.push_back(eviction_report(
+      pod, "TaintManagerEviction", "its node does not answer, and its lease has expired"));
 }
 
 }  // namespace shoal::controllers

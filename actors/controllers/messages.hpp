@@ -36,6 +36,9 @@ struct ControllerBounds {
   // the workload actor is noticed at once.
   Duration look_deadline = std::chrono::minutes(10);
   Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
+  // A time without a leader, or a pause of this process, restarts the timers of evictions if it is
+  // longer than this. An ordinary election is shorter.
+  Duration outage_min = std::chrono::milliseconds(1500);
   Duration write_events_every = std::chrono::seconds(1);
   size_t events_at_once_max = 64;
 };
@@ -58,8 +61,11 @@ struct ControllersSetup {
   // Whether this node should host the shard ("deployment-0") according to the current placement.
   std::function<bool(std::string_view shard)> hosts;
   api::DisabledPlugins disabled_plugins;
-  Duration not_ready_toleration = std::chrono::seconds(3);
-  Duration unreachable_toleration = std::chrono::seconds(3);
+  // Whether this node knows a leader now. Unset: it always does.
+  std::function<bool()> has_leader;
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = FailoverTimes().early_replacement;
   webhook::Webhooks webhooks;
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   // The latest measurement of pods, or null if this node cannot measure them.
@@ -90,6 +96,7 @@ struct LookAt {
   FactTimes times;          // as the last look left them
   bool first_look = false;  // since this node hosts the shard
   Reply<LookPtr> reply;
+  MonoTime leader_since = MonoTime::min();  // see Inputs
 };
 
 }  // namespace shoal::controllers

@@ -35,6 +35,12 @@ bool has_run(const core::Pod& pod) {
                      [](const core::ContainerStatus& each) { return !each.containerID.empty(); });
 }
 
+int32_t restarts_of(const core::Pod& pod) {
+  int64_t sum = 0;
+  for (const auto& container : pod.status.containerStatuses) sum += container.restartCount;
+  return static_cast<int32_t>(std::min<int64_t>(sum, INT32_MAX));
+}
+
 void follow_readiness(int32_t min_ready_s, FactTimes& times) {
   if (min_ready_s == 0)
     times.forget(readiness_followed);

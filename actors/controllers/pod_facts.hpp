@@ -14,7 +14,8 @@ bool is_finished(const core::Pod& pod);  // Succeeded or Failed
 // Neither finished nor being deleted. Only active pods count as replicas.
 bool is_active(const core::Pod& pod);
 bool is_ready(const core::Pod& pod);
-bool has_run(const core::Pod& pod);  // at least one container was started
+bool has_run(const core::Pod& pod);         // at least one container was started
+int32_t restarts_of(const core::Pod& pod);  // of all containers together
 // Call this once in each look before available_at(), also if there are no pods. The first look that
 // has a min_ready_s believes the timestamps of the pods, because no earlier look has timed them.
 void follow_readiness(int32_t min_ready_s, FactTimes& times);

@@ -1,5 +1,6 @@
 #include "actors/controllers/pod_removal.hpp"
 
+#include "actors/controllers/controller.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/objects/operation.hpp"
 
@@ -28,6 +29,13 @@ objects::Operation remove_with_status(core::Pod pod) {
 }
 
 }  // namespace
+
+objects::Report eviction_report(const core::Pod& pod, std::string reason, std::string_view cause) {
+  return {false, std::move(reason),
+          "Marking for deletion Pod " + pod.metadata.namespace_ + "/" + pod.metadata.name + ": " +
+              std::string(cause),
+          about_target};
+}
 
 objects::Operation remove_disrupted(core::Pod pod, Disruption disruption, WallTime now) {
   add_disruption(pod, disruption, now);

@@ -16,6 +16,9 @@ struct Disruption {
 };
 inline constexpr Disruption node_is_lost{"DeletionByPodGC", "The node of the pod does not answer"};
 
+// The Event on the pod, for the unit that deletes it. Kubernetes' taint manager has this message.
+objects::Report eviction_report(const core::Pod& pod, std::string reason, std::string_view cause);
+
 // Deletes the pod with its grace period.
 objects::Operation remove_disrupted(core::Pod pod, Disruption disruption, WallTime now);
 // Deletes the pod at once. It also gets the phase Failed, because no node will report its end.

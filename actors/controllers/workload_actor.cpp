@@ -63,6 +63,11 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
   const auto usage = setup_->usage();
   Inputs inputs{context().wall(), context().random().next(), request.last,
                 &look.times,      setup_->tokens.get(),      usage.get()};
+  inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
+  if (request.leader_since == MonoTime::max())
+    inputs.leader_since = WallTime::max();
+  else if (request.leader_since != MonoTime::min())
+    inputs.leader_since = inputs.now - (context().now() - request.leader_since);
   look.times.begin_look(inputs.now, context().now(), request.first_look);
   const MonoTime began = context().now();
   planned->plan = row_->look(view, name_, inputs);

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/controllers/controller.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/json/parse.hpp"
@@ -100,7 +101,7 @@ void print_operation(const objects::Operation& o, const objects::View& view, boo
 
 std::string print_report(const objects::Report& report) {
   return std::string(report.warning ? "Warning " : "Normal ") + report.reason + ": " +
-         report.message + "\n";
+         report.message + (report.field == about_target ? " (on the pod)" : "") + "\n";
 }
 
 }  // namespace

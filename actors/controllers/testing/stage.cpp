@@ -192,6 +192,7 @@ std::string Stage::control(const Words& words) {
   if (verb == "kubelet" && words.size() == 2) return world_.set_kubelet(words[1] == "on"), "";
   if (verb == "run" && words.size() == 1) return world_.run() ? "" : "it never came to rest\n";
   if (words.size() != 2) return "no command " + verb + "\n";
+  if (verb == "leader") return world_.set_leader(words[1] == "on"), "";
   if (verb == "load") return world_.set_load(std::stoll(words[1])), "";
   auto duration = duration_of(words[1]);
   if (!duration.ok()) return told(duration.status());

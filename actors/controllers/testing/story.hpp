@@ -13,6 +13,7 @@
 //   drop KIND NS/NAME                  deletes an object, ignoring its finalizers
 //   crash                              crashes all controllers' actors
 //   kubelet on|off                     whether a node runs the pods (World::set_kubelet)
+//   leader on|off                      whether the cluster has a leader, for `run`
 //   load MILLICORES                    the CPU that all pods use together (World::set_load)
 //   advance DURATION                   advances the time while nothing runs
 //   show KIND [NS/NAME] [PATH ...]     prints objects, optionally only the fields below PATH

@@ -255,6 +255,16 @@ void finish_pod(core::Pod& pod, api::Time now) {
   pod.status.phase = ended.exitCode == 0 ? "Succeeded" : "Failed";
 }
 
+std::optional<core::Pod> restarted(const core::Pod& pod, api::Time now) {
+  if (!pod.metadata.annotations.contains("shoal.dev/simulated-exit-code")) return std::nullopt;
+  const auto restarts = int32_t(now.unix_s() - pod.metadata.creationTimestamp.unix_s() - 1);
+  if (restarts <= restarts_of(pod)) return std::nullopt;
+  core::Pod next = pod;
+  next.status.containerStatuses.resize(1);
+  next.status.containerStatuses[0].restartCount = restarts;
+  return next;
+}
+
 // Returns the next status that a node reports. A stopped pod has failed.
 core::Pod advanced(core::Pod pod, api::Time now) {
   if (pod.spec.nodeName.empty()) pod.spec.nodeName = node_for(pod.spec);
@@ -275,6 +285,11 @@ core::Pod advanced(core::Pod pod, api::Time now) {
 
 }  // namespace
 
+void World::set_leader(bool on) {
+  setup_->has_leader = [on] { return on; };
+  setup_->bounds.poll = ControllerBounds().poll;
+}
+
 void World::run_kubelet() {
   auto now = api::Time::from_unix_ns(to_unix_ns(clock_.wall()));
   for (const auto& pod : model_.view().list<core::Pod>("")) {
@@ -286,6 +301,8 @@ void World::run_kubelet() {
       continue;
     }
     const bool stays = pod->status.phase == "Running" && pod->spec.restartPolicy == "Always";
+    if (!going && stays)
+      if (auto next = restarted(*pod, now)) model_.put(kind, schema::Box::of(std::move(*next)));
     if (is_finished(*pod) || (!going && stays)) continue;
     if (now <= metadata.creationTimestamp) continue;
     model_.put(kind, schema::Box::of(advanced(*pod, now)));

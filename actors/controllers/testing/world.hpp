@@ -54,8 +54,13 @@ class World {
 
   // Simulates nodes that run all pods: they bind them, report them ready after a second, and stop
   // deleted ones. Pods that name no node run on n1. Pods that are not always restarted end after a
-  // second instead, with the exit code in their annotation shoal.dev/simulated-exit-code.
+  // second instead, with the exit code in their annotation shoal.dev/simulated-exit-code. Other
+  // pods with this annotation restart every second, and are ready again at once.
   void set_kubelet(bool on) { kubelet_ = on; }
+
+  // Only tells the controllers so; their writes are still committed. They notice outages only if
+  // this was called before the first run.
+  void set_leader(bool on);
 
   // Running pods use what the annotations of the simulated runtime say. Those without annotations
   // use an equal share of the load, in millicores, or have no samples if no load is set.

@@ -1,0 +1,42 @@
+#include "actors/controllers/node_census.hpp"
+
+#include <algorithm>
+
+#include "actors/controllers/fact_times.hpp"
+#include "actors/objects/outline.hpp"
+#include "schema/kinds/node.hpp"
+
+namespace shoal::controllers {
+
+NodeCensus NodeCensus::derive(const objects::View& view) {
+  NodeCensus census;
+  objects::each_node_outline(view, [&](const core::Node& node) {
+    ++census.nodes;
+    const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
+    if (std::ranges::none_of(node.status.conditions, fails)) return true;
+    auto& added = census.unhealthy.emplace_back(Unhealthy{node.metadata.name});
+    for (const auto& taint : node.spec.taints)
+      if ((taint.key == not_ready_taint || taint.key == unreachable_taint) &&
+          !taint.timeAdded.is_zero())
+        added.tainted = std::min(added.tainted, wall_of(taint.timeAdded));
+    return true;
+  });
+  std::ranges::stable_sort(census.unhealthy, {}, &Unhealthy::tainted);
+  return census;
+}
+
+Duration NodeCensus::eviction_delay(const std::string& node, WallTime since) const {
+  const auto own = std::ranges::find(unhealthy, node, &Unhealthy::name);
+  if (own == unhealthy.end()) return {};
+  const bool restarted = own->tainted < since - node_eviction_gap;
+  const auto failed_at = [&](const Unhealthy& one) {
+    return restarted || one.tainted == WallTime::max() ? since : one.tainted;
+  };
+  WallTime turn = WallTime::min();
+  for (auto at = unhealthy.begin(); at != own; ++at)
+    turn = std::max(turn, failed_at(*at)) + node_eviction_gap;
+  const Duration longest = node_eviction_gap * (own - unhealthy.begin());  // clocks may differ
+  return std::min(std::max(turn, failed_at(*own)) - failed_at(*own), longest);
+}
+
+}  // namespace shoal::controllers

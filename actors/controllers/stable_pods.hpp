@@ -1,0 +1,30 @@
+#pragma once
+// StablePods tells whether a pod may stand in for one that is taken down. A program that exits at
+// once is Ready for some milliseconds if it has no readiness probe. The kubelet is too slow to
+// report that, but our agent is not. So a pod counts only when it has been ready for a while,
+// without a restart. The status of workloads does not depend on this. Pure.
+
+#include "actors/controllers/controller.hpp"
+#include "schema/kinds/pod.hpp"
+
+namespace shoal::controllers {
+
+inline constexpr Duration stable_after = std::chrono::seconds(2);
+
+class StablePods {
+ public:
+  // Construct one in each reconcile while pods are being replaced, and call stop() in the others.
+  // It adds to `plan` when a pod will become stable.
+  StablePods(const Inputs& inputs, objects::Plan& plan);
+  static void stop(const Inputs& inputs);
+
+  // Ask about a pod in every reconcile, or its time starts again. Outlines suffice.
+  bool contain(const core::Pod& pod);
+
+ private:
+  const Inputs& inputs_;
+  objects::Plan& plan_;
+  bool followed_before_;
+};
+
+}  // namespace shoal::controllers
