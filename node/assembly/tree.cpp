@@ -136,6 +136,7 @@ Status Node::make_control_plane() {
   setup.disabled_plugins = disabled_plugins(options_);
   setup.not_ready_toleration = options_.not_ready_toleration;
   setup.unreachable_toleration = options_.unreachable_toleration;
+  setup.early_replacement = options_.early_replacement;
   setup.lease_bound_statefulsets = options_.lease_bound_statefulsets;
   setup.tokens = tokens_;
   setup.metrics = &metrics_;

@@ -44,8 +44,9 @@ struct ControlPlaneSetup {
   std::optional<Ipv4Range> service_range;                         // for a new cluster
   std::shared_ptr<const scheduler::Profiles> scheduler_profiles;  // null: the default profile
   api::DisabledPlugins disabled_plugins;
-  Duration not_ready_toleration = std::chrono::seconds(3);
-  Duration unreachable_toleration = std::chrono::seconds(3);
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = std::chrono::seconds(3);
   controllers::CompleteEntries extension_authentication;  // see ApiServers
   bool lease_bound_statefulsets = false;
   bool serves_dns = false;  // see ApiServers

@@ -103,6 +103,9 @@ std::shared_ptr<const controllers::ControllersSetup> ControlPlane::controllers_s
   setup->disabled_plugins = setup_.disabled_plugins;
   setup->not_ready_toleration = setup_.not_ready_toleration;
   setup->unreachable_toleration = setup_.unreachable_toleration;
+  setup->early_replacement = setup_.early_replacement;
+  if (const auto* leadership = setup_.leadership)
+    setup->has_leader = [leadership] { return leadership->leader() != MemberId(); };
   return setup;
 }
 

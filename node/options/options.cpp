@@ -193,11 +193,13 @@ po::options_description described() {
       "dev", po::bool_switch(),
       "run a single node for development, with all files in one private directory")(
       "default-not-ready-toleration-seconds", po::value<int64_t>(),
-      "how long pods tolerate a node that is not ready (default: 3)")(
+      "how long pods tolerate a node that is not ready (default: 300)")(
       "default-unreachable-toleration-seconds", po::value<int64_t>(),
-      "how long pods tolerate a node that cannot be reached (default: 3)")(
-      "lease-bound-statefulsets", po::bool_switch(),
-      "new pods of StatefulSets never run twice; set it on all nodes")(
+      "how long pods tolerate a node that cannot be reached (default: 300)")(
+      "early-replacement-seconds", po::value<int64_t>(),
+      "how long a node is dead before ReplicaSets replace its pods; same on all nodes (default: "
+      "3)")("lease-bound-statefulsets", po::bool_switch(),
+            "new pods of StatefulSets never run twice; set it on all nodes")(
       "scrub-interval-seconds", po::value<int64_t>(),
       "seconds between two checks of this node's disk for damage (default: 86400; 0: never)")(
       "history-seconds", po::value<int64_t>(),
@@ -477,6 +479,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_size(given, "list-cache", o.list_cache_bytes));
   SHOAL_TRY(set_seconds(given, "default-not-ready-toleration-seconds", o.not_ready_toleration));
   SHOAL_TRY(set_seconds(given, "default-unreachable-toleration-seconds", o.unreachable_toleration));
+  SHOAL_TRY(set_seconds(given, "early-replacement-seconds", o.early_replacement));
   SHOAL_TRY(set_seconds(given, "scrub-interval-seconds", o.scrub_interval));
   SHOAL_TRY(set_seconds(given, "history-seconds", o.history, retention_seconds_min));
   SHOAL_TRY(set_seconds(given, "event-ttl-seconds", o.event_ttl, retention_seconds_min));

@@ -76,8 +76,9 @@ struct Options {
   std::string scheduler_config;            // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers
   bool dev = false;       // one node in the foreground, with defaults for trying shoal out
-  Duration not_ready_toleration = std::chrono::seconds(3);
-  Duration unreachable_toleration = std::chrono::seconds(3);
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = std::chrono::seconds(3);
   Duration scrub_interval = std::chrono::hours(24);  // between looks for damage; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
   Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written

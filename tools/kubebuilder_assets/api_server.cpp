@@ -14,6 +14,8 @@ constexpr int debug_level = 4;
 // Flags that shoald has under the same name, with the same meaning.
 constexpr std::string_view same_flags[] = {"api-audiences",
                                            "client-ca-file",
+                                           "default-not-ready-toleration-seconds",
+                                           "default-unreachable-toleration-seconds",
                                            "disable-admission-plugins",
                                            "service-account-issuer",
                                            "service-account-jwks-uri",
@@ -21,13 +23,6 @@ constexpr std::string_view same_flags[] = {"api-audiences",
                                            "service-account-signing-key-file",
                                            "service-cluster-ip-range",
                                            "token-auth-file"};
-
-struct TolerationFlag {
-  std::string_view name;
-  std::string_view standard;  // of kube-apiserver; that of shoald is shorter
-};
-constexpr TolerationFlag toleration_flags[] = {{"default-not-ready-toleration-seconds", "300"},
-                                               {"default-unreachable-toleration-seconds", "300"}};
 
 std::string or_else(std::string value, std::string_view otherwise) {
   return value.empty() ? std::string(otherwise) : value;
@@ -103,9 +98,6 @@ Result<ShoaldCommand> shoald_command(const CommandLine& given, const EtcdAnswer&
   for (const auto& [name, value] : given.flags)
     if (std::find(std::begin(same_flags), std::end(same_flags), name) != std::end(same_flags))
       arguments.insert(arguments.end(), {flag(name), value});
-  for (const auto& toleration : toleration_flags)
-    arguments.insert(arguments.end(), {flag(toleration.name),
-                                       or_else(given.get(toleration.name), toleration.standard)});
   if (const std::string level = given.get("v"); std::atoi(level.c_str()) >= debug_level)
     arguments.insert(arguments.end(), {"--log-level", "debug"});
   return command;

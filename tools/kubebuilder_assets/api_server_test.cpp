@@ -26,8 +26,6 @@ std::string translated(const Arguments& arguments, bool has_certificate = true) 
 constexpr const char* always =
     "--api-only --init --no-guard --name kube-apiserver --data-dir /data --listen-peer 127.0.0.1:0 "
     "--unsafe-no-fsync ";
-constexpr const char* tolerations =
-    "--default-not-ready-toleration-seconds 300 --default-unreachable-toleration-seconds 300";
 
 TEST(ApiServer, flags_of_envtest_are_translated) {
   EXPECT_EQ(
@@ -41,13 +39,13 @@ TEST(ApiServer, flags_of_envtest_are_translated) {
           "--listen-api 127.0.0.1:1234 --advertise 127.0.0.1 --tls-cert-file "
           "/certs/apiserver.crt --tls-private-key-file /certs/apiserver.key --client-ca-file "
           "/ca.crt --disable-admission-plugins ServiceAccount --service-account-key-file /sa.crt "
-          "--service-account-signing-key-file /sa.key --service-cluster-ip-range 10.0.0.0/24 " +
-          tolerations);
+          "--service-account-signing-key-file /sa.key --service-cluster-ip-range 10.0.0.0/24");
 }
 
 TEST(ApiServer, values_may_be_separate_arguments_and_switches_have_none) {
   EXPECT_EQ(translated({"--secure-port", "1", "--profiling", "--v", "6"}),
-            std::string(always) + "--listen-api 0.0.0.0:1 " + tolerations +
+            std::string(always) +
+                "--listen-api 0.0.0.0:1"
                 " --log-level debug\n--profiling has no effect: shoal does not have this setting");
 }
 

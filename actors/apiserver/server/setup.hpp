@@ -77,8 +77,8 @@ struct ApiSetup {
   // Returns the current authorities. Not set: each verified client certificate names a user.
   std::function<std::shared_ptr<const ClientTrust>()> client_trust;
   DisabledPlugins disabled_plugins;
-  shoal::Duration not_ready_toleration = std::chrono::seconds(3);
-  shoal::Duration unreachable_toleration = std::chrono::seconds(3);
+  shoal::Duration not_ready_toleration = std::chrono::minutes(5);
+  shoal::Duration unreachable_toleration = std::chrono::minutes(5);
   PodRuntime pod_runtime = PodRuntime::process;  // see WriteContext
   std::vector<HealthCheck> health;
   // Returns the node that is low on disk space, in the form that disk_pressure::refusal takes;

@@ -136,6 +136,7 @@ objects::Plan DeviceTaintController::reconcile(const Observed& observed, const I
         remove_disrupted(*pod, {"DeletionByDeviceTaintManager", cause}, inputs.now), cause));
     unit.reports.push_back(
         {false, "DeviceTaintManagerEviction", "Deleted pod " + pod->metadata.name + ": " + cause});
+    unit.reports.push_back(eviction_report(*pod, "DeviceTaintManagerEviction", cause));
   }
   return plan;
 }

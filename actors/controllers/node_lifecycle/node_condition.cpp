@@ -14,7 +14,7 @@ struct ConditionTaint {
 };
 constexpr ConditionTaint condition_taints[] = {
     {"Ready", "False", not_ready_taint, true},
-    {"Ready", "Unknown", "node.kubernetes.io/unreachable", true},
+    {"Ready", "Unknown", unreachable_taint, true},
     {"MemoryPressure", "True", "node.kubernetes.io/memory-pressure"},
     {"DiskPressure", "True", "node.kubernetes.io/disk-pressure"},
     {"PIDPressure", "True", "node.kubernetes.io/pid-pressure"},

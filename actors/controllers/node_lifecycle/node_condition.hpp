@@ -4,12 +4,11 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/controllers/node_census.hpp"
 #include "schema/kinds/node.hpp"
 #include "schema/vocab/time.hpp"
 
 namespace shoal::controllers {
-
-inline constexpr std::string_view not_ready_taint = "node.kubernetes.io/not-ready";
 
 enum class Readiness : uint8_t {
   unsaid,  // there is no Ready condition yet, because the node was just created

@@ -3,13 +3,17 @@
 // pods that must leave the node.
 // - While a node is not ready, its pods are not ready, either. Their Ready condition is set to
 //   False at once, so Services stop using them within milliseconds.
-// - A pod that does not tolerate a NoExecute taint, or whose toleration has expired, is deleted. If
-//   the node is alive, it stops the pod gracefully. If the node was declared dead, the pod object
-//   is deleted at once, because the node's reports are refused anyway; its controller can then
-//   replace it.
-// - While no node is ready, the taint not-ready deletes no pods. They could not start anywhere, and
-//   often still run, as when a bad configuration has stopped containerd on all machines.
-// - A lease-bound pod on a dead node is deleted only after its lease has expired.
+// - Shortly after a node was declared dead, pods that can run next to their replacements get them
+//   (early_replacement.hpp). Their ReplicaSets carry this out.
+// - A pod that does not tolerate a NoExecute taint, or whose toleration has expired, is deleted.
+//   The toleration counts from the taint or from the pod's arrival, whichever is later. If the node
+//   is alive, it stops the pod gracefully. If the node was declared dead, the pod object is deleted
+//   at once, because the node's reports are refused anyway; its controller can then replace it.
+// - The taints not-ready and unreachable delete no pods while there is no leader or most nodes are
+//   not ready, and their timers start again afterwards. Nodes that fail together take turns
+//   (node_census.hpp).
+// - A lease-bound pod on a dead node is deleted only after its lease has expired. It does not wait
+//   for other nodes, because it has been killed by then.
 // - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
 //   returns or gets the taint node.kubernetes.io/out-of-service.
 //
@@ -18,6 +22,8 @@
 #include <vector>
 
 #include "actors/controllers/controller.hpp"
+#include "actors/controllers/node_census.hpp"
+#include "actors/controllers/node_lifecycle/early_replacement.hpp"
 #include "schema/kinds/node.hpp"
 #include "schema/kinds/pod.hpp"
 
@@ -32,7 +38,8 @@ struct NodeLifecycleController {
     objects::Typed<core::Node> node;
     // The node's pods, sorted. Empty if nothing about the node can affect them.
     std::vector<objects::Typed<core::Pod>> pods;
-    bool no_node_is_ready = false;  // set only if the node is not ready and has pods
+    std::shared_ptr<const NodeCensus> census;  // set if the node is not ready and has pods
+    ReplaceablePods replaceable;               // empty unless the node is dead
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -13,7 +13,7 @@ std::optional<WallTime> borne_until(const std::vector<core::Toleration>& tolerat
                                     const TimedTaint& timed) {
   auto found = std::find_if(tolerations.begin(), tolerations.end(),
                             [&](const auto& t) { return tolerates(t, timed.taint); });
-  if (found == tolerations.end()) return WallTime{};
+  if (found == tolerations.end()) return timed.since;
   if (!found->tolerationSeconds || *found->tolerationSeconds > seconds_max) return {};
   return timed.since + bounded_seconds(*found->tolerationSeconds);
 }

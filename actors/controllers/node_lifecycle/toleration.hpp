@@ -14,8 +14,8 @@ struct TimedTaint {
   WallTime since{};  // by the clock of whoever asks
 };
 
-// When the pod must have left because of a NoExecute taint: at once (a time that has passed) when
-// it does not tolerate one, when the first of its tolerationSeconds are over, or never.
+// When the pod must have left because of a NoExecute taint: when one begins that
+// it does not tolerate, when the first of its tolerationSeconds are over, or never.
 std::optional<WallTime> must_leave_at(const std::vector<core::Toleration>& tolerations,
                                       const std::vector<TimedTaint>& taints);
 

@@ -121,6 +121,8 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
         remove_abandoned(*pod, {"DeletionByPodGC", "The node of the pod does not exist"},
                          inputs.now),
         pod->metadata.name + " is of node " + pod->spec.nodeName + ", which does not exist"));
+    plan.units.back().reports.push_back(
+        eviction_report(*pod, "NodeDeleted", "node " + pod->spec.nodeName + " does not exist"));
   }
   for (const auto& pod : observed.surplus)
     plan.units.push_back(

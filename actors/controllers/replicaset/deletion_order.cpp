@@ -24,7 +24,7 @@ int32_t cost_of(const core::Pod& pod) {
   return cost;
 }
 
-int32_t restarts_of(const core::Pod& pod) {
+int32_t most_restarts(const core::Pod& pod) {
   int32_t most = 0;
   for (const auto& container : pod.status.containerStatuses)
     most = std::max(most, container.restartCount);
@@ -52,7 +52,7 @@ Rank rank_of(const core::Pod& pod, size_t index, const api::StringMap<int32_t>& 
   const auto* on_node = related.get(pod.spec.nodeName);
   return {{!pod.spec.nodeName.empty(), phase_rank(pod.status.phase), is, cost_of(pod),
            on_node ? -*on_node : 0, is ? age_rank(ready->lastTransitionTime, now) : 0,
-           -restarts_of(pod), age_rank(pod.metadata.creationTimestamp, now), pod.metadata.uid},
+           -most_restarts(pod), age_rank(pod.metadata.creationTimestamp, now), pod.metadata.uid},
           index};
 }
 

@@ -1,6 +1,9 @@
 #include "actors/controllers/replicaset/moves.hpp"
 
+#include "actors/controllers/node_census.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/pod_removal.hpp"
+#include "actors/controllers/stable_pods.hpp"
 #include "actors/objects/pod_move.hpp"
 
 namespace shoal::controllers {
@@ -40,7 +43,60 @@ void finish_move(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan
   plan.units.push_back(std::move(unit));
 }
 
+bool node_has_reported(const core::Pod& pod) {
+  const auto* ready = condition_of(pod, "Ready");
+  return ready && (ready->status == "True" || ready->reason != objects::node_not_ready_reason);
+}
+
+void cancel_move(core::Pod pod, const Inputs& inputs, objects::Plan& plan) {
+  const std::string why = "the node of " + pod.metadata.name + " has returned";
+  objects::set_move(pod, Move::none, inputs.now);
+  plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(pod)), why));
+}
+
+void remove_superseded(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan) {
+  constexpr Disruption superseded{"ReplacedOnAnotherNode",
+                                  "The node of the pod does not answer, and the pod was replaced"};
+  auto unit = objects::unit_of(remove_disrupted(pod, superseded, inputs.now),
+                               "remove superseded pod " + pod.metadata.name);
+  unit.reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + pod.metadata.name});
+  unit.reports.push_back(eviction_report(
+      pod, "Superseded", "its node does not answer, and enough other pods are available"));
+  plan.units.push_back(std::move(unit));
+}
+
 }  // namespace
+
+LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
+                        ReplicaSetController::Pods& active, const Inputs& inputs,
+                        objects::Plan& plan) {
+  const auto is_lost = [](const auto& pod) { return objects::move_of(*pod) == Move::node_lost; };
+  ReplicaSetController::Pods lost;
+  std::ranges::copy_if(active, std::back_inserter(lost), is_lost);
+  if (lost.empty()) return StablePods::stop(inputs), LostPods();
+  std::erase_if(active, is_lost);
+  const auto& spec = observed.set->spec;
+  StablePods stable(inputs, plan);
+  int32_t lacking = spec.replicas.value_or(1);
+  for (const auto& pod : active)
+    lacking -= stable.contain(*pod) && objects::move_of(*pod) == Move::none &&
+               available_at(*pod, spec.minReadySeconds, *inputs.times) <= inputs.now;
+  LostPods counts;
+  for (const auto& pod : lost) {
+    if (node_has_reported(*pod)) {
+      cancel_move(*pod, inputs, plan);
+      ++counts.returned;
+    } else if (counts.kept < lacking) {
+      ++counts.kept;
+    } else if (observed.most_nodes_are_unhealthy) {
+      plan.look_again =
+          std::min(plan.look_again.value_or(check_other_nodes_every), check_other_nodes_every);
+    } else {
+      remove_superseded(*pod, inputs, plan);
+    }
+  }
+  return counts;
+}
 
 ReplicaSetController::Pods plan_moves(const apps::ReplicaSet& set,
                                       ReplicaSetController::Pods& active, const Inputs& inputs,

@@ -5,6 +5,16 @@
 
 namespace shoal::controllers {
 
+// Takes the pods of dead nodes out of `active`, so that they get replacements. Deletes those that
+// are no longer needed, and cancels the moves of those whose node has returned. Call it first.
+struct LostPods {
+  int32_t kept = 0;      // they still wait for their replacements
+  int32_t returned = 0;  // they will be active again in the next reconcile
+};
+LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
+                        ReplicaSetController::Pods& active, const Inputs& inputs,
+                        objects::Plan& plan);
+
 // Takes the moving pods out of `active`, so that they get replacements. Plans the end of those that
 // are no longer needed, and returns the others, which stand in for unavailable pods.
 ReplicaSetController::Pods plan_moves(const apps::ReplicaSet& set,

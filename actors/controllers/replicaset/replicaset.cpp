@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/controllers/churn_backoff.hpp"
 #include "actors/controllers/new_pod.hpp"
+#include "actors/controllers/node_census.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_keepers.hpp"
@@ -33,7 +35,8 @@ Pods active(const Pods& pods) {
   return out;
 }
 
-void create_pods(const Observed& observed, size_t missing, const Inputs& inputs, Plan& plan) {
+void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
+                 ChurnBackoff& churn, Plan& plan) {
   std::set<std::string> taken;
   for (const auto& pod : observed.owned) taken.insert(pod->metadata.name);
   Random random(inputs.seed);
@@ -42,6 +45,7 @@ void create_pods(const Observed& observed, size_t missing, const Inputs& inputs,
   for (size_t i = 0; i < std::min(missing, pods_at_once_max(inputs.last)); ++i) {
     core::Pod pod = pod_from(set.spec.template_, set.metadata.namespace_, owner);
     generate_name(pod, set.metadata.name + "-", random, taken);
+    churn.note_created(pod);
     std::string name = pod.metadata.name;
     auto unit =
         objects::unit_of(objects::create_of(std::move(pod)), std::string(create_pod_why) + name);
@@ -140,6 +144,8 @@ ReplicaSetController::Observed ReplicaSetController::observe_pods(
     return selector.matches(pod.metadata.labels) && objects::move_of(pod) == objects::Move::none;
   };
   for (auto& pod : objects::owned_pod_outlines(view, metadata.uid, is_only_read)) {
+    if (objects::move_of(*pod) == objects::Move::node_lost)
+      observed.most_nodes_are_unhealthy = view.derived<NodeCensus>()->most_are_unhealthy();
     if (controlled_by(pod->metadata, metadata.uid)) observed.owned.push_back(std::move(pod));
   }
   observed.unowned = view.by_index<core::Pod>("unowned", metadata.namespace_);
@@ -167,11 +173,13 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
           observed.owned, observed.unowned, plan);
   follow_readiness(set.spec.minReadySeconds, *inputs.times);
   Pods pods = active(observed.owned);
+  const LostPods lost = going ? LostPods() : plan_lost_pods(observed, pods, inputs, plan);
   const Pods stand_ins = going ? Pods() : plan_moves(set, pods, inputs, plan);
   int64_t diff = int64_t{wanted(set)} - int64_t(pods.size());
   Duration back_off = diff > 0 ? creation_back_off(observed.owned, inputs.now) : Duration::zero();
-  if (!going && diff > 0 && back_off == Duration::zero())
-    create_pods(observed, size_t(diff), inputs, plan);
+  ChurnBackoff churn(set.metadata.generation, observed.owned, inputs, plan);
+  if (!going && diff > lost.returned && back_off == Duration::zero() && churn.may_create())
+    create_pods(observed, size_t(diff - lost.returned), inputs, churn, plan);
   if (!going && diff < 0) remove_pods(observed, pods, size_t(-diff), inputs, plan);
   if (const auto* refused = refused_creation(inputs.last))
     plan.reports.push_back({true, "FailedCreate", "Error creating: " + refused->status.message()});
@@ -179,6 +187,9 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
   apps::ReplicaSet next = set;
   next.status = status_of_pods(observed, pods, inputs);
   count_stand_ins(set, stand_ins, inputs, next.status);
+  // A lost pod counts as a replica until its replacement exists.
+  if (const int32_t with_lost = int32_t(pods.size()) + lost.kept + lost.returned; diff > 0)
+    next.status.replicas = std::max(next.status.replicas, std::min(with_lost, wanted(set)));
   if (!(next.status == set.status))
     plan.units.push_back(
         objects::unit_of(observed.write_status(std::move(next)), "tell the status"));

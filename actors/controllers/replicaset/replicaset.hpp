@@ -26,6 +26,7 @@ struct ReplicaSetController {
     // For each node, the number of active pods of all ReplicaSets with the same owner. Pods on
     // nodes with many are deleted first.
     api::StringMap<int32_t> related_on_node;
+    bool most_nodes_are_unhealthy = false;  // set only if one of its pods is on a dead node
     // The kind of the object that `set` describes, and how its status is written. They differ for
     // ReplicationControllers, see replication.hpp.
     const schema::Kind* kind = &objects::View::kind_of<apps::ReplicaSet>();

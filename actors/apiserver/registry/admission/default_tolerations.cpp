@@ -2,6 +2,7 @@
 // limited time, unless they say something else.
 
 #include "actors/apiserver/registry/admission/plugins.hpp"
+#include "schema/kinds/lease_bound.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/tolerations.hpp"
 
@@ -27,7 +28,11 @@ Status add_default_tolerations(AdmissionRequest& request) {
   if (!request.creates<core::Pod>() && !request.updates<core::Pod>()) return {};
   auto& pod = request.object->as<core::Pod>();
   add_toleration(pod, "node.kubernetes.io/not-ready", request.context.not_ready_toleration);
-  add_toleration(pod, "node.kubernetes.io/unreachable", request.context.unreachable_toleration);
+  auto unreachable = request.context.unreachable_toleration;
+  // A node that is cut off kills such a pod when its lease ends, so waiting would save nothing.
+  if (core::is_lease_bound(pod))
+    unreachable = std::min<shoal::Duration>(unreachable, core::pod_lease_duration);
+  add_toleration(pod, "node.kubernetes.io/unreachable", unreachable);
   return {};
 }
 

@@ -45,8 +45,8 @@ struct WriteContext {
   std::shared_ptr<webhook::Inquiry> inquiry = nullptr;
   std::shared_ptr<const Tokens> tokens = nullptr;  // null: none are issued or accepted
   DisabledPlugins disabled_plugins = nullptr;
-  shoal::Duration not_ready_toleration = std::chrono::seconds(3);
-  shoal::Duration unreachable_toleration = std::chrono::seconds(3);
+  shoal::Duration not_ready_toleration = std::chrono::minutes(5);
+  shoal::Duration unreachable_toleration = std::chrono::minutes(5);
   // Set for requests of clients. They may grant only permissions that the caller has. The control
   // plane may grant everything.
   bool by_client = false;

@@ -1,0 +1,26 @@
+#pragma once
+// Decides which pods of a dead node may get a replacement while they still exist. The replacement
+// can be undone if the node returns, so it need not wait for their toleration. Pure.
+//
+// Such a pod belongs to a ReplicaSet or a ReplicationController, may run next to its replacement,
+// and fits on another node without preempting anything.
+
+#include <map>
+#include <vector>
+
+#include "actors/objects/view.hpp"
+#include "schema/kinds/pod.hpp"
+
+namespace shoal::controllers {
+
+// With the value "false" on a pod, its ReplicaSet or its Deployment: the pod is not replaced early.
+inline constexpr std::string_view early_replacement_annotation = "shoal.dev/early-replacement";
+
+// By the uid of a pod: the tolerations of its template, which lack those that admission has added.
+using ReplaceablePods = std::map<Uid, std::vector<core::Toleration>>;
+
+// `pods` are those of one dead node. The result omits pods that are being replaced already.
+ReplaceablePods replaceable_pods(const objects::View& view,
+                                 const std::vector<objects::Typed<core::Pod>>& pods);
+
+}  // namespace shoal::controllers
