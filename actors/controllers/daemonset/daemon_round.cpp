@@ -6,6 +6,7 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -58,6 +59,19 @@ void add_nodes(const DaemonSetController::Observed& observed, const NodeRules& r
   for (auto& [name, rest] : pods) round.nodes.push_back({.name = name, .pods = std::move(rest)});
   for (auto& at : round.nodes) std::ranges::sort(at.pods, {}, age_order);
   std::ranges::sort(round.nodes, {}, &NodePods::name);
+}
+
+void find_stable(DaemonRound& round) {
+  const auto has_old_pod = [&](const NodePods& at) {
+    return std::ranges::any_of(at.pods, [&](const auto* pod) { return !round.is_updated(*pod); });
+  };
+  if (round.set.spec.updateStrategy.type != "RollingUpdate" ||
+      std::ranges::none_of(round.nodes, has_old_pod))
+    return StablePods::stop(round.inputs);
+  StablePods stable(round.inputs, round.plan);
+  for (const auto& at : round.nodes)
+    for (const auto* pod : at.pods)
+      if (stable.contain(*pod)) round.stable.insert(pod);
 }
 
 apps::DaemonSetStatus status_of(DaemonRound& round) {

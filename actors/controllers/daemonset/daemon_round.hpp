@@ -2,6 +2,7 @@
 // DaemonRound holds what one look at a DaemonSet needs to decide: the nodes with the pods on them,
 // and the changes that the steps below ask for. Pure.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,16 +32,21 @@ struct DaemonRound {
   std::vector<NodePods> nodes;  // sorted by name
   std::vector<std::string> create_on;
   std::vector<Removal> remove;
+  std::set<const core::Pod*> stable;  // see stable_pods.hpp; filled only while there are old pods
 
   bool is_updated(const core::Pod& pod) const;
   // Ready for minReadySeconds. If it will be later, the plan asks for another look.
   bool is_available(const core::Pod& pod);
+  // Whether another pod may be taken down because this one serves.
+  bool is_proven(const core::Pod& pod) { return is_available(pod) && stable.contains(&pod); }
   bool changes_pods() const { return !create_on.empty() || !remove.empty(); }
   void wait(Duration time);
 };
 
 void add_nodes(const DaemonSetController::Observed& observed, const NodeRules& rules,
                DaemonRound& round);
+
+void find_stable(DaemonRound& round);
 
 // pods_per_node.cpp: creates missing pods, replaces ended ones, and removes those that should not
 // be there.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/controllers/churn_backoff.hpp"
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/new_pod.hpp"
 #include "actors/controllers/ownership.hpp"
@@ -54,8 +55,9 @@ core::PodTemplateSpec template_of_pods(const DaemonRound& round, const NodeRules
   return pods;
 }
 
-void create_pods(const DaemonRound& round, const NodeRules& rules, const Observed& observed,
-                 Plan& plan) {
+void create_pods(DaemonRound& round, const NodeRules& rules, const Observed& observed, Plan& plan) {
+  ChurnBackoff churn(round.set.metadata.generation, observed.owned, round.inputs, plan);
+  std::erase_if(round.create_on, [&](const auto& node) { return !churn.may_create(node); });
   if (round.create_on.empty()) return;
   const auto& metadata = round.set.metadata;
   const auto pods = template_of_pods(round, rules);
@@ -68,6 +70,7 @@ void create_pods(const DaemonRound& round, const NodeRules& rules, const Observe
     core::Pod pod = pod_from(pods, metadata.namespace_, owner);
     generate_name(pod, metadata.name + "-", random, taken);
     pin_to_node(pod.spec, round.create_on[i]);
+    churn.note_created(pod, round.create_on[i]);
     const std::string name = pod.metadata.name;
     auto unit = objects::unit_of(objects::create_of(std::move(pod)),
                                  std::string(create_pod_why) + name + " on " + round.create_on[i]);
@@ -158,6 +161,7 @@ objects::Plan DaemonSetController::reconcile(const Observed& seen, const Inputs&
       .set = set, .hash = hash ? *hash : revision.metadata.name, .inputs = inputs, .plan = plan};
   follow_readiness(set.spec.minReadySeconds, *inputs.times);
   add_nodes(observed, rules, round);
+  find_stable(round);
   correct_nodes(round);
   if (!round.changes_pods()) roll_nodes(round);
   if (const auto* refused = refused_creation(inputs.last))

@@ -50,7 +50,7 @@ void remove_surplus_of_surge(DaemonRound& round, const Running& running) {
     else
       first = pod;
   }
-  if (updated && old && (!is_ready(*old) || round.is_available(*updated)))
+  if (updated && old && (!is_ready(*old) || round.is_proven(*updated)))
     round.remove.push_back({old, {}});
 }
 

@@ -4,6 +4,7 @@
 
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/ownership.hpp"
+#include "actors/controllers/pod_facts.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -58,6 +59,9 @@ void replace(DaemonRound& round, int64_t unavailable_max) {
     if (pods.too_many || !only || (pods.updated && pods.old) || !round.is_available(*only)) {
       ++unavailable;
       if (!pods.too_many && only == pods.old && only) round.remove.push_back({only, {}});
+    } else if (!round.is_proven(*only)) {
+      ++unavailable;
+      if (only == pods.old && restarts_of(*only) > 0) round.remove.push_back({only, {}});
     } else if (only == pods.old) {
       available.push_back(only);
     }
@@ -80,10 +84,10 @@ void surge(DaemonRound& round, int64_t surge_max) {
     }
     const auto* serving = pods.old ? pods.old : pods.updated;
     const bool serves = serving && round.is_available(*serving);
-    available += serves;
+    available += serves && (pods.old || round.is_proven(*serving));
     if (!pods.old) continue;
     if (pods.updated) {
-      if (round.is_available(*pods.updated))
+      if (round.is_proven(*pods.updated))
         round.remove.push_back({pods.old, {}});
       else
         ++surging;

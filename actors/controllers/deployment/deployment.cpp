@@ -6,6 +6,8 @@
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/stable_pods.hpp"
+#include "actors/objects/outline.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/pod.hpp"
 
@@ -33,6 +35,34 @@ bool old_pods_run(const Observed& observed, const Rollout& rollout) {
   const auto* current = rollout.current_set();
   return std::any_of(observed.with_pods.begin(), observed.with_pods.end(),
                      [&](const Uid& uid) { return !current || uid != current->next.metadata.uid; });
+}
+
+void observe_pods(const objects::View& view, Rollout& rollout, Observed& observed) {
+  const auto has_replicas = [](const RolloutSet* set) { return set->replicas() > 0; };
+  if (!rollout.rolling() || std::ranges::none_of(rollout.old_sets(), has_replicas)) return;
+  for (const auto* set : rollout.active_sets()) {
+    const Uid& uid = set->next.metadata.uid;
+    observed.pods[uid] = objects::owned_pod_outlines(view, uid, [](auto&) { return true; });
+  }
+}
+
+// The status of a ReplicaSet may be behind its pods and its spec, so all three are limits.
+void count_stable(const Observed& observed, const Inputs& inputs, Rollout& rollout, Plan& plan) {
+  if (observed.pods.empty()) return StablePods::stop(inputs);
+  StablePods stable(inputs, plan);
+  for (auto& set : rollout.sets) {
+    const auto pods = observed.pods.find(set.next.metadata.uid);
+    if (pods == observed.pods.end()) continue;
+    for (const auto& pod : pods->second) {
+      const bool is_stable = stable.contain(*pod);
+      const bool restarting = !is_stable && restarts_of(*pod) > 0;
+      set.stable += is_stable;
+      set.restarting += restarting;
+      set.healthy += is_active(*pod) && is_ready(*pod) && !restarting;
+    }
+    set.healthy = std::min(set.healthy, set.available());
+    set.stable = std::min({set.stable, set.available(), set.replicas()});
+  }
 }
 
 // Returns false if the look handled only a change of size.
@@ -126,11 +156,17 @@ void wake_for_set(const ObjectChange& seen, const objects::View& view,
   if (seen.after && !controller_of(seen.metadata())) push_deployments_selecting(seen, view, out);
 }
 
-// The strategy Recreate waits until old pods have ended. The status of their ReplicaSets does not
-// show this.
+// The strategy Recreate waits until old pods have ended, and a rolling update until new ones are
+// stable. The status of their ReplicaSets does not show this.
 void wake_for_pod(const ObjectChange& seen, const objects::View& view,
                   std::vector<ObjectName>& out) {
-  if (seen.after && !is_finished(seen.after->as<core::Pod>())) return;
+  const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
+  const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
+  const bool ended = !after || is_finished(*after);
+  const bool came_up =
+      after && is_ready(*after) &&
+      (!before || !is_ready(*before) || restarts_of(*before) != restarts_of(*after));
+  if (!ended && !came_up) return;
   const auto* owner = controller_of(seen.metadata());
   if (!owner) return;
   const auto& namespace_ = seen.metadata().namespace_;
@@ -138,7 +174,11 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
   const auto* above = set ? controller_of(set->metadata) : nullptr;
   if (!above) return;
   auto deployment = view.get<apps::Deployment>(namespace_, above->name);
-  if (deployment && deployment->spec.strategy.type == "Recreate")
+  if (!deployment) return;
+  const auto& status = deployment->status;
+  if (deployment->spec.strategy.type == "Recreate"
+          ? ended
+          : came_up && status.updatedReplicas != status.replicas)
     out.push_back({&objects::View::kind_of<apps::Deployment>(), namespace_, above->name});
 }
 
@@ -163,7 +203,8 @@ DeploymentController::Observed DeploymentController::observe(const objects::View
     }
   }
   observed.copies = observe_copies(view, observed.deployment, observed.owned);
-  const Rollout rollout = rollout_of(observed);
+  Rollout rollout = rollout_of(observed);
+  observe_pods(view, rollout, observed);
   observed.rollback_cause = rollback_cause(view, rollout);
   observed.name_taken = !rollout.current && bool(view.get<apps::ReplicaSet>(
                                                 object.namespace_, set_name(*rollout.deployment)));
@@ -192,6 +233,7 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
   if (observed.rollback_cause && !refused && plan_rollback(rollout, *observed.rollback_cause, plan))
     return plan;
   plan_copies(observed.copies, inputs.last, plan);
+  count_stable(observed, inputs, rollout, plan);
   bool rolled = step(observed, rollout);
   const auto* current = rollout.current_set();
   if (observed.name_taken && current && !current->read) {
@@ -199,7 +241,8 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
     return plan;
   }
   auto status = status_of(rollout, rolled, inputs);
-  plan.look_again = refused ? retry_rollback : deadline_look(deployment, status, inputs);
+  if (const auto wait = refused ? retry_rollback : deadline_look(deployment, status, inputs))
+    plan.look_again = std::min(plan.look_again.value_or(*wait), *wait);
   note_completion(rollout, status);
   bool created = current && !current->read;
   for (auto& set : rollout.sets) write_set(set, plan);

@@ -6,9 +6,12 @@
 // becomes the current one again and gets a new revision. Each look makes one step, as in
 // Kubernetes; the resulting status changes of the ReplicaSets trigger the next one. Pure.
 
+#include <map>
+
 #include "actors/controllers/controller.hpp"
 #include "actors/controllers/deployment/config_copies.hpp"
 #include "schema/kinds/apps.hpp"
+#include "schema/kinds/pod.hpp"
 
 namespace shoal::controllers {
 
@@ -23,6 +26,8 @@ struct DeploymentController {
     Sets unowned;  // ReplicaSets in its namespace without a controller
     // Uids of owned ReplicaSets that still have unfinished pods, including pods being deleted.
     std::vector<Uid> with_pods;
+    // During a rolling update: the outlines of the pods, by the uid of their ReplicaSet.
+    std::map<Uid, std::vector<objects::Typed<core::Pod>>> pods;
     // Another ReplicaSet has the name of the one to be created.
     bool name_taken = false;
     ConfigCopies copies;

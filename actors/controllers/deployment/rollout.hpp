@@ -21,6 +21,10 @@ struct RolloutSet {
   apps::ReplicaSet next;
   std::vector<objects::Report> reports;
   bool removed = false;
+  // Its available pods that are also stable (stable_pods.hpp); counted during a rolling update.
+  int32_t stable = 0;
+  int32_t restarting = 0;  // pods that have restarted and are not stable since
+  int32_t healthy = 0;     // available pods without the restarting ones
 
   int32_t replicas() const { return next.spec.replicas.value_or(1); }
   int32_t available() const { return next.status.availableReplicas; }

@@ -81,12 +81,13 @@ void set_available(const Rollout& rollout, WallTime now, DeploymentStatus& statu
                             "Deployment does not have minimum availability.", now));
 }
 
-bool is_progressing(const DeploymentStatus& before, const DeploymentStatus& now) {
+// A pod that is ready for a moment after each crash must not extend the deadline.
+bool is_progressing(const DeploymentStatus& before, const DeploymentStatus& now, bool restarting) {
   int32_t old_before = before.replicas - before.updatedReplicas;
   int32_t old_now = now.replicas - now.updatedReplicas;
-  return now.updatedReplicas > before.updatedReplicas || old_now < old_before ||
-         now.readyReplicas > before.readyReplicas ||
-         now.availableReplicas > before.availableReplicas;
+  if (now.updatedReplicas > before.updatedReplicas || old_now < old_before) return true;
+  return !restarting && (now.readyReplicas > before.readyReplicas ||
+                         now.availableReplicas > before.availableReplicas);
 }
 
 // The end of progressDeadlineSeconds since the last progress.
@@ -116,13 +117,14 @@ void set_progressing(const Rollout& rollout, const Inputs& inputs, DeploymentSta
   const WallTime now = inputs.now;
   const auto& deployment = *rollout.deployment;
   const auto* before = find(deployment.status, "Progressing");
+  const auto* current = rollout.current_set();
   if (status.replicas == status.updatedReplicas && before &&
       before->reason == "NewReplicaSetAvailable")
     return;
   if (is_complete(deployment, status)) {
     set(status, make("Progressing", "True", "NewReplicaSetAvailable",
                      says(rollout, "has successfully progressed."), now));
-  } else if (is_progressing(deployment.status, status)) {
+  } else if (is_progressing(deployment.status, status, current && current->restarting > 0)) {
     set(status,
         make("Progressing", "True", "ReplicaSetUpdated", says(rollout, "is progressing."), now),
         true);

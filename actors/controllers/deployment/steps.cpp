@@ -32,7 +32,7 @@ int32_t drop_unhealthy(Rollout& rollout, int32_t drop_max) {
   int32_t dropped = 0;
   for (auto* set : rollout.old_sets()) {
     if (dropped >= drop_max) break;
-    int32_t unhealthy = set->replicas() - set->available();
+    int32_t unhealthy = set->replicas() - set->healthy;
     if (set->replicas() == 0 || unhealthy <= 0) continue;
     int32_t drop = std::min(drop_max - dropped, unhealthy);
     scale(rollout, *set, set->replicas() - drop);
@@ -43,7 +43,7 @@ int32_t drop_unhealthy(Rollout& rollout, int32_t drop_max) {
 
 int32_t drop_available(Rollout& rollout, int32_t available_min) {
   int32_t available = 0;
-  for (const auto& set : rollout.sets) available += set.available();
+  for (const auto& set : rollout.sets) available += set.stable;
   int32_t drop_max = available - available_min;
   int32_t dropped = 0;
   for (auto* set : rollout.old_sets()) {
@@ -59,7 +59,7 @@ int32_t drop_available(Rollout& rollout, int32_t available_min) {
 bool roll_old(Rollout& rollout) {
   int32_t current = 0, current_available = 0;
   if (const auto* set = rollout.current_set())
-    current = set->replicas(), current_available = set->available();
+    current = set->replicas(), current_available = set->stable;
   int32_t all = rollout.replicas();
   if (all == current) return false;
   int32_t available_min = rollout.wanted() - rollout.unavailable_max();
@@ -128,7 +128,7 @@ RolloutSet* active_or_latest(Rollout& rollout) {
 bool is_saturated(const Rollout& rollout) {
   const auto* set = rollout.current_set();
   return set && annotated(*set, desired_annotation) == rollout.wanted() &&
-         set->replicas() == rollout.wanted() && set->available() == rollout.wanted();
+         set->replicas() == rollout.wanted() && set->stable == rollout.wanted();
 }
 
 }  // namespace

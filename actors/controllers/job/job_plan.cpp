@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/churn_backoff.hpp"
 #include "actors/controllers/job/policies.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
@@ -75,12 +76,15 @@ struct Step {
   }
 };
 
-void change_pods(const JobPods& pods, Step& step) {
+void change_pods(const JobPods& pods, Step& step, Plan& plan) {
+  ChurnBackoff churn(step.job.metadata.generation, pods, step.inputs, plan,
+                     ChurnBackoff::Counts::deletions);
   if (step.verdict)
     step.changes.stopped = step.progress.active;
   else if (!is_going(step.job.metadata))
     step.changes = pod_changes(step.job, pods, step.progress, step.inputs);
   auto& [created, stopped, wait] = step.changes;
+  if (!created.empty() && !churn.may_create()) created.clear();
   step.more = stopped.size() > job_pods_at_once_max;
   if (step.more) stopped.resize(job_pods_at_once_max);
   if (step.create_apart) {
@@ -90,6 +94,7 @@ void change_pods(const JobPods& pods, Step& step) {
     for (const auto& pod : created)
       if (const auto index = index_of(pod, step.job)) step.progress.to_replace.erase(*index);
   }
+  for (const auto& pod : created) churn.note_created(pod);
 }
 
 void set_suspended(Step& step) {
@@ -244,7 +249,7 @@ Plan plan_job(const batch::Job& job, const JobPods& pods, const Inputs& inputs) 
     plan.reports.push_back({true, "FailedCreate", "Error creating: " + refused->status.message()});
   }
   step.verdict = verdict_on(job, pods, step.progress, past_deadline(job, inputs, plan));
-  change_pods(pods, step);
+  change_pods(pods, step, plan);
   if (step.changes.wait) look_again_in(*step.changes.wait, plan);
   if (!step.verdict) step.verdict = verdict_on_completions(job, step.progress, step.active_left());
   if (step.status.startTime.is_zero() && !is_suspended(job))

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/controllers/churn_backoff.hpp"
 #include "actors/controllers/statefulset/statefulset.hpp"
 
 namespace shoal::controllers {
@@ -22,6 +23,7 @@ struct Member {
   const core::Pod* pod = nullptr;  // null: it does not exist
   bool ready = false;              // running and ready
   bool available = false;          // ready for minReadySeconds
+  bool stable = false;             // see stable_pods.hpp; set only during a rolling update
   bool terminating = false;
   bool written = false;  // the plan already writes the pod
 
@@ -41,6 +43,7 @@ struct Round {
   int64_t unavailable = 0;      // number of wanted pods that do not work
   size_t pods_left = 0;         // how many more pods this look may create or delete
   objects::Plan& plan;
+  ChurnBackoff& churn;
 
   bool ordered() const { return is_ordered(set); }
   // Whether pods with this number are created from `update`. Those below the partition of a

@@ -122,13 +122,15 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
   }
   if (!observed.history.current) return plan;
 
+  ChurnBackoff churn(set.metadata.generation, observed.owned, inputs, plan);
   Round round{.set = set,
               .claims = observed.claims,
               .current = current_revision(observed),
               .update = *observed.history.owned[*observed.history.current],
               .inputs = inputs,
               .pods_left = pods_at_once_max(inputs.last),
-              .plan = plan};
+              .plan = plan,
+              .churn = churn};
   add_members(observed.owned, round);
   report_refusal(set, inputs.last, plan);
   if (!going) {

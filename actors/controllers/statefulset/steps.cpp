@@ -9,6 +9,7 @@
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/replacement_delay.hpp"
+#include "actors/controllers/stable_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
 #include "actors/objects/operation.hpp"
@@ -51,7 +52,8 @@ core::Pod new_pod(const Round& round, int64_t ordinal) {
 }
 
 void create(Round& round, int64_t ordinal) {
-  if (round.pods_left == 0) return;
+  const std::string place = std::to_string(ordinal);
+  if (round.pods_left == 0 || !round.churn.may_create(place)) return;
   const std::string in_the_way = claims_in_the_way(round.set, round.claims, ordinal);
   if (!in_the_way.empty())
     return round.plan.reports.push_back(
@@ -61,7 +63,9 @@ void create(Round& round, int64_t ordinal) {
   objects::Unit unit;
   unit.why = std::string(create_pod_why) + member_name(round.set, ordinal);
   write_claims(round.set, round.claims, ordinal, nullptr, true, unit);
-  unit.operations.push_back(objects::create_of(new_pod(round, ordinal)));
+  core::Pod pod = new_pod(round, ordinal);
+  round.churn.note_created(pod, place);
+  unit.operations.push_back(objects::create_of(std::move(pod)));
   unit.reports.push_back(
       {false, "SuccessfulCreate", event_text(round, "Create", ordinal) + "successful"});
   round.plan.units.push_back(std::move(unit));
@@ -159,27 +163,38 @@ int64_t unavailable_max(const apps::StatefulSet& set) {
   return std::max<int64_t>(number.value_or(1), 1);
 }
 
+bool needs_update(const Round& round, const Member& member) {
+  return member.pod && !member.terminating && round.is_updated(member.ordinal) &&
+         member.revision() != round.update.metadata.name &&
+         round.set.spec.updateStrategy.type != "OnDelete";
+}
+
+void find_stable(Round& round) {
+  if (std::ranges::none_of(round.wanted, [&](auto& one) { return needs_update(round, one); }))
+    return StablePods::stop(round.inputs);
+  StablePods stable(round.inputs, round.plan);
+  for (auto& member : round.wanted) member.stable = member.pod && stable.contain(*member.pod);
+}
+
 void update_pods(Round& round) {
-  if (round.set.spec.updateStrategy.type == "OnDelete") return;
-  const auto is_old = [&](const Member& member) {
-    return member.pod && !member.terminating && round.is_updated(member.ordinal) &&
-           member.revision() != round.update.metadata.name;
-  };
-  int64_t left = unavailable_max(round.set) - round.unavailable;
+  const auto unstable =
+      std::ranges::count_if(round.wanted, [](auto& one) { return one.works() && !one.stable; });
+  int64_t left = unavailable_max(round.set) - round.unavailable - unstable;
   // Pods that are unavailable anyway go first, because this costs no availability.
   for (auto& member : std::views::reverse(round.wanted))
-    if (is_old(member) && !member.available) remove(round, member);
+    if (needs_update(round, member) && !member.available) remove(round, member);
   for (auto& member : std::views::reverse(round.wanted)) {
-    if (left <= 0) return;
-    if (!is_old(member) || !member.available) continue;
+    if (!needs_update(round, member) || !member.available) continue;
+    left -= member.stable;  // an unstable pod was subtracted above
+    if (left < 0) return;
     remove(round, member);
-    --left;
   }
 }
 
 }  // namespace
 
 void make_steps(Round& round) {
+  find_stable(round);
   for (auto& member : round.wanted)
     if (!tend(round, member) && round.ordered()) return;
   if (remove_surplus(round)) update_pods(round);
