@@ -47,6 +47,10 @@ AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
 Status AgentActor::start() {
   // Asks for the timers again that an earlier incarnation had requested.
   if (setup().advance) on(RuntimeDue{context().now()});
+  setup().view().snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
+    before_start_[object->uid] = object;
+    return true;
+  });
   look_soon();
   (void)context().later(
       relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
@@ -100,8 +104,8 @@ void AgentActor::catch_up() {
   setup().catch_up(answer);
 }
 
-// Before the agent does anything else under a new epoch, it kills pods that are not bound to this
-// node any more.
+// Before the agent does anything else under a new epoch, it begins to stop pods that are not bound
+// to this node any more.
 void AgentActor::adopt(NodeEpoch epoch) {
   adopting_ = true;
   MonoTime asked = context().now();
@@ -123,21 +127,35 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   });
   auto table = parts_->table->all();
   found_.clear();
+  std::map<std::pair<std::string, std::string>, size_t> names;
+  for (const auto& each : all) ++names[{each.pod_namespace, each.name}];
   for (auto& each : all) {
-    if (!bound.contains(each.uid) && !may_be_static(each.uid)) {
-      orphans_.insert(each.uid);
-      continue;
-    }
-    parts_->table->hold_address(each.uid, each.ip);
     auto shown = std::make_shared<const runtime::SandboxStatus>(std::move(each));
-    found_[shown->uid] = shown;
+    parts_->table->hold_address(shown->uid, shown->ip);
+    if (bound.contains(shown->uid) || may_be_static(shown->uid) ||
+        stop_orphan(shown, names[{shown->pod_namespace, shown->name}] - 1))
+      found_[shown->uid] = shown;
+    else
+      orphans_.insert(shown->uid);
   }
+  before_start_.clear();
   for (const auto& [id, entry] : table)
     if (auto at = found_.find(entry.uid); at != found_.end())
       (void)entry.ref.send(PodShown{at->second, asked});
   if (orphans_.empty()) return finish_adoption(epoch);
   epoch_ = epoch;
   for (const auto& uid : std::set<Uid>(orphans_)) kill_orphan(uid);
+}
+
+// Leaves a pod whose object is gone to an actor, which stops it with its hooks and grace period. A
+// successor with the same name starts afterwards. Returns false if another pod has that name.
+bool AgentActor::stop_orphan(const Shown& orphan, size_t namesakes) {
+  if (is_static_uid(orphan->uid)) return false;
+  if (parts_->table->find_uid(orphan->uid)) return true;
+  const PodName name{orphan->pod_namespace, orphan->name, orphan->uid};
+  if (namesakes > 0 || parts_->table->find(name.id())) return false;
+  start_pod_actor(parts_, name, orphan, std::nullopt, {before_start_[orphan->uid], std::nullopt});
+  return true;
 }
 
 void AgentActor::kill_orphan(const Uid& uid) {
@@ -246,7 +264,9 @@ void AgentActor::bring_pods(const objects::View& view) {
     };
     return rank(*a) < rank(*b);
   });
-  for (const auto& pod : changed) see_pod(*pod, pod.revision);
+  for (const auto& pod : changed)
+    see_pod(*pod, view.snapshot().get(
+                      objects::key_of(pods(), pod->metadata.namespace_, pod->metadata.name)));
   found_.clear();
   if (parts_->runs_images)
     for (const auto& pod : changed) allocate(*pod);
@@ -279,7 +299,7 @@ bool AgentActor::is_seen(std::string_view id, const store::Object& object) const
          seen->second.revision == object.revision;
 }
 
-void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
+void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   const PodName name = PodName::of(pod);
   const std::string id = name.id();
   auto& seen = seen_[id];
@@ -289,14 +309,18 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   }
   bool first = seen.uid != name.uid;
   seen.uid = name.uid;
-  seen.revision = revision;
+  seen.revision = stored->revision;
   if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
   auto shown = found_.find(name.uid);
   auto rejection = admission_.see(pod, shown != found_.end());
   auto entry = parts_->table->find(id);
-  if (!entry || (entry->uid == name.uid && first))
+  if (!entry || (entry->uid == name.uid && first)) {
     start_pod_actor(parts_, name, shown == found_.end() ? nullptr : shown->second,
-                    std::move(rejection));
+                    std::move(rejection), {stored, epoch_});
+  } else if (entry->uid == name.uid) {
+    entry->last_seen = {stored, epoch_};
+    parts_->table->put(id, *entry);
+  }
   seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.
   const References refs = is_terminal(pod.status.phase) ? References() : references_of(pod.spec);

@@ -1,7 +1,7 @@
 #pragma once
 // AgentActor manages the pods of this node. After a notification, it finds the pods that are bound
 // to the node with an index of the replica, and starts an actor for each. Before the node may
-// report Ready, the agent kills containers that should not run here any more. It also writes the
+// report Ready, the agent begins to stop pods that should not run here any more. It also writes the
 // status of pods. Writes are limited in number and guarded by the node's epoch.
 
 #include <deque>
@@ -47,6 +47,7 @@ class AgentActor final
   void catch_up();
   void adopt(NodeEpoch epoch);
   void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
+  bool stop_orphan(const Shown& orphan, size_t namesakes);
   void kill_orphan(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
   void remove_stale_folders();
@@ -54,7 +55,7 @@ class AgentActor final
   void relist();
   void bring_pods(const objects::View& view);
   bool is_seen(std::string_view id, const store::Object& object) const;
-  void see_pod(const core::Pod& pod, Revision revision);
+  void see_pod(const core::Pod& pod, const store::ObjectPtr& stored);
   void see_mirror(const core::Pod& pod, const std::string& id);
   bool may_be_static(const Uid& uid) const;
   void see_own_node(const objects::View& view);
@@ -79,6 +80,8 @@ class AgentActor final
   bool adopted_ = false;
   std::set<Uid> orphans_;       // pods that are being killed because they should not run here
   std::map<Uid, Shown> found_;  // pods found by the last adoption whose actors have not started yet
+  // The pods of this node in the state with which the agent started, until the first adoption.
+  std::map<Uid, store::ObjectPtr> before_start_;
   bool look_due_ = false;
   MonoTime looked_{};
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"

@@ -26,6 +26,8 @@ struct World {
     host.write_permits = permits;
     host.view = [this] { return replica.view(); };
     host.propose = [this](log::Transaction t, Reply<store::Outcome> r) {
+      if (node_writes_fail && t.writes.at(0).key.starts_with("/nodes/"))
+        return r.answer(Status(Code::unavailable, "no leader"));
       replica.propose(std::move(t), r);
     };
     host.record_event = [this](const std::string& namespace_, const std::string& pod, const Uid&,
@@ -69,6 +71,7 @@ struct World {
   }
 
   std::shared_ptr<WritePermits> permits = std::make_shared<WritePermits>(1);
+  bool node_writes_fail = false;
   ManualClock clock;
   Replica replica;
   std::vector<std::shared_ptr<runtime::Runtime>> runtimes;
@@ -99,6 +102,25 @@ TEST_P(Shuffled, a_report_keeps_conditions_that_others_have_written_meanwhile) {
   EXPECT_TRUE(w.replica.is_ready("web"));
   const auto is_gate = [](const auto& one) { return one.type.starts_with("example.com/"); };
   EXPECT_EQ(std::ranges::count_if(w.replica.pod("web")->status.conditions, is_gate), writes);
+}
+
+TEST_P(Shuffled, a_pod_that_was_marked_for_its_node_stays_unready_until_the_node_is_ready) {
+  World w(GetParam());
+  w.create("web");
+  w.pass(2s);
+  const auto write_status = [&](auto object, const char* reason) {
+    for (auto& condition : object.status.conditions)
+      if (condition.type == "Ready") condition.status = "False", condition.reason = reason;
+    ASSERT_TRUE(w.replica.write(objects::update_status_of(std::move(object)), w.clock.wall()).ok());
+  };
+  w.node_writes_fail = true;
+  write_status(*w.replica.view().get<core::Node>("", "sim-1"), "KubeletNotReady");
+  write_status(*w.replica.pod("web"), "NodeNotReady");
+  w.pass(10s);
+  EXPECT_FALSE(w.replica.is_ready("web"));
+  w.node_writes_fail = false;
+  w.pass(10s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
 }
 
 TEST_P(Shuffled, a_node_registers_itself_and_renews_its_lease) {
@@ -265,14 +287,45 @@ TEST_P(Shuffled, a_pod_that_a_finalizer_keeps_has_its_real_exit_code) {
   EXPECT_EQ(end->exitCode, 143);
 }
 
-TEST_P(Shuffled, a_returning_node_gives_deleted_pods_no_grace_period) {
+TEST_P(Shuffled, a_returning_node_stops_removed_pods_with_their_hooks_and_grace_period) {
   World w(GetParam());
-  w.create("lost", "", "shoal.dev/simulated-stop-ms: '100000'");
+  const std::string stubborn = "shoal.dev/simulated-stop-ms: '100000'";
+  w.create("hook", "    lifecycle: {preStop: {sleep: {seconds: 3}}}\n");
+  w.create("slow", "", stubborn);
+  w.create("bound", "", stubborn + ", shoal.dev/lease-bound: 'true'");
   w.pass(1s);
   w.replica.raise_epoch("sim-1", 7);
-  ASSERT_TRUE(w.replica.remove("default", "lost", w.clock.wall(), 0).ok());
-  w.pass(500ms);
-  EXPECT_TRUE(w.list().empty());
+  for (const char* name : {"hook", "slow", "bound"})
+    ASSERT_TRUE(w.replica.remove("default", name, w.clock.wall(), 0).ok());
+  for (const auto& left : {std::set<std::string>{"hook", "slow"}, {"slow"}, {}}) {
+    w.pass(2200ms);
+    std::set<std::string> names;
+    for (const auto& sandbox : w.list()) names.insert(sandbox.name);
+    EXPECT_EQ(names, left);
+  }
+}
+
+TEST_P(Shuffled, a_running_pod_that_the_agent_does_not_know_gets_the_default_grace_period) {
+  World w(GetParam());
+  w.pass(1s);
+  runtime::SandboxSpec sandbox;
+  sandbox.uid = "orphan", sandbox.pod_namespace = "default", sandbox.name = "web";
+  sandbox.annotations = {{"shoal.dev/simulated-stop-ms", "100000"}};
+  w.runtimes[0]->run_sandbox(sandbox, [](const auto&) {});
+  w.pass(100ms);
+  runtime::ContainerSpec container;
+  container.name = "app";
+  w.runtimes[0]->start_container("orphan", container, [](const auto&) {});
+  w.pass(100ms);
+  w.replica.raise_epoch("sim-1", 7);
+  w.create("web");  // a successor with the same name has to wait
+  w.create("other");
+  w.pass(29s);
+  EXPECT_EQ(w.replica.phase("other"), "Running");
+  EXPECT_NE(w.replica.phase("web"), "Running");
+  w.pass(3s);
+  EXPECT_EQ(w.replica.phase("web"), "Running");
+  EXPECT_EQ(w.list().size(), 2u);
 }
 
 TEST_P(Shuffled, a_crashing_container_waits_longer_each_time) {
@@ -349,7 +402,7 @@ TEST_P(Shuffled, any_actor_killed_at_any_time_changes_nothing) {
   }
 }
 
-TEST_P(Shuffled, a_node_declared_dead_kills_what_is_not_its_own_before_it_is_ready_again) {
+TEST_P(Shuffled, a_node_declared_dead_stops_only_pods_that_are_not_its_own) {
   World w(GetParam());
   w.create("mine");
   w.create("lost");

@@ -51,13 +51,13 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
 
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
                      std::shared_ptr<const runtime::SandboxStatus> shown,
-                     std::optional<Rejection> rejection) {
+                     std::optional<Rejection> rejection, LastSeen last_seen) {
   const std::string id = name.id();
   auto entry = parts->table->find(id);
   PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
   // Add the entry first, because the actor reads it when it starts.
-  parts->table->put(
-      id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
+  parts->table->put(id, {name.uid, ref, std::move(rejection),
+                         entry ? entry->allocation : Allocation(), std::move(last_seen)});
   auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),
                                std::move(shown));
   spec.shutdown(Shutdown::kill());

@@ -46,7 +46,7 @@ struct PodGone {
 };
 
 // Messages to RegistrarActor.
-struct AgentReady {  // containers that should not run here were killed, with this epoch
+struct AgentReady {  // the agent has taken over the running pods, with this epoch
   NodeEpoch epoch;
 };
 struct NodeChanged {};  // the Node object or the NodeReport has changed
@@ -54,6 +54,12 @@ using RegistrarMail = std::variant<AgentReady, NodeChanged>;
 using RegistrarRef = Ref<RegistrarMail>;
 
 struct StaticPodsChanged {};  // to StaticPodsActor: a static pod or a mirror pod has changed
+
+// A pod as the agent last saw it. It tells how to stop the pod when its object is gone.
+struct LastSeen {
+  store::ObjectPtr object;         // null: unknown
+  std::optional<NodeEpoch> epoch;  // of the node; nothing: before the agent started
+};
 
 // PodTable contains the actor of each pod, and the epoch with which the agent has taken over the
 // node. It survives restarts of the agent and the registrar, so other actors can continue. Thread
@@ -67,6 +73,7 @@ class PodTable {
     PodRef ref;
     std::optional<Rejection> rejection;
     Allocation allocation = {};
+    LastSeen last_seen = {};
   };
   std::map<std::string, Entry> all() const {
     std::lock_guard lock(mutex_);

@@ -4,8 +4,11 @@
 
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/objects/codec.hpp"
+#include "actors/objects/pod_move.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
@@ -175,15 +178,48 @@ PodInput PodActor::input(const core::Pod* pod) const {
   return in;
 }
 
-// Begins the short grace period of a pod whose object has just disappeared. A lease-bound pod gets
-// none, and neither does a pod on a node that was declared dead, because its replacement may run.
+// Returns what to stop in order, if the object was removed while the node was away. Returns null if
+// a user removed it by force, or if it is lease-bound, because its replacement may run already.
+std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::View& view) const {
+  const auto entry = parts_->table->find(name_->id());
+  if (!shown_ || is_static_uid(name_->uid) || !entry || entry->uid != name_->uid) return nullptr;
+  const auto& [object, epoch] = entry->last_seen;
+  std::optional<core::Pod> last;
+  if (object)
+    if (auto box = objects::decode(objects::View::kind_of<core::Pod>(), *object); box.ok())
+      last = box->as<core::Pod>();
+  const auto node = view.get<core::Node>("", setup().node);
+  const bool away = epoch != view.snapshot().node_epoch(setup().node) || !node ||
+                    cluster::is_declared_dead(*node) || (last && is_abandoned(*last));
+  if (!away || (last && core::is_lease_bound(*last))) return nullptr;
+  return std::make_unique<const core::Pod>(removed_pod(std::move(last), *shown_, context().wall()));
+}
+
+// Begins the grace period of a pod whose object has just disappeared.
 void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
   if (pod) lease_bound_ = core::is_lease_bound(*pod);
-  if (!std::exchange(exists_, pod != nullptr) || pod) return;
+  const bool existed = std::exchange(exists_, pod != nullptr);
+  if (std::exchange(deletion_noted_, pod == nullptr) || pod) return;
+  removed_ = removed_in_absence(view);
+  if (removed_) return;
   memory_.stopping_since.reset();
-  if (lease_bound_ || !shown_) return;
-  const auto node = view.get<core::Node>("", setup().node);
-  if (node && !cluster::is_declared_dead(*node)) memory_.stopping_since = context().now();
+  if (existed && !lease_bound_ && shown_) memory_.stopping_since = context().now();
+}
+
+// Returns false when nothing is left to stop.
+bool PodActor::stop_removed_pod(const objects::View& view) {
+  if (!removed_) return false;
+  if (!std::exchange(remembered_, true))
+    memory_ = remember(*removed_, shown(), context().wall(), context().now());
+  note_ephemeral(memory_, *removed_);
+  refresh(memory_, shown(), context().wall(), context().now());
+  PodActions actions = decide(input(removed_.get()));
+  if (actions.delete_object) return removed_.reset(), false;
+  actions.probes.clear();  // there is no status to report their results in
+  carry_out(actions, removed_.get(), view);
+  keep_host_ports(nullptr);
+  if (actions.look_again) look_in(*actions.look_again);
+  return true;
 }
 
 void PodActor::look() {
@@ -195,6 +231,7 @@ void PodActor::look() {
     remembered_ = true;
   }
   note_deletion(pod.value.get(), view);
+  if (!pod && stop_removed_pod(view)) return;
   if (pod) note_ephemeral(memory_, *pod);
   refresh(memory_, shown(), context().wall(), context().now());
   if (pod) keep_resources(pod);
@@ -306,9 +343,25 @@ void PodActor::keep_host_ports(const core::Pod* pod) {
   look_in(5s);
 }
 
+// A controller marks the pods of a node that is not ready. Overwriting that would make their
+// endpoints flap.
+void PodActor::wait_for_ready_node(const core::Pod& pod, core::PodStatus& status) {
+  const auto stored = std::ranges::find(pod.status.conditions, "Ready", &core::PodCondition::type);
+  if (stored == pod.status.conditions.end() || stored->reason != objects::node_not_ready_reason)
+    return;
+  const auto next = std::ranges::find(status.conditions, "Ready", &core::PodCondition::type);
+  if (next == status.conditions.end() || next->status != "True") return;
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
+  if (!node || std::ranges::none_of(node->status.conditions, fails)) return;
+  *next = *stored;
+  look_in(status_write_gap);
+}
+
 void PodActor::report(const PodInput& in, const core::Pod& pod) {
   if (reporting_) return;
   core::PodStatus status = status_of(in);
+  wait_for_ready_node(pod, status);
   if (in.rejection && !is_terminal(pod.status.phase))
     record_problem(in.rejection->reason.c_str(), in.rejection->message);
   report_problems(pod, status);

@@ -52,12 +52,15 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void ask_runtime();
   void look();
   void note_deletion(const core::Pod* pod, const objects::View& view);
+  std::unique_ptr<const core::Pod> removed_in_absence(const objects::View& view) const;
+  bool stop_removed_pod(const objects::View& view);
   void look_in(Duration delay);
   PodInput input(const core::Pod* pod) const;
   PodPtr own_pod(const objects::View& view) const;
   Sources sources(const objects::View& view) const;
   Places places() const;
   void report(const PodInput& in, const core::Pod& pod);
+  void wait_for_ready_node(const core::Pod& pod, core::PodStatus& status);
   void report_locally(bool remove, core::PodStatus status);
   void send_report(bool remove, core::PodStatus status, std::string based_on = "");
   void write_volumes(const core::Pod& pod, const objects::View& view);
@@ -153,7 +156,9 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   bool known_ = false;   // shown_ is up to date
   bool exists_ = false;  // the object, at the last check
   bool lease_bound_ = false;
-  bool remembered_ = false;  // memory_ was initialized
+  bool deletion_noted_ = false;
+  std::unique_ptr<const core::Pod> removed_;  // stands in for the object while the pod is stopped
+  bool remembered_ = false;                   // memory_ was initialized
   PodMemory memory_;
   MonoTime last_act_{};  // when the runtime last completed an operation
   std::vector<std::pair<std::string, std::string>> config_errors_;
@@ -186,7 +191,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 // Enters the pod in the table and starts its actor, unless it has one already.
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
                      std::shared_ptr<const runtime::SandboxStatus> shown,
-                     std::optional<Rejection> rejection);
+                     std::optional<Rejection> rejection, LastSeen last_seen = {});
 
 // Finds named ports in the container's ports. Returns 0 if there is no such port.
 uint16_t port_number(const core::Container& container, const api::IntOrString& port);

@@ -3,6 +3,7 @@
 #include "actors/controllers/seconds.hpp"
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/lifecycle/status.hpp"
 #include "schema/kinds/lease_bound.hpp"
@@ -44,9 +45,9 @@ class Decision {
   Duration pod_grace() const {
     if (in_.memory->eviction) return in_.memory->eviction->grace;
     const auto& pod = *in_.pod;
-    if (pod.metadata.deletionGracePeriodSeconds == 0 && !core::is_lease_bound(pod))
-      return forced_grace;
-    if (pod.metadata.deletionGracePeriodSeconds)
+    const bool forced = pod.metadata.deletionGracePeriodSeconds == 0 && !core::is_lease_bound(pod);
+    if (forced && !is_abandoned(pod)) return forced_grace;
+    if (!forced && pod.metadata.deletionGracePeriodSeconds)
       return controllers::bounded_seconds(*pod.metadata.deletionGracePeriodSeconds);
     return controllers::bounded_seconds(pod.spec.terminationGracePeriodSeconds.value_or(30));
   }
