@@ -7,7 +7,6 @@ from pathlib import Path
 import suite
 from api import Refused
 from containers import DEFAULT, IDLE, PODS, pod, until
-from pod_cluster import KEEP_PODS
 
 from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 DRIVER = "fake.test"
@@ -198,4 +197,4 @@ class Drivers(DriverTest):
 
 
 if __name__ == "__main__":
-    suite.main("drivers", KEEP_PODS, nodes=2)
+    suite.main("drivers", nodes=2)

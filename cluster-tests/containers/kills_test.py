@@ -99,12 +99,10 @@ class Kills(ContainerTest):
             self.cluster.start_node("n1")
 
     def test_a_shutdown_of_the_machine_stops_the_pods_in_order(self):
-        stays = [{"operator": "Exists"}]  # otherwise, a pod is deleted 3 s after its node became NotReady
-
         def stopping(name, hook):
             self.start(name, f"trap 'echo {name} >> /v/order; echo bye; exit' TERM; touch /v/{name}; sleep 999 & wait",
                        {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", hook]}}}}, terminationGracePeriodSeconds=999,
-                       tolerations=stays, **({"priorityClassName": "system-node-critical"} if name == "critical" else {}))
+                       **({"priorityClassName": "system-node-critical"} if name == "critical" else {}))
             self.cluster.wait_ready(name)
             until("the trap", (self.shared / name).exists)
 
@@ -114,7 +112,7 @@ class Kills(ContainerTest):
         os.kill(guard, signal.SIGPWR)
         self.cluster.wait("normal", lambda status: not is_ready({"status": status}))
         until("NotReady", lambda: not is_ready(self.cluster.api.get("/api/v1/nodes/n1")))
-        self.cluster.create(pod("late", nodeName="n1", tolerations=stays))
+        self.cluster.create(pod("late", nodeName="n1"))
         self.cluster.wait("late", lambda status: status["reason"] == "NodeShutdown")
         with self.killed(*self.program("shoald", self.data())):
             self.assertFalse((self.shared / "order").exists())

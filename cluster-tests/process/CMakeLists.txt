@@ -7,7 +7,7 @@ add_test(NAME kill_every_actor
          COMMAND ${Python3_EXECUTABLE} -B kill_every_actor.py $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(kill_every_actor PROPERTIES TIMEOUT 1200 RUN_SERIAL TRUE)
-foreach(story edge_nodes fencing)
+foreach(story edge_nodes fencing short_cut)
   add_test(NAME ${story} COMMAND ${Python3_EXECUTABLE} -B ${story}_test.py $<TARGET_FILE:shoal>
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 900)

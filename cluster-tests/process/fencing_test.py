@@ -99,7 +99,7 @@ class Fencing(local_nodes.LocalNodes):
             os.kill(pid, signal.SIGKILL)
         for name in FENCED:
             self.until(f"{name} is replaced", lambda: sum(self.runs(name)[1:]) >= 5)
-        self.assertIn("deletionTimestamp", self.pod("unfenced")["metadata"])
+        self.assertNotIn("deletionTimestamp", self.pod("unfenced")["metadata"])
         self.assertEqual(len(self.runs("unfenced")), 1, "a pod without a lease is not replaced")
         self.links["n1"].call("DELETE", f"{PODS}/unfenced-0?gracePeriodSeconds=0")
         self.until("a pod that is deleted by force runs twice", lambda: len(self.runs("unfenced")) > 2)

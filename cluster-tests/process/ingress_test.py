@@ -20,7 +20,7 @@ import time
 import unittest
 
 import api
-from pod_cluster import CORE, KEEP_PODS, NETWORKING, SLICES, PodCluster, inside, until
+from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
 
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
 ACME = {"kubernetes.io/tls-acme": "true"}
@@ -74,7 +74,7 @@ class WithBackend(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.cluster = cluster = PodCluster(SHOAL, "ing", cls.NODES, [
-            *KEEP_PODS, "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443", "--gateway-https-ports", "8443"])
+            "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443", "--gateway-https-ports", "8443"])
         cls.addClassCleanup(cluster.down)
         cls.start_backend("web", "n2")
         authority = cluster.api.get("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt")["data"]["ca.crt"]

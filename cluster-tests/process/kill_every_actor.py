@@ -21,7 +21,7 @@ OBJECT_ACTOR = re.compile(r"[^/]+/controllers/[^/]+/(?!shard-)")
 DEPLOYMENT = "/apis/apps/v1/namespaces/default/deployments/kept"
 ACTORS = "/apis/shoal.dev/v1alpha1/actors"
 PATIENCE_S = 120
-TOLERATED_S = 4  # longer than pods tolerate a node that is not ready
+REPLACED_S = 4  # longer than the pods of a dead node wait for their replacements
 LOOK_EVERY_S = 0.01
 LOOK_QUICKLY_EVERY_S = 0.002
 WRITE_EVERY_S = 0.005
@@ -218,7 +218,7 @@ class KillEveryActor(unittest.TestCase):
               f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} attempts, "
               f"longest pause {writer.pause_max_s * 1000:.0f} ms", file=sys.stderr)
         self.check_writes(writer)
-        time.sleep(TOLERATED_S)  # a node that was not ready for a while would lose its pods
+        time.sleep(REPLACED_S)  # a node that counted as dead for a while would lose its pods
         self.assertEqual(pods, self.pods())
         self.assertEqual(pids, api.pids_of(word))
         # All of them still work: one more pod goes through controllers, scheduler and agents.

@@ -18,7 +18,7 @@ import unittest
 
 import api
 from name_server_checks import DNS, DOMAIN, NameServerChecks
-from pod_cluster import CORE, KEEP_PODS, NETWORKING, SLICES, PodCluster, inside, until
+from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
 
 UPSTREAM = "127.0.0.53"  # in the namespace of n1
 REFUSED, DROPPED = ("refused", ""), ("dropped", "")
@@ -80,7 +80,7 @@ class WithPods(unittest.TestCase):
         config = cls.enterClassContext(tempfile.NamedTemporaryFile("w"))
         print(f"nameserver {DNS}\nnameserver 127.0.0.54\nnameserver {UPSTREAM}", file=config, flush=True)
         cls.cluster = cluster = PodCluster(SHOAL, "net", cls.NODES, [
-            *cls.FLAGS, "--resolv-conf", config.name, *KEEP_PODS])
+            *cls.FLAGS, "--resolv-conf", config.name])
         cls.addClassCleanup(cluster.down)
         cls.ips = cluster.ips
         for name, node, app in [("a", "n1", "web"), ("b", "n2", "web"), ("c", "n2", "client")]:

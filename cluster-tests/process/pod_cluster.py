@@ -14,8 +14,6 @@ PATIENCE_S = 120
 CORE = "/api/v1/namespaces/default"
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NETWORKING = "/apis/networking.k8s.io/v1/namespaces/default"
-# Flags that keep the pods of a node which restarts or stalls for more than a few seconds.
-KEEP_PODS = ["--default-unreachable-toleration-seconds=600", "--default-not-ready-toleration-seconds=600"]
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 

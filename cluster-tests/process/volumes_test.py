@@ -7,7 +7,7 @@ import sys
 import tempfile
 import unittest
 
-from pod_cluster import CORE, KEEP_PODS, PodCluster, until
+from pod_cluster import CORE, PodCluster, until
 
 CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
 CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
@@ -16,7 +16,7 @@ CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage":
 class Volumes(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = PodCluster(SHOAL, "vol", 2, KEEP_PODS)
+        cls.cluster = PodCluster(SHOAL, "vol", 2)
         cls.addClassCleanup(cls.cluster.down)
         cls.api = cls.cluster.api
 

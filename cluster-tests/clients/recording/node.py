@@ -30,9 +30,7 @@ def start_node(programs, folder, role=("--name", "n1", "--init"), peer=None):
                "--no-guard", "--api-only", "--runtime", "simulated", "--listen-api", api,
                "--listen-peer", peer or f"127.0.0.1:{free_port()}", "--token-auth-file", tokens,
                "--service-account-issuer", "https://kubernetes.default.svc",
-               "--service-account-signing-key-file", key,
-               "--default-not-ready-toleration-seconds", "300",
-               "--default-unreachable-toleration-seconds", "300"]
+               "--service-account-signing-key-file", key]
     with log.open("w") as output:
         node = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)
     client = Client(f"https://{api}", REQUEST_TIMEOUT_S)
