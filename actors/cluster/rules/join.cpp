@@ -62,6 +62,14 @@ Result<Introduction> decode_introduction(const Bytes& bytes) {
 
 namespace {
 
+// As shoald --name requires. Names with other characters stand for local clients and for actors.
+bool is_member_name(std::string_view name) {
+  const auto plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+  };
+  return name.size() <= 63 && std::all_of(name.begin(), name.end(), plain);
+}
+
 JoinRole join_role_of(const Member& member) {
   return member.witness ? JoinRole::witness : member.edge_only ? JoinRole::edge : JoinRole::node;
 }
@@ -105,6 +113,8 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
                      const std::string& secret_hash, const TokenValidity& validity) {
   if (request.member.pin != pin)
     return Status(Code::forbidden, "the request names another node's key");
+  if (!is_member_name(request.member.name))
+    return Status(Code::forbidden, "the name of a node must be a DNS label");
   const Members known = members_of(snapshot);
   const Member* own = find_pin(known, pin);
   SHOAL_ASSIGN(const auto allowed, allowed_role(snapshot, own, request, secret_hash, validity));

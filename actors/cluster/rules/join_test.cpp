@@ -82,6 +82,7 @@ TEST(Join, a_member_cannot_take_another_name_or_id) {
   JoinedCluster cluster;
   EXPECT_EQ(cluster.join(machine_as("w2", JoinRole::node), ""), "Unauthorized");
   EXPECT_EQ(cluster.join(machine_as("w2", JoinRole::node), "witness"), "Conflict");
+  EXPECT_EQ(cluster.join(machine_as("client/1", JoinRole::witness), "witness"), "Forbidden");
   Member witness = machine_as("witness", JoinRole::witness);
   witness.id = machine_as("node", JoinRole::node).id;
   EXPECT_EQ(cluster.join(witness, ""), "Conflict");
