@@ -87,7 +87,10 @@ class Tokens(Access):
         self.on("n1", "rotate", "data-key")
         self.assertEqual({}, self.listed("n1"))
         self.check_refused(self.through("n1", kept_file), "rotation of keys")
-        self.start("n2", *self.through("n1", self.token("n1")[1])).ready()
+        file = pathlib.Path(self.folder, "redirected")  # shoald refuses a file that others can read
+        self.must("token", "create", "--data-dir", self.nodes["n1"].data,
+                  before=("sh", "-c", 'umask 022; "$@" > "$0"', file))
+        self.start("n2", *self.through("n1", file)).ready()
         for words in (["create", "--ttl", "0s"], ["create", "--ttl", "366d"], ["create", "--role", "king"], ["revoke"]):
             self.assertEqual(2, shoal("token", *words, "--data-dir", self.nodes["n1"].data).returncode, words)
 

@@ -19,7 +19,7 @@ namespace {
 
 constexpr const char* machine_config = "/etc/shoal/shoald.conf";
 constexpr const char* machine_data_dir = "/var/lib/shoal";
-constexpr Duration connect_timeout = std::chrono::seconds(5);
+constexpr Duration connect_timeout = std::chrono::seconds(3);
 constexpr std::string_view command_credentials_s = "86400";  // a rebalance can take hours
 
 Status check_cluster_flags(const Arguments& arguments) {

@@ -1,5 +1,8 @@
 #include "tools/cli/command.hpp"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <charconv>
 #include <cstdio>
 
@@ -34,6 +37,14 @@ void say(const std::string& line) {
 void print(const std::string& text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);
+}
+
+void print_secret(const std::string& text) {
+  struct stat file = {};
+  if (fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode) && file.st_size == 0 &&
+      fchmod(STDOUT_FILENO, 0600) != 0)
+    say("the output is a secret, but its file could not be made private");
+  print(text);
 }
 
 }  // namespace shoal::cli

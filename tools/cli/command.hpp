@@ -54,5 +54,7 @@ Status split_address(const std::string& text, std::string& host, uint16_t& port)
 // Prints a line to stderr. stdout is reserved for the requested output.
 void say(const std::string& line);
 void print(const std::string& text);  // stdout
+// The same. If stdout is a new file, first makes it readable only by its owner.
+void print_secret(const std::string& text);
 
 }  // namespace shoal::cli

@@ -43,7 +43,7 @@ Status run_kubeconfig(const Arguments& arguments) {
                link->ask(PeerFrame::kubeconfig, Bytes::copy(fmt::format("{} {}", seconds, server)),
                          kubeconfig_timeout));
   SHOAL_ASSIGN(const auto tree, yaml::parse(text.view()));
-  print(arguments.json() ? json::print(tree) + "\n" : std::string(text.view()));
+  print_secret(arguments.json() ? json::print(tree) + "\n" : std::string(text.view()));
   return {};
 }
 
@@ -56,7 +56,7 @@ Command kubeconfig_command() {
           "The kubeconfig contains a new certificate with all permissions, and works with every\n"
           "node. Keep it private: only `shoal rotate ca` ends it before it expires.\n"
           "It names the node that answers, or the server of your current kubeconfig.\n\n"
-          "  (umask 077; shoal kubeconfig > admin.kubeconfig)\n"
+          "  shoal kubeconfig > admin.kubeconfig\n"
           "  shoal kubeconfig --server api.example.com --ttl 8h\n",
           with_cluster_options(
               {{"server", "HOST[:PORT]", "another address of the API, such as a load balancer"},

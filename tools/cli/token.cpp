@@ -32,7 +32,7 @@ Status run_token_create(const Arguments& arguments) {
   SHOAL_ASSIGN(const auto answer,
                ask_tokens(arguments, fmt::format("create {} {}", role, seconds)));
   SHOAL_ASSIGN(const auto token, json::parse(answer));
-  print(fmt::format("{}\n", arguments.json() ? answer : token_field(token, "token")));
+  print_secret(fmt::format("{}\n", arguments.json() ? answer : token_field(token, "token")));
   if (!arguments.json())
     say(fmt::format(
         "token {} is valid until {}. On the new machine, save it in a private FILE and run:\n"
@@ -84,7 +84,7 @@ Command token_command() {
           "  node      anything\n"
           "  edge      an edge node: it gets the cluster's keys, but never a replica or a vote\n"
           "  witness   a witness: it may vote, but never gets the keys\n\n"
-          "  (umask 077; shoal token create > join-token)\n"
+          "  shoal token create > join-token\n"
           "  shoal token create --role witness --ttl 10m\n"
           "  shoal token revoke k3x9a1bc\n",
           with_cluster_options({{"role", "R", "for create: node, edge or witness", "node"},
