@@ -89,8 +89,9 @@ struct Options {
   std::string scheduler_config;            // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers
   bool dev = false;       // one node in the foreground, with defaults for trying shoal out
-  Duration not_ready_toleration = std::chrono::seconds(3);
-  Duration unreachable_toleration = std::chrono::seconds(3);
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = std::chrono::seconds(3);
   Duration scrub_interval = std::chrono::hours(24);  // between looks for damage; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
   Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written
@@ -110,6 +111,7 @@ struct Options {
   // The certificate of the API server and its key; empty: issued by the cluster's authority.
   std::string tls_cert_file;
   std::string tls_private_key_file;
+  std::vector<std::string> tls_dns_names, tls_addresses;  // further names in the issued one
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   FrontProxyOptions front_proxy;
@@ -158,5 +160,7 @@ Result<Invocation> parse(const std::vector<std::string>& arguments);
 inline constexpr std::string_view version = "0.1.0";
 
 Result<Endpoint> parse_endpoint(std::string_view text);
+// Whether the text consists of DNS labels and dots. An IPv4 address does, too.
+bool is_host_name(std::string_view text);
 
 }  // namespace shoal::node

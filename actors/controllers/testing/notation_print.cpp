@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/controllers/controller.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
+#include "schema/kinds/autoscaling.hpp"
 #include "schema/kinds/meta.hpp"
 #include "schema/values/time.hpp"
 #include "schema/walk/json_encode.hpp"
@@ -75,6 +77,10 @@ void print_change(const objects::Operation& o, const objects::View& view, std::s
     out += "    (it is not there)\n";
     return;
   }
+  if (o.object.is<autoscaling::Scale>()) {
+    out += "    scale to " + std::to_string(o.object.as<autoscaling::Scale>().spec.replicas) + "\n";
+    return;
+  }
   for (const auto& line : differences(tree_of(*o.kind, *stored), tree_of(*o.kind, o.object)))
     out += "    " + line + "\n";
 }
@@ -100,7 +106,7 @@ void print_operation(const objects::Operation& o, const objects::View& view, boo
 
 std::string print_report(const objects::Report& report) {
   return std::string(report.warning ? "Warning " : "Normal ") + report.reason + ": " +
-         report.message + "\n";
+         report.message + (report.field == about_target ? " (on the pod)" : "") + "\n";
 }
 
 }  // namespace

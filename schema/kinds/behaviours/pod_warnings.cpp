@@ -17,7 +17,11 @@ constexpr std::pair<std::string_view, std::string_view> old_node_labels[] = {
     {"failure-domain.beta.kubernetes.io/region",
      R"(deprecated since v1.17; use "topology.kubernetes.io/region" instead)"},
     {"failure-domain.beta.kubernetes.io/zone",
-     R"(deprecated since v1.17; use "topology.kubernetes.io/zone" instead)"}};
+     R"(deprecated since v1.17; use "topology.kubernetes.io/zone" instead)"},
+    {"app.kubernetes.io/created-by", "deprecated since v1.9"},
+    {"scheduler.alpha.kubernetes.io/preferAvoidPods",
+     "deprecated since v1.22; use Taints and Tolerations instead"},
+    {"node-role.kubernetes.io/master", R"(use "node-role.kubernetes.io/control-plane" instead)"}};
 
 constexpr std::pair<std::string_view, std::string_view> old_annotations[] = {
     {"scheduler.alpha.kubernetes.io/critical-pod",
@@ -30,6 +34,9 @@ constexpr std::pair<std::string_view, std::string_view> old_annotations[] = {
 constexpr const char* no_seccomp =
     R"(non-functional in v1.27+; use the "seccompProfile" field instead)";
 constexpr const char* matches_nothing = "a null labelSelector results in matching no pod";
+
+// Each pair of ports can cause a warning. A response has room for fewer than this.
+constexpr size_t warnings_max = 256;
 
 // Collects the warnings about one pod or template.
 class PodWarnings {
@@ -210,6 +217,7 @@ class PodWarnings {
                                "ContainerPort:" + std::to_string(port.containerPort) +
                                " Protocol:" + port.protocol + " HostIP:" + port.hostIP + "}");
         auto& others = by_number[std::to_string(port.containerPort) + "/" + port.protocol];
+        if (warnings_.size() >= warnings_max) return;
         for (const PortPlace& other : others) compare_ports(place, other);
         others.push_back(place);
         if (port.name.empty()) continue;
