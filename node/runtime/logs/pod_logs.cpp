@@ -7,6 +7,7 @@
 
 #include "node/shim/host/files.hpp"
 #include "node/shim/host/log_files.hpp"
+#include "schema/vocab/result.hpp"
 
 namespace shoal::runtime {
 namespace {
