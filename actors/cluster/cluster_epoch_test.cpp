@@ -32,6 +32,22 @@ TEST(ClusterEpochCheck, a_node_with_an_older_epoch_is_refused) {
       << "it is this node that is behind";
 }
 
+TEST(ClusterEpochCheck, a_member_with_the_log_of_another_restore_is_refused) {
+  store::Store store;
+  auto request = asked_in({9});
+  request.member.id = MemberId{5};
+  request.member.pin = std::string(pin_bytes, 'p');
+  log::Transaction joined;
+  joined.origin = {"node/n1", 1};
+  joined.sequence = {1};
+  joined.records.push_back(log::record::OriginOpen{"node/n1", 1});
+  joined.writes.push_back({.key = member_key("n2"), .uid = "n2", .body = encode(request.member)});
+  const Bytes bytes = *log::encode(joined);
+  (void)store.apply({1}, {1}, entry_of({1}));
+  (void)store.apply({2}, {1}, *log::encode_entry({2}, wall_from_unix_ns(1), {&bytes, 1}));
+  EXPECT_EQ(judge_cluster_epoch(store.snapshot(), request).code(), Code::gone);
+}
+
 TEST(ClusterEpochCheck, of_a_disk_is_the_newest_in_its_state_and_log) {
   engine::MemoryDisk disk(engine::Durability::log);
   auto log = *log::LogStore::open(disk.open(), MemberId{1});

@@ -45,6 +45,11 @@ void Core::refresh() {
   auto now = members_of(state);
   // There is no replicated state yet, so keep the list received when joining.
   if (now.empty()) return;
+  for (const auto& other : unreadable_members(state)) {
+    setup.log("cluster: the member record of " + other + " cannot be decoded, so the voters " +
+              "do not change; start that node, or run `shoal raft remove " + other + "`");
+    if (auto last = directory.find(other)) now.emplace(other, std::move(*last));
+  }
   {
     std::lock_guard lock(heard_mutex_);
     // The list received from another member is newer than this replica's state.
@@ -59,6 +64,7 @@ void Core::refresh() {
 void Core::send_members(const Member& to) const {
   if (witness() || to.name == name() || !is_up(to.name)) return;
   const auto state = snapshot();
+  if (!unreadable_members(state).empty()) return;  // the receiver would forget them
   (void)send(to.name, PeerFrame::members,
              encode(MemberList{members_of(state), state.revision(), state.feature_level()}),
              // If this fails, it is sent again after a reconnect or the next change.

@@ -178,6 +178,16 @@ Status check_role(const EntryOptions& options, const Members& known, bool& moved
   return {};
 }
 
+// The others know this node by its key. Under a second name, it would be a member that never
+// answers.
+Status check_name(const EntryOptions& options, const Members& known, const NodeKey& key) {
+  const auto* own = find_pin(known, key.pin);
+  if (!own || own->name == options.self.name) return {};
+  return {Code::conflict, options.data_dir + " belongs to the node " + own->name +
+                              ": start it with --name " + own->name +
+                              ", or join with an empty data directory"};
+}
+
 // Reads the cluster's id from VERSION. If the data directory was emptied, reads it from the
 // identity, which may be stored elsewhere.
 Result<std::optional<std::string>> cluster_of(const EntryOptions& options, const Files& files) {
@@ -205,6 +215,7 @@ Status enter(const EntryOptions& options, const Files& files, const NodeKey& key
   if (cluster) SHOAL_TRY(log::claim_directory(options.data_dir, *cluster));
   SHOAL_ASSIGN(auto token, token_of(options, cluster));
   SHOAL_ASSIGN(auto known, known_members(files));
+  SHOAL_TRY(check_name(options, known, key));
   bool moved = false;
   SHOAL_TRY(check_role(options, known, moved));
   if (cluster && registered(options, files, known) && !moved) return {};
@@ -252,6 +263,38 @@ Status keep_members(const std::string& identity, const Members& members) {
 
 Status keep_rotated_keys(const std::string& identity, std::string_view keys) {
   return tls::write_private_file(identity + "/keys", keys);
+}
+
+Result<Secrets> read_cluster_secrets(const std::string& identity) {
+  const Files files{identity};
+  SHOAL_ASSIGN(const auto cluster, tls::read_private_file(files.at("cluster")));
+  return read_secrets(files, cluster, false);
+}
+
+Status keep_cluster_secrets(const std::string& identity, const Secrets& secrets) {
+  const Files files{identity};
+  SHOAL_TRY(make_private_directory(identity));
+  SHOAL_TRY(write_secrets(files, secrets));
+  return tls::write_private_file(files.at("cluster"), secrets.cluster);
+}
+
+// A restored node needs the same keys as a node that joins, so both use the same message.
+Bytes encode(const Secrets& secrets) {
+  return encode(JoinAnswer{.cluster = secrets.cluster,
+                           .ca_certificate_pem = secrets.ca_certificate_pem,
+                           .ca_key_pem = secrets.ca_key_pem,
+                           .service_account_key_pem = secrets.service_account_key_pem,
+                           .data_key = secrets.data_key,
+                           .rotated_keys = secrets.rotated_keys});
+}
+
+Result<Secrets> decode_secrets(const Bytes& bytes) {
+  SHOAL_ASSIGN(const auto answer, decode_join_answer(bytes));
+  if (answer.data_key.size() != data_key_bytes)
+    return Status(Code::bad_request, "the data key of the cluster is missing");
+  return Secrets{answer.cluster,    answer.ca_certificate_pem,
+                 answer.ca_key_pem, answer.service_account_key_pem,
+                 answer.data_key,   answer.rotated_keys};
 }
 
 bool knows_others(const std::string& data_dir, const NodeName& self) {

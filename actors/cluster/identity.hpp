@@ -52,6 +52,12 @@ struct Identity {
 
 [[nodiscard]] Status keep_rotated_keys(const std::string& identity, std::string_view keys);
 
+// For backups. `identity` is DATA/identity. The bytes contain the keys in the clear.
+[[nodiscard]] Result<Secrets> read_cluster_secrets(const std::string& identity);
+[[nodiscard]] Status keep_cluster_secrets(const std::string& identity, const Secrets& secrets);
+Bytes encode(const Secrets& secrets);
+[[nodiscard]] Result<Secrets> decode_secrets(const Bytes& bytes);
+
 // Whether this node knows other members, which could accept it again if it lost its log.
 bool knows_others(const std::string& data_dir, const NodeName& self);
 // Whether this node may delete its own log and rejoin. This requires more than knowing others: in a

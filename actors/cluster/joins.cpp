@@ -99,6 +99,19 @@ void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::str
                 });
 }
 
+// A restored node may start under another name. Its old record goes first, so that it then
+// registers like the founder of a cluster.
+void drop_former_name(const CorePtr& core, const store::Snapshot& snapshot, const Member& former) {
+  const auto object = snapshot.get(member_key(former.name));
+  log::Transaction transaction;
+  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.writes.push_back({.key = object->key, .uid = object->uid});
+  if (!former.pod_cidr.empty())
+    transaction.records.push_back(
+        log::record::Release{std::string(pod_cidr_pool), former.pod_cidr, former.name});
+  core->propose(std::move(transaction), write_timeout, [](auto) {});
+}
+
 }  // namespace
 
 void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done) {
@@ -146,7 +159,14 @@ bool register_self(const CorePtr& core) {
   Member self = with_known_role(core->setup.self, known);
   self.pin = core->setup.identity.key.pin;
   auto mine = known.find(self.name);
-  if (mine == known.end()) {
+  if (mine == known.end() && snapshot.get(member_key(self.name))) {
+    // The record cannot be decoded, and this node knows what it should contain.
+    if (const auto last = core->directory.find(self.name)) self.pod_cidr = last->pod_cidr;
+  } else if (mine == known.end()) {
+    if (const auto* former = find_member(known, self.id); former && known.size() == 1) {
+      drop_former_name(core, snapshot, *former);
+      return false;
+    }
     // Only the first member of a cluster adds itself. A member that was removed must not return
     // this way.
     if (!known.empty() || !core->founder()) return !known.empty();

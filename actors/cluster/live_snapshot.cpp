@@ -5,6 +5,13 @@
 namespace shoal::cluster {
 namespace {
 
+// The keys are read after the state, so they can decrypt all of it.
+Bytes current_secrets(const Core& core) {
+  Secrets secrets = core.setup.identity.secrets;
+  if (core.setup.rotated_keys) secrets.rotated_keys = core.setup.rotated_keys();
+  return encode(secrets);
+}
+
 // Runs on the thread that reads snapshots.
 void answer_part(const CorePtr& core, const NodeName& client, const Frame& frame, uint64_t id,
                  uint64_t number) {
@@ -19,7 +26,8 @@ void answer_part(const CorePtr& core, const NodeName& client, const Frame& frame
   if (!part.ok() || part->empty()) core->exports.close(id);
   if (!part.ok()) return answer(part.status());
   const auto& head = source->head();
-  answer(encode(SnapshotPart{id, head.applied, head.term, std::move(*part)}));
+  const Bytes secrets = part->empty() ? current_secrets(*core) : Bytes();
+  answer(encode(SnapshotPart{id, head.applied, head.term, std::move(*part), secrets}));
 }
 
 void begin(const CorePtr& core, const NodeName& client, const Frame& frame) {
@@ -81,6 +89,10 @@ void LiveExports::expire(MonoTime now) {
 }
 
 void read_snapshot(const CorePtr& core, const NodeName& client, Frame frame) {
+  if (core->witness())
+    return core->respond(client, frame,
+                         Status(Code::conflict, "a witness has no state; ask another node"),
+                         LinkClass::control);
   if (core->edge()) return core->respond(client, frame, no_replica_here(), LinkClass::control);
   auto ask = decode_snapshot_request(frame.payload);
   if (!ask.ok()) return core->respond(client, frame, ask.status(), LinkClass::control);

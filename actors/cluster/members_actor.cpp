@@ -67,6 +67,7 @@ bool MembersActor::knows_members(const raft::RaftStatus& status) const {
 
 void MembersActor::judge(const raft::RaftStatus& status) {
   if (!knows_members(status)) return rounds_.soon();
+  if (!unreadable_members(core_->snapshot()).empty()) return;
   raise_level(status);
   // Uses the state and not the directory, which is updated later.
   const auto members = std::make_shared<const Members>(members_of(core_->snapshot()));

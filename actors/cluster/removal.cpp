@@ -18,9 +18,12 @@ log::Record close_origin(const store::Snapshot& state, const NodeName& node) {
 void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done> reply) {
   const auto state = core.snapshot();
   auto object = state.get(member_key(node));
-  auto member =
-      object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
-  if (!member.ok()) return reply.answer(Status(Code::not_found, "there is no member " + node));
+  if (!object) return reply.answer(Status(Code::not_found, "there is no member " + node));
+  auto member = decode_member(store::body_of(*object));
+  if (!member.ok()) {  // no verdict could be recorded for it
+    member = core.directory.find(node).value_or(Member{.edge = true});
+    member->dead = !core.is_up(node);
+  }
   if (removal == Removal::gone && !member->dead)
     return reply.answer(
         Status(Code::conflict, node + " is not dead: stop it, wait a few seconds, and try again"));

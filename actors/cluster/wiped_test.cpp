@@ -74,6 +74,16 @@ TEST(WipedNode, a_node_that_lost_only_its_state_stays_the_same_member) {
   EXPECT_TRUE(eventually([&] { return three["n2"].value("demo/k/after") == "v"; }));
 }
 
+TEST(DamagedMember, keeps_its_vote_and_writes_its_record_again) {
+  Three three;
+  three.three_voters();
+  const Member before = three["n1"].cluster->members().at("n2");
+  ASSERT_TRUE(three["n1"].put(member_key("n2"), "damaged").ok());
+  EXPECT_TRUE(eventually([&] { return three["n1"].value(member_key("n2")) != "damaged"; }));
+  EXPECT_EQ(three["n1"].cluster->members().at("n2").pod_cidr, before.pod_cidr);
+  EXPECT_TRUE(three["n1"].status().membership.is_voter(before.id));
+}
+
 TEST(WipedNode, the_founder_comes_back_as_anybody_else) {
   Three three;
   three.three_voters();

@@ -149,6 +149,8 @@ struct SnapshotPart {
   # The applied index and term of the whole state.
   bytes @3 :Data;
   # Empty: there are no more parts.
+  secrets @4 :Data;
+  # Only with the empty part: the keys of the cluster, as a JoinAnswer without members.
 }
 
 struct Observation {

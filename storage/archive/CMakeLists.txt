@@ -1,2 +1,2 @@
-# A snapshot as a file: saved, verified, and made into a data directory again.
-shoal_module(archive LINKS vocab store log raft engine data_directory rocks_engine EXTERNAL xxhash fmt)
+# A snapshot as a file: saved, verified, and imported again.
+shoal_module(archive LINKS vocab store engine EXTERNAL xxhash)

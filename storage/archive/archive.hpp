@@ -1,7 +1,7 @@
 #pragma once
 // Archive: saves the replicated state to a snapshot file (docs/formats.md), verifies the file, and
-// creates a data directory from it. The functions block while they access the disk. They keep only
-// one chunk in memory, except restore(), which loads the whole state once. Not thread safe.
+// imports it again. The functions block while they access the disk. They keep only one chunk in
+// memory, except import_file(), which loads the whole state. Not thread safe.
 //
 // Error messages contain the name of the file. Codes:
 // - bad_request: the file is damaged, incomplete or not a snapshot; the message says where.
@@ -10,6 +10,7 @@
 // - too_many_requests: the disk is full.
 // - internal: another disk error.
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -21,9 +22,10 @@
 
 namespace shoal::archive {
 
-inline constexpr uint32_t file_format_level = 1;
+inline constexpr uint32_t file_format_level = 2;
 // A chunk ends after the pair that reaches this size.
 inline constexpr size_t stored_chunk_bytes_max = 64u << 20;
+inline constexpr size_t sealed_keys_bytes_max = 1u << 20;
 
 // The header of a snapshot file.
 struct Head {
@@ -44,7 +46,12 @@ struct Summary {
   Revision revision;
   ClusterEpoch cluster_epoch;
   uint64_t state_hash = 0;
+  std::string digest;       // SHA-256 over the header and all chunks
+  std::string sealed_keys;  // opaque here; see actors/cluster/recovery/backup_keys.hpp
 };
+
+// Returns the sealed keys for a file with this digest.
+using SealKeys = std::function<Result<std::string>(const std::string& digest)>;
 
 // Writes a snapshot file from chunks, which come from SnapshotSource::chunk() or from a node over
 // the network. Each chunk is checked before it is written. The file appears under the name `path`
@@ -55,31 +62,19 @@ class Writer {
                                                               const Head& head);
   virtual ~Writer() = default;
   [[nodiscard]] virtual Status add(const Bytes& chunk) = 0;
-  [[nodiscard]] virtual Result<Summary> finish() = 0;  // bad_request: the last chunk was not added
+  // bad_request: the last chunk was not added.
+  [[nodiscard]] virtual Result<Summary> finish(const SealKeys& seal) = 0;
 };
 
 [[nodiscard]] Result<Summary> save(store::SnapshotSource& source, const std::string& cluster,
-                                   WallTime taken, const std::string& path);
-
-// Saves the state of a node that is not running, as of its last flush.
-[[nodiscard]] Result<Summary> save_directory(const std::string& data_dir, WallTime taken,
-                                             const std::string& path);
+                                   WallTime taken, const SealKeys& seal, const std::string& path);
 
 // Reads the whole file and checks the checksums, the order, and each object version and record.
 [[nodiscard]] Result<Summary> verify(const std::string& path);
 
-struct Restored {
-  Summary from;
-  MemberId member;  // the only voter of the restored cluster
-  ClusterEpoch cluster_epoch;
-  Revision revision;  // the history before this revision is deleted
-};
-
-// Creates state/ and log/ in `data_dir`; neither may exist. They contain the snapshot's state in a
-// new cluster epoch, with `member` (64 random bits) as the only voter. The file is verified first.
-// If identity/ and VERSION still exist, the node can be started as before and keeps the cluster's
-// secrets; otherwise `shoald --init` creates new ones. All other nodes must join again.
-[[nodiscard]] Result<Restored> restore(const std::string& path, const std::string& data_dir,
-                                       MemberId member, WallTime now);
+// Replaces the content of `state` with that of the file, and returns it. `verified` is what
+// verify() has returned. If the file has changed since then, `state` stays as it is.
+[[nodiscard]] Result<store::Content> import_file(const std::string& path, const Summary& verified,
+                                                 store::StateStore& state);
 
 }  // namespace shoal::archive

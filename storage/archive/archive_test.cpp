@@ -7,9 +7,6 @@
 #include <fstream>
 
 #include "storage/engine/memory_engine.hpp"
-#include "storage/engine/rocks/rocks_engine.hpp"
-#include "storage/log/directory/version_file.hpp"
-#include "storage/log/log_store.hpp"
 #include "storage/store/held_body.hpp"
 #include "storage/store/testing.hpp"
 
@@ -17,6 +14,10 @@ namespace shoal::archive {
 namespace {
 
 namespace fs = std::filesystem;
+
+Result<std::string> seal(const std::string& digest) {
+  return "keys for " + digest;
+}
 
 class Archive : public ::testing::Test {
  protected:
@@ -37,7 +38,7 @@ class Archive : public ::testing::Test {
   Result<Summary> save_now() {
     auto source = state_.export_snapshot();
     if (!source.ok()) return source.status();
-    return save(**source, "c1", wall_from_unix_ns(9), path());
+    return save(**source, "c1", wall_from_unix_ns(9), seal, path());
   }
   std::string path() const { return directory_ + "/snapshot"; }
   std::string read() const {
@@ -66,6 +67,7 @@ TEST_F(Archive, a_saved_file_can_be_verified_and_summarized) {
   EXPECT_EQ(verified->state_hash, store_.state_hash());
   EXPECT_EQ(verified->bytes, fs::file_size(path()));
   EXPECT_EQ(saved->bytes, verified->bytes);
+  EXPECT_EQ(verified->sealed_keys, "keys for " + verified->digest);
   struct stat facts {};
   ASSERT_EQ(::stat(path().c_str(), &facts), 0);
   EXPECT_EQ(facts.st_mode & 0777, 0600u);
@@ -86,9 +88,6 @@ TEST_F(Archive, truncated_and_damaged_files_are_refused) {
   }
   replace(whole + "x");
   EXPECT_EQ(verify(path()).status().code(), Code::bad_request);
-  EXPECT_EQ(restore(path(), directory_ + "/data", MemberId{5}, {}).status().code(),
-            Code::bad_request);
-  EXPECT_FALSE(fs::exists(directory_ + "/data/state"));
 }
 
 TEST_F(Archive, existing_files_are_kept_and_aborted_writes_leave_no_file) {
@@ -99,21 +98,17 @@ TEST_F(Archive, existing_files_are_kept_and_aborted_writes_leave_no_file) {
     auto writer = Writer::create(path(), {"c1", {LogIndex{60}, Term{3}}, {}});
     ASSERT_TRUE(writer.ok());
     EXPECT_EQ((*writer)->add(Bytes::copy("no chunk")).code(), Code::bad_request);
-    EXPECT_EQ((*writer)->finish().status().code(), Code::bad_request);
+    EXPECT_EQ((*writer)->finish(seal).status().code(), Code::bad_request);
   }
   EXPECT_TRUE(fs::is_empty(directory_));
 }
 
-TEST_F(Archive, a_restored_state_is_equal_and_has_a_new_cluster_epoch) {
-  ASSERT_TRUE(save_now().ok());
-  const auto data = directory_ + "/data";
-  auto restored = restore(path(), data, MemberId{5}, wall_from_unix_ns(1'000));
-  ASSERT_TRUE(restored.ok()) << restored.status().to_string();
-  EXPECT_EQ(restored->cluster_epoch, ClusterEpoch{2});
-  EXPECT_EQ(restored->revision.value, store_.snapshot().revision().value + store::epoch_stride);
-
-  store::StateStore state(*engine::open_rocks(data + "/state", engine::Durability::state));
-  auto content = state.load();
+TEST_F(Archive, an_imported_state_is_equal) {
+  const auto saved = save_now();
+  ASSERT_TRUE(saved.ok());
+  engine::MemoryDisk other_disk(engine::Durability::state);
+  store::StateStore state(other_disk.open());
+  auto content = import_file(path(), *saved, state);
   ASSERT_TRUE(content.ok()) << content.status().to_string();
   store::Store again;
   again.load(std::move(*content));
@@ -124,29 +119,16 @@ TEST_F(Archive, a_restored_state_is_equal_and_has_a_new_cluster_epoch) {
                 other->revision == object->revision);
     return true;
   });
-  EXPECT_EQ(again.window().horizon(), restored->revision) << "old watches cannot resume";
-  auto log = *log::LogStore::open(*engine::open_rocks(data + "/log", engine::Durability::log), {6});
-  EXPECT_EQ(log->state().member, MemberId{5});
-  EXPECT_EQ(log->first_index(), again.applied().next());
-  EXPECT_EQ(log->start_meta()->membership.voters, std::vector<MemberId>{MemberId{5}});
-  EXPECT_EQ(restore(path(), data, MemberId{6}, {}).status().code(), Code::conflict);
 }
 
-TEST_F(Archive, a_directory_with_its_identity_starts_the_next_cluster_epoch) {
-  ASSERT_TRUE(save_now().ok());
-  const auto data = directory_ + "/data";
-  ASSERT_TRUE(log::write_version(data, {"c1"}).ok());
-  fs::create_directories(data + "/identity");
-  std::ofstream(data + "/identity/founder") << "4";
-  ASSERT_TRUE(restore(path(), data, MemberId{5}, {}).ok());
-  std::string founder;
-  std::ifstream(data + "/identity/founder") >> founder;
-  EXPECT_EQ(founder, "5");
+TEST_F(Archive, a_file_that_was_replaced_after_it_was_verified_is_not_imported) {
+  auto verified = save_now();
+  ASSERT_TRUE(verified.ok());
   fs::remove(path());
-  auto saved = save_directory(data, wall_from_unix_ns(10), path());
-  ASSERT_TRUE(saved.ok()) << saved.status().to_string();
-  EXPECT_EQ(saved->head.cluster, "c1");
-  EXPECT_EQ(saved->cluster_epoch, ClusterEpoch{2});
+  ASSERT_TRUE(save(**state_.export_snapshot(), "c2", wall_from_unix_ns(9), seal, path()).ok());
+  engine::MemoryDisk other_disk(engine::Durability::state);
+  store::StateStore state(other_disk.open());
+  EXPECT_EQ(import_file(path(), *verified, state).status().code(), Code::bad_request);
 }
 
 }  // namespace

@@ -1,6 +1,4 @@
 #include "storage/archive/snapshot_file.hpp"
-#include "storage/engine/rocks/rocks_engine.hpp"
-#include "storage/log/directory/version_file.hpp"
 #include "storage/store/binary.hpp"
 
 namespace shoal::archive {
@@ -9,7 +7,7 @@ namespace {
 class FileWriter final : public Writer {
  public:
   Status begin(const std::string& path, const Head& head) {
-    tally_.summary.head = head;
+    tally_.begin(head);
     SHOAL_TRY(file_.create(path));
     return file_.write(print(head));
   }
@@ -25,8 +23,15 @@ class FileWriter final : public Writer {
     return file_.write(chunk.view());
   }
 
-  Result<Summary> finish() override {
+  Result<Summary> finish(const SealKeys& seal) override {
     if (!complete_) return Status(Code::bad_request, "the snapshot was cut short");
+    auto& keys = tally_.summary.sealed_keys;
+    SHOAL_ASSIGN(keys, seal(tally_.summary.digest));
+    if (keys.size() > sealed_keys_bytes_max)
+      return Status(Code::too_large, "the keys of the cluster are too large for a snapshot");
+    std::string size;
+    store::put_int(size, static_cast<uint32_t>(keys.size()));
+    SHOAL_TRY(file_.write(size + keys));
     std::string sum;
     store::put_int(sum, file_.sum());
     SHOAL_TRY(file_.write(sum));
@@ -50,24 +55,13 @@ Result<std::unique_ptr<Writer>> Writer::create(const std::string& path, const He
 }
 
 Result<Summary> save(store::SnapshotSource& source, const std::string& cluster, WallTime taken,
-                     const std::string& path) {
+                     const SealKeys& seal, const std::string& path) {
   SHOAL_ASSIGN(auto writer, Writer::create(path, {cluster, source.head(), taken}));
   for (uint64_t number = 0;; ++number) {
     SHOAL_ASSIGN(const auto chunk, source.chunk(number));
-    if (chunk.empty()) return writer->finish();
+    if (chunk.empty()) return writer->finish(seal);
     SHOAL_TRY(writer->add(chunk));
   }
-}
-
-Result<Summary> save_directory(const std::string& data_dir, WallTime taken,
-                               const std::string& path) {
-  SHOAL_ASSIGN(const auto version, log::read_version(data_dir));
-  if (!version) return Status(Code::not_found, data_dir + " is not a data directory of shoal");
-  SHOAL_TRY(log::claim_directory(data_dir, version->cluster));
-  SHOAL_ASSIGN(auto engine, engine::open_rocks(data_dir + "/state", engine::Durability::state));
-  store::StateStore state(std::move(engine));
-  SHOAL_ASSIGN(auto source, state.export_snapshot());
-  return save(*source, version->cluster, taken, path);
 }
 
 }  // namespace shoal::archive

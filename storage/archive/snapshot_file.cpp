@@ -2,6 +2,7 @@
 
 #include <xxhash.h>
 
+#include "schema/vocab/sha256.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/record_entry.hpp"
 #include "storage/store/registers.hpp"
@@ -21,6 +22,11 @@ Status damaged(const std::string& path, std::string_view why) {
   return {Code::bad_request, path + ": " + std::string(why)};
 }
 
+std::string digest_of(std::string_view bytes) {
+  const auto digest = sha256(bytes);
+  return {digest.begin(), digest.end()};
+}
+
 // Reads a number in its stored form.
 template <class T>
 Result<T> read_number(InputFile& file) {
@@ -36,6 +42,7 @@ Result<Head> read_head(InputFile& file, const std::string& path) {
     return Status(Code::unavailable, path + ": written by a newer program (format " +
                                          std::to_string(level) + ", this one reads up to " +
                                          std::to_string(file_format_level) + ")");
+  if (level < file_format_level) return damaged(path, "its format is no longer supported");
   SHOAL_ASSIGN(const auto size, read_number<uint16_t>(file));
   if (size > cluster_bytes_max) return damaged(path, "its head is damaged");
   Head head;
@@ -65,6 +72,11 @@ std::string print(const Head& head) {
   return out;
 }
 
+void Tally::begin(const Head& head) {
+  summary.head = head;
+  summary.digest = digest_of(print(head));
+}
+
 Status Tally::count_pair(engine::Family family, std::string_view key, std::string_view value) {
   if (family == engine::Family::objects) {
     const auto version = store::parse_version(key, value);
@@ -90,6 +102,7 @@ Result<bool> Tally::count(std::string_view chunk) {
                  return count_pair(family, key, value);
                }));
   ++summary.chunks;
+  summary.digest = digest_of(summary.digest + digest_of(chunk));
   return last;
 }
 
@@ -98,7 +111,8 @@ Result<Summary> read_file(const std::string& path,
   InputFile file;
   SHOAL_TRY(file.open(path));
   Tally tally;
-  SHOAL_ASSIGN(tally.summary.head, read_head(file, path));
+  SHOAL_ASSIGN(const auto head, read_head(file, path));
+  tally.begin(head);
   bool last = false;
   while (!last) {
     SHOAL_ASSIGN(const auto size, read_number<uint32_t>(file));
@@ -109,6 +123,9 @@ Result<Summary> read_file(const std::string& path,
     last = *counted;
     SHOAL_TRY(take(Bytes::copy(chunk)));
   }
+  SHOAL_ASSIGN(const auto keys_size, read_number<uint32_t>(file));
+  if (keys_size > sealed_keys_bytes_max) return damaged(path, "the length of its keys is damaged");
+  SHOAL_ASSIGN(tally.summary.sealed_keys, file.read(keys_size));
   const auto sum = file.sum();
   SHOAL_ASSIGN(const auto expected, read_number<uint64_t>(file));
   if (sum != expected) return damaged(path, "its checksum does not match");
@@ -120,6 +137,16 @@ Result<Summary> read_file(const std::string& path,
 
 Result<Summary> verify(const std::string& path) {
   return read_file(path, [](const Bytes&) { return Status(); });
+}
+
+Result<store::Content> import_file(const std::string& path, const Summary& verified,
+                                   store::StateStore& state) {
+  SHOAL_ASSIGN(auto sink, state.begin_import(verified.head.state));
+  uint64_t number = 0;
+  SHOAL_ASSIGN(const auto read,
+               read_file(path, [&](const Bytes& chunk) { return sink->add(number++, chunk); }));
+  if (read.digest != verified.digest) return damaged(path, "it has changed while it was read");
+  return state.finish_import(std::move(sink));
 }
 
 }  // namespace shoal::archive

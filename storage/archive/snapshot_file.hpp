@@ -14,6 +14,7 @@ std::string print(const Head& head);
 // Counts the contents of chunks and refuses malformed ones.
 class Tally {
  public:
+  void begin(const Head& head);
   // Returns true for the last chunk.
   [[nodiscard]] Result<bool> count(std::string_view chunk);
   Summary summary;

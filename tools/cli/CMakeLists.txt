@@ -1,3 +1,3 @@
 # shoal: the command-line tool. main.cpp holds the table of its commands.
-shoal_module(cli LINKS vocab advice local_cluster link archive recovery cluster_rules log EXTERNAL options fmt simdjson)
+shoal_module(cli LINKS vocab advice local_cluster link archive recovery tls cluster_rules log EXTERNAL options fmt simdjson)
 shoal_program(shoal SOURCES shoal_main.cpp LINKS cli)

@@ -1,7 +1,13 @@
 // `shoal snapshot` saves the replicated state to a file, or restores it.
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <filesystem>
+
+#include "actors/apiserver/tls/pem_file.hpp"
+#include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "schema/vocab/random.hpp"
 #include "schema/vocab/time.hpp"
@@ -21,32 +27,71 @@ std::string summary_text(const archive::Summary& of) {
       "objects      {} ({} versions)\n"
       "records      {}\n"
       "bytes        {}\n"
-      "state hash   {:016x}\n",
+      "state hash   {:016x}\n"
+      "recovery key {}\n",
       of.head.cluster, of.cluster_epoch.value, of.head.state.applied.value, of.revision.value,
-      of.objects, of.versions, of.records, of.bytes, of.state_hash);
+      of.objects, of.versions, of.records, of.bytes, of.state_hash, cluster::recovery_key_id(of));
 }
 
 std::string summary_json(const archive::Summary& of) {
   return fmt::format(
       R"({{"cluster":{},"epoch":{},"index":{},"revision":{},"objects":{},"versions":{},)"
-      R"("records":{},"bytes":{},"state_hash":"{:016x}"}})",
+      R"("records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
       local::json_quoted(of.head.cluster), of.cluster_epoch.value, of.head.state.applied.value,
-      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash);
+      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
+      cluster::recovery_key_id(of));
 }
 
 void show(const Arguments& arguments, const archive::Summary& summary) {
   print(arguments.json() ? summary_json(summary) + "\n" : summary_text(summary));
 }
 
+Result<std::optional<tls::PrivateKey>> given_key(const Arguments& arguments) {
+  if (!arguments.has("recovery-key")) return std::optional<tls::PrivateKey>();
+  SHOAL_ASSIGN(auto key, cluster::read_recovery_key(arguments.get("recovery-key")));
+  return std::optional(std::move(key));
+}
+
+Status run_new_key(const Arguments& arguments, const std::string& file) {
+  const auto public_file = file + ".pub";
+  std::error_code error;
+  if (std::filesystem::exists(public_file, error))
+    return {Code::conflict, public_file + " already exists"};
+  SHOAL_ASSIGN(const auto key, cluster::make_recovery_key(file));
+  SHOAL_TRY(tls::write_private_file(public_file, key.public_key().to_pem()));
+  const auto id = cluster::recovery_key_id(key.public_key());
+  print(arguments.json()
+            ? fmt::format("{{\"recovery_key\":\"{}\"}}\n", id)
+            : fmt::format("Created the recovery key {}.\n"
+                          "Keep {} away from the cluster and its backups: restore needs it.\n"
+                          "To save backups, pass --recovery-key {}\n",
+                          id, file, public_file));
+  return {};
+}
+
+Status run_verify(const Arguments& arguments, const std::string& file) {
+  SHOAL_ASSIGN(const auto key, given_key(arguments));
+  SHOAL_ASSIGN(const auto summary, archive::verify(file));
+  if (key) SHOAL_TRY(cluster::open_keys(summary, *key));
+  show(arguments, summary);
+  return {};
+}
+
 Status run_restore(const Arguments& arguments, const std::string& file) {
   const auto data_dir = arguments.get("data-dir");
-  SHOAL_ASSIGN(auto restored, cluster::restore_snapshot(file, data_dir, MemberId{entropy()},
-                                                        system_clock().wall()));
+  SHOAL_ASSIGN(const auto key, given_key(arguments));
+  SHOAL_ASSIGN(
+      const auto restored,
+      cluster::restore_snapshot({file, data_dir, key, MemberId{entropy()}, system_clock().wall()}));
   show(arguments, restored.from);
+  if (restored.unreadable_secrets > 0)
+    say(fmt::format("warning: {} Secrets were already unreadable when the backup was saved",
+                    restored.unreadable_secrets));
   if (!arguments.json())
     print(
-        fmt::format("Restored into {} as epoch {}. Start shoald there with --init; all other nodes "
-                    "must rejoin.\n",
+        fmt::format("Restored into {} as epoch {}. Start shoald there, with any name and "
+                    "address.\nAll other nodes join with an empty data directory and a new "
+                    "token.\n",
                     data_dir, restored.begun.epoch.value));
   return {};
 }
@@ -54,15 +99,17 @@ Status run_restore(const Arguments& arguments, const std::string& file) {
 // Checks the command's arguments.
 Status check_words(const Arguments& arguments) {
   const auto& words = arguments.words();
-  if (words.size() != 2) return {Code::bad_request, "specify save, verify or restore, and a file"};
-  if (words[0] == "verify" || words[0] == "save") return {};
+  if (words.size() != 2)
+    return {Code::bad_request, "specify new-key, save, verify or restore, and a file"};
+  if (words[0] == "new-key" || words[0] == "verify" || words[0] == "save") return {};
   if (words[0] != "restore")
-    return {Code::bad_request, fmt::format("'{}' is not save, verify or restore", words[0])};
+    return {Code::bad_request,
+            fmt::format("'{}' is not new-key, save, verify or restore", words[0])};
   if (!arguments.has("data-dir")) return {Code::bad_request, words[0] + " takes --data-dir DIR"};
   return {};
 }
 
-Result<archive::Summary> run_save(const Arguments& arguments, const std::string& file) {
+Result<archive::Summary> run_save(const Arguments& arguments, const cluster::BackupTarget& file) {
   const auto now = system_clock().wall();
   if (!arguments.has("data-dir")) {
     SHOAL_ASSIGN(auto link, local_node(arguments));
@@ -73,13 +120,37 @@ Result<archive::Summary> run_save(const Arguments& arguments, const std::string&
   return cluster::save_live_snapshot(link, now, file);
 }
 
+// Without --recovery-key, the key is in FILE.key. It is written first, so that no backup exists
+// without its key. A file of another user is never used, because that user could open the backup.
+Status save_with_key(const Arguments& arguments, const std::string& file) {
+  const bool given = arguments.has("recovery-key");
+  const auto key_file = given ? arguments.get("recovery-key") : file + ".key";
+  struct stat facts {};
+  const bool is_new =
+      !given && (::lstat(key_file.c_str(), &facts) != 0 || facts.st_uid != ::geteuid());
+  if (is_new) SHOAL_TRY(cluster::make_recovery_key(key_file));
+  SHOAL_ASSIGN(const auto key, cluster::read_public_recovery_key(key_file));
+  const auto summary = run_save(arguments, {file, key});
+  if (!summary.ok()) {
+    if (is_new) ::unlink(key_file.c_str());
+    return summary.status();
+  }
+  show(arguments, *summary);
+  if (!given)
+    say(
+        fmt::format("The recovery key of this backup is in {}. Move it to another place: restore "
+                    "needs it, and whoever has both files controls the cluster. To use one key "
+                    "for all backups, see `shoal snapshot --help`.",
+                    key_file));
+  return {};
+}
+
 Status act(const Arguments& arguments) {
   const auto& words = arguments.words();
+  if (words[0] == "new-key") return run_new_key(arguments, words[1]);
+  if (words[0] == "verify") return run_verify(arguments, words[1]);
   if (words[0] == "restore") return run_restore(arguments, words[1]);
-  auto summary = words[0] == "verify" ? archive::verify(words[1]) : run_save(arguments, words[1]);
-  if (!summary.ok()) return summary.status();
-  show(arguments, *summary);
-  return {};
+  return save_with_key(arguments, words[1]);
 }
 
 Status run_snapshot(const Arguments& arguments) {
@@ -95,23 +166,26 @@ Status run_snapshot(const Arguments& arguments) {
 Command snapshot_command() {
   return {
       "snapshot",
-      "(save | verify | restore) FILE [--name X | --data-dir DIR [--node N --at HOST:PORT]] "
-      "[-o json]",
-      "Saves, verifies or restores a backup of the replicated state",
-      "save writes the state of a node to a file while the node keeps running. With only\n"
-      "--data-dir, it reads the committed state of a stopped node. The file contains Secrets, so\n"
-      "only its owner can read it.\n\n"
-      "verify reads the whole file, and reports its contents or the position of any damage.\n\n"
-      "restore fills a data directory that has no log and no state. The node becomes the only\n"
-      "voter of a new cluster epoch, and old members are refused until they rejoin. To keep the\n"
-      "cluster's certificates and keys, leave identity/ and VERSION in the directory.\n\n"
-      "  shoal snapshot save backup.shoal\n"
-      "  shoal snapshot save backup.shoal --data-dir /var/lib/shoal --node n1 --at 10.0.0.1:7443\n"
-      "  shoal snapshot save backup.shoal --data-dir /mnt/disk-of-n1\n"
-      "  shoal snapshot verify backup.shoal\n"
-      "  shoal snapshot restore backup.shoal --data-dir /var/lib/shoal\n",
+      "(new-key | save | verify | restore) FILE [--recovery-key KEY] [--data-dir DIR] [-o json]",
+      "Saves, verifies or restores a backup of the cluster",
+      "A backup is one file with the replicated state and the keys of the cluster. The keys are\n"
+      "sealed for a recovery key, which you keep in another place.\n\n"
+      "new-key creates a recovery key in FILE, and its public half in FILE.pub.\n\n"
+      "save writes a backup while the node keeps running, or from the disk of a stopped node. It\n"
+      "needs only the public half. Without --recovery-key, it creates a key in FILE.key.\n\n"
+      "verify reads the whole file, and reports its contents or the position of any damage. With\n"
+      "--recovery-key, it also checks that this key opens it and that nobody has changed it.\n\n"
+      "restore fills an empty data directory. It checks the file, the key and the free space\n"
+      "first, and changes nothing if it refuses. The node becomes the only member of a new\n"
+      "cluster epoch. If the directory still has identity/ of a node, no recovery key is "
+      "needed.\n\n"
+      "  shoal snapshot new-key recovery.key\n"
+      "  shoal snapshot save backup.shoal --recovery-key recovery.key.pub\n"
+      "  shoal snapshot verify backup.shoal --recovery-key recovery.key\n"
+      "  shoal snapshot restore backup.shoal --recovery-key recovery.key --data-dir DIR\n",
       {cluster_name_option(),
        output_option(),
+       {"recovery-key", "KEY", "file with the recovery key; for save, its public half suffices"},
        {"data-dir", "DIR", "data directory to save from or to restore into"},
        {"node", "N", "its name"},
        {"at", "HOST:PORT", "peer address of the node, if it is running"}},

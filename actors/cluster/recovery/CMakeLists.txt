@@ -1,3 +1,4 @@
-# A cluster whose quorum is lost for good begins a new life from one survivor's disk.
-shoal_module(recovery LINKS vocab cluster_rules link tls archive replica store log raft rocks_engine data_directory
-             EXTERNAL fmt)
+# Backups, and the start of a new cluster epoch from a backup or from the disk of a surviving node.
+shoal_module(recovery LINKS vocab cluster cluster_rules keys link tls archive replica store log raft rocks_engine
+                            engine_discarding data_directory
+             EXTERNAL fmt TEST_LINKS sealing)

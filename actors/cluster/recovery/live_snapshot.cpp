@@ -1,4 +1,5 @@
 // Saves the state of a running node to a file. It is read over a client link.
+#include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "actors/cluster/rules/node_messages.hpp"
 
@@ -16,16 +17,17 @@ Result<SnapshotPart> ask(ClientLink& link, const SnapshotRequest& what) {
 }  // namespace
 
 Result<archive::Summary> save_live_snapshot(const ClientLinkOptions& options, WallTime now,
-                                            const std::string& file) {
+                                            const BackupTarget& target) {
   SHOAL_ASSIGN(auto link, ClientLink::open(options, link_timeout));
   SHOAL_ASSIGN(auto part, ask(*link, {}));
   archive::Head head{options.cluster, {part.applied, part.term}, now};
-  SHOAL_ASSIGN(auto writer, archive::Writer::create(file, head));
+  SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {
     SHOAL_TRY(writer->add(part.bytes));
     SHOAL_ASSIGN(part, ask(*link, {part.export_id, number}));
   }
-  return writer->finish();
+  SHOAL_ASSIGN(const auto secrets, decode_secrets(part.secrets));
+  return writer->finish(seal_keys(secrets, target.recovery_key));
 }
 
 }  // namespace shoal::cluster

@@ -18,6 +18,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/apiserver/tls/key.hpp"
+#include "actors/cluster/recovery/new_epoch.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/link/client_link.hpp"
 #include "schema/vocab/result.hpp"
@@ -58,36 +60,44 @@ struct RecoveryPlan {
 // there is no disk or if one is given twice.
 [[nodiscard]] Result<RecoveryPlan> plan_recovery(const std::vector<Survivor>& survivors);
 
-struct Recovered {
-  NodeName node;
-  MemberId member;
-  ClusterEpoch epoch;
-  Revision revision;
-  std::string kept_at;  // the old log and state, which an administrator can delete
-};
 // `member` must consist of 64 random bits. The call can be repeated if it was interrupted, because
 // the old log and state are kept until the new ones are complete. If it is interrupted while they
 // are exchanged, the old ones are in before-recovery-*, and the node refuses to start.
 [[nodiscard]] Result<Recovered> recover(const std::string& data_dir, MemberId member, WallTime now);
 
-// Saves the state of a stopped node to a file, including all entries in its log that are known to
-// be committed.
+// Where a backup goes, and the key for which the cluster's keys are sealed (backup_keys.hpp).
+struct BackupTarget {
+  std::string file;
+  tls::PublicKey recovery_key;
+};
+
+// Saves the state of a stopped node, including all entries in its log that are known to be
+// committed.
 [[nodiscard]] Result<archive::Summary> save_snapshot(const std::string& data_dir, WallTime now,
-                                                     const std::string& file);
+                                                     const BackupTarget& target);
 
 // Saves the state of a running node, as of the index that it has applied when this is called.
 // `link` contains the node's name and peer port (client_of).
 [[nodiscard]] Result<archive::Summary> save_live_snapshot(const ClientLinkOptions& link,
-                                                          WallTime now, const std::string& file);
+                                                          WallTime now, const BackupTarget& target);
 
-// Creates a data directory from such a file. The old Raft group is ended in the same way as by
-// recover(). If the node's identity/ still exists, the node keeps its identity.
+struct RestoreRequest {
+  std::string file;
+  // Missing, empty, or the directory of a node of this cluster without log/ and state/.
+  std::string data_dir;
+  // Not needed if identity/ in the directory has the keys of the backup.
+  std::optional<tls::PrivateKey> recovery_key;
+  MemberId member;  // 64 random bits
+  WallTime now;
+};
 struct Restored {
   archive::Summary from;
   Recovered begun;
+  uint64_t unreadable_secrets = 0;  // the cluster could not read them before the backup either
 };
-[[nodiscard]] Result<Restored> restore_snapshot(const std::string& file,
-                                                const std::string& data_dir, MemberId member,
-                                                WallTime now);
+// Creates a data directory from a backup, and ends the old Raft group like recover(). It checks the
+// file, the keys, the directory and the free space before it writes anything. The node may start
+// with any name and address.
+[[nodiscard]] Result<Restored> restore_snapshot(const RestoreRequest& request);
 
 }  // namespace shoal::cluster

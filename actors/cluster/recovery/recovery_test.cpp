@@ -13,6 +13,7 @@
 #include <fstream>
 #include <map>
 
+#include "actors/cluster/identity.hpp"
 #include "actors/link/node_key.hpp"
 #include "schema/vocab/random.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -52,7 +53,8 @@ struct Trial {
     length = 20 + random.below(60);
     for (size_t i = 0; i < nodes; ++i) {
       disks.push_back({root + "/" + name_of(i), MemberId{random.next() | 1}, LogIndex{length}});
-      fs::create_directories(disks[i].data_dir + "/identity");
+      const Secrets secrets{cluster, "ca", "ca key", "token key", std::string(32, 'k')};
+      EXPECT_TRUE(keep_cluster_secrets(disks[i].data_dir + "/identity", secrets).ok());
       pins.push_back(load_or_make_node_key(disks[i].data_dir + "/identity")->pin);
       group.voters.push_back(disks.back().id);
     }
@@ -232,12 +234,12 @@ TEST(Recovery, a_snapshot_of_a_stopped_node_has_what_was_committed_and_begins_a_
   const auto& disk = trial.disks[0];
   auto committed = inspect(disk.data_dir)->committed;
   const auto file = trial.root + "/backup";
-  auto saved = save_snapshot(disk.data_dir, now, file);
+  auto saved = save_snapshot(disk.data_dir, now, {file, tls::PrivateKey::generate()->public_key()});
   ASSERT_TRUE(saved.ok()) << saved.status().to_string();
   EXPECT_EQ(saved->head.state.applied, committed);
   fs::remove_all(disk.data_dir + "/log");
   fs::remove_all(disk.data_dir + "/state");
-  auto restored = restore_snapshot(file, disk.data_dir, MemberId{77}, now);
+  auto restored = restore_snapshot({file, disk.data_dir, {}, MemberId{77}, now});
   ASSERT_TRUE(restored.ok()) << restored.status().to_string();
   EXPECT_EQ(restored->begun.node, "n1");
   trial.check({disk.data_dir, disk.id, committed}, restored->begun);
@@ -310,9 +312,19 @@ TEST(Recovery, a_witness_has_nothing_to_begin_from) {
   Trial trial(5);
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
-  std::ofstream(data_dir + "/identity/ca.crt") << "certificate";
+  fs::remove(data_dir + "/identity/ca.key");
   EXPECT_EQ(inspect(data_dir).status().code(), Code::invalid);
   EXPECT_EQ(recover(data_dir, MemberId{7}, now).status().code(), Code::invalid);
+}
+
+TEST(Recovery, a_disk_without_the_keys_of_its_cluster_is_refused) {
+  Trial trial(6);
+  trial.write();
+  const auto& data_dir = trial.disks[0].data_dir;
+  fs::remove_all(data_dir + "/identity");
+  const auto refused = recover(data_dir, MemberId{7}, now).status();
+  EXPECT_NE(refused.message().find("copy identity/"), std::string::npos) << refused.message();
+  EXPECT_EQ(inspect(data_dir)->epoch, ClusterEpoch{1});
 }
 
 TEST(Recovery, other_directories_are_refused_with_a_reason) {

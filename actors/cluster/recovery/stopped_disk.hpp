@@ -1,10 +1,12 @@
 #pragma once
-// Reads the data directory of a stopped node. For this folder only.
+// Reads and replaces the data directory of a stopped node. For this folder only.
 
+#include <functional>
 #include <string>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/cluster/identity.hpp"
+#include "actors/cluster/recovery/new_epoch.hpp"
+#include "storage/store/state_store.hpp"
 
 namespace shoal::cluster {
 
@@ -21,5 +23,23 @@ bool founded(const std::string& data_dir, MemberId member);
 // Converts an error from opening the directory. Returns unavailable if a running shoald uses it.
 Status explain(const std::string& data_dir, const Status& status);
 Status hole_at(LogIndex index);
+
+// The keys in DATA/identity.
+struct FolderKeys {
+  Secrets secrets;  // with the rotations in the state that the node can decrypt
+  KeyPin pin;       // empty if the node has no key of its own
+};
+[[nodiscard]] Result<FolderKeys> read_folder_keys(const std::string& data_dir,
+                                                  const store::Snapshot& state);
+
+// The new log and state are first created in this subfolder, so that an interrupted run leaves
+// nothing that looks complete.
+inline constexpr const char* staging_folder = "recovering";
+// Lets `fill` write the old state, and begins a new epoch from it. Leaves nothing if it fails.
+[[nodiscard]] Result<Recovered> stage_new_epoch(
+    const std::string& data_dir, const std::function<Status(store::StateStore&)>& fill,
+    const KeyPin& own, MemberId member, WallTime now);
+// Moves the staged log and state into place, and deletes files that belong to the old epoch.
+[[nodiscard]] Status activate_new_epoch(const std::string& data_dir, MemberId member);
 
 }  // namespace shoal::cluster

@@ -150,6 +150,9 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
     return Status(Code::conflict, "this key belongs to the member " + same->name);
   auto before = known.find(member.name);
   if (before == known.end()) {
+    if (snapshot.get(member_key(member.name)))
+      return Status(Code::already_exists,
+                    "the name " + member.name + " belongs to a member whose record is unreadable");
     if (known.size() >= members_max)
       return Status(Code::too_many_requests, "the cluster has the maximum number of members");
     return member;
@@ -163,6 +166,11 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
 
 Status judge_cluster_epoch(const store::Snapshot& snapshot, const JoinRequest& request) {
   const auto now = snapshot.cluster_epoch();
+  if (request.epoch > now && find_member(members_of(snapshot), request.member.id) &&
+      now > ClusterEpoch{1})
+    return {Code::gone, "the log of " + request.member.name +
+                            " belongs to another restore of this cluster; to join, it needs an "
+                            "empty data directory and a join token"};
   if (request.epoch >= now) return {};
   return {Code::gone, "epoch " + std::to_string(request.epoch.value) +
                           " of the cluster has ended, and with it the membership of " +

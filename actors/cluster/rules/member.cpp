@@ -110,6 +110,17 @@ Members members_of(const store::Snapshot& snapshot) {
   return out;
 }
 
+std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot) {
+  std::vector<NodeName> names;
+  snapshot.scan(members_prefix, "", [&](const store::ObjectPtr& object) {
+    const auto member = decode_member(store::body_of(*object));
+    if (!member.ok() || member_key(member->name) != object->key)
+      names.push_back(object->key.substr(members_prefix.size()));
+    return true;
+  });
+  return names;
+}
+
 size_t count_replicas(const Members& members) {
   size_t count = 0;
   for (const auto& [name, member] : members) count += member.has_replica();

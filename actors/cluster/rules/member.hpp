@@ -68,8 +68,11 @@ struct MemberList {
 Bytes encode(const MemberList& told);
 [[nodiscard]] Result<MemberList> decode_member_list(const Bytes& bytes);
 
-// Returns the members in the replicated state. Records that cannot be decoded are ignored.
+// Returns the members in the replicated state whose records can be decoded.
 Members members_of(const store::Snapshot& snapshot);
+// Returns the names of the others. They are still members: nothing may be concluded from their
+// absence in members_of().
+std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot);
 
 size_t count_replicas(const Members& members);
 

@@ -74,13 +74,17 @@ Bytes encode(const SnapshotPart& part) {
   out.setApplied(part.applied.value);
   out.setTerm(part.term.value);
   out.setBytes(io::data(part.bytes.view()));
+  out.setSecrets(io::data(part.secrets.view()));
   return io::flat(message);
 }
 
 Result<SnapshotPart> decode_snapshot_part(const Bytes& bytes) {
   return io::read<wire::SnapshotPart>(bytes.view(), [](auto in) -> Result<SnapshotPart> {
-    return SnapshotPart{
-        in.getExport(), {in.getApplied()}, {in.getTerm()}, Bytes::copy(io::view(in.getBytes()))};
+    return SnapshotPart{in.getExport(),
+                        {in.getApplied()},
+                        {in.getTerm()},
+                        Bytes::copy(io::view(in.getBytes())),
+                        Bytes::copy(io::view(in.getSecrets()))};
   });
 }
 

@@ -53,7 +53,8 @@ struct SnapshotPart {
   uint64_t export_id = 0;
   LogIndex applied;  // of the complete snapshot
   Term term;
-  Bytes bytes;  // empty after the last part
+  Bytes bytes;         // empty after the last part
+  Bytes secrets = {};  // only after the last part: the cluster's keys (identity.hpp)
 };
 Bytes encode(const SnapshotPart& part);
 [[nodiscard]] Result<SnapshotPart> decode_snapshot_part(const Bytes& bytes);

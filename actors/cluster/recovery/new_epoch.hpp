@@ -1,0 +1,39 @@
+#pragma once
+// Turns the state of a cluster into the start of a new cluster epoch. Restore and recovery both end
+// with this step. It works on engines, so that the simulator runs the same code. Not thread safe.
+
+#include <memory>
+#include <string>
+
+#include "schema/vocab/ids.hpp"
+#include "schema/vocab/link.hpp"
+#include "schema/vocab/result.hpp"
+#include "schema/vocab/time.hpp"
+#include "storage/engine/engine.hpp"
+
+namespace shoal::cluster {
+
+struct Recovered {
+  NodeName node;  // empty if the node was no member before
+  MemberId member;
+  ClusterEpoch epoch;
+  Revision revision;
+  std::string kept_at;  // the old log and state, which an administrator can delete
+};
+
+// Returns the number of the epoch that follows a state at `revision`. This number is also the first
+// revision of the epoch. It is the time in microseconds, because a cluster makes less than a
+// million changes a second: the revisions of all earlier attempts to restore the same backup are
+// lower, although nothing is known about them. `random` separates attempts if the clock is wrong.
+ClusterEpoch choose_cluster_epoch(Revision revision, WallTime now, uint64_t random);
+
+// `state` contains the old state, and `log` is empty. Afterwards, `member` (64 random bits) is the
+// only voter. The record of the member with the key `own` stays and gets this id. All other members
+// and all join tokens are deleted, and watches of the old epoch cannot resume. If the call fails,
+// neither engine may be used.
+[[nodiscard]] Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state,
+                                                    std::unique_ptr<engine::Engine> log,
+                                                    const KeyPin& own, MemberId member,
+                                                    WallTime now);
+
+}  // namespace shoal::cluster

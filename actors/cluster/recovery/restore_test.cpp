@@ -1,0 +1,194 @@
+// A restore is complete, or it is refused and changes nothing.
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "actors/cluster/recovery/backup_keys.hpp"
+#include "actors/cluster/recovery/recovery.hpp"
+#include "actors/keys/key_set.hpp"
+#include "actors/objects/sealing/sealing.hpp"
+#include "storage/engine/memory_engine.hpp"
+#include "storage/engine/rocks/rocks_engine.hpp"
+#include "storage/log/directory/version_file.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::AssertionResult;
+
+class Restore : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_NE(::mkdtemp(root_.data()), nullptr);
+    file_ = root_ + "/backup";
+    target_ = root_ + "/target";
+    ASSERT_TRUE(state_.load().ok());
+    put({.key = std::string(tokens_prefix) + "old", .body = Bytes::copy("token")});
+    put({.key = member_key("damaged"), .body = Bytes::copy("no member")});
+    put_secret(secrets_.data_key);
+  }
+  void TearDown() override { fs::remove_all(root_); }
+
+  void put(log::Write write) {
+    const auto index = store_.applied().next();
+    log::Transaction transaction;
+    transaction.origin = {"node/n1", index.value};
+    transaction.sequence = {1};
+    transaction.records.push_back(log::record::OriginOpen{"node/n1", index.value});
+    write.uid = "uid";
+    transaction.writes.push_back(std::move(write));
+    const Bytes bytes = *log::encode(transaction);
+    const auto applied = store_.apply(index, {1}, *log::encode_entry({}, time_, {&bytes, 1}));
+    ASSERT_TRUE(applied.outcomes.at(0).outcome.committed());
+    ASSERT_TRUE(state_.write(applied).ok());
+  }
+  void put_secret(const std::string& data_key) {
+    const std::string key = "/secrets/default/password";
+    put({.key = key,
+         .encoding = store::Encoding::encrypted,
+         .body = (*objects::make_keyring({data_key}))->seal(key, "text")});
+  }
+  // Returns the keys after a rotation that has not encrypted any Secret again yet.
+  Secrets rotate() {
+    const keys::KeySet set{.generation = 1,
+                           .data_keys = {std::string(32, 'n'), secrets_.data_key},
+                           .authorities = {{"ca", "ca key"}}};
+    const Bytes sealed = set.keyring(0)->seal(keys::record_key, encode(set));
+    put({.key = std::string(keys::record_key),
+         .body = encode(keys::KeyRecord{1, std::string(sealed.view())})});
+    Secrets rotated = secrets_;
+    rotated.rotated_keys = encode(set);
+    return rotated;
+  }
+  archive::Summary save(const archive::SealKeys& seal) {
+    fs::remove(file_);
+    return *archive::save(**state_.export_snapshot(), secrets_.cluster, time_, seal, file_);
+  }
+  archive::Summary save(const Secrets& secrets) {
+    return save(seal_keys(secrets, key_.public_key()));
+  }
+  Result<Restored> restore(std::optional<tls::PrivateKey> key, Duration later = {}) {
+    return restore_snapshot({file_, target_, std::move(key), MemberId{77}, time_ + later});
+  }
+  void give_identity(const Secrets& secrets) {
+    ASSERT_TRUE(keep_cluster_secrets(target_ + "/identity", secrets).ok());
+  }
+
+  std::map<std::string, fs::file_time_type> files() const {
+    std::map<std::string, fs::file_time_type> found;
+    for (const auto& file : fs::recursive_directory_iterator(root_))
+      found[file.path()] = file.last_write_time();
+    return found;
+  }
+  AssertionResult is_refused(std::optional<tls::PrivateKey> key, std::string_view because) {
+    const auto before = files();
+    const auto message = restore(std::move(key)).status().message();
+    if (message.find(because) == message.npos) return testing::AssertionFailure() << message;
+    return AssertionResult(files() == before) << "the refusal has changed files";
+  }
+
+  std::string root_ = testing::TempDir() + "shoal-restore-XXXXXX", file_, target_;
+  const WallTime time_ = wall_from_unix_ns(1'700'000'000'000'000'000);
+  const Secrets secrets_{"c1", "ca", "the key of the ca", "token key", std::string(32, 'k')};
+  const tls::PrivateKey key_ = *tls::PrivateKey::generate();
+  engine::MemoryDisk disk_{engine::Durability::state};
+  store::StateStore state_{disk_.open()};
+  store::Store store_;
+};
+
+TEST_F(Restore, the_recovery_key_brings_back_all_keys_but_no_members_or_tokens) {
+  const Secrets rotated = rotate();
+  EXPECT_EQ(save(rotated).sealed_keys.find(secrets_.ca_key_pem), std::string::npos);
+  const auto restored = restore(key_);
+  ASSERT_TRUE(restored.ok()) << restored.status().to_string();
+  EXPECT_EQ(restored->unreadable_secrets, 0u);
+  EXPECT_EQ(encode(*read_cluster_secrets(target_ + "/identity")), encode(rotated));
+  EXPECT_EQ((*log::read_version(target_))->cluster, "c1");
+  store::StateStore state(*engine::open_rocks(target_ + "/state", engine::Durability::state));
+  store::Store store;
+  store.load(*state.load());
+  EXPECT_EQ(store.snapshot().count("/secrets/"), 1u);
+  EXPECT_EQ(store.snapshot().count(members_prefix), 0u);
+  EXPECT_EQ(store.snapshot().count(tokens_prefix), 0u);
+  EXPECT_EQ(store.snapshot().cluster_epoch(), restored->begun.epoch);
+  EXPECT_EQ(store.window().horizon().value, restored->begun.epoch.value);
+}
+
+TEST_F(Restore, is_refused_without_the_right_keys) {
+  save(secrets_);
+  EXPECT_TRUE(is_refused({}, "--recovery-key"));
+  EXPECT_TRUE(is_refused(*tls::PrivateKey::generate(), "needs the recovery key"));
+  Secrets other = secrets_;
+  other.ca_key_pem = "another key";
+  give_identity(other);
+  EXPECT_TRUE(is_refused({}, "another cluster"));
+  EXPECT_TRUE(is_refused(key_, "another cluster"));
+  give_identity(secrets_);
+  fs::remove(target_ + "/identity/data.key");
+  EXPECT_TRUE(is_refused({}, "data.key"));
+  give_identity(secrets_);
+  EXPECT_TRUE(restore({}).ok());
+}
+
+TEST_F(Restore, an_identity_from_before_a_rotation_needs_the_recovery_key) {
+  const Secrets rotated = rotate();
+  save(rotated);
+  give_identity(secrets_);
+  EXPECT_TRUE(is_refused({}, "from before a key rotation"));
+  ASSERT_TRUE(restore(key_).ok());
+  EXPECT_EQ(read_cluster_secrets(target_ + "/identity")->rotated_keys, rotated.rotated_keys);
+}
+
+TEST_F(Restore, a_secret_that_no_key_decrypts_is_reported) {
+  put_secret(std::string(32, 'x'));
+  save(secrets_);
+  give_identity(secrets_);
+  EXPECT_TRUE(is_refused({}, "cannot decrypt 1 Secrets"));
+  EXPECT_EQ(restore(key_)->unreadable_secrets, 1u);
+}
+
+TEST_F(Restore, a_changed_state_with_correct_checksums_is_refused) {
+  const auto sealed = save(secrets_).sealed_keys;
+  put({.key = "rbac.authorization.k8s.io/clusterrolebindings/mine", .body = Bytes::copy("all")});
+  save([&](const std::string&) { return sealed; });
+  EXPECT_TRUE(is_refused(key_, "was changed"));
+  for (size_t size = 0; size < sealed.size(); size += 7)
+    EXPECT_FALSE(open_keys({.sealed_keys = sealed.substr(0, size)}, key_).ok()) << size;
+}
+
+TEST_F(Restore, is_refused_if_the_file_is_short_or_the_folder_is_in_use) {
+  const auto bytes = save(secrets_).bytes;
+  fs::create_directory(target_);
+  std::ofstream(target_ + "/notes") << "mine";
+  EXPECT_TRUE(is_refused(key_, "contains notes"));
+  fs::remove(target_ + "/notes");
+  ASSERT_TRUE(log::write_version(target_, {"c2"}).ok());
+  EXPECT_TRUE(is_refused(key_, "belongs to cluster c2"));
+  fs::remove_all(target_);
+  fs::resize_file(file_, bytes - 100);
+  EXPECT_TRUE(is_refused(key_, "cut short"));
+}
+
+TEST_F(Restore, a_later_attempt_begins_above_every_revision_of_an_earlier_one) {
+  save(secrets_);
+  const auto first = restore(key_)->begun;
+  fs::remove_all(target_);
+  const auto second = restore(key_, std::chrono::seconds(2))->begun;
+  EXPECT_GT(first.revision, store_.snapshot().revision());
+  EXPECT_GT(second.epoch.value, first.revision.value + 1'000'000);
+}
+
+TEST(ChooseClusterEpoch, is_unique_and_above_the_state_if_the_clock_is_wrong) {
+  const Revision restored_before{1'700'000'000'000'000};
+  for (const auto revision : {Revision{5}, restored_before}) {
+    const auto one = choose_cluster_epoch(revision, {}, 0x123456789abcdef0);
+    const auto other = choose_cluster_epoch(revision, {}, 0x0fedcba987654321);
+    EXPECT_GE(std::min(one, other).value, revision.value + store::epoch_stride);
+    EXPECT_GT(std::max(one, other).value - std::min(one, other).value, store::epoch_stride);
+  }
+}
+
+}  // namespace
+}  // namespace shoal::cluster
