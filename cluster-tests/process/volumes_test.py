@@ -32,7 +32,7 @@ class Volumes(unittest.TestCase):
 
     def folder_of(self, claim):
         name = self.api.get(f"{CLAIMS}/{claim}")["spec"]["volumeName"]
-        folder, = pathlib.Path(self.cluster.folder).glob(f"nodes/*/data/volumes/{name}")
+        folder, = pathlib.Path(self.cluster.folder).glob(f"nodes/*/data-volumes/{name}")
         return folder
 
     def delete(self, *paths):
@@ -57,6 +57,22 @@ class Volumes(unittest.TestCase):
         self.delete("persistentvolumeclaims/data", "pods/reader", "pods/misplaced")
         self.wait_until_gone(folder.name)
         self.assertFalse(folder.exists())
+
+    def test_a_volume_whose_folder_has_vanished_is_not_mounted(self):
+        volume = {"persistentVolumeClaim": {"claimName": "lost"}}
+        self.cluster.create(CLAIMS, "lost", CLAIM)
+        self.create_pod("before", volume, "echo kept > /data/file")
+        self.assertEqual(self.output_of("before"), "")
+        folder = self.folder_of("lost")
+        until("the folder is recorded", lambda: "folder-created" in str(self.api.get(f"{VOLUMES}/{folder.name}")))
+        elsewhere = folder.rename(folder.with_name("elsewhere"))
+        self.create_pod("after", volume, "cat /data/file")
+        until("the mount fails", lambda: any(
+            event["reason"] == "FailedMount" and f"{folder.name} does not exist" in event["message"]
+            for event in self.api.get(f"{CORE}/events")["items"]))
+        self.assertFalse(folder.exists())
+        elsewhere.rename(folder)
+        self.assertEqual(self.output_of("after"), "kept\n")
 
     def test_an_ephemeral_volume_ends_with_its_pod_unless_it_is_retained(self):
         template = {"spec": CLAIM}

@@ -13,7 +13,7 @@
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
 #include "node/plugins/driver_sync.hpp"
-#include "node/volumes/volume_deletion.hpp"
+#include "node/volumes/volume_folders.hpp"
 #include "schema/vocab/random.hpp"
 
 namespace shoal::node {
@@ -136,7 +136,7 @@ Status Node::make_syncs() {
   }
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)
-    specs.push_back(volume_deletion({options_.volumes_path(), is_here, propose(), &clock_}));
+    specs.push_back(volume_folders({options_.volumes_path(), is_here, propose(), &clock_}));
   if (!options_.api_only && agents_->own_setup().drivers) {
     SHOAL_ASSIGN(specs.emplace_back(), drivers_of(agents_->own_setup(), options_, clock_));
   }

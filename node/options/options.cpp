@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "node/options/flags.hpp"
+#include "node/options/volumes_dir.hpp"
 
 namespace shoal::node {
 namespace {
@@ -104,7 +105,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "resolv-conf", text(),
       "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
       "/dev/null: none)")("volumes-dir", text(),
-                          "folder for the data of local-path volumes (default: DATA/volumes)")(
+                          "folder for the data of local-path volumes (default: DATA-volumes)")(
       "listen-http", text(),
       "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
       "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)")(
@@ -493,6 +494,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);
+  if (has_volumes_in_data_dir(o)) return wrong("volumes-dir", "must be outside the data directory");
   SHOAL_TRY(set_kubelet_endpoint(given, o));
   SHOAL_TRY(check(o));
   return o;

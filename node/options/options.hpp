@@ -111,10 +111,8 @@ struct Options {
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
-  std::string volumes_dir;  // of local-path volumes; empty: DATA/volumes
-  std::string volumes_path() const {
-    return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
-  }
+  std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory
+  std::string volumes_path() const;
   // As for kube-apiserver, their sum is the number of seats that the priority levels share.
   uint32_t max_requests_inflight = 400;
   uint32_t max_mutating_requests_inflight = 200;

@@ -38,6 +38,14 @@ TEST(Options, a_member_that_looks_for_the_others_needs_no_token) {
   EXPECT_EQ(run->options.join.port, 7443);
 }
 
+TEST(Options, volumes_are_never_in_the_data_directory) {
+  EXPECT_EQ(parse({"--name=a", "--data-dir=/no/n1/"})->options.volumes_path(), "/no/n1-volumes");
+  EXPECT_EQ(refused({"--name=a", "--data-dir=/no/n1", "--volumes-dir=/no/n10"}), "accepted");
+  for (const char* inside : {"--volumes-dir=/no/n1", "--volumes-dir=/no/other/../n1/volumes"})
+    EXPECT_NE(refused({"--name=a", "--data-dir=/no/n1", inside}).find("outside"),
+              std::string::npos);
+}
+
 TEST(Options, containers_are_the_default) {
   EXPECT_EQ(parse({"--name", "a"})->options.runtime, RuntimeChoice::cri);
   EXPECT_EQ(parse({"--dev"})->options.runtime, RuntimeChoice::process);

@@ -1,3 +1,3 @@
-# Persistent volumes on a node: finds the folder of a claim, and deletes local-path volumes.
-shoal_module(node_volumes LINKS node_sync bound_volume agent_lifecycle)
+# Persistent volumes on a node: finds the folder of a claim, and those of local-path volumes.
+shoal_module(node_volumes LINKS node_sync bound_volume agent_lifecycle agent_volumes)
 shoal_subfolders()

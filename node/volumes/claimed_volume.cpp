@@ -23,7 +23,7 @@ Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
   plan.read_only = volume.persistentVolumeClaim && volume.persistentVolumeClaim->readOnly;
   if (const auto folder = controllers::local_folder_of(*bound)) {
     plan.host_path = volumes_dir + "/" + folder->name;
-    plan.host_path_type = "DirectoryOrCreate";
+    plan.host_path_type = controllers::has_folder(*bound) ? "Directory" : "DirectoryOrCreate";
     plan.read_only |= spec.csi->readOnly;
   } else if (spec.local) {
     plan.host_path = spec.local->path;

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view driver = "local-path.shoal.dev";
 constexpr std::string_view folder_finalizer = "shoal.dev/local-path";
+constexpr std::string_view folder_created_key = "shoal.dev/folder-created";
 constexpr std::string_view hostname_label = "kubernetes.io/hostname";
 
 std::string_view unsupported_feature(const core::PersistentVolumeClaim& claim,
@@ -117,6 +118,15 @@ std::optional<LocalFolder> local_folder_of(const core::PersistentVolume& volume)
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) || c == '-'; };
   if (!node || name.empty() || !std::ranges::all_of(name, is_plain)) return std::nullopt;
   return LocalFolder{*node, name};
+}
+
+bool has_folder(const core::PersistentVolume& volume) {
+  return volume.metadata.annotations.contains(folder_created_key);
+}
+
+objects::Plan finish_creation(core::PersistentVolume volume) {
+  volume.metadata.annotations[folder_created_key] = "true";
+  return plan_with(objects::unit_of(objects::update_of(std::move(volume)), "its folder exists"));
 }
 
 bool awaits_deletion(const core::PersistentVolume& volume) {

@@ -1,7 +1,8 @@
 #pragma once
 // The built-in provisioner: each volume is a folder on the node that the scheduler has chosen for
-// its first pod. This controller only writes objects. The node creates the folder when a pod needs
-// it. When the volume is being deleted, the node deletes the folder and removes a finalizer. Pure.
+// its first pod. This controller only writes objects. The node creates the folder and records
+// that in an annotation. When the volume is being deleted, the node deletes the folder and removes
+// a finalizer. Pure.
 
 #include "actors/controllers/controller.hpp"
 #include "schema/kinds/node.hpp"
@@ -33,6 +34,9 @@ struct LocalFolder {
 };
 // Returns nothing unless this is a valid volume of this provisioner.
 std::optional<LocalFolder> local_folder_of(const core::PersistentVolume& volume);
+// Whether the folder was created. From then on, a missing folder means that the data is lost.
+bool has_folder(const core::PersistentVolume& volume);
+objects::Plan finish_creation(core::PersistentVolume volume);
 // Whether the node must delete the folder now, and then carry out finish_deletion().
 bool awaits_deletion(const core::PersistentVolume& volume);
 objects::Plan finish_deletion(core::PersistentVolume volume);

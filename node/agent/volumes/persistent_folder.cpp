@@ -56,7 +56,20 @@ bool share_with_group(const std::string& path, const Walk& walk, int depth) {
   return ok;
 }
 
+Status check_folder_exists(const std::string& path) {
+  if (access(path.c_str(), F_OK) == 0 || errno != ENOENT) return {};
+  return {Code::unavailable, "the folder " + path +
+                                 " does not exist: restore it, or create it to start with an "
+                                 "empty volume"};
+}
+
 }  // namespace
+
+Status check_persistent_folders(const std::vector<VolumePlan>& plans) {
+  for (const auto& plan : plans)
+    if (plan.kind == VolumePlan::Kind::persistent) SHOAL_TRY(check_folder_exists(plan.host_path));
+  return {};
+}
 
 Status prepare_persistent_folder(const VolumePlan& plan,
                                  const std::function<bool()>& is_cancelled) {
@@ -65,8 +78,11 @@ Status prepare_persistent_folder(const VolumePlan& plan,
   if (plan.host_path_type == "DirectoryOrCreate" && access(path.c_str(), F_OK) != 0) {
     // Containers of any user can write to the volume. Its parent keeps out the users of the host.
     mkdir(std::filesystem::path(path).parent_path().c_str(), 0700);
-    if (mkdir(path.c_str(), 0777) != 0 || chmod(path.c_str(), 0777) != 0) return failure();
+    // A pod and the node may both create it.
+    if ((mkdir(path.c_str(), 0777) != 0 && errno != EEXIST) || chmod(path.c_str(), 0777) != 0)
+      return failure();
   }
+  SHOAL_TRY(check_folder_exists(path));
   const std::string root = path + "/.";
   struct stat facts {};
   if (stat(root.c_str(), &facts) != 0) return failure();

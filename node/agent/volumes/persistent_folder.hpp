@@ -14,6 +14,10 @@ namespace shoal::agent {
 Status prepare_persistent_folder(const VolumePlan& plan,
                                  const std::function<bool()>& is_cancelled = {});
 
+// Returns an error if the folder of a persistent volume has vanished. A runtime would create an
+// empty one for the next container.
+Status check_persistent_folders(const std::vector<VolumePlan>& plans);
+
 // Removes the group from the persistent volumes whose files must be visited, which can take
 // minutes. Returns plans that do this step for folders that exist by then.
 std::vector<VolumePlan> split_off_group_changes(std::vector<VolumePlan>& plans);

@@ -1,5 +1,5 @@
 #pragma once
-// Deletes the folders of local-path volumes that are being deleted. A folder without a
+// Creates the folder of each local-path volume once, and deletes it with the volume. One without a
 // PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
 
 #include "node/sync/sync.hpp"
@@ -8,13 +8,13 @@
 
 namespace shoal::node {
 
-struct VolumeDeletionSetup {
+struct VolumeFoldersSetup {
   std::string volumes_dir;
   std::function<bool(const std::string& node)> is_here;  // this node, or one that it simulates
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   const Clock* clock = nullptr;
 };
 
-SyncSpec volume_deletion(VolumeDeletionSetup setup);
+SyncSpec volume_folders(VolumeFoldersSetup setup);
 
 }  // namespace shoal::node
