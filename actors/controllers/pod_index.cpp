@@ -10,6 +10,7 @@
 #include "actors/objects/cache_local.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/outline.hpp"
+#include "actors/objects/read_check.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -134,11 +135,14 @@ class PodIndex {
                                      const Query& query) {
     std::unique_lock lock(mutex_);
     if (!changes_ || !catch_up(view)) return {};
+    // An index without an unreadable pod would hide the error from every later search.
+    const objects::ReadCheck reads;
     PodNames names;
     const auto found = namespaces_.find(namespace_);
     if (found == namespaces_.end()) {
       lock.unlock();  // searches in other namespaces need not wait for this
       NamespaceIndex index(view, namespace_);
+      if (!reads.ok()) return {};
       index.add_candidates(query, names);
       lock.lock();
       if (each_newer(view, namespace_, [&](auto pod) { index.note_change(pod); }) &&
@@ -147,6 +151,7 @@ class PodIndex {
       return names;
     }
     if (view.revision() == seen_) found->second.update(view);
+    if (!reads.ok()) return namespaces_.erase(found), std::nullopt;
     found->second.add_candidates(query, names);
     if (!each_newer(view, namespace_, [&](auto pod) { names.emplace_back(pod); })) return {};
     return names;

@@ -1,8 +1,8 @@
 #include "actors/controllers/workload_actor.hpp"
 
 #include "actors/apiserver/webhook/client/ask_all.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/kinds/meta.hpp"
+#include "actors/controllers/checked_look.hpp"
+#include "actors/objects/key.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -19,11 +19,11 @@ constexpr Duration rest_max = 1s;
 constexpr size_t large_plan_units = 250;
 
 About about(const ObjectName& name, const objects::View& view) {
-  auto box = view.get(*name.kind, name.namespace_, name.name);
-  if (!box) return {};
   const auto& kind = *name.kind;
+  const auto object = view.snapshot().get(objects::key_of(kind, name.namespace_, name.name));
+  if (!object) return {};
   return {std::string(kind.api_version), std::string(kind.kind), name.namespace_, name.name,
-          objects::metadata_of(kind, *box).uid};
+          object->uid};
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
                 &look.times,      setup_->tokens.get(),      usage.get()};
   look.times.begin_look(inputs.now, context().now(), request.first_look);
   const MonoTime began = context().now();
-  planned->plan = row_->look(view, name_, inputs);
+  planned->plan = checked_look(*row_, view, name_, inputs);
   // A single slow reconcile may only mean that the thread was preempted.
   const Duration cost = context().now() - began;
   if (planned->plan.units.size() < large_plan_units)

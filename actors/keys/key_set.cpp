@@ -75,7 +75,7 @@ KeyRecord record_of(const store::Snapshot& state) {
     return record;
   };
   auto record = io::read<stored::KeyRecord>(store::body_of(*object).view(), read);
-  return record.ok() ? std::move(*record) : KeyRecord();
+  return record.ok() ? std::move(*record) : KeyRecord{.unreadable = true};
 }
 
 }  // namespace shoal::keys

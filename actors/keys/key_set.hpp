@@ -36,9 +36,10 @@ struct KeyRecord {
   uint64_t generation = 0;
   std::string sealed;
   std::map<std::string, std::string> envelopes;  // by the pin of a member
+  bool unreadable = false;  // it exists, but is malformed; it may contain keys that are in use
 };
 Bytes encode(const KeyRecord& record);
-// Returns an empty record if the keys were never rotated, or if the record is malformed.
+// Returns an empty record if the keys were never rotated.
 KeyRecord record_of(const store::Snapshot& state);
 
 }  // namespace shoal::keys

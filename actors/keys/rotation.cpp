@@ -116,6 +116,8 @@ bool is_abandoned(const store::Snapshot& state, const KeyRecord& record) {
 Result<log::Transaction> plan_step(const store::Snapshot& state, const KeySet& keys,
                                    std::string_view step, WallTime now) {
   KeyRecord record = record_of(state);
+  if (record.unreadable)
+    return Status(Code::internal, "the stored keys cannot be decoded; restore a backup");
   if (record.generation > keys.generation && !is_abandoned(state, record))
     return Status(Code::conflict, "this node does not have the newest keys yet; ask another one");
   KeySet next = keys;
@@ -151,7 +153,7 @@ log::Transaction plan_cleanup(const store::Snapshot& state) {
 // was stored, so it receives that key when it joins.
 log::Transaction plan_distribution(const store::Snapshot& state, const KeySet& keys) {
   KeyRecord record = record_of(state);
-  if (keys.generation == 0 || record.generation > keys.generation) return {};
+  if (keys.generation == 0 || record.generation > keys.generation || record.unreadable) return {};
   // A restored snapshot can be older than the files of the node.
   if (record.generation < keys.generation) record.envelopes.clear();
   if (add_envelopes(state, keys, record) > 0) return put_keys(state, keys, std::move(record));

@@ -6,6 +6,8 @@
 #include "actors/objects/defined_kinds.hpp"
 #include "actors/objects/keyring.hpp"
 #include "actors/objects/outline.hpp"
+#include "actors/objects/read_check.hpp"
+#include "actors/objects/versions.hpp"
 #include "actors/objects/view.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -33,6 +35,7 @@ struct Cache::State {
   struct Derived {
     Revision last_change;
     AnyValue value;
+    Status reads;  // a failure counts for everybody who uses the value
   };
   std::mutex derived_mutex;
   std::map<std::type_index, Derived> derived;  // as many as there are types in this program
@@ -57,9 +60,10 @@ const Keyring* Cache::keys() const {
 BoxPtr Cache::get(const schema::Kind& kind, const store::ObjectPtr& object) {
   if (!object) return nullptr;
   // Only the stored form is kept: other versions are rarely read.
-  if (kind.stored) {
-    const BoxPtr stored = get(*kind.stored, object);
-    return stored ? std::make_shared<const schema::Box>(from_stored(kind, *stored)) : nullptr;
+  if (const auto form = form_of(kind, *object); form.ok() && *form != &kind) {
+    const BoxPtr stored = get(**form, object);
+    if (!stored || (*form)->api_version == kind.api_version) return stored;
+    return std::make_shared<const schema::Box>(from_form(kind, **form, *stored));
   }
   auto& shard = state_->of(object.get());
   {
@@ -94,14 +98,22 @@ Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
   {
     std::lock_guard lock(state_->derived_mutex);
     const auto found = state_->derived.find(type);
-    if (found != state_->derived.end() && found->second.last_change == last_change)
+    if (found != state_->derived.end() && found->second.last_change == last_change) {
+      ReadCheck::note(found->second.reads);
       return found->second.value;
+    }
   }
-  auto value = derive();
+  State::Derived made{last_change};
+  {
+    const ReadCheck reads;
+    made.value = derive();
+    made.reads = reads.status();
+  }
+  ReadCheck::note(made.reads);
   std::lock_guard lock(state_->derived_mutex);
   auto& known = state_->derived[type];
-  if (!known.value || known.last_change < last_change) known = {last_change, value};
-  return known.last_change == last_change ? known.value : value;
+  if (!known.value || known.last_change < last_change) known = made;
+  return known.last_change == last_change ? known.value : made.value;
 }
 
 schema::KindPtr Cache::defined_kind(const store::Snapshot& snapshot, std::string_view group,

@@ -3,6 +3,8 @@
 #include "actors/objects/key.hpp"
 #include "actors/objects/keyring.hpp"
 #include "actors/objects/outline.hpp"
+#include "actors/objects/read_check.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions.hpp"
 #include "schema/kinds/behaviour.hpp"
@@ -34,6 +36,8 @@ std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::Ob
     const auto text = schema::plain_text_at(*kind.structure, value.get(), index.path);
     if (!text.empty()) keys.push_back({std::string(index.name), std::string(text)});
   }
+  if (custom::as_custom(kind))
+    keys.push_back({std::string(version_index), std::string(kind.version)});
   return keys;
 }
 
@@ -44,6 +48,19 @@ uint32_t flags_of(const meta::ObjectMeta& metadata, const schema::Box& value) {
       value.is<core::Namespace>() || value.is<apiextensions::CustomResourceDefinition>();
   const bool terminating = contains && !metadata.deletionTimestamp.is_zero();
   return terminating ? uint32_t{store::flag_namespace_terminating} : 0;
+}
+
+Status unreadable_object(const store::Object& object, const Status& why) {
+  const Status status(Code::internal,
+                      "the stored object " + object.key + " cannot be read: " + why.message());
+  ReadCheck::note(status);
+  return status;
+}
+
+// Without a converter, an object that needs a webhook can only be stored in its own version.
+const schema::Kind& form_to_write(const custom::CustomKind& kind) {
+  if (kind.conversion && !kind.converter) return *custom::stored_form(kind, kind.version);
+  return custom::storage_form(kind);
 }
 
 // A decrypted body is a packed message.
@@ -67,7 +84,6 @@ meta::ObjectMeta& metadata_of(const schema::Kind& kind, schema::Box& value) {
 }
 
 schema::Box from_stored(const schema::Kind& kind, const schema::Box& stored) {
-  if (custom::as_custom(kind)) return custom::convert(stored, *kind.stored, kind);
   schema::Box value(*kind.structure);
   behaviour_of(kind).conversion->from_stored(stored, value);
   return value;
@@ -75,9 +91,12 @@ schema::Box from_stored(const schema::Kind& kind, const schema::Box& stored) {
 
 Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object,
                            const Keyring* keys) {
-  if (kind.stored) {
-    SHOAL_ASSIGN(const schema::Box stored, decode(*kind.stored, object, keys));
-    return from_stored(kind, stored);
+  const auto form = form_of(kind, object);
+  if (!form.ok()) return unreadable_object(object, form.status());
+  if (*form != &kind) {
+    SHOAL_ASSIGN(schema::Box stored, decode(**form, object, keys));
+    if ((*form)->api_version == kind.api_version) return stored;
+    return from_form(kind, **form, stored);
   }
   schema::Box value(*whole_kind(kind).structure);
   Status status;
@@ -95,7 +114,7 @@ Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object
       status = {Code::internal, "the body is held in a form this program does not read"};
       break;
   }
-  if (!status.ok()) return status;
+  if (!status.ok()) return unreadable_object(object, status);
   schema::apply_defaults(*kind.structure, value.get(), rules());
   custom::restore(kind, value);
   metadata_of(kind, value).resourceVersion = std::to_string(object.revision.value);
@@ -103,9 +122,10 @@ Result<schema::Box> decode(const schema::Kind& kind, const store::Object& object
 }
 
 Encoded encode(const schema::Kind& kind, const schema::Box& value, const Keyring* keys) {
-  if (kind.stored) {
-    if (custom::as_custom(kind))
-      return encode(*kind.stored, custom::convert(value, kind, *kind.stored), keys);
+  if (const auto* defined = custom::as_custom(kind)) {
+    if (const auto& form = form_to_write(*defined); &form != &kind)
+      return encode(form, custom::convert(value, kind, form), keys);
+  } else if (kind.stored) {
     schema::Box stored(*kind.stored->structure);
     behaviour_of(kind).conversion->to_stored(value, stored);
     return encode(*kind.stored, stored, keys);

@@ -4,6 +4,7 @@
 
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/apiextensions.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -19,17 +20,6 @@ const schema::Kind& definition_kind() {
   return kind;
 }
 
-// If a webhook converts the objects, they stay in the version in which the first of them was
-// stored. Nobody can see that, and all objects have the same form.
-void keep_stored_version(CustomResourceDefinition& definition) {
-  const auto& spec = definition.spec;
-  const auto& stored = definition.status.storedVersions;
-  if (!spec.conversion || spec.conversion->strategy != "Webhook" || stored.empty()) return;
-  const auto is_first = [&](const auto& version) { return version.name == stored.front(); };
-  if (std::ranges::none_of(spec.versions, is_first)) return;
-  for (auto& version : definition.spec.versions) version.storage = is_first(version);
-}
-
 std::vector<store::ObjectPtr> definitions_in(const store::Snapshot& snapshot) {
   std::vector<store::ObjectPtr> found;
   snapshot.scan(prefix_of(definition_kind(), {}), {}, [&](const store::ObjectPtr& object) {
@@ -43,9 +33,9 @@ std::vector<store::ObjectPtr> definitions_in(const store::Snapshot& snapshot) {
 
 const std::vector<schema::KindPtr>& DefinedKinds::kinds_of(const store::ObjectPtr& object) {
   Definition& known = definitions_[object->key];
-  if (known.object == object) return known.kinds;
+  if (known.object == object) return ReadCheck::note(known.read), known.kinds;
   auto decoded = decode(definition_kind(), *object);
-  if (decoded.ok()) keep_stored_version(decoded->as<CustomResourceDefinition>());
+  known.read = decoded.status();
   known.object = object;
   known.kinds = decoded.ok() ? custom::kinds_of(decoded->as<CustomResourceDefinition>())
                              : std::vector<schema::KindPtr>();
@@ -58,17 +48,20 @@ void DefinedKinds::forget_deleted(const store::Snapshot& snapshot) {
 
 std::shared_ptr<const KindTable> DefinedKinds::table(const store::Snapshot& snapshot) {
   std::lock_guard lock(mutex_);
-  if (table_ && table_at_ == snapshot.revision()) return table_;
+  if (table_ && table_at_ == snapshot.revision()) return ReadCheck::note(table_read_), table_;
   auto definitions = definitions_in(snapshot);
   if (!table_ || definitions != table_from_) {
     std::vector<schema::KindPtr> defined;
+    const ReadCheck reads;
     for (const auto& object : definitions)
       for (const auto& kind : kinds_of(object)) defined.push_back(kind);
+    table_read_ = reads.status();
     forget_deleted(snapshot);
     table_ = std::make_shared<const KindTable>(std::move(defined));
     table_from_ = std::move(definitions);
   }
   table_at_ = snapshot.revision();
+  ReadCheck::note(table_read_);
   return table_;
 }
 

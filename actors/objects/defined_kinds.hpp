@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "schema/kinds/kind_table.hpp"
+#include "schema/vocab/status.hpp"
 #include "storage/store/snapshot.hpp"
 
 namespace shoal::objects {
@@ -27,6 +28,7 @@ class DefinedKinds {
   struct Definition {
     store::ObjectPtr object;
     std::vector<schema::KindPtr> kinds;
+    Status read;  // why the definition cannot be decoded
   };
   // Both are called with the lock held.
   const std::vector<schema::KindPtr>& kinds_of(const store::ObjectPtr& object);
@@ -38,6 +40,7 @@ class DefinedKinds {
   std::shared_ptr<const KindTable> table_;
   std::vector<store::ObjectPtr> table_from_;
   Revision table_at_;
+  Status table_read_;
 };
 
 }  // namespace shoal::objects

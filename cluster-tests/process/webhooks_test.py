@@ -193,12 +193,28 @@ class WebhookTest(unittest.TestCase):
             version["storage"] = not version["storage"]
         self.client.call("PUT", f"{DEFINITIONS}/widgets.example.com", definition)
         self.assertEqual([9, 4], [w["spec"]["width"] for w in self.client.get(v2)["items"]])
+        self.client.call("PUT", f"{v2}/b", self.client.get(f"{v2}/b"))  # is now stored in v2
         self.hooks.answers["/convert"] = lambda _: {"result": {"status": "Failure", "message": "no"}}
         with self.assertRaises(api.Refused) as caught:
             self.client.get(f"{v2}/a")
         self.assertIn("conversion webhook for example.com/v1, Kind=Widget failed: no",
                       str(caught.exception))
         self.assertEqual("9x3", self.client.get(f"{v1}/a")["spec"]["size"])
+        self.assertEqual({"width": 4, "height": 5}, self.client.get(f"{v2}/b")["spec"])
+        self.hooks.answers["/convert"] = convert
+        self.migrate_widgets_to_v2()
+        self.assertEqual([{"width": 9, "height": 3}, {"width": 4, "height": 5}],
+                         [w["spec"] for w in self.client.get(v2)["items"]])
+
+    def migrate_widgets_to_v2(self):
+        """Afterwards, the definition has neither v1 nor a webhook."""
+        path = f"{DEFINITIONS}/widgets.example.com"
+        self.client.call("POST", "/apis/storagemigration.k8s.io/v1/storageversionmigrations", {
+            "metadata": {"name": "widgets"}, "spec": {"resource": {"group": "example.com", "resource": "widgets"}}})
+        self.node.until(lambda: self.client.get(path)["status"]["storedVersions"] == ["v2"])
+        versions = [version for version in self.client.get(path)["spec"]["versions"] if version["name"] == "v2"]
+        self.client.call("PATCH", path, {"spec": {"versions": versions, "conversion": None}},
+                         "application/merge-patch+json")
 
 
 if __name__ == "__main__":

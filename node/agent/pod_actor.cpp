@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/objects/read_check.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/status.hpp"
@@ -189,7 +190,12 @@ void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
 void PodActor::look() {
   if (!known_) return;
   const objects::View view = setup().view();
+  const objects::ReadCheck reads;
   const PodPtr pod = own_pod(view);
+  if (!reads.ok()) {  // the pod is not deleted, so its containers and files stay
+    record_problem("StorageReadError", reads.status().message());
+    return look_in(5s);
+  }
   if (pod && !remembered_) {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
@@ -241,7 +247,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
+  const objects::ReadCheck reads;  // an optional source that cannot be read is not missing
   auto plans = plan_volumes(pod, given);
+  if (!reads.ok()) plans = reads.status();
   if (!plans.ok()) {
     volumes_error_ = plans.status().message();
     return;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/objects/read_check.hpp"
 #include "node/agent/lifecycle/containers.hpp"
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/qos.hpp"
@@ -10,6 +11,7 @@
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/lease_bound.hpp"
 #include "schema/kinds/runtime_class.hpp"
@@ -132,8 +134,10 @@ void PodActor::start_container(const StartContainer& start, const core::Pod& pod
   }
   const ImageMemory& image = memory->image;
   if (image.name != container->image || !image.found) return request_image(pod, *container, view);
+  const objects::ReadCheck reads;
   auto spec = container_spec(pod, *container, start.attempt, places(), sources(view), volume_plans_,
                              *image.found);
+  if (!reads.ok()) spec = reads.status();
   if (Status status = spec.ok() ? add_devices(*container, *spec) : spec.status(); !status.ok()) {
     config_errors_.emplace_back(start.name, status.message());
     return;
@@ -169,7 +173,8 @@ void PodActor::send_start(runtime::ContainerSpec spec, const core::Container& co
       "started");
   setup().files->post([runtime = setup().runtime, uid = name_->uid, pin = parts_->runs_images,
                        folder = pod_folder(setup().pods_dir, name_->uid), spec = std::move(spec),
-                       answer, refused]() mutable {
+                       plans = volume_plans_, answer, refused]() mutable {
+    if (Status status = check_persistent_folders(plans); !status.ok()) return refused(status);
     if (Status status = prepare_sub_paths(spec, folder, pin); !status.ok()) return refused(status);
     runtime->start_container(uid, std::move(spec), answer);
   });

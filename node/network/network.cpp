@@ -6,6 +6,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
+#include "actors/objects/read_check.hpp"
 #include "node/network/dns/server/server.hpp"
 #include "node/network/health_ports.hpp"
 #include "node/network/kernel/arp.hpp"
@@ -163,7 +164,9 @@ class PolicySync final : public node::Sync {
   }
 
   Status update(const objects::View& view, Revision last) {
+    const objects::ReadCheck reads;
     auto rules = policy_rules(view, node_);
+    SHOAL_TRY(reads.status());  // without a policy, its pods would be open: keep the old rules
     has_policies_ = !rules.items.all.empty();
     SHOAL_TRY(update_interfaces(view, last));
     table_.put("policies", std::move(rules.items));

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <atomic>
 
+#include "actors/objects/read_check.hpp"
 #include "node/logging/logging.hpp"
 #include "node/sync/sync.hpp"
 #include "schema/metrics/metrics.hpp"
@@ -88,7 +89,9 @@ void SyncActor::run_if_due() {
   worker_.thread->post([this, &worker = worker_, verify = std::exchange(verify_, false),
                         back = context().reentry(), began = context().now()] {
     try {
+      const objects::ReadCheck reads;
       Status status = worker.sync->run(worker.setup.view(), verify);
+      if (!reads.ok()) status = reads.status();
       const bool again = worker.sync->in_progress();
       back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
     } catch (const std::exception& error) {

@@ -43,9 +43,12 @@ class Builder {
     made_->schema = (*versions)[index].schema;
   }
 
-  // `storage` is null for the version in which objects are stored.
-  schema::KindPtr build(schema::KindPtr storage) {
+  // `storage` is null for the served version in which controllers read objects, and for forms.
+  schema::KindPtr build(schema::KindPtr storage, std::vector<schema::KindPtr> forms) {
     CustomKind& kind = *made_;
+    kind.stored_forms = std::move(forms);
+    for (size_t i = 0; i < definition_.spec.versions.size(); ++i)
+      if (definition_.spec.versions[i].storage) kind.storage_version = i;
     kind.storage = std::move(storage);
     kind.stored = kind.storage.get();
     const auto& names = definition_.status.acceptedNames;
@@ -180,17 +183,20 @@ std::vector<schema::KindPtr> kinds_of(const CustomResourceDefinition& definition
   for (size_t i = 0; i < versions.size(); ++i)
     if (versions[i].served) served.push_back(i);
   if (served.empty()) return {};
-  // Objects are stored in the version that the definition names, if it is served.
+  // Controllers use the storage version if it is served, because it usually needs no conversion.
   size_t storage = served.front();
   for (const size_t i : served)
     if (versions[i].storage) storage = i;
   const Builder::Versions defined = versions_of(definition);
-  const schema::KindPtr stored = Builder(definition, defined, storage).build(nullptr);
+  std::vector<schema::KindPtr> forms;
+  for (size_t i = 0; versions.size() > 1 && i < versions.size(); ++i)
+    forms.push_back(Builder(definition, defined, i).build(nullptr, {}));
+  const schema::KindPtr stored = Builder(definition, defined, storage).build(nullptr, forms);
   const auto name_of = [&](size_t i) -> const std::string& { return versions[i].name; };
   std::ranges::sort(served, is_preferred, name_of);
   std::vector<schema::KindPtr> kinds;
   for (const size_t i : served)
-    kinds.push_back(i == storage ? stored : Builder(definition, defined, i).build(stored));
+    kinds.push_back(i == storage ? stored : Builder(definition, defined, i).build(stored, forms));
   return kinds;
 }
 
@@ -198,8 +204,21 @@ const CustomKind* as_custom(const schema::Kind& kind) {
   return kind.behaviour == &custom_behaviour() ? static_cast<const CustomKind*>(&kind) : nullptr;
 }
 
+const schema::Kind* stored_form(const CustomKind& kind, std::string_view version) {
+  if (kind.stored_forms.empty()) return kind.version == version ? &kind : nullptr;
+  for (const auto& form : kind.stored_forms)
+    if (form->version == version) return form.get();
+  return nullptr;
+}
+
+const schema::Kind& storage_form(const CustomKind& kind) {
+  if (kind.stored_forms.empty()) return kind;
+  return *kind.stored_forms[kind.storage_version];
+}
+
 bool is_converted_by_webhook(const schema::Kind& kind) {
-  return kind.stored && as_custom(kind) && as_custom(kind)->conversion;
+  const CustomKind* custom = as_custom(kind);
+  return custom && custom->conversion && !custom->stored_forms.empty();
 }
 
 schema::KindPtr with_converter(const schema::Kind& kind, std::shared_ptr<Converter> converter) {
@@ -213,7 +232,9 @@ schema::KindPtr with_converter(const schema::Kind& kind, std::shared_ptr<Convert
 schema::Box convert(const schema::Box& object, const schema::Kind& from, const schema::Kind& to) {
   const auto& own = as_custom(from)->converter;
   const auto& converter = own ? own : as_custom(to)->converter;
-  if (converter && from.version != to.version)
+  if (from.version == to.version || (as_custom(to)->conversion && !converter))
+    return object.clone();
+  if (converter)
     if (const auto converted = converter->convert(object, from, to)) return converted->clone();
   return in_version(to, object);
 }
@@ -231,9 +252,11 @@ schema::Box in_version(const schema::Kind& kind, const schema::Box& object) {
 }
 
 schema::Box as_read(const schema::Kind& kind, schema::Box object) {
-  if (!as_custom(kind) || !kind.stored || is_converted_by_webhook(kind)) return object;
-  schema::Box stored = in_version(*kind.stored, object);
-  custom_behaviour().apply_defaults(*kind.stored, stored);
+  if (!as_custom(kind) || is_converted_by_webhook(kind)) return object;
+  const schema::Kind& form = storage_form(*as_custom(kind));
+  if (form.version == kind.version) return object;
+  schema::Box stored = in_version(form, object);
+  custom_behaviour().apply_defaults(form, stored);
   return in_version(kind, stored);
 }
 

@@ -34,6 +34,10 @@ struct CustomKind : schema::Kind {
   std::shared_ptr<const Schema> schema;  // never null
   // All versions of the definition. The entries of metadata.managedFields refer to them.
   std::shared_ptr<const std::vector<DefinedVersion>> versions;
+  // If the definition has several versions: a kind for each, served or not, that reads and writes
+  // objects as they are stored in that version. Empty in these kinds themselves.
+  std::vector<schema::KindPtr> stored_forms;
+  size_t storage_version = 0;  // index of the form in which objects are written
   // All objects were written with the present definition, in the version that stores them.
   bool never_changed = false;
   std::optional<ScalePaths> scale;  // set if there is a subresource scale
@@ -62,12 +66,19 @@ std::vector<schema::KindPtr> kinds_of(const apiextensions::CustomResourceDefinit
 // Returns null if the kind is part of this program.
 const CustomKind* as_custom(const schema::Kind& kind);
 
-// Whether a webhook computes the objects of this version from the stored ones.
+// Each object is stored in the version that had `storage: true` when it was last written. Returns
+// the kind for the objects that are stored in `version`; null if the definition no longer has it.
+const schema::Kind* stored_form(const CustomKind& kind, std::string_view version);
+// Returns the kind in which objects are written now.
+const schema::Kind& storage_form(const CustomKind& kind);
+
+// Whether objects of this kind may be stored in another version, from which a webhook converts.
 bool is_converted_by_webhook(const schema::Kind& kind);
 // Returns the kind for one request. Its objects are read and written with the help of `converter`.
 schema::KindPtr with_converter(const schema::Kind& kind, std::shared_ptr<Converter> converter);
 // Returns an object of kind `from` in the form of `to`, another version of its kind. Uses the
-// converter of one of the kinds if there is one.
+// converter of one of the kinds if there is one. If a webhook would be needed but there is no
+// converter, the object stays as it is: only its metadata can be used in the other version.
 schema::Box convert(const schema::Box& object, const schema::Kind& from, const schema::Kind& to);
 
 // The kind of objects whose definition is unknown, for example because it has been deleted. Only
@@ -83,7 +94,7 @@ schema::Box in_version(const schema::Kind& kind, const schema::Box& object);
 schema::Box as_read(const schema::Kind& kind, schema::Box object);
 
 // Brings an object that was stored into the form of the present definition. `kind` is the version
-// that stores the objects.
+// in which it was stored.
 void restore(const schema::Kind& kind, schema::Box& object);
 
 }  // namespace shoal::custom

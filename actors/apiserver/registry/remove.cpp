@@ -1,8 +1,12 @@
 #include <algorithm>
 
 #include "actors/apiserver/registry/write_steps.hpp"
+#include "actors/apiserver/webhook/inquiry.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
+#include "actors/objects/versions.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/pod.hpp"
 #include "storage/store/held_body.hpp"
@@ -122,7 +126,27 @@ Result<PlannedWrite> plan_change(const WriteContext& context, const objects::Vie
   if (part == Part::status)
     if (const auto newest = view.get(*o.kind, o.namespace_, o.name))
       objects::metadata_of(*o.kind, next) = objects::metadata_of(*o.kind, *newest);
-  return plan_update(context, view, *o.kind, o.namespace_, o.name, std::move(next), part);
+  return plan_update(context, view, objects::kind_to_change(view, *o.kind, o.namespace_, o.name),
+                     o.namespace_, o.name, std::move(next), part);
+}
+
+// An update without an object stores the object again, in the present storage version. This is no
+// change for admission.
+Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::View& view,
+                                  const objects::Operation& o) {
+  schema::KindPtr kind = o.kind;
+  if (custom::is_converted_by_webhook(*kind)) {
+    if (!context.inquiry) return Status(Code::unavailable, "this node calls no webhooks");
+    kind = custom::with_converter(*kind, context.inquiry->conversions());
+  }
+  const auto object = view.get(*kind, o.namespace_, o.name);
+  if (!object) return not_found(resource_name(*kind), o.name);
+  const auto stored = view.snapshot().get(objects::key_of(*kind, o.namespace_, o.name));
+  PlannedWrite planned;
+  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  put_object(view, *kind, *object, FreeCapacity::unchanged, planned.transaction);
+  planned.object = object->clone();
+  return planned;
 }
 
 // The decision about a request for a certificate is a part of the status with rules of its own.
@@ -142,22 +166,14 @@ Result<PlannedWrite> plan_status(const WriteContext& context, const objects::Vie
   return plan_change(approver, view, o, Part::named);
 }
 
-}  // namespace
-
-Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
-                                 const schema::Kind& kind, const std::string& namespace_,
-                                 const std::string& name, const RemoveOptions& options) {
-  return plan_deletion(context, view, kind, namespace_, name, options, nullptr);
-}
-
-Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::View& view,
-                                    const objects::Operation& o) {
+Result<PlannedWrite> plan_verb(const WriteContext& context, const objects::View& view,
+                               const objects::Operation& o) {
   using Verb = objects::Operation::Verb;
   switch (o.verb) {
     case Verb::create:
       return plan_create(context, view, *o.kind, o.namespace_, o.object.clone());
     case Verb::update:
-      return plan_change(context, view, o, Part::main);
+      return o.object ? plan_change(context, view, o, Part::main) : plan_rewrite(context, view, o);
     case Verb::update_status:
       return plan_status(context, view, o);
     case Verb::bind:
@@ -174,7 +190,24 @@ Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::
   options.dropped_finalizers = o.finalizers;
   if (o.propagation != objects::Propagation::background) options.propagation = o.propagation;
   const auto* last_status = o.object.is<core::Pod>() ? &o.object.as<core::Pod>().status : nullptr;
-  return plan_deletion(context, view, *o.kind, o.namespace_, o.name, options, last_status);
+  return plan_deletion(context, view, objects::kind_to_change(view, *o.kind, o.namespace_, o.name),
+                       o.namespace_, o.name, options, last_status);
+}
+
+}  // namespace
+
+Result<PlannedWrite> plan_remove(const WriteContext& context, const objects::View& view,
+                                 const schema::Kind& kind, const std::string& namespace_,
+                                 const std::string& name, const RemoveOptions& options) {
+  return plan_deletion(context, view, kind, namespace_, name, options, nullptr);
+}
+
+Result<PlannedWrite> plan_operation(const WriteContext& context, const objects::View& view,
+                                    const objects::Operation& operation) {
+  const objects::ReadCheck reads;
+  auto planned = plan_verb(context, view, operation);
+  SHOAL_TRY(reads.status());
+  return planned;
 }
 
 }  // namespace shoal::api

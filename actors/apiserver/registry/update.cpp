@@ -7,8 +7,10 @@
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/disabled_fields.hpp"
+#include "schema/kinds/quota.hpp"
 #include "schema/kinds/runtime_warnings.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -202,9 +204,10 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
                main_part_changed ? FreeCapacity::reduced : FreeCapacity::unchanged,
                planned.transaction);
     const auto& write = planned.transaction.writes.front();
-    planned.unchanged = write.body == store::body_of(*stored) &&
-                        write.encoding == store::encoding_of(*stored) &&
-                        planned.transaction.records.empty();
+    planned.unchanged =
+        write.body == store::body_of(*stored) && write.encoding == store::encoding_of(*stored) &&
+        objects::stored_version(write.indexes) == objects::stored_version(stored->indexes) &&
+        planned.transaction.records.empty();
   }
   planned.object = custom::as_read(kind, std::move(next));
   return planned;

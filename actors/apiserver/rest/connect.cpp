@@ -5,6 +5,7 @@
 #include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/registry/write.hpp"
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/stream_options.hpp"
@@ -179,7 +180,9 @@ Result<Connection> plan_connect(const Call& call, const objects::View& view,
       nullptr,
       &options,
       planned};
+  const objects::ReadCheck reads;
   if (!is_admitted(call)) SHOAL_TRY(admit(request));
+  SHOAL_TRY(reads.status());
   if (!proxies) {
     SHOAL_ASSIGN(auto session, locate_session(call, session_of(options), view));
     return Connection{std::move(session), std::move(planned.warnings)};

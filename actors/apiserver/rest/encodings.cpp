@@ -8,6 +8,7 @@
 
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/objects/codec.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 
 namespace shoal::api {
@@ -115,6 +116,8 @@ Encodings::~Encodings() = default;
 Bytes Encodings::item(const schema::Kind& kind, const store::ObjectPtr& object, Form form,
                       const objects::Keyring* keys) {
   const bool shared = !is_for_one_request(kind);
+  if (!shared && objects::stored_version(object->indexes) == kind.version)
+    return item(*custom::as_custom(kind)->origin, object, form, keys);  // needs no conversion
   const uint64_t place = place_of(kind, *object, form);
   Shard& shard = shards_[place % shard_count];
   if (shared)

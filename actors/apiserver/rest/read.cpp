@@ -9,6 +9,7 @@
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {
@@ -166,7 +167,9 @@ Result<Freshness> freshness(const Call& call) {
 }
 
 Result<Answer> answer_get(const Call& call, const objects::View& view, WallTime now) {
+  const objects::ReadCheck reads;
   auto box = view.get(*call.kind, call.target.namespace_, call.target.name);
+  SHOAL_TRY(reads.status());
   if (!box) return not_found(resource_name(*call.kind), call.target.name);
   Answer answer;
   answer.content_type = content_type(call.response_format, false);
@@ -184,6 +187,7 @@ Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTim
   SHOAL_ASSIGN(auto filter, Filter::make(*call.kind, options));
   const std::string prefix = objects::prefix_of(*call.kind, call.target.namespace_);
   SHOAL_ASSIGN(auto at, where(options, sources.view.revision(), prefix));
+  const objects::ReadCheck reads;
   Page page(call, sources, filter, options.limit);
   if (at.past) {
     const bool continues = !options.continue_token.empty();
@@ -194,6 +198,7 @@ Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTim
   } else {
     take_current(sources.view.snapshot(), *call.kind, options, prefix, at, page);
   }
+  SHOAL_TRY(reads.status());
   ListTail tail;
   tail.resource_version = std::to_string(at.revision.value);
   if (page.more) {

@@ -1,8 +1,13 @@
 #include <charconv>
 
+#include "actors/apiserver/authorization/authorizer.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/body.hpp"
+#include "actors/apiserver/rest/forced_removal.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
+#include "actors/objects/codec.hpp"
+#include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/kinds/meta.hpp"
 
 namespace shoal::api {
@@ -25,6 +30,8 @@ Status query_into(const Query& query, meta::DeleteOptions& options) {
   auto orphan = query_value(query, "orphanDependents");
   if (!orphan.empty()) options.orphanDependents = orphan == "true" || orphan == "1";
   if (query_has(query, "dryRun")) options.dryRun = {std::string(query_value(query, "dryRun"))};
+  if (query_value(query, "ignoreStoreReadErrorWithClusterBreakingPotential") == "true")
+    options.ignoreStoreReadErrorWithClusterBreakingPotential = true;
   return {};
 }
 
@@ -61,9 +68,7 @@ std::optional<objects::Propagation> propagation_of(const meta::DeleteOptions& op
   return Propagation::background;
 }
 
-}  // namespace
-
-Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
+Result<meta::DeleteOptions> delete_options_of(const Call& call) {
   meta::DeleteOptions options;
   SHOAL_TRY(query_into(call.query, options));
   if (!call.body.empty()) {
@@ -73,6 +78,42 @@ Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
     SHOAL_ASSIGN(auto body, read_body(expected, media, call.body.view(), FieldValidation::ignore));
     options = body.value.as<meta::DeleteOptions>();
   }
+  return options;
+}
+
+}  // namespace
+
+bool is_forced_removal(const objects::View& view, const Call& call) {
+  const objects::ReadCheck reads;
+  view.get(*call.kind, call.target.namespace_, call.target.name);
+  if (reads.ok()) return false;
+  const auto options = delete_options_of(call);
+  return options.ok() && options->ignoreStoreReadErrorWithClusterBreakingPotential.value_or(false);
+}
+
+Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const objects::View& view,
+                                         const Call& call) {
+  const objects::ReadCheck ignored;  // the object may itself be a role or a binding
+  auto wanted = attributes_of(call.method, call.target, call.query);
+  wanted.verb = "unsafe-delete-ignore-read-errors";
+  SHOAL_TRY(Authorizer(view).check(call.caller, wanted));
+  const auto& kind = *call.kind;
+  const auto stored =
+      view.snapshot().get(objects::key_of(kind, call.target.namespace_, call.target.name));
+  PlannedWrite planned;
+  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  planned.transaction.writes.push_back({.key = stored->key, .uid = stored->uid});
+  planned.removed = true;
+  planned.object = schema::Box(*kind.structure);
+  auto& metadata = objects::metadata_of(kind, planned.object);
+  metadata.namespace_ = kind.namespaced ? call.target.namespace_ : "";
+  metadata.name = call.target.name;
+  metadata.uid = stored->uid;
+  return planned;
+}
+
+Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
+  SHOAL_ASSIGN(const auto options, delete_options_of(call));
   SHOAL_TRY(check(options));
   if (!options.dryRun.empty()) dry_run = true;
   RemoveOptions result;

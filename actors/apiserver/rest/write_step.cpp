@@ -8,6 +8,7 @@
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/filter.hpp"
+#include "actors/apiserver/rest/forced_removal.hpp"
 #include "actors/apiserver/rest/patch_body.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/required_version.hpp"
@@ -17,6 +18,7 @@
 #include "actors/apiserver/webhook/inquiry.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/patch/patch.hpp"
@@ -182,12 +184,16 @@ WriteDecision WriteStep::decide(const objects::View& view, WriteContext context)
   context.dry_run = options_.dry_run;
   if (context.inquiry) context.options = admission_options(call_, options_, remove_options_);
   if (call_.target.verb == Verb::remove_collection) {
+    const objects::ReadCheck reads;
     auto decision = plan_collection(view, context);
+    if (!reads.ok()) return status_answer(reads.status(), call_.response_format);
     if (is_waiting(context)) return NeedsAnswers{};
     const Status failure = conversion_failure(context);
     return failure.ok() ? std::move(decision) : status_answer(failure, call_.response_format);
   }
+  const objects::ReadCheck reads;
   auto planned = plan_one(view, context);
+  if (!reads.ok()) return status_answer(reads.status(), call_.response_format);
   if (is_waiting(context)) return NeedsAnswers{};
   if (const Status failure = conversion_failure(context); !failure.ok())
     return status_answer(failure, call_.response_format);
@@ -368,6 +374,7 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
 }
 
 Result<PlannedWrite> WriteStep::remove(const objects::View& view, const WriteContext& context) {
+  if (is_forced_removal(view, call_)) return plan_forced_removal(context, view, call_);
   return plan_remove(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
                      remove_options_);
 }

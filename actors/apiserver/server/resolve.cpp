@@ -7,6 +7,7 @@
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/server/setup.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
 
@@ -43,7 +44,9 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
   const bool proxies = target.subresource == "proxy";  // the rest of the path is that of the pod
   if (!proxies && target.path.find("//") != std::string::npos) return no_such_resource();
   call.kind = find_kind(target.group, target.version, target.plural);
+  const objects::ReadCheck reads;
   if (!call.kind) call.kind = view().find_kind(target.group, target.version, target.plural);
+  SHOAL_TRY(reads.status());
   if (!call.kind) return no_such_resource();
   const auto& kind = *call.kind;
   // A permission in one namespace must not apply to objects outside of it. Only the namespace

@@ -6,12 +6,21 @@
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/kinds/meta.hpp"
 
 namespace shoal::api {
 namespace {
 
 constexpr std::string_view initial_events_end = "k8s.io/initial-events-end";
+
+// A restore makes the revision jump (actors/cluster/recovery/new_epoch.hpp). A version that is
+// further ahead than a replica can lag comes from another restore, on a machine with a later clock.
+bool is_of_another_restore(uint64_t version, const objects::View& view) {
+  constexpr uint64_t lag_max = 1u << 20;
+  return view.snapshot().cluster_epoch() > ClusterEpoch{1} &&
+         version > view.revision().value + lag_max;
+}
 
 }  // namespace
 
@@ -22,13 +31,18 @@ Result<WatchSession> WatchSession::open(const Call& call, const objects::View& v
   WatchSession session(call, std::move(options), std::move(filter));
   session.prefix_ = objects::prefix_of(*call.kind, call.target.namespace_);
   SHOAL_ASSIGN(auto version, parse_version(session.options_.resource_version));
+  if (is_of_another_restore(version, view))
+    return expired("resource version " + std::to_string(version) +
+                   " is from before the cluster was restored");
   bool any = session.options_.resource_version.empty() || version == 0;
   // Without a version, a watch starts with the existing objects, otherwise with the changes after
   // that version. sendInitialEvents requests the existing objects in both cases, followed by a
   // bookmark.
   bool wants_initial =
       session.options_.send_initial_events || (any && !query_has(call.query, "sendInitialEvents"));
+  const objects::ReadCheck reads;
   if (wants_initial) session.take_initial(view);
+  SHOAL_TRY(reads.status());
   session.initial_end_due_ = session.options_.send_initial_events && session.options_.bookmarks;
   session.position_ = wants_initial || any ? view.revision() : Revision{version};
   return session;
@@ -63,8 +77,10 @@ void WatchSession::append_initial(std::string& out, size_t bytes_max, WallTime n
 void WatchSession::append_change(const store::Change& change, objects::Cache& cache,
                                  std::string& out, WallTime now) {
   const auto& kind = *call_.kind;
-  auto before = cache.get(kind, change.before);
   auto after = cache.get(kind, change.after);
+  if (after && filter_.everything())
+    return append(change.before ? "MODIFIED" : "ADDED", *after, out, now);
+  auto before = cache.get(kind, change.before);
   bool was = before && filter_.matches(kind, *before);
   bool is = after && filter_.matches(kind, *after);
   if (is) return append(was ? "MODIFIED" : "ADDED", *after, out, now);
@@ -83,6 +99,7 @@ Result<std::string> WatchSession::next(const store::WatchWindow& window, objects
     initial_end_due_ = false;
     out += print_bookmark(true, now);
   }
+  const objects::ReadCheck reads;
   while (out.size() < bytes_max) {
     auto changes = window.changes_since(position_, prefix_);
     if (!changes.ok())
@@ -91,6 +108,7 @@ Result<std::string> WatchSession::next(const store::WatchWindow& window, objects
     for (const auto& change : changes->changes) {
       if (change.revision > until) break;
       append_change(change, cache, out, now);
+      SHOAL_TRY(reads.status());
       if (out.size() < bytes_max) continue;
       position_ = change.revision;
       return out;

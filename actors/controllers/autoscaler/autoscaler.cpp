@@ -8,6 +8,7 @@
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
 #include "actors/controllers/pod_index.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/kinds/autoscaling.hpp"
 #include "schema/walk/access_path.hpp"
 
@@ -25,7 +26,9 @@ Result<Target> target_of(const objects::View& view, const Autoscaler& autoscaler
   meta::OwnerReference reference;
   reference.apiVersion = wanted.apiVersion;
   reference.kind = wanted.kind;
-  const auto kind = kind_of_owner(view, reference);
+  schema::KindPtr kind = kind_of_owner(view, reference);
+  if (kind)
+    kind = &objects::kind_to_change(view, *kind, autoscaler.metadata.namespace_, wanted.name);
   // An autoscaler must not change objects outside of its namespace.
   if (!kind || !kind->namespaced || kind->scale_spec.empty())
     return Status(Code::not_found, "kind \"" + wanted.kind + "\" in version \"" +

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "actors/apiserver/registry/write.hpp"
+#include "actors/controllers/checked_look.hpp"
 #include "actors/controllers/garbage_collector/wakes.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/read_check.hpp"
 #include "schema/kinds/apiextensions.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -100,7 +102,12 @@ class PlanBudget {
   explicit PlanBudget(GarbageCollector::Observed& observed) : observed_(observed) {}
   // Returns false when the limit is reached.
   bool take(const objects::View& view, const AnyObject& object) {
+    const objects::ReadCheck reads;
     auto situation = situation_of(view, object, garbage_at_once_max);
+    if (!reads.ok()) {  // an owner or a dependent may exist after all
+      observed_.unreadable = reads.status();
+      return true;
+    }
     observed_.more |= situation.more;
     if (!situation.needs_action()) return true;
     used_ += std::max<size_t>(situation.dependents.size(), 1);
@@ -161,7 +168,9 @@ GarbageCollector::Observed GarbageCollector::observe(const objects::View& view,
   bool has_budget = budget.take(view, found);
   observed.sweep =
       found.box->is<core::Namespace>() || found.box->is<apiextensions::CustomResourceDefinition>();
+  const objects::ReadCheck reads;  // one damaged object must not stop the sweep of the others
   if (observed.sweep && has_budget) sweep_content(view, *found.box, budget, observed.more);
+  if (!reads.ok()) observed.unreadable = reads.status();
   return observed;
 }
 
@@ -174,6 +183,7 @@ Plan GarbageCollector::reconcile(const Observed& observed, const Inputs& inputs)
   }
   if (observed.sweep) plan.look_again = sweep_every;
   if (again && !plan.units.empty()) plan.look_again = Duration(0);
+  if (!observed.unreadable.ok()) report_unreadable(observed.unreadable, plan);
   return plan;
 }
 

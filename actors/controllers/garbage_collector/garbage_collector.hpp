@@ -27,6 +27,7 @@ struct GarbageCollector {
     std::vector<Situation> situations;  // only those that require an action
     bool sweep = false;
     bool more = false;  // there is more to do than fits into one plan
+    Status unreadable;  // why some objects were left alone
   };
   // Cluster-scoped kinds. Namespaced objects are found by sweeps of their namespace, and by
   // changes.

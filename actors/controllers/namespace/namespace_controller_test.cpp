@@ -2,8 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/controllers/checked_look.hpp"
 #include "actors/controllers/namespace/api_only_namespace.hpp"
+#include "actors/controllers/testing/model.hpp"
 #include "actors/controllers/testing/story.hpp"
+#include "actors/supervision/system.hpp"
+#include "schema/kinds/core.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -16,6 +20,25 @@ TEST(NamespaceController, does_what_the_stories_say) {
 TEST(ApiOnlyNamespaceController, does_what_the_stories_say) {
   std::vector<ControllerRow> rows{row<ApiOnlyNamespaceController>()};
   EXPECT_EQ(testing::failed_stories("testdata/api_only", rows), "");
+}
+
+TEST(NamespaceController, a_namespace_with_an_unreadable_object_is_not_empty) {
+  ManualClock clock;
+  testing::Model model(clock);
+  core::Namespace doomed;
+  doomed.metadata.name = "a";
+  doomed.metadata.deletionTimestamp = api::Time::from_unix_s(1);
+  doomed.spec.finalizers = {"kubernetes"};
+  const ObjectName name{&objects::View::kind_of<core::Namespace>(), "", "a"};
+  model.put(*name.kind, schema::Box::of(doomed));
+  EXPECT_EQ(checked_look(row<NamespaceController>(), model.view(), name, {}).units.size(), 1u);
+  log::Transaction damage;
+  damage.writes.push_back({.key = "/secrets/a/s", .uid = "u", .body = Bytes::copy("x")});
+  ASSERT_TRUE(model.commit(std::move(damage)).committed());
+  const auto plan = checked_look(row<NamespaceController>(), model.view(), name, {});
+  EXPECT_TRUE(plan.units.empty());
+  EXPECT_TRUE(plan.look_again);
+  EXPECT_NE(plan.reports.at(0).message.find("/secrets/a/s"), std::string::npos);
 }
 
 }  // namespace

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/kinds/kinds.hpp"
 
 namespace shoal::controllers {
@@ -13,6 +15,7 @@ using Migration = StorageMigrationController::Primary;
 
 // A definition may be created a little later than its migration.
 constexpr Duration definition_wait_max = std::chrono::minutes(1);
+constexpr size_t rewrites_at_once_max = 250;
 
 std::string resource_of(const Migration& migration) {
   const auto& of = migration.spec.resource;
@@ -42,24 +45,54 @@ objects::Plan conclude(Migration migration, const std::string& type, std::string
 }
 
 objects::Plan succeed(const Migration& migration, const Inputs& inputs) {
-  return conclude(migration, "Succeeded", "No object needs to be rewritten", inputs);
+  return conclude(migration, "Succeeded", "All objects are in the storage version", inputs);
 }
 
-objects::Plan migrate(const Migration& migration, Definition definition, const Inputs& inputs) {
-  std::vector<std::string> wanted;
+std::string storage_version_of(const Definition& definition) {
   for (const auto& version : definition.spec.versions)
-    if (version.storage) wanted.push_back(version.name);
+    if (version.storage) return version.name;
+  return {};
+}
+
+std::vector<std::string> outdated_objects(const objects::View& view, const Definition& definition) {
+  const auto wanted = storage_version_of(definition);
+  std::vector<std::string> keys;
+  view.snapshot().scan(definition.spec.group + "/" + definition.spec.names.plural + "/", {},
+                       [&](const store::ObjectPtr& object) {
+                         if (objects::stored_version(object->indexes) != wanted)
+                           keys.push_back(object->key);
+                         return keys.size() < rewrites_at_once_max;
+                       });
+  return keys;
+}
+
+objects::Plan rewrite(const StorageMigrationController::Observed& observed, const Inputs& inputs) {
+  objects::Plan plan{.look_again = Duration(0)};
+  for (const auto& key : observed.outdated) {
+    const auto parts = objects::split_key(key);
+    // An update without an object stores it again.
+    plan.units.push_back(objects::unit_of({.verb = objects::Operation::Verb::update,
+                                           .kind = observed.kind,
+                                           .namespace_ = std::string(parts.namespace_),
+                                           .name = std::string(parts.name)},
+                                          "migrate " + key));
+  }
+  if (inputs.last.reasons.empty()) return plan;
+  plan.reports.push_back({true, "MigrationDelayed", inputs.last.reasons.front().status.message()});
+  plan.look_again = std::chrono::seconds(1);
+  return plan;
+}
+
+objects::Plan migrate(const StorageMigrationController::Observed& observed, const Inputs& inputs) {
+  if (!observed.outdated.empty() && observed.kind) return rewrite(observed, inputs);
+  if (!observed.outdated.empty())
+    return conclude(*observed.migration, "Failed", "No version of the resource is served", inputs);
+  auto plan = succeed(*observed.migration, inputs);
+  Definition definition = *observed.definition;
+  const std::vector wanted{storage_version_of(definition)};
   auto& stored = definition.status.storedVersions;
-  if (stored.empty() || stored == wanted) return succeed(migration, inputs);
-  const auto& conversion = definition.spec.conversion;
-  if (conversion && conversion->strategy == "Webhook" &&
-      std::ranges::count(wanted, stored.front()) == 0)
-    return conclude(migration, "Failed",
-                    "Objects that a webhook converts cannot be migrated. They stay in version " +
-                        stored.front() + ", which must remain served.",
-                    inputs);
-  stored = std::move(wanted);
-  auto plan = succeed(migration, inputs);
+  if (stored.empty() || stored == wanted) return plan;
+  stored = wanted;
   plan.units.front().operations.push_back(objects::update_status_of(std::move(definition)));
   return plan;
 }
@@ -78,8 +111,12 @@ StorageMigrationController::Observed StorageMigrationController::observe(const o
   const auto migration = view.get<Migration>("", object.name);
   if (!migration || has_result(*migration)) return {};
   const auto& of = migration->spec.resource;
-  return {migration, bool(KindTable::built_in().find_stored(of.group, of.resource)),
-          view.get<Definition>("", resource_of(*migration))};
+  Observed observed{migration, bool(KindTable::built_in().find_stored(of.group, of.resource)),
+                    view.get<Definition>("", resource_of(*migration))};
+  if (!observed.definition) return observed;
+  observed.kind = view.find_stored_kind(of.group, of.resource);
+  observed.outdated = outdated_objects(view, *observed.definition);
+  return observed;
 }
 
 objects::Plan StorageMigrationController::reconcile(const Observed& observed,
@@ -87,7 +124,7 @@ objects::Plan StorageMigrationController::reconcile(const Observed& observed,
   if (!observed.migration) return {};
   const Migration& migration = *observed.migration;
   if (observed.is_built_in) return succeed(migration, inputs);
-  if (observed.definition) return migrate(migration, *observed.definition, inputs);
+  if (observed.definition) return migrate(observed, inputs);
   const WallTime since = inputs.times->seen("no definition for " + migration.metadata.uid);
   if (const Duration left = since + definition_wait_max - inputs.now; left > Duration::zero())
     return {.look_again = left};

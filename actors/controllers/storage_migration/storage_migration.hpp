@@ -1,8 +1,7 @@
 #pragma once
-// StorageMigrationController gives each StorageVersionMigration a result. It rewrites no objects,
-// because their stored form does not depend on the version of the API. The exception are custom
-// resources that a webhook converts: they stay in their first version, so their migration fails.
-// For other custom resources, it removes the old versions from status.storedVersions. Pure.
+// StorageMigrationController carries out StorageVersionMigrations. It writes custom resources that
+// are stored in an earlier version again, and then removes the earlier versions from
+// status.storedVersions. Built-in kinds have only one stored form, so there is nothing to do. Pure.
 
 #include "actors/controllers/controller.hpp"
 #include "schema/kinds/apiextensions.hpp"
@@ -17,6 +16,8 @@ struct StorageMigrationController {
     objects::Typed<Primary> migration;  // null if it has a result
     bool is_built_in = false;
     objects::Typed<apiextensions::CustomResourceDefinition> definition;
+    schema::KindPtr kind;               // null if no version is served
+    std::vector<std::string> outdated;  // keys of some objects in earlier versions
   };
 
   static Observed observe(const objects::View& view, const ObjectName& object);

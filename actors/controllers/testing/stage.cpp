@@ -1,6 +1,7 @@
 // The commands of stories.
 
 #include "actors/controllers/admit.hpp"
+#include "actors/controllers/checked_look.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/objects/codec.hpp"
@@ -78,7 +79,7 @@ std::string Stage::reconcile(Words words, bool write) {
   const auto usage = world_.usage();
   Inputs inputs{world_.clock().wall(), random_.next(),        std::exchange(last, {}),
                 &times->second,        world_.tokens().get(), usage.get()};
-  auto plan = row->look(view, name, inputs);
+  auto plan = checked_look(*row, view, name, inputs);
   std::string out = print(plan, view, full);
   if (!write) return out;
   api::WriteContext context;

@@ -1,0 +1,16 @@
+#pragma once
+// Deletes an object that cannot be read, as Kubernetes does for the delete option
+// ignoreStoreReadErrorWithClusterBreakingPotential. Finalizers, preconditions and admission are
+// skipped, so it needs the verb unsafe-delete-ignore-read-errors besides delete. Pure.
+
+#include "actors/apiserver/registry/write.hpp"
+#include "actors/apiserver/rest/call.hpp"
+
+namespace shoal::api {
+
+// Whether the request has the option, and its object exists but cannot be read.
+bool is_forced_removal(const objects::View& view, const Call& call);
+Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const objects::View& view,
+                                         const Call& call);
+
+}  // namespace shoal::api
