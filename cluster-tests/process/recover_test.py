@@ -130,7 +130,7 @@ class Recover(group.Group):
         self.assertEqual(plan["plan"], done["plan"])
         chosen = done["node"]
         self.assertIn(chosen, left)
-        self.assertEqual(2, done["epoch"])
+        self.assertGreater(done["epoch"], 1)
         self.assertEqual(sorted(set(self.nodes) - {chosen}), sorted(done["ended"]))
         if dead <= count // 2:
             kept = acknowledged

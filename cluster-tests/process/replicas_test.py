@@ -50,11 +50,12 @@ class PatientWriter(threading.Thread):
 
 class Replicas(group.Group):
     def snapshot_of(self, name, number):
-        """The index it is of, and what is in the file besides its head."""
+        """The index it is of, and what is in the file besides its head and its keys."""
         file = pathlib.Path(self.folder, f"{name}-{number}.shoal")
         said = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
         self.assertEqual(0, said.returncode, said.stderr)
-        content = file.read_bytes()[HEAD_BYTES:-8]
+        content = file.read_bytes()
+        content = content[HEAD_BYTES:content.rindex(json.loads(said.stdout)["recovery_key"].encode())]
         file.unlink()
         return json.loads(said.stdout)["index"], content
 

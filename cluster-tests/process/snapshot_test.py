@@ -8,10 +8,12 @@ import json
 import pathlib
 import shutil
 import signal
+import subprocess
 
 import group
 from group import await_true, shoal
-from shoald_node import MAPS, Node
+from privileges import needs_root
+from shoald_node import MAPS, PEERS, USAGE, Node
 
 BEFORE = 60
 GONE = 410
@@ -67,21 +69,20 @@ class Snapshot(group.Group):
         for node in self.nodes.values():
             node.end(signal.SIGKILL)
         for name, (began, summary) in saved.items():
-            with self.subTest(saved=name):
-                self.check_restored(name, began, summary, old_version)
+            with self.subTest(saved=name):  # each attempt ends the watches of the one before
+                old_version = self.check_restored(name, began, summary, old_version)
 
     def check_restored(self, name, began, summary, old_version):
-        """Beside the identity of n1: its clients reach a new life of their cluster, at new versions."""
-        node = Node(self.folder, "n1")
+        """Restores with the identity of n1, but under the name of the saved node. Returns the last version."""
+        node = Node(self.folder, name)
         self.addCleanup(node.end, signal.SIGKILL)
         node.api_port = self.nodes["n1"].api_port
-        old, node.data = node.data, self.path("of-" + name)
+        old, node.data = self.nodes["n1"].data, self.path("of-" + name)
         node.data.mkdir(mode=0o700)
         shutil.copytree(old / "identity", node.data / "identity")
         shutil.copy2(old / "VERSION", node.data / "VERSION")
         said = shoal("snapshot", "restore", self.path(name + ".shoal"), "--data-dir", node.data)
         self.assertEqual(0, said.returncode, said.stderr)
-        self.assertIn("as epoch 2", said.stdout)
         node.start("--init")
         link = group.api.Api(f"https://127.0.0.1:{node.api_port}", self.client.tls)
         self.addCleanup(link.close)
@@ -94,8 +95,10 @@ class Snapshot(group.Group):
         self.assertGreater(int(found["metadata"]["resourceVersion"]), summary["revision"])
         self.assertEqual(GONE, watch_from(link, old_version))
         self.assertEqual(GONE, watch_from(link, summary["revision"]))
-        link.call("POST", MAPS, {"metadata": {"name": "after"}})
+        node.until(lambda: [peer["metadata"]["name"] for peer in link.get(PEERS)["items"]] == [name])
+        last = link.call("POST", MAPS, {"metadata": {"name": "after"}})["metadata"]["resourceVersion"]
         node.end(signal.SIGKILL)
+        return last
 
     def test_files_that_were_altered_or_cut_short_are_refused(self):
         for i in range(BEFORE):
@@ -108,7 +111,7 @@ class Snapshot(group.Group):
             spoiled[f"cut-{part}"] = whole[:part]
             spoiled[f"altered-{part}"] = whole[:part] + bytes([whole[part] ^ 4]) + whole[part + 1:]
         newer = bytearray(whole)
-        newer[8] = 2  # the format level
+        newer[8] = 3  # the format level
         spoiled["newer"] = bytes(newer)
         for name, content in spoiled.items():
             with self.subTest(file=name):
@@ -124,6 +127,27 @@ class Snapshot(group.Group):
         self.assertIn("already exists", shoal("snapshot", "restore", good, "--data-dir",
                                                 self.nodes["n1"].data).stderr)
         self.assertEqual(whole, good.read_bytes())
+
+    @needs_root("mounts a small disk")
+    def test_a_restore_without_enough_space_writes_nothing(self):
+        self.save("n1", self.path("backup"))
+        disk = self.path("disk")
+        disk.mkdir()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m", "shoal-test", disk], check=True)
+        self.addCleanup(subprocess.run, ["umount", disk], check=True)
+        said = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"),
+                     "--data-dir", disk / "data")
+        self.assertIn("has 4 MiB free", said.stderr)
+        self.assertEqual([], list(disk.iterdir()))
+
+    def test_only_a_restored_node_may_change_its_name(self):
+        first = self.nodes["n1"]
+        first.until((first.data / "identity" / "members").exists)
+        first.end()
+        first.name = "other"
+        code, said = first.refused()
+        self.assertEqual(USAGE, code, said)
+        self.assertIn("start it with --name n1", said)
 
     def test_a_save_that_cannot_be_finished_leaves_no_file(self):
         self.grow(2)

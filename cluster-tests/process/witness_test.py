@@ -147,7 +147,7 @@ class Witness(unittest.TestCase):
     def restore(self, file, began, summary):
         """What was acknowledged before the save began is there, and what follows has no holes."""
         data = pathlib.Path(self.folder, "n9")
-        said = self.shoal("snapshot", "restore", file, "--data-dir", str(data))
+        said = self.shoal("snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data))
         self.assertEqual(0, said.returncode, said.stderr)
         client = self.start("n9", "--init").ready()
         found = self.names(client)
