@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "storage/planted/option.hpp"
+
 namespace shoal::planted {
 
 enum class Bug : uint8_t {
