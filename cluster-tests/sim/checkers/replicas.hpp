@@ -39,8 +39,11 @@ class Replicas {
       : violations_(violations), on_quorum_(std::move(on_quorum)) {
     memberships_[LogIndex{}];
   }
-  // Whom the group began with.
-  void began_with(raft::Membership first) { memberships_[LogIndex{}] = std::move(first); }
+  // Whom the group began with; a restored group begins at the index of its state.
+  void began_with(raft::Membership first, LogIndex index = {}) {
+    memberships_[index] = std::move(first);
+    memberships_known_ = index;
+  }
 
   void led(const std::string& node, Term term);
   // An entry was applied; `state_hash` is of the state after it.

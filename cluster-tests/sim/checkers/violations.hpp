@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "schema/vocab/time.hpp"
+
 namespace shoal::sim {
 
 struct Violation {
@@ -12,6 +14,11 @@ struct Violation {
 };
 
 inline constexpr size_t violations_max = 100;  // of one run; the first tell the story
+
+// Formats a simulated time or a duration for the text of a violation: "12.3 s".
+inline std::string seconds_text(Duration time) {
+  return std::to_string(time / 1s) + "." + std::to_string(time / 100ms % 10) + " s";
+}
 
 class Violations {
  public:
