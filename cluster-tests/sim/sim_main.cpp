@@ -31,7 +31,7 @@ Examples
   cluster-tests/sim/sim --seeds 1 --from 42 --only 3,7   the same seed with two of its faults
   cluster-tests/sim/sim --plant all                 are bugs that are known to be there found?
 A seed is one cluster: 60 simulated seconds or more under at least 1,000 client operations and 10
-faults, then one trial of its own, then quiet, in which all must agree. The same seed and options
+faults, then three trials, then quiet, in which all must agree. The same seed and options
 are the same run, bit for bit: --trace prints a hash of all that happened. What fails is run again
 with fewer faults, and printed with the command that repeats it. Exit status: 0 no violation,
 1 violations, 2 a wrong option.)";
@@ -41,6 +41,7 @@ RunOptions options_of(const po::variables_map& given) {
   options.nodes = given["nodes"].as<size_t>();
   options.edges = given["edges"].as<size_t>();
   options.faults = given["faults"].as<size_t>();
+  if (given.count("show")) options.show = given["show"].as<std::vector<std::string>>();
   if (!given.count("only")) return options;
   options.only.emplace();
   std::istringstream in(given["only"].as<std::string>());
@@ -55,6 +56,7 @@ Report shrunk(RunOptions& options, const Report& failed) {
   auto still_fails = [&](const std::vector<size_t>& only) {
     RunOptions fewer = options;
     fewer.only = only;
+    fewer.show.clear();
     auto report = run_seed(fewer);
     const auto& all = report.violations;
     if (all.empty() || all.front().checker != failed.violations.front().checker) return false;
@@ -163,6 +165,8 @@ po::options_description known_options() {
   add("json", "one JSON object as the last line");
   add("trace", "print the hash of all that happened, of each seed");
   add("plan", "print the faults of each seed");
+  add("show", po::value<std::vector<std::string>>(),
+      "print the nodes' logs, and all changes of keys that contain this text; can be repeated");
   add("no-shrink", "do not look for a shorter list of faults");
   return known;
 }

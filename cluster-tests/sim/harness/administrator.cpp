@@ -26,9 +26,9 @@ log::Write write_of(std::string key, std::string uid, Bytes body) {
   return write;
 }
 
-log::Transaction first_records(SimCluster& cluster) {
+log::Transaction first_records(SimCluster& cluster, size_t founders) {
   log::Transaction transaction;
-  for (size_t i = 0; i < cluster.founders(); ++i) {
+  for (size_t i = 0; i < founders; ++i) {
     const auto& member = cluster.node(i).self();
     auto key = cluster::member_key(member.name);
     transaction.guards.push_back(log::guard::Absent{key});
@@ -46,13 +46,21 @@ log::Transaction first_records(SimCluster& cluster) {
 }  // namespace
 
 void Administrator::register_members() {
+  commit_first(first_records(cluster_, cluster_.founders()));
+}
+
+void Administrator::register_token() {
+  commit_first(first_records(cluster_, 0));
+}
+
+void Administrator::commit_first(const log::Transaction& transaction) {
   if (registered_) return;
-  auto again = [this](Duration after) {
-    cluster_.loop().after(after, [this] { register_members(); });
+  auto again = [this, transaction](Duration after) {
+    cluster_.loop().after(after, [this, transaction] { commit_first(transaction); });
   };
   SimNode* leads = cluster_.leader();
   if (!leads) return again(again_after);
-  replica::Propose propose{first_records(cluster_), timeout, {}};
+  replica::Propose propose{transaction, timeout, {}};
   propose.reply = Reply<store::Outcome>([this, again](Result<store::Outcome> outcome) {
     using store::Refusal;
     if (outcome.ok() && (outcome->committed() || outcome->refusal == Refusal::absent))

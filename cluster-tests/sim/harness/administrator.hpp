@@ -20,6 +20,8 @@ class Administrator {
 
   // The founders' records, and a token for those who come later.
   void register_members();
+  // In a restored cluster, which has no token, and whose founder writes its own record.
+  void register_token();
   bool registered() const { return registered_; }
   bool busy() const { return busy_ > 0; }
   void stop() { running_ = false; }  // nothing new is begun; what is under way ends
@@ -33,6 +35,7 @@ class Administrator {
   void flip_bit(uint64_t dice, const Done& done);    // while the node is down for a moment
 
  private:
+  void commit_first(const log::Transaction& transaction);
   // Tries until it says true, for a while.
   void soon(std::function<bool()> attempt, int tries_left);
   void ask_to_leave(SimNode& node, const Done& done);

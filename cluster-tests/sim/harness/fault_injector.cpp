@@ -8,12 +8,14 @@ namespace {
 constexpr uint64_t full_writes_max = 4;
 constexpr uint64_t everybody_slower = 20;  // times: what is asked of a disk is answered late
 constexpr Duration stranded_longer = 400ms;
+constexpr Duration boot_time = 200ms;
 constexpr Duration burst_before = 200ms;  // so that writes are under way when leadership moves
 
 bool moves_leadership(FaultKind kind) {
   using enum FaultKind;
   return kind == crash_leader || kind == isolate_leader || kind == stranded_leader ||
-         kind == one_way || kind == partition_halves || kind == transfer || kind == kill_raft;
+         kind == one_way || kind == partition_halves || kind == transfer || kind == kill_raft ||
+         kind == pause_leader;
 }
 
 }  // namespace
@@ -42,6 +44,9 @@ void FaultInjector::end_all() {
 void FaultInjector::inject(const Fault& fault) {
   using enum FaultKind;
   const auto kind = fault.kind;
+  if (kind <= kill_any || kind == transfer || kind == swap_voters) on_disturbance_();
+  if (kind == restore || kind == recover) return take_backup(fault);
+  if (kind >= pause) return ++done_[kind], of_machines(fault);
   if (kind >= bit_flip && kind != clock_jump && kind != clock_drift && kind != transfer &&
       kind != compaction)
     return of_members(fault);  // counts what is really done
@@ -71,6 +76,52 @@ void FaultInjector::of_members(const Fault& fault) {
     default:
       return administrator_.swap_voters(fault.dice, done);
   }
+}
+
+void FaultInjector::of_machines(const Fault& fault) {
+  if (fault.kind == FaultKind::switch_ports) return restart_switch(fault);
+  if (fault.kind == FaultKind::power_cut) return cut_power(fault);
+  if (fault.kind == FaultKind::pause) return chosen(fault).pause(fault.lasting);
+  const size_t leader = leader_or(fault.dice), n = cluster_.size();
+  if (fault.kind == FaultKind::pause_leader) return cluster_.node(leader).pause(fault.lasting);
+  auto& follower = cluster_.node((leader + 1 + fault.dice % (n - 1)) % n);
+  follower.speed().hung_until = cluster_.loop().now() + fault.lasting;
+}
+
+// A path works again when both of its ports are back.
+void FaultInjector::restart_switch(const Fault& fault) {
+  Random random(fault.dice);
+  std::vector<Duration> back;
+  for (size_t a = 0; a < cluster_.size(); ++a) {
+    back.emplace_back(random.below(static_cast<uint64_t>(fault.lasting.count())));
+    for (size_t b = 0; b < a; ++b) block({{a, b}, {b, a}}, std::max(back[a], back[b]));
+  }
+}
+
+// One node in three is late, which may be a majority.
+void FaultInjector::cut_power(const Fault& fault) {
+  Random random(fault.dice);
+  for (size_t i = 0; i < cluster_.size(); ++i) {
+    const Duration boots = boot_time + Duration(random.below(boot_time.count()));
+    cluster_.node(i).restart(random.below(3) ? boots : boots + fault.lasting, true);
+  }
+}
+
+void FaultInjector::take_backup(const Fault& fault) {
+  auto& node = chosen(fault);
+  if (backup_ || !node.up() || node.edge()) return;
+  const bool recovers = fault.kind == FaultKind::recover;
+  const LogIndex applied = node.store().applied();
+  node.restart(boot_time, recovers);
+  const auto* log = node.log_on_disk();
+  if (!log) return;
+  auto backup = back_up(node, recovers ? log->last_index() : std::min(applied, log->last_index()));
+  if (!backup.ok()) return;  // the node has just lost its state, or its disk is damaged
+  // The machine after the founders has a name and a key that the backup often does not know.
+  const bool elsewhere = !recovers && fault.dice / 64 % 2;
+  backup->machine = elsewhere ? cluster_.founders() : fault.dice % cluster_.size();
+  backup_ = std::move(*backup);
+  ++done_[fault.kind];
 }
 
 void FaultInjector::of_clocks(const Fault& fault) {
@@ -164,6 +215,7 @@ void FaultInjector::slow_disks(Duration lasting) {
 }
 
 void FaultInjector::flap(size_t a, size_t b, uint64_t times) {
+  on_disturbance_();
   cluster_.network().flap(cluster_.node(a).name(), cluster_.node(b).name());
   if (times == 0) return;
   cluster_.loop().after(60ms, [this, a, b, times] { flap(a, b, times - 1); });

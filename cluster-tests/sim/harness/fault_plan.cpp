@@ -3,6 +3,15 @@
 #include "cluster-tests/sim/harness/faults.hpp"
 
 namespace shoal::sim {
+namespace {
+
+// These faults often last until the cluster has moved duties and pods away from a node.
+bool outlasts_failover(FaultKind kind) {
+  using enum FaultKind;
+  return kind == pause || kind == hung_follower || kind == switch_ports || kind == power_cut;
+}
+
+}  // namespace
 
 std::string_view fault_name(FaultKind kind) {
   static constexpr std::string_view names[fault_kinds] = {"kill_raft",
@@ -42,7 +51,14 @@ std::string_view fault_name(FaultKind kind) {
                                                           "join",
                                                           "leave",
                                                           "swap_voters",
-                                                          "compaction"};
+                                                          "compaction",
+                                                          "pause",
+                                                          "pause_leader",
+                                                          "hung_follower",
+                                                          "switch_ports",
+                                                          "power_cut",
+                                                          "restore",
+                                                          "recover"};
   return names[static_cast<size_t>(kind)];
 }
 
@@ -55,6 +71,7 @@ std::vector<Fault> plan_faults(Random random, const FaultOptions& options) {
     fault.kind = static_cast<FaultKind>(random.below(fault_kinds));
     fault.dice = random.next() >> 1;
     fault.lasting = 100ms + Duration(static_cast<int64_t>(random.below(4'000'000'000)));
+    if (outlasts_failover(fault.kind)) fault.lasting *= 2;
     plan.push_back(fault);
   }
   std::sort(plan.begin(), plan.end(), [](const auto& a, const auto& b) { return a.at < b.at; });

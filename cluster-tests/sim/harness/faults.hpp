@@ -5,11 +5,13 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "cluster-tests/sim/harness/administrator.hpp"
+#include "cluster-tests/sim/harness/backup.hpp"
 
 namespace shoal::sim {
 
@@ -37,23 +39,31 @@ enum class FaultKind : uint8_t {
   late_copies,       // frames come once more, seconds later
   slow_disk,
   hung_disk,
-  log_eio,       // the next write of the log fails, or is kept though reported as failed
-  log_enospc,    // the log's disk is full for some writes
-  log_torn,      // the next write of the log is half there
-  state_eio,     // the same of the state database
-  state_enospc,  // the same
-  bit_flip,      // in what a disk holds, while its node is down
-  lost_disk,     // a node's disks are replaced by empty ones
-  lost_state,    // the state's alone: the same member comes back with its log
-  clock_jump,    // of the wall clock, forward or back
-  clock_drift,   // a clock is up to a tenth too fast or too slow
-  transfer,      // of leadership
-  join,          // a machine becomes a member
-  leave,         // a member leaves for good
-  swap_voters,   // one voter for another, through a joint membership
-  compaction,    // history up to now is gone
+  log_eio,        // the next write of the log fails, or is kept though reported as failed
+  log_enospc,     // the log's disk is full for some writes
+  log_torn,       // the next write of the log is half there
+  state_eio,      // the same of the state database
+  state_enospc,   // the same
+  bit_flip,       // in what a disk holds, while its node is down
+  lost_disk,      // a node's disks are replaced by empty ones
+  lost_state,     // the state's alone: the same member comes back with its log
+  clock_jump,     // of the wall clock, forward or back
+  clock_drift,    // a clock is up to a tenth too fast or too slow
+  transfer,       // of leadership
+  join,           // a machine becomes a member
+  leave,          // a member leaves for good
+  swap_voters,    // one voter for another, through a joint membership
+  compaction,     // history up to now is gone
+  pause,          // a machine is silent and runs nothing, while its clock goes on
+  pause_leader,   // the same, of whoever leads then
+  hung_follower,  // the disks of a node that does not lead hang for many seconds
+  switch_ports,   // the switch restarts, and its ports return one by one
+  power_cut,      // of all nodes, some of which boot many seconds after the others
+  // These two take a backup. After the run, all machines are lost and a cluster begins from it.
+  restore,  // the committed state of a node, on any machine
+  recover,  // all that a node's disks hold after a power loss, on the same machine
 };
-inline constexpr size_t fault_kinds = 38;
+inline constexpr size_t fault_kinds = 45;
 std::string_view fault_name(FaultKind kind);
 
 struct Fault {
@@ -78,9 +88,13 @@ class FaultInjector {
   void schedule(const std::vector<Fault>& plan);
   // Called shortly before a fault that moves leadership.
   void on_unrest(std::function<void()> then) { on_unrest_ = std::move(then); }
+  // Called for each fault that stops no machine and cuts no path, but may delay the cluster.
+  void on_disturbance(std::function<void()> then) { on_disturbance_ = std::move(then); }
   // Takes back what still lasts and starts whoever is to be a member and is down.
   void end_all();
   const std::map<FaultKind, uint64_t>& done() const { return done_; }
+  // Of the first restore or recovery.
+  const std::optional<Backup>& backup() const { return backup_; }
 
  private:
   void inject(const Fault& fault);
@@ -92,6 +106,10 @@ class FaultInjector {
   void of_clocks(const Fault& fault);
   void of_leadership(const Fault& fault);
   void of_members(const Fault& fault);
+  void of_machines(const Fault& fault);
+  void restart_switch(const Fault& fault);
+  void cut_power(const Fault& fault);
+  void take_backup(const Fault& fault);
   void block(std::vector<std::pair<size_t, size_t>> paths, Duration lasting);
   void slow_disks(Duration lasting);  // everybody's
   void flap(size_t a, size_t b, uint64_t times);
@@ -101,6 +119,8 @@ class FaultInjector {
   SimCluster& cluster_;
   Administrator& administrator_;
   std::function<void()> on_unrest_;
+  std::function<void()> on_disturbance_ = [] {};
+  std::optional<Backup> backup_;
   std::map<FaultKind, uint64_t> done_;
 };
 

@@ -38,8 +38,13 @@ void SimExecutor::post(std::function<void()> job) {
   Duration delay(static_cast<int64_t>(typical / 2 + random_.below(typical + 1)));
   busy_until_ = std::max({busy_until_, loop_.now(), speed_.hung_until}) + delay;
   waiting_.push_back(std::move(job));
-  loop_.at(busy_until_, [alive = alive_, this] {
-    if (*alive) run_front();
+  finish_at(busy_until_);
+}
+
+void SimExecutor::finish_at(Duration when) {
+  loop_.at(when, [alive = alive_, this] {
+    if (!*alive) return;
+    loop_.now() < speed_.paused_until ? finish_at(speed_.paused_until) : run_front();
   });
 }
 

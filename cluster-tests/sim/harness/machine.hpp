@@ -39,7 +39,8 @@ class SimClock final : public Clock {
 struct DiskSpeed {
   Duration typical = 200us;  // of one job; drawn from half of it to one and a half
   uint64_t slowness = 1;
-  Duration hung_until{0};
+  Duration hung_until{0};    // for jobs that are posted from now on
+  Duration paused_until{0};  // for all jobs
 };
 
 // Jobs in order, each after a delay; none once its process is gone.
@@ -53,6 +54,8 @@ class SimExecutor final : public Executor {
   void run_front();
 
  private:
+  void finish_at(Duration when);
+
   EventLoop& loop_;
   Random& random_;
   const DiskSpeed& speed_;

@@ -7,120 +7,175 @@
 namespace shoal::sim {
 namespace {
 
-constexpr Duration silence_noticed = 300ms;
 constexpr Duration refused_after = 500us;  // one round trip after the end of the connection
 constexpr Duration connect_max = 5ms;
+constexpr Duration tick_max = 100ms;  // links look for silence periodically
+constexpr Duration retransmit_max = 200ms;
 constexpr Duration join_timeout = 6s;
 
 }  // namespace
 
 Network::Network(EventLoop& loop, Random random, std::vector<NodeName> nodes)
-    : loop_(loop), random_(random), nodes_(std::move(nodes)) {}
+    : loop_(loop), random_(random), paths_(nodes.size() * nodes.size()) {
+  for (auto& name : nodes) hosts_.push_back({std::move(name)});
+}
+
+// Returns the number of machines for an unknown name.
+size_t Network::place_of(const NodeName& node) const {
+  const auto is_it = [&](const Host& host) { return host.name == node; };
+  return static_cast<size_t>(std::find_if(hosts_.begin(), hosts_.end(), is_it) - hosts_.begin());
+}
 
 std::unique_ptr<SimLinks> Network::open(const NodeName& node, LinkCallbacks callbacks) {
-  auto links = std::make_unique<SimLinks>(*this, node, std::move(callbacks));
-  open_[node] = links.get();
-  ++lives_[node];
-  for (const auto& other : nodes_)
-    if (other != node) look(node, other);
+  const size_t place = place_of(node);
+  auto links = std::make_unique<SimLinks>(*this, place, std::move(callbacks));
+  hosts_[place] = {node, links.get(), hosts_[place].life + 1};
+  update_all(place);
   return links;
 }
 
+void Network::closed(size_t node) {
+  hosts_[node].links = nullptr;
+  for (size_t other = 0; other < hosts_.size(); ++other) close_end(other, node, LinkDown::closed);
+  update_all(node);
+}
+
 bool Network::blocked(const NodeName& from, const NodeName& to) const {
-  return blocked_.contains({from, to});
+  return path(place_of(from), place_of(to)).blocked;
 }
-bool Network::connected(const NodeName& a, const NodeName& b) const {
-  return connected_.contains(pair_of(a, b));
+
+bool Network::carries(size_t from, size_t to) const {
+  return !path(from, to).blocked && !hosts_[from].silent && !hosts_[to].silent;
 }
-bool Network::passable(const NodeName& a, const NodeName& b) const {
-  return open_.contains(a) && open_.contains(b) && !(blocked(a, b) && blocked(b, a));
+
+bool Network::connected(size_t a, size_t b) const {
+  return path(a, b).connection && path(a, b).connection == path(b, a).connection;
+}
+
+bool Network::may_connect(size_t a, size_t b) const {
+  return hosts_[a].links && hosts_[b].links && carries(a, b) && carries(b, a) && !connected(a, b);
 }
 
 void Network::set_blocked(const NodeName& from, const NodeName& to, bool is) {
-  if (is)
-    blocked_.insert({from, to});
-  else
-    blocked_.erase({from, to});
-  look(from, to);
+  const size_t a = place_of(from), b = place_of(to);
+  if (std::exchange(path(a, b).blocked, is) != is) update(a, b);
 }
 
 void Network::heal() {
-  blocked_.clear();
   quality_ = {};
-  for (const auto& a : nodes_)
-    for (const auto& b : nodes_)
-      if (a < b) look(a, b);
+  for (const auto& from : hosts_)
+    for (const auto& to : hosts_) set_blocked(from.name, to.name, false);
 }
 
-void Network::flap(const NodeName& a, const NodeName& b) {
-  if (!connected(a, b)) return;
-  disconnect(a, b, LinkDown::closed);
-  look(a, b);
+void Network::silence(const NodeName& node) {
+  hosts_[place_of(node)].silent = true;
+  update_all(place_of(node));
 }
 
-void Network::look(const NodeName& a, const NodeName& b) {
-  if (passable(a, b) == connected(a, b)) return;
-  if (passable(a, b)) {
-    Duration soon(
-        static_cast<int64_t>(1 + random_.below(static_cast<uint64_t>(connect_max.count()))));
-    loop_.after(soon, [this, a, b] {
-      if (passable(a, b) && !connected(a, b)) connect(a, b);
-    });
-    return;
-  }
-  loop_.after(silence_noticed, [this, a, b] {
-    if (!passable(a, b) && connected(a, b)) disconnect(a, b, LinkDown::silent);
+// Its timers are overdue. They may fire before it reads what has arrived.
+void Network::resume(const NodeName& node) {
+  const size_t place = place_of(node);
+  hosts_[place].silent = false;
+  const Duration tick = random_.below(2) ? Duration(0) : up_to(tick_max);
+  for (size_t other = 0; other < hosts_.size(); ++other)
+    loop_.after(tick, [this, other, place] { check_silence(other, place); });
+  update_all(place);
+}
+
+void Network::flap(const NodeName& one, const NodeName& other) {
+  const size_t a = place_of(one), b = place_of(other);
+  if (!connected(a, b) || !carries(a, b) || !carries(b, a)) return;
+  close_end(a, b, LinkDown::closed);
+  close_end(b, a, LinkDown::closed);
+  update(a, b);
+}
+
+void Network::update_all(size_t node) {
+  for (size_t other = 0; other < hosts_.size(); ++other)
+    if (other != node) update(node, other);
+}
+
+void Network::update(size_t a, size_t b) {
+  update_end(a, b);
+  update_end(b, a);
+  if (!may_connect(a, b)) return;
+  loop_.after(up_to(connect_max), [this, a, b] {
+    if (may_connect(a, b)) connect(a, b);
   });
 }
 
-void Network::connect(const NodeName& a, const NodeName& b) {
-  connected_.insert(pair_of(a, b));
-  // A new connection tells who had not noticed that the one before it had ended.
-  for (const auto& [here, there] : {std::pair(a, b), std::pair(b, a)})
-    if (untold_.erase({here, there})) report_down(here, there, LinkDown::closed);
-  for (const auto& [here, there] : {std::pair(a, b), std::pair(b, a)})
-    if (auto& up = open_.at(here)->callbacks_.on_up) up(there, LinkClass::control);
-}
-
-void Network::disconnect(const NodeName& a, const NodeName& b, LinkDown how) {
-  connected_.erase(pair_of(a, b));
-  for (const auto& [here, there] : {std::pair(a, b), std::pair(b, a)})
-    report_down(here, there, how);
-}
-
-void Network::report_down(const NodeName& here, const NodeName& there, LinkDown how) {
-  auto found = open_.find(here);
-  if (found == open_.end()) return;
-  found->second->fail_requests(there);
-  if (auto& down = found->second->callbacks_.on_down) down(there, LinkClass::control, how, "");
-}
-
-// The kernel of a dead process closes its connections; who tries again at once is refused. Nobody
-// learns of it over a path that is blocked.
-void Network::closed(const NodeName& node) {
-  open_.erase(node);
-  for (const auto& other : nodes_) {
-    if (other == node || !connected(node, other)) continue;
-    bool told = !blocked(node, other) && !blocked(other, node);
-    connected_.erase(pair_of(node, other));
-    untold_[{other, node}] = ++ends_;
-    auto report = [this, node, other, life = lives_[other], end = ends_](LinkDown how) {
-      auto untold = untold_.find({other, node});
-      if (untold == untold_.end() || untold->second != end) return;
-      untold_.erase(untold);
-      if (lives_[other] == life) report_down(other, node, how);
-    };
-    if (!told) {
-      loop_.after(silence_noticed, [report] { report(LinkDown::silent); });
-      continue;
-    }
-    Duration first = delay();
-    loop_.after(first, [report] { report(LinkDown::closed); });
-    loop_.after(first + refused_after, [this, node, other, life = lives_[other]] {
-      if (!open_.contains(node) && lives_[other] == life)
-        report_down(other, node, LinkDown::peer_refused);
-    });
+void Network::update_end(size_t from, size_t to) {
+  Path& end = path(from, to);
+  if (!end.connection) return;
+  if (!carries(from, to)) {
+    if (end.silent_since) return;
+    end.silent_since = loop_.now();
+    for (const Duration limit : {suspect_after, close_after})
+      loop_.after(limit + up_to(tick_max), [this, from, to] { check_silence(from, to); });
+    return;
   }
+  if (connected(from, to) && !end.silent_since) return;
+  const Duration wait = end.silent_since ? up_to(retransmit_max) : delay();
+  loop_.after(wait, [this, from, to, connection = end.connection] {
+    if (path(from, to).connection == connection && carries(from, to)) hear_again(from, to);
+  });
+}
+
+void Network::check_silence(size_t from, size_t to) {
+  Path& end = path(from, to);
+  if (!end.silent_since || hosts_[to].silent) return;
+  const Duration silence = loop_.now() - *end.silent_since;
+  const auto& suspect = hosts_[to].links->callbacks_.on_suspect;
+  if (silence >= suspect_after && !std::exchange(end.suspected, true) && suspect)
+    suspect(hosts_[from].name, true, silence);
+  if (silence < close_after) return;
+  close_end(from, to, LinkDown::silent);
+  update(from, to);
+}
+
+// The receiver gets the frames that have waited, or learns that the other end is closed. The kernel
+// of a dead process refuses the next connection.
+void Network::hear_again(size_t from, size_t to) {
+  Path& end = path(from, to);
+  if (!connected(from, to)) {
+    close_end(from, to, LinkDown::closed);
+    loop_.after(refused_after, [this, from, to, life = hosts_[to].life] {
+      if (!hosts_[from].links && hosts_[to].life == life && carries(from, to) && carries(to, from))
+        report_down(from, to, LinkDown::peer_refused);
+    });
+    return;
+  }
+  end.silent_since.reset();
+  for (const auto& frame : std::exchange(end.held, {})) deliver(from, to, frame, hosts_[to].life);
+  const auto& suspect = hosts_[to].links->callbacks_.on_suspect;
+  if (std::exchange(end.suspected, false) && suspect) suspect(hosts_[from].name, false, {});
+}
+
+void Network::connect(size_t a, size_t b) {
+  // A new connection replaces one whose end a node has not noticed yet.
+  close_end(a, b, LinkDown::closed);
+  close_end(b, a, LinkDown::closed);
+  path(a, b).connection = path(b, a).connection = ++connections_;
+  for (const auto& [here, there] : {std::pair(a, b), std::pair(b, a)})
+    if (auto& up = hosts_[here].links->callbacks_.on_up) up(hosts_[there].name, LinkClass::control);
+}
+
+void Network::close_end(size_t from, size_t to, LinkDown how) {
+  Path& end = path(from, to);
+  if (!end.connection) return;
+  end = {end.blocked, end.last_delivery};
+  report_down(from, to, how);
+}
+
+void Network::report_down(size_t from, size_t to, LinkDown how) {
+  SimLinks* links = hosts_[to].links;
+  if (!links) return;
+  links->fail_requests(hosts_[from].name);
+  if (auto& down = links->callbacks_.on_down) down(hosts_[from].name, LinkClass::control, how, "");
+}
+
+Duration Network::up_to(Duration most) {
+  return Duration(static_cast<int64_t>(1 + random_.below(static_cast<uint64_t>(most.count()))));
 }
 
 Duration Network::delay() {
@@ -128,20 +183,23 @@ Duration Network::delay() {
   return quality_.delay_min + Duration(static_cast<int64_t>(random_.below(span + 1)));
 }
 
-void Network::send(const NodeName& from, const NodeName& to, const Frame& frame) {
-  if (blocked(from, to) || !open_.contains(to)) return;
+void Network::send(size_t from, size_t to, const Frame& frame) {
+  if (!connected(from, to)) return;
+  const auto arrive = [this, from, to, frame, life = hosts_[to].life] {
+    deliver(from, to, frame, life);
+  };
+  Duration& last_delivery = path(from, to).last_delivery;
   if (random_.below(1000) < quality_.loss_permille) return;
   uint64_t copies = random_.below(1000) < quality_.twice_permille ? 2 : 1;
   for (uint64_t i = 0; i < copies; ++i) {
     Duration at = loop_.now() + delay();
-    if (!quality_.reorder) at = std::max(at, last_delivery_[{from, to}]);
-    last_delivery_[{from, to}] = std::max(at, last_delivery_[{from, to}]);
-    loop_.at(at, [this, from, to, frame, life = lives_[to]] { deliver(from, to, frame, life); });
+    if (!quality_.reorder) at = std::max(at, last_delivery);
+    last_delivery = std::max(at, last_delivery);
+    loop_.at(at, arrive);
   }
   if (random_.below(1000) >= quality_.late_permille) return;
   auto late = random_.below(static_cast<uint64_t>(quality_.late_max.count()));
-  loop_.after(Duration(static_cast<int64_t>(late)),
-              [this, from, to, frame, life = lives_[to]] { deliver(from, to, frame, life); });
+  loop_.after(Duration(static_cast<int64_t>(late)), arrive);
 }
 
 void Network::join(const NodeName& from, const NodeName& to, const JoinHello& hello,
@@ -151,36 +209,37 @@ void Network::join(const NodeName& from, const NodeName& to, const JoinHello& he
     if (auto then = std::exchange(*once, nullptr)) then(result);
   };
   loop_.after(join_timeout, [answer] { answer(Status(Code::timeout, "no answer to the join")); });
-  loop_.after(delay(), [this, from, to, hello, answer] {
-    auto found = open_.find(to);
-    if (found == open_.end() || blocked(from, to) || !found->second->callbacks_.on_join) return;
-    found->second->callbacks_.on_join(hello, [this, from, to, answer](Result<Bytes> result) {
+  loop_.after(delay(), [this, from = place_of(from), to = place_of(to), hello, answer] {
+    SimLinks* links = hosts_[to].links;
+    if (!links || path(from, to).blocked || hosts_[to].silent || !links->callbacks_.on_join) return;
+    links->callbacks_.on_join(hello, [this, from, to, answer](Result<Bytes> result) {
       loop_.after(delay(), [this, from, to, answer, result] {
-        if (!blocked(to, from)) answer(result);
+        if (!path(to, from).blocked) answer(result);
       });
     });
   });
 }
 
-void Network::deliver(const NodeName& from, const NodeName& to, const Frame& frame, uint64_t life) {
-  auto found = open_.find(to);
-  if (found == open_.end() || lives_[to] != life || blocked(from, to)) return;
+void Network::deliver(size_t from, size_t to, const Frame& frame, uint64_t life) {
+  Path& end = path(from, to);
+  if (!end.connection || hosts_[to].life != life) return;
+  if (end.silent_since) return end.held.push_back(frame);
   if (loop_.now() - second_began_ >= 1s) second_began_ = loop_.now(), in_this_second_ = 0;
   if (stormy_ |= ++in_this_second_ > deliveries_max; stormy_) return;
   ++delivered_;
   const auto hash = XXH3_64bits_withSeed(frame.payload.data(), frame.payload.size(), frame.type);
   loop_.trace(hash);
-  found->second->receive(from, frame);
+  hosts_[to].links->receive(hosts_[from].name, frame);
 }
 
-SimLinks::SimLinks(Network& network, NodeName node, LinkCallbacks callbacks)
-    : network_(network), node_(std::move(node)), callbacks_(std::move(callbacks)) {}
+SimLinks::SimLinks(Network& network, size_t place, LinkCallbacks callbacks)
+    : network_(network), place_(place), callbacks_(std::move(callbacks)) {}
 
 SimLinks::~SimLinks() {
   *alive_ = false;
   callbacks_ = {};
   waiting_.clear();
-  network_.closed(node_);
+  network_.closed(place_);
 }
 
 void SimLinks::beats_began() {
@@ -192,22 +251,24 @@ void SimLinks::beats_began() {
 
 void SimLinks::beat() {
   beating_ = false;
+  if (network_.hosts_[place_].silent) return beats_began();
   bool any = false;
-  for (const auto& peer : network_.nodes_) {
-    if (!network_.connected(node_, peer) || !callbacks_.beat) continue;
-    auto frame = callbacks_.beat(peer);
-    any |= frame && send(peer, std::move(*frame), LinkClass::control) == Sent::queued;
+  for (const auto& peer : network_.hosts_) {
+    if (!is_up(peer.name, LinkClass::control) || !callbacks_.beat) continue;
+    auto frame = callbacks_.beat(peer.name);
+    any |= frame && send(peer.name, std::move(*frame), LinkClass::control) == Sent::queued;
   }
   if (any) beats_began();
 }
 
 bool SimLinks::is_up(const NodeName& peer, LinkClass) const {
-  return network_.connected(node_, peer);
+  const size_t there = network_.place_of(peer);
+  return there < network_.hosts_.size() && network_.path(there, place_).connection;
 }
 
-Sent SimLinks::send(const NodeName& peer, Frame frame, LinkClass) {
-  if (!network_.connected(node_, peer)) return Sent::refused_down;
-  network_.send(node_, peer, frame);
+Sent SimLinks::send(const NodeName& peer, Frame frame, LinkClass link) {
+  if (!is_up(peer, link)) return Sent::refused_down;
+  network_.send(place_, network_.place_of(peer), frame);
   return Sent::queued;
 }
 

@@ -1,13 +1,16 @@
 #pragma once
 // Network: the paths between the machines, and the connections that exist over them. Links of a
 // node (schema/vocab/link.hpp) are made for each life of its process. A path may delay, lose,
-// double and reorder frames, or carry none in one direction; a connection ends when a process dies
-// (closed, then refused: evidence) or when nothing passes either way for a while (silent: no
-// evidence).
+// duplicate and reorder frames.
+//
+// Connections behave like those of actors/link. When a process dies, they are closed and then
+// refused. When a path is blocked or a machine is silent, frames wait as they do in TCP; the
+// receiver suspects its peer after suspect_after and closes the connection after close_after. Each
+// end of a connection notices this by itself.
 
 #include <map>
 #include <memory>
-#include <set>
+#include <optional>
 #include <vector>
 
 #include "cluster-tests/sim/harness/event_loop.hpp"
@@ -19,6 +22,9 @@ namespace shoal::sim {
 // Far above what faults and clients make; whoever sends more answers its own questions.
 inline constexpr uint64_t deliveries_max = 100'000;  // in one simulated second
 
+inline constexpr Duration suspect_after = 300ms;
+inline constexpr Duration close_after = 3s;
+
 struct PathQuality {
   Duration delay_min = 100us;
   Duration delay_max = 500us;
@@ -27,6 +33,7 @@ struct PathQuality {
   uint64_t late_permille = 0;  // come a second time after up to `late_max`
   Duration late_max = 4s;
   bool reorder = false;
+  bool operator==(const PathQuality&) const = default;
 };
 
 class SimLinks;
@@ -42,6 +49,11 @@ class Network {
   void set_quality(PathQuality quality) { quality_ = quality; }
   void heal();  // no path is blocked, all are good
   bool blocked(const NodeName& from, const NodeName& to) const;
+  bool good() const { return quality_ == PathQuality{}; }
+  // The machine is paused or without power: it sends and receives nothing, and closes nothing. This
+  // ends with resume() or with its next process.
+  void silence(const NodeName& node);
+  void resume(const NodeName& node);
   // Presents a token at `to`; answered also when nobody does.
   void join(const NodeName& from, const NodeName& to, const JoinHello& hello,
             std::function<void(Result<Bytes>)> done);
@@ -53,30 +65,49 @@ class Network {
 
  private:
   friend class SimLinks;
-  using Path = std::pair<NodeName, NodeName>;
-  void send(const NodeName& from, const NodeName& to, const Frame& frame);
-  void deliver(const NodeName& from, const NodeName& to, const Frame& frame, uint64_t life);
-  void closed(const NodeName& node);
-  void look(const NodeName& a, const NodeName& b);  // should they be connected, and are they?
-  void connect(const NodeName& a, const NodeName& b);
-  void disconnect(const NodeName& a, const NodeName& b, LinkDown how);
-  void report_down(const NodeName& here, const NodeName& there, LinkDown how);
-  bool connected(const NodeName& a, const NodeName& b) const;
-  bool passable(const NodeName& a, const NodeName& b) const;
+  struct Host {
+    NodeName name;
+    SimLinks* links = nullptr;  // of its process, if it has one
+    uint64_t life = 0;
+    bool silent = false;
+  };
+  // One direction between two machines, and the receiver's end of their connection.
+  struct Path {
+    bool blocked = false;
+    Duration last_delivery{0};
+    uint64_t connection = 0;  // 0: the receiver has none
+    std::optional<Duration> silent_since;
+    bool suspected = false;
+    std::vector<Frame> held;  // until the silence ends
+  };
+  size_t place_of(const NodeName& node) const;
+  Path& path(size_t from, size_t to) { return paths_[from * hosts_.size() + to]; }
+  const Path& path(size_t from, size_t to) const { return paths_[from * hosts_.size() + to]; }
+  bool carries(size_t from, size_t to) const;
+  bool connected(size_t a, size_t b) const;  // both ends are open
+  bool may_connect(size_t a, size_t b) const;
+
+  void send(size_t from, size_t to, const Frame& frame);
+  void deliver(size_t from, size_t to, const Frame& frame, uint64_t life);
+  void closed(size_t node);
+  // These schedule what follows from a change of paths, machines or processes.
+  void update_all(size_t node);
+  void update(size_t a, size_t b);
+  void update_end(size_t from, size_t to);
+  void check_silence(size_t from, size_t to);
+  void hear_again(size_t from, size_t to);
+  void connect(size_t a, size_t b);
+  void close_end(size_t from, size_t to, LinkDown how);
+  void report_down(size_t from, size_t to, LinkDown how);
   Duration delay();
-  static Path pair_of(const NodeName& a, const NodeName& b) { return std::minmax(a, b); }
+  Duration up_to(Duration most);
 
   EventLoop& loop_;
   Random random_;
-  std::vector<NodeName> nodes_;
+  std::vector<Host> hosts_;
+  std::vector<Path> paths_;
   PathQuality quality_;
-  std::map<NodeName, SimLinks*> open_;
-  std::map<NodeName, uint64_t> lives_;
-  std::set<Path> blocked_;    // from, to
-  std::set<Path> connected_;  // the smaller name first
-  std::map<Path, Duration> last_delivery_;
-  std::map<Path, uint64_t> untold_;  // who has not noticed the end of whose connection
-  uint64_t ends_ = 0;
+  uint64_t connections_ = 0;
   uint64_t delivered_ = 0;
   Duration second_began_{0};
   uint64_t in_this_second_ = 0;
@@ -86,7 +117,7 @@ class Network {
 // One process's end of the network.
 class SimLinks final : public Links {
  public:
-  SimLinks(Network& network, NodeName node, LinkCallbacks callbacks);
+  SimLinks(Network& network, size_t place, LinkCallbacks callbacks);
   ~SimLinks() override;
   void remember(const PeerAddress&) override {}  // everybody knows everybody
   void forget(const NodeName&) override {}
@@ -112,7 +143,7 @@ class SimLinks final : public Links {
     std::function<void(Result<Frame>)> done;
   };
   Network& network_;
-  NodeName node_;
+  size_t place_;  // in the network
   LinkCallbacks callbacks_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
   std::map<uint64_t, Waiting> waiting_;

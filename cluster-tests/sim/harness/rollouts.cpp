@@ -4,7 +4,6 @@
 
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
-#include "actors/objects/key.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
@@ -44,6 +43,24 @@ bool is_as_desired(const json::Value& deployment, const DesiredState& desired) {
          at(&containers->elements().front(), {"image"})->text_or_empty() == desired.image;
 }
 
+WorkloadFacts workloads_in(const objects::View& view) {
+  WorkloadFacts facts;
+  for (const auto& one : view.list<apps::Deployment>(namespace_))
+    facts.deployments.push_back({one->metadata.name, one->metadata.uid, one->metadata.generation,
+                                 one->status.observedGeneration, one->status.replicas,
+                                 one->status.updatedReplicas, one->status.availableReplicas});
+  for (const auto& one : view.list<apps::ReplicaSet>(namespace_)) {
+    const auto* owner = controllers::controller_of(one->metadata);
+    facts.replica_sets.push_back({one->metadata.uid, owner ? owner->uid : ""});
+  }
+  // Pods that have finished are kept for people to look at.
+  for (const auto& one : view.list<core::Pod>(namespace_))
+    if (!controllers::is_finished(*one)) facts.pods.push_back(facts_of(*one));
+  return facts;
+}
+
+}  // namespace
+
 PodFacts facts_of(const core::Pod& pod) {
   const auto* owner = controllers::controller_of(pod.metadata);
   return {pod.metadata.name,
@@ -55,11 +72,7 @@ PodFacts facts_of(const core::Pod& pod) {
           controllers::is_going(pod.metadata)};
 }
 
-}  // namespace
-
 Rollouts::Rollouts(SimCluster& cluster, size_t users) : cluster_(cluster) {
-  cluster.on_committed(
-      [this](const raft::Entry&, const store::Applied& applied) { note(applied); });
   for (size_t i = 0; i < users; ++i)
     users_.push_back(std::make_unique<User>(
         User{"web-" + std::to_string(i), std::nullopt, 0, Random(cluster.random().next())}));
@@ -69,31 +82,9 @@ Rollouts::~Rollouts() {
   for (size_t i = 0; i < cluster_.size(); ++i) cluster_.node(i).end();
 }
 
-void Rollouts::note(const store::Applied& applied) {
-  static const auto& pods = objects::View::kind_of<core::Pod>();
-  static const auto prefix = objects::prefix_of(pods, "");
-  for (const auto& change : applied.changes) {
-    if (!change.before || !change.after || !change.key().starts_with(prefix)) continue;
-    const auto before = cache_->get(pods, change.before), after = cache_->get(pods, change.after);
-    if (before && after)
-      pod_bound_once(facts_of(before->as<core::Pod>()), facts_of(after->as<core::Pod>()),
-                     cluster_.violations());
-  }
-}
-
 void Rollouts::start() {
-  make_namespace();
+  send_until_done(cluster_, create_namespace(namespace_));
   for (auto& user : users_) decide(*user);
-}
-
-void Rollouts::make_namespace() {
-  auto again = [this](const http::Response& response) {
-    const bool there = response.status == 201 || response.status == 409;
-    if (!there) cluster_.loop().after(look_again, [this] { make_namespace(); });
-  };
-  if (SimNode* node = any_node(cluster_, cluster_.random()))
-    return send_request(cluster_, *node, create_namespace(namespace_), again);
-  again({no_answer, {}, {}});
 }
 
 void Rollouts::decide(User& user) {
@@ -145,29 +136,12 @@ void Rollouts::look_later(User& user, uint64_t generation) {
                         [this, &user, generation] { retry_until_done(user, generation); });
 }
 
-WorkloadFacts Rollouts::facts(const store::Store& store) {
-  const objects::View view(store.snapshot(), cache_);
-  WorkloadFacts facts;
-  for (const auto& one : view.list<apps::Deployment>(namespace_))
-    facts.deployments.push_back({one->metadata.name, one->metadata.uid, one->metadata.generation,
-                                 one->status.observedGeneration, one->status.replicas,
-                                 one->status.updatedReplicas, one->status.availableReplicas});
-  for (const auto& one : view.list<apps::ReplicaSet>(namespace_)) {
-    const auto* owner = controllers::controller_of(one->metadata);
-    facts.replica_sets.push_back({one->metadata.uid, owner ? owner->uid : ""});
-  }
-  // Pods that have finished are kept for people to look at.
-  for (const auto& one : view.list<core::Pod>(namespace_))
-    if (!controllers::is_finished(*one)) facts.pods.push_back(facts_of(*one));
-  return facts;
-}
-
 std::string Rollouts::unsettled() {
-  SimNode* leader = cluster_.leader();
-  if (!leader) return "nobody leads";
+  const auto view = cluster_.newest_view();
+  if (!view) return "no replica is up to date";
   DesiredStates desired_states;
   for (const auto& user : users_) desired_states[user->deployment] = user->desired;
-  return sim::unsettled(desired_states, facts(leader->store()));
+  return sim::unsettled(desired_states, workloads_in(*view));
 }
 
 }  // namespace shoal::sim

@@ -10,12 +10,14 @@
 #include "actors/objects/view.hpp"
 #include "cluster-tests/sim/checkers/deployments.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
+#include "schema/kinds/pod.hpp"
 
 namespace shoal::sim {
 
+PodFacts facts_of(const core::Pod& pod);
+
 class Rollouts {
  public:
-  // Follows what the cluster commits from now on: make it before the cluster starts.
   Rollouts(SimCluster& cluster, size_t users);
   ~Rollouts();
 
@@ -33,19 +35,15 @@ class Rollouts {
     uint64_t generation = 0;
     Random random;
   };
-  void note(const store::Applied& applied);
-  void make_namespace();
   void decide(User& user);
   // Looks at what is there, and asks for what is missing, until the user wants something else.
   void retry_until_done(User& user, uint64_t generation);
   void compare(User& user, uint64_t generation, const http::Response& seen);
   void ask(User& user, uint64_t generation, http::Request request);
   void look_later(User& user, uint64_t generation);
-  WorkloadFacts facts(const store::Store& store);
 
   SimCluster& cluster_;
   std::vector<std::unique_ptr<User>> users_;
-  std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   size_t changes_ = 0;
   bool changing_ = true;
 };

@@ -4,7 +4,9 @@
 #include <chrono>
 
 #include "cluster-tests/sim/harness/api_watchers.hpp"
+#include "cluster-tests/sim/harness/failover_monitor.hpp"
 #include "cluster-tests/sim/harness/rollouts.hpp"
+#include "cluster-tests/sim/harness/show.hpp"
 #include "cluster-tests/sim/harness/trial.hpp"
 #include "cluster-tests/sim/harness/watchers.hpp"
 
@@ -16,25 +18,44 @@ constexpr Duration quiet_max = 30s;
 constexpr Duration settle_max = 90s;  // for Deployments, after lost nodes were told of
 constexpr Duration last_words = 5s;   // of controllers: statuses follow what they speak of
 constexpr Duration still_for = 10s;
+constexpr Duration settle_check_every = 250ms;
+constexpr Duration upgrade_at = 25s;
+constexpr Duration restored_alone_for = 5s;
 
-struct Scene {
-  explicit Scene(const RunOptions& options)
-      : cluster(options.seed, nodes_of(options), 1, options.edges) {}
+// A cluster whose users run pods. The destructor of Rollouts ends the nodes.
+struct Operated {
+  Operated(uint64_t seed, const RunOptions& options)
+      : cluster(seed, nodes_of(options), 1, options.edges) {
+    if (options.stop_at_first) cluster.stop_at_first();
+    show(cluster, options.show);
+  }
+  void start_users() {
+    rollouts.start();
+    standing.start();
+    monitor.start();
+  }
   SimCluster cluster;
   Administrator administrator{cluster};
-  Workload workload{cluster, {}};  // the first to go: it ends the nodes
+  StandingWorkloads standing{cluster};
+  FailoverMonitor monitor{cluster, administrator, standing};
+  Rollouts rollouts{cluster, 3};
+};
+
+// The same with faults, and with clients whose answers are checked.
+struct Scene : Operated {
+  explicit Scene(const RunOptions& options) : Operated(options.seed, options) {}
+  Workload workload{cluster, {}};
   ApiClients api{cluster, {}};
   ApiWatchers api_watchers{cluster, api, 8};
-  Rollouts rollouts{cluster, 3};
   Watchers watchers{cluster, 3};
   FaultInjector faults{cluster, administrator};
 };
 
-void fail(Scene& scene, const std::string& what) {
+void fail(Operated& scene, const std::string& what) {
   scene.cluster.violations().add("converges_when_quiet", what + scene.cluster.describe());
 }
 
-bool agree(Scene& scene) {
+bool agree(Operated& scene) {
   auto& cluster = scene.cluster;
   auto settled = [&] {
     return cluster.converged() && !scene.administrator.busy() && cluster.membership_settled();
@@ -51,7 +72,7 @@ bool is_routine(const std::string& key) {
          key.starts_with("events.k8s.io/") || key.starts_with("/nodes/");
 }
 
-void stays_settled(Scene& scene) {
+void stays_settled(Operated& scene) {
   auto& cluster = scene.cluster;
   cluster.run_for(last_words);
   const auto settled = cluster.replicas().last();
@@ -62,6 +83,18 @@ void stays_settled(Scene& scene) {
       return cluster.violations().add(
           "stays_settled", it->second.key + " was written at revision " +
                                std::to_string(it->first) + ", after all was as it was wanted");
+}
+
+void workloads_settle(Operated& scene) {
+  scene.rollouts.stop();
+  std::string why;
+  for (Duration waited{0}; waited < settle_max; waited += settle_check_every) {
+    why = scene.rollouts.unsettled();
+    if (why.empty()) why = scene.standing.unsettled();
+    if (why.empty()) return stays_settled(scene);
+    scene.cluster.run_for(settle_check_every);
+  }
+  fail(scene, why);
 }
 
 void converges_when_quiet(Scene& scene) {
@@ -84,9 +117,7 @@ void converges_when_quiet(Scene& scene) {
   auto told = [&] { return scene.watchers.caught_up() && scene.api_watchers.caught_up(); };
   if (!cluster.run_until(quiet_max, [&] { return cluster.converged() && told(); }))
     fail(scene, "replicas or watches stay behind");
-  if (!cluster.run_until(settle_max, [&] { return scene.rollouts.unsettled().empty(); }))
-    return fail(scene, scene.rollouts.unsettled());
-  stays_settled(scene);
+  workloads_settle(scene);
 }
 
 // A run in which nothing happened proves nothing.
@@ -94,16 +125,19 @@ void enough_happened(const Report& report, Violations& violations) {
   uint64_t faults = 0;
   for (const auto& [kind, count] : report.faults) faults += count;
   if (report.operations < operations_min || report.elections == 0 || faults < faults_min ||
-      report.api_answers < api_answers_min || report.api_events == 0 || report.rollouts == 0)
+      report.api_answers < api_answers_min || report.api_events == 0 || report.rollouts == 0 ||
+      report.deaths_checked == 0)
     violations.add("enough_happened", std::to_string(report.operations) + " operations, " +
                                           std::to_string(report.api_answers) + " API answers, " +
                                           std::to_string(report.api_events) + " API events, " +
                                           std::to_string(report.elections) + " elections, " +
-                                          std::to_string(faults) + " faults");
+                                          std::to_string(faults) + " faults, " +
+                                          std::to_string(report.deaths_checked) + " dead nodes");
 }
 
 // The plan, shortened to what was asked for.
 std::vector<Fault> plan_of(const RunOptions& options, SimCluster& cluster) {
+  if (options.plan) return *options.plan;
   auto all = plan_faults(Random(cluster.random().next()), {.count = options.faults});
   if (!options.only) return all;
   std::vector<Fault> kept;
@@ -114,14 +148,15 @@ std::vector<Fault> plan_of(const RunOptions& options, SimCluster& cluster) {
 
 void live(Scene& scene, const RunOptions& options, const std::vector<Fault>& plan, Trial trial) {
   auto& cluster = scene.cluster;
-  if (options.stop_at_first) cluster.stop_at_first();
   cluster.start();
   scene.administrator.register_members();
   scene.workload.start();
   scene.watchers.start();
   scene.api.start();
   scene.api_watchers.start();
-  scene.rollouts.start();
+  scene.start_users();
+  cluster.loop().at(upgrade_at, [&scene] { scene.standing.upgrade(); });
+  scene.faults.on_disturbance([&scene] { scene.monitor.disturb(); });
   scene.faults.on_unrest([&scene] { scene.workload.burst(); });
   scene.faults.schedule(plan);
   cluster.run_for(simulated_min);
@@ -134,8 +169,40 @@ void live(Scene& scene, const RunOptions& options, const std::vector<Fault>& pla
   undergo(trial, cluster, scene.workload);
   scene.workload.stop();
   scene.api.stop();
+  if (!agree(scene)) return;
+  lose_a_node(cluster);
+  if (!agree(scene)) return;
+  hang_a_follower(cluster);
   scene.rollouts.stop();
   if (agree(scene)) converges_when_quiet(scene);
+}
+
+// All machines are lost. One begins a cluster from the backup, and the others join it later.
+void live_restored(Operated& scene, const Backup& backup, SimCluster& lost) {
+  auto& cluster = scene.cluster;
+  cluster.loop().advance(lost.loop().now());
+  restore(backup, lost.replicas().last(), cluster);
+  if (!cluster.violations().empty()) return;
+  scene.administrator.register_token();
+  scene.standing.upgrade();
+  scene.start_users();
+  cluster.run_for(restored_alone_for);
+  for (size_t i = 0; i < cluster.size(); ++i) cluster.node(i).want(true);
+  cluster.start();
+  if (agree(scene)) workloads_settle(scene);
+  cluster.every_death_is_answered();
+  cluster.compare();
+  cluster.durable();
+}
+
+void restore_after(Scene& scene, const RunOptions& options) {
+  auto& lost = scene.cluster;
+  Operated restored(lost.random().next(), options);
+  live_restored(restored, *scene.faults.backup(), lost);
+  lost.loop().trace(restored.cluster.loop().trace_hash());
+  lost.loop().advance(restored.cluster.loop().now());
+  for (const auto& [checker, what] : restored.cluster.violations().all())
+    lost.violations().add(checker, "after the restore: " + what);
 }
 
 void check(Scene& scene) {
@@ -167,6 +234,7 @@ Report report_of(Scene& scene, const RunOptions& options, const std::vector<Faul
   report.api_answers = scene.api.answered();
   report.api_events = scene.api_watchers.events();
   report.rollouts = scene.rollouts.changes();
+  report.deaths_checked = scene.monitor.deaths_checked();
   report.simulated = cluster.loop().now();
   report.trace_hash = cluster.loop().trace_hash();
   for (const auto& fault : plan) report.plan.push_back(print(fault));
@@ -185,8 +253,9 @@ Report run_seed(const RunOptions& options) {
   auto plan = plan_of(options, scene.cluster);
   live(scene, options, plan, static_cast<Trial>(scene.cluster.random().below(trials)));
   check(scene);
+  if (scene.faults.backup() && scene.cluster.violations().empty()) restore_after(scene, options);
   Report report = report_of(scene, options, plan);
-  if (!options.only) enough_happened(report, scene.cluster.violations());
+  if (!options.only && !options.plan) enough_happened(report, scene.cluster.violations());
   report.violations = scene.cluster.violations().all();
   return report;
 }

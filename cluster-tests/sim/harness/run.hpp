@@ -1,6 +1,7 @@
 #pragma once
 // One seed: a cluster under clients, watches and faults for a minute or more, then quiet in which
-// everything must converge. The report is equal for equal options.
+// everything must converge. If a fault took a backup, a second cluster then begins from it.
+// The report is equal for equal options.
 
 #include <map>
 #include <optional>
@@ -23,6 +24,8 @@ struct RunOptions {
   size_t faults = 20;
   bool stop_at_first = false;               // violation
   std::optional<std::vector<size_t>> only;  // these of the plan, by number: to find what matters
+  std::optional<std::vector<Fault>> plan;   // in place of the seed's plan, for stories
+  std::vector<std::string> show;            // see show.hpp
 };
 
 struct Report {
@@ -38,8 +41,9 @@ struct Report {
   uint64_t watch_events = 0;
   uint64_t snapshots = 0;  // installed
   size_t api_answers = 0;
-  uint64_t api_events = 0;  // of watches of the API
-  size_t rollouts = 0;      // changes of Deployments that users asked for
+  uint64_t api_events = 0;    // of watches of the API
+  size_t rollouts = 0;        // changes of Deployments that users asked for
+  size_t deaths_checked = 0;  // of nodes, by dead_node_is_noticed
   Duration simulated{0};
   uint64_t trace_hash = 0;
   std::vector<std::string> plan;

@@ -4,6 +4,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration way_back_max = 200us;
+constexpr Duration send_again_after = 500ms;
 
 struct Request {
   std::function<void(const http::Response&)> then;
@@ -34,6 +35,16 @@ void send_request(SimCluster& cluster, SimNode& node, http::Request request,
     cluster.loop().after(way, [sent, response] { sent->end(response); });
   };
   node.services().handle(std::move(request), std::make_shared<SimExchange>(std::move(client)));
+}
+
+void send_until_done(SimCluster& cluster, const http::Request& request) {
+  auto again = [&cluster, request](const http::Response& response) {
+    if (response.status == 200 || response.status == 201 || response.status == 409) return;
+    cluster.loop().after(send_again_after,
+                         [&cluster, request] { send_until_done(cluster, request); });
+  };
+  SimNode* node = any_node(cluster, cluster.random());
+  node ? send_request(cluster, *node, request, again) : again({no_answer, {}, {}});
 }
 
 SimNode* any_node(SimCluster& cluster, Random& random) {

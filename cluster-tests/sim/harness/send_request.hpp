@@ -13,6 +13,9 @@ inline constexpr int no_answer = 0;  // the status when the node went, or time w
 void send_request(SimCluster& cluster, SimNode& node, http::Request request,
                   std::function<void(const http::Response&)> then);
 
+// Sends the request to any node, again and again, until it succeeds or its object already exists.
+void send_until_done(SimCluster& cluster, const http::Request& request);
+
 // A node that is up, drawn from `random`; null when none is.
 SimNode* any_node(SimCluster& cluster, Random& random);
 

@@ -52,13 +52,23 @@ SimCluster::SimCluster(uint64_t seed, size_t nodes, size_t spares, size_t edges)
 
 NodeEvents SimCluster::events() {
   NodeEvents events;
-  events.led = [this](const std::string& node, Term term) { replicas_.led(node, term); };
+  events.led = [this](const std::string& node, Term term) {
+    replicas_.led(node, term);
+    on_logged_(node, "leads in term " + std::to_string(term.value));
+  };
+  events.logged = [this](const std::string& node, const std::string& line) {
+    on_logged_(node, line);
+  };
   events.applied = [this](const std::string& node, const raft::Entry& entry,
                           const store::Applied& applied, uint64_t hash) {
     replicas_.applied(node, entry, applied, hash);
     if (applied.index <= committed_) return;
     committed_ = applied.index;
     for (const auto& listener : on_committed_) listener(entry, applied);
+  };
+  events.started = [this](const std::string& node) {
+    on_started_(node);
+    on_logged_(node, "has started");
   };
   events.followed = [this](const std::string& node, const store::Applied& applied) {
     replicas_.installed(node, applied.index, applied.state_hash);
@@ -71,7 +81,10 @@ NodeEvents SimCluster::events() {
                              const raft::SnapshotMeta& meta) {
     replicas_.membership(node, entries, meta);
   };
-  events.crashed = [this](const std::string&, const CrashReport&) { ++deaths_; };
+  events.crashed = [this](const std::string& node, const CrashReport& report) {
+    ++deaths_;
+    on_logged_(node, report.path + " has died");
+  };
   events.cannot_start = [this](const std::string& node, const std::string& why) {
     violations_.add("every_death_is_answered", node + " cannot start: " + why);
   };
@@ -108,6 +121,19 @@ void SimCluster::join(const cluster::Member& self,
 
 SimCluster::~SimCluster() {
   for (auto& node : nodes_) node->end();
+}
+
+void SimCluster::found_from_disks(SimNode& founder, LogIndex index) {
+  for (auto& node : nodes_) {
+    node->want(false);
+    node->upgrade_program();
+    if (node.get() != &founder) node->lose_disks();
+  }
+  founder.found_from_disks();
+  raft::Membership alone;
+  alone.voters = {founder.id()};
+  replicas_.began_with(alone, index);
+  committed_ = index;
 }
 
 void SimCluster::start() {
@@ -150,10 +176,26 @@ bool SimCluster::run_until(Duration limit, const std::function<bool()>& done) {
 SimNode* SimCluster::leader() {
   SimNode* best = nullptr;
   for (auto& node : nodes_) {
-    if (!node->up() || node->leadership().leader() != node->id()) continue;
+    if (!node->up() || node->paused() || node->leadership().leader() != node->id()) continue;
     if (!best || node->leadership().term() > best->leadership().term()) best = node.get();
   }
   return best;
+}
+
+std::optional<objects::View> SimCluster::newest_view() {
+  for (auto& node : nodes_)
+    if (node->up() && !node->edge() && node->store().applied() >= committed_)
+      return objects::View(node->store().snapshot(), cache_);
+  return std::nullopt;
+}
+
+bool SimCluster::is_majority(const std::function<bool(size_t node)>& counts) {
+  auto votes = [&](MemberId id) -> std::optional<bool> {
+    for (size_t i = 0; i < nodes_.size(); ++i)
+      if (nodes_[i]->id() == id) return counts(i);
+    return false;
+  };
+  return raft::quorum_vote(replicas_.membership_at(committed_), votes) == raft::VoteResult::won;
 }
 
 bool SimCluster::converged() {
@@ -161,7 +203,7 @@ bool SimCluster::converged() {
   if (!leads) return false;
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& node) {
     if (!node->wanted()) return !node->up();
-    return node->up() && node->leadership().leader() == leads->id() &&
+    return node->up() && !node->paused() && node->leadership().leader() == leads->id() &&
            node->store().applied() == leads->log().last_index();
   });
 }
@@ -184,8 +226,8 @@ std::string SimCluster::describe() {
   std::string out;
   for (const auto& node : nodes_) {
     out += "; " + node->name() + (node->wanted() ? "" : " (no member)");
-    if (!node->up()) {
-      out += " down";
+    if (!node->up() || node->paused()) {
+      out += node->up() ? " paused" : " down";
       continue;
     }
     const auto status = node->status();

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/objects/view.hpp"
 #include "cluster-tests/sim/checkers/replicas.hpp"
 #include "cluster-tests/sim/harness/sim_node.hpp"
 
@@ -30,11 +31,18 @@ class SimCluster {
   size_t size() const { return nodes_.size(); }  // with the spare ones
   size_t founders() const { return founders_; }
   SimNode& node(size_t i) { return *nodes_[i]; }
-  // The live node that leads in the highest term, as it believes; null when none does.
+  // The running node that leads in the highest term, as it believes; null when none does.
   SimNode* leader();
+  // Everything that is committed; nothing while no running replica has applied all of it.
+  std::optional<objects::View> newest_view();
+  objects::Cache& cache() { return *cache_; }  // of such views
+  // Whether the nodes for which `counts` is true are a majority of the voters.
+  bool is_majority(const std::function<bool(size_t node)>& counts);
   uint64_t deaths() const { return deaths_; }
   uint64_t snapshots() const { return snapshots_; }  // installed
 
+  // In place of the founders, `node` begins the cluster alone, from a state that ends at `index`.
+  void found_from_disks(SimNode& node, LogIndex index);
   void start();
   // From then on no time passes once something is found wrong.
   void stop_at_first() { stop_at_first_ = true; }
@@ -55,6 +63,10 @@ class SimCluster {
   // processes.
   using Committed = std::function<void(const raft::Entry&, const store::Applied&)>;
   void on_committed(Committed listener) { on_committed_.push_back(std::move(listener)); }
+  using Started = std::function<void(const std::string& node)>;
+  void on_started(Started listener) { on_started_ = std::move(listener); }
+  using Logged = std::function<void(const std::string& node, const std::string& line)>;
+  void on_logged(Logged listener) { on_logged_ = std::move(listener); }
   // Every actor of every tree runs.
   void every_death_is_answered();
   // Judges what is still in doubt.
@@ -94,7 +106,10 @@ class SimCluster {
   bool stop_at_first_ = false;
   bool storm_told_ = false;
   std::deque<Doubt> doubts_;
+  std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;
+  Logged on_logged_ = [](const std::string&, const std::string&) {};
+  Started on_started_ = [](const std::string&) {};
   LogIndex committed_;                      // told to on_committed_
   std::map<MemberId, LogIndex> lost_logs_;  // of those whose disks are gone: how far they reached
   uint64_t deaths_ = 0;

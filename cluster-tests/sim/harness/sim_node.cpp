@@ -126,6 +126,9 @@ void Process::open_cluster() {
   setup.leadership = &leadership;
   setup.shards = services->shard_host();
   setup.hash_every = hash_every;
+  setup.log = setup.alarm = [this](const std::string& line) {
+    if (!dead) node.parts_.events.logged(node.name(), line);
+  };
   setup.rebuild = [this](const std::string& why) { node.rebuild(why); };
   setup.change_role = [this](bool) { node.change_role(); };
   setup.make_links = [this](LinkCallbacks callbacks) -> Result<std::unique_ptr<Links>> {
@@ -230,8 +233,7 @@ SimNode::SimNode(NodeParts parts)
 }
 
 void SimNode::heal_disks() {
-  speed_ = {};
-  speed_.typical = disk_typical_;
+  speed_ = {.typical = disk_typical_, .paused_until = speed_.paused_until};
 }
 
 SimNode::~SimNode() {
@@ -254,7 +256,7 @@ void SimNode::join() {
 void SimNode::start() {
   if (process_ || !wanted_) return;
   // It comes back as the program that an upgrade has put there meanwhile.
-  if (life_ > 0) parts_.self.set_levels({});
+  if (life_ > 0) upgrade_program();
   if (!joined_) return join();
   parts_.self = cluster::with_known_role(parts_.self, known_);
   ++life_;
@@ -262,7 +264,7 @@ void SimNode::start() {
   process_ = std::make_unique<Process>(*this);
   if (process_->opened.ok()) {
     failed_starts_ = 0;
-    return;
+    return parts_.events.started(name());
   }
   // The guard tries again; a disk that failed once may work.
   auto status = process_->opened;
@@ -289,6 +291,12 @@ void SimNode::lose_state() {
   state_disk_ = std::make_unique<engine::MemoryDisk>(engine::Durability::state);
 }
 
+void SimNode::found_from_disks() {
+  joined_ = wanted_ = true;
+  founder_ = false;
+  known_.clear();
+}
+
 const log::LogStore* SimNode::log_on_disk() {
   if (process_) return &process_->disk->log();
   if (log_of_the_dead_) return log_of_the_dead_.get();
@@ -307,6 +315,8 @@ void SimNode::end() {
   auto process = std::move(process_);
   when_applied_.clear();
   process.reset();
+  paused_ = false;
+  speed_.paused_until = {};
   auto gone = std::exchange(gone_, {});
   for (auto& [id, then] : gone) then();
 }
@@ -314,6 +324,7 @@ void SimNode::end() {
 // The write under way is torn, and so not there; or it is there, and nobody heard of it.
 void SimNode::lose_power() {
   if (process_ && process_->opened.ok() && random_.below(2)) process_->log_executor.run_front();
+  parts_.network->silence(name());
   end();
   log_disk_->crash();
   state_disk_->crash();
@@ -323,6 +334,15 @@ void SimNode::restart(Duration away, bool power) {
   if (!process_) return;
   power ? lose_power() : end();
   parts_.loop->after(away, [this] { start(); });
+}
+
+void SimNode::pause(Duration lasting) {
+  if (!process_ || std::exchange(paused_, true)) return;
+  speed_.paused_until = parts_.loop->now() + lasting;
+  parts_.network->silence(name());
+  parts_.loop->after(lasting, [this, life = life_] {
+    if (life == life_ && std::exchange(paused_, false)) parts_.network->resume(name());
+  });
 }
 
 // A disk that failed once is of no more use to this process: it ends, and opens it again.
@@ -431,18 +451,18 @@ uint64_t SimNode::when_gone(std::function<void()> then) {
 }
 
 size_t SimNode::run_ready() {
-  return process_ ? process_->system->run_ready() : 0;
+  return process_ && !paused_ ? process_->system->run_ready() : 0;
 }
 
 std::optional<Duration> SimNode::next_timer() const {
-  if (!process_) return std::nullopt;
+  if (!process_ || paused_) return std::nullopt;
   auto next = process_->system->next_timer();
   if (!next) return std::nullopt;
   return clock_.simulated(*next);
 }
 
 void SimNode::fire_timers() {
-  if (process_) process_->system->fire_timers();
+  if (process_ && !paused_) process_->system->fire_timers();
 }
 
 }  // namespace shoal::sim

@@ -30,6 +30,8 @@ struct NodeEvents {
   std::function<void(const std::string& node, const raft::Entry&, const store::Applied&,
                      uint64_t state_hash)>
       applied;
+  std::function<void(const std::string& node)> started;
+  std::function<void(const std::string& node, const std::string& line)> logged;
   // An edge node has applied an entry.
   std::function<void(const std::string& node, const store::Applied&)> followed;
   // A snapshot has replaced the state.
@@ -81,10 +83,16 @@ class SimNode {
   void lose_power();  // the same, and the disks lose what was not synced
   // Ends it now and starts it again after `away`.
   void restart(Duration away, bool power);
+  // Nothing runs and nothing is answered for so long, but the clock goes on.
+  void pause(Duration lasting);
+  bool paused() const { return paused_; }
   // Of a node that is down: both disks are empty now. It comes back under its name, as somebody
   // else.
   void lose_disks();
   void lose_state();  // of a node that is down: its log is all it has
+  // Before its first start: it is the only voter of the cluster that its disks now contain.
+  void found_from_disks();
+  void upgrade_program() { parts_.self.set_levels({}); }  // for its next start
   // Of the running process, or what the dead one left; null when that cannot be read.
   const log::LogStore* log_on_disk();
   // The log holds this entry, or a snapshot that covers it; also of a node that is down.
@@ -133,6 +141,7 @@ class SimNode {
   bool founder_ = false;
   bool joined_ = false;
   bool joining_ = false;
+  bool paused_ = false;
   std::unique_ptr<log::LogStore> log_of_the_dead_;  // for holds()
   uint64_t life_ = 0;
   bool wanted_ = true;

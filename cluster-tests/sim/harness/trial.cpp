@@ -4,6 +4,9 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration probe_every = 50ms;
+constexpr Duration loss_lasts_min = 3500ms;
+constexpr Duration loss_lasts_more_max = 4s;
+constexpr Duration hang_lasts = 8s;
 constexpr size_t chain_max = 5;  // in a longer line nobody reaches a majority
 constexpr std::string_view names[trials] = {"hung_disk", "broken_link", "everybody_reaches_one",
                                             "chain"};
@@ -32,9 +35,13 @@ void probe(const std::shared_ptr<Probe>& probing, size_t through) {
   cluster.loop().after(probe_every, [probing, through] { probe(probing, through + 1); });
 }
 
+void cut(SimCluster& cluster, const SimNode& a, const SimNode& b) {
+  cluster.network().set_blocked(a.name(), b.name(), true);
+  cluster.network().set_blocked(b.name(), a.name(), true);
+}
+
 void cut(SimCluster& cluster, size_t a, size_t b) {
-  cluster.network().set_blocked(cluster.node(a).name(), cluster.node(b).name(), true);
-  cluster.network().set_blocked(cluster.node(b).name(), cluster.node(a).name(), true);
+  cut(cluster, cluster.node(a), cluster.node(b));
 }
 
 // `voters`: the leader first.
@@ -58,7 +65,40 @@ void begin(Trial trial, SimCluster& cluster, const std::vector<size_t>& voters) 
   }
 }
 
+size_t any_member_but(SimCluster& cluster, const SimNode* other) {
+  for (;;)
+    if (const size_t i = cluster.random().below(cluster.size());
+        cluster.node(i).up() && &cluster.node(i) != other)
+      return i;
+}
+
 }  // namespace
+
+void lose_a_node(SimCluster& cluster) {
+  auto& random = cluster.random();
+  SimNode* leader = cluster.leader();
+  SimNode& node = random.below(2) ? *leader : cluster.node(any_member_but(cluster, leader));
+  const Duration lasts = loss_lasts_min + Duration(random.below(loss_lasts_more_max.count()));
+  switch (const auto how = random.below(4)) {
+    case 0:
+      node.pause(lasts);
+      break;
+    case 1:
+      for (size_t i = 0; i < cluster.size(); ++i)
+        if (&cluster.node(i) != &node) cut(cluster, node, cluster.node(i));
+      break;
+    default:
+      node.restart(lasts, how == 2);
+  }
+  cluster.run_for(lasts);
+  cluster.network().heal();
+}
+
+void hang_a_follower(SimCluster& cluster) {
+  auto& node = cluster.node(any_member_but(cluster, cluster.leader()));
+  node.speed().hung_until = cluster.loop().now() + hang_lasts;
+  cluster.run_for(hang_lasts);
+}
 
 void undergo(Trial trial, SimCluster& cluster, Workload& workload) {
   SimNode* leader = cluster.leader();

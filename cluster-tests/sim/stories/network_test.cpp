@@ -1,0 +1,79 @@
+// Simulated connections report silence, closing and refusal as real ones do.
+
+#include "cluster-tests/sim/harness/network.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::sim {
+namespace {
+
+class SimulatedLink : public testing::Test {
+ protected:
+  SimulatedLink() {
+    pass(1s);
+    at_a = at_b = "";
+  }
+  static LinkCallbacks recording(std::string& seen) {
+    LinkCallbacks callbacks;
+    callbacks.on_up = [&seen](const NodeName&, LinkClass) { seen += "up "; };
+    callbacks.on_frame = [&seen](const NodeName&, const Frame&) { seen += "frame "; };
+    callbacks.on_suspect = [&seen](const NodeName&, bool suspected, Duration) {
+      seen += suspected ? "suspected " : "heard ";
+    };
+    callbacks.on_down = [&seen](const NodeName&, LinkClass, LinkDown how, const std::string&) {
+      seen += how == LinkDown::silent   ? "silent "
+              : how == LinkDown::closed ? "closed "
+                                        : "refused ";
+    };
+    return callbacks;
+  }
+  void pass(Duration time) {
+    const Duration end = loop.now() + time;
+    for (; loop.next().value_or(end) < end; loop.run_due()) loop.advance(*loop.next());
+    loop.advance(end);
+  }
+
+  EventLoop loop;
+  Network network{loop, Random(1), {"a", "b"}};
+  std::string at_a, at_b;
+  std::unique_ptr<SimLinks> a = network.open("a", recording(at_a));
+  std::unique_ptr<SimLinks> b = network.open("b", recording(at_b));
+};
+
+TEST_F(SimulatedLink, keeps_frames_during_a_short_cut) {
+  network.set_blocked("b", "a", true);
+  EXPECT_EQ(b->send("a", {}, LinkClass::control), Sent::queued);
+  pass(1s);
+  EXPECT_EQ(at_a, "suspected ");
+  network.heal();
+  pass(1s);
+  EXPECT_EQ(at_a, "suspected frame heard ");
+  EXPECT_EQ(at_b, "");
+}
+
+TEST_F(SimulatedLink, tells_a_paused_machine_nothing_until_it_resumes) {
+  network.silence("b");
+  pass(4s);
+  EXPECT_EQ(at_a, "suspected silent ");
+  EXPECT_EQ(at_b, "");
+  network.resume("b");
+  pass(1s);
+  EXPECT_EQ(at_a, "suspected silent up ");
+  EXPECT_TRUE(at_b == "suspected silent up " || at_b == "closed up ") << at_b;
+}
+
+TEST_F(SimulatedLink, is_refused_when_the_process_dies) {
+  b.reset();
+  pass(10ms);
+  EXPECT_EQ(at_a, "closed refused ");
+}
+
+TEST_F(SimulatedLink, is_only_silent_when_the_power_fails) {
+  network.silence("b");
+  b.reset();
+  pass(4s);
+  EXPECT_EQ(at_a, "suspected silent ");
+}
+
+}  // namespace
+}  // namespace shoal::sim
