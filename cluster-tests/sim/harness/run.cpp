@@ -85,12 +85,21 @@ void stays_settled(Operated& scene) {
                                std::to_string(it->first) + ", after all was as it was wanted");
 }
 
+// A node whose disk has hung gets its duties back only after it has kept up for a while.
+std::string stalled_member(SimCluster& cluster) {
+  if (SimNode* leader = cluster.leader())
+    for (const auto& [name, member] : leader->cluster().members())
+      if (member.stalled) return name + " still counts as stalled";
+  return "";
+}
+
 void workloads_settle(Operated& scene) {
   scene.rollouts.stop();
   std::string why;
   for (Duration waited{0}; waited < settle_max; waited += settle_check_every) {
     why = scene.rollouts.unsettled();
     if (why.empty()) why = scene.standing.unsettled();
+    if (why.empty()) why = stalled_member(scene.cluster);
     if (why.empty()) return stays_settled(scene);
     scene.cluster.run_for(settle_check_every);
   }

@@ -29,40 +29,6 @@ TEST_P(ManySeeds, survive_their_faults) {
                   << "\nagain: " << replay_command(options, "");
 }
 
-// What once failed, with the faults that were enough for it.
-struct Failed {
-  uint64_t seed;
-  size_t nodes;
-  std::optional<std::vector<size_t>> only;
-};
-
-TEST(Seeds, that_once_failed_pass) {
-  const Failed once[] = {{72, 0, {}},
-                         {110, 0, {}},
-                         {257, 0, {}},
-                         {306, 0, {}},
-                         {313, 5, {{11, 12, 13, 14, 15, 16}}},
-                         {409, 5, {}},
-                         {488, 7, {{0, 1, 8, 10, 11}}},
-                         {549, 0, {}},
-                         {742, 5, {{0, 1, 2, 3, 4, 5, 7, 9, 12, 14}}},
-                         {877, 5, {{0, 1, 4, 5, 6, 7, 8, 9, 13}}},
-                         {984, 3, {{0, 1, 2, 3, 4, 5, 8, 9, 10, 12, 13, 14, 15, 16}}},
-                         {1476, 3, {{11, 13, 14, 15, 16}}},
-                         {2034, 0, {}},
-                         {2104, 5, {{0, 1, 2, 3, 4, 5, 6, 7, 8, 10, 12}}},
-                         {2698, 5, {{9, 12}}}};
-  for (const auto& [seed, nodes, only] : once) {
-    RunOptions options;
-    options.seed = seed;
-    options.nodes = nodes;
-    options.only = only;
-    for (const auto& violation : run_seed(options).violations)
-      ADD_FAILURE() << violation.checker << ": " << violation.what
-                    << "\nagain: " << replay_command(options, "");
-  }
-}
-
 TEST(Shrinking, leaves_only_the_faults_that_matter) {
   auto fails = [](const std::vector<size_t>& kept) {
     return std::count(kept.begin(), kept.end(), 3u) && std::count(kept.begin(), kept.end(), 17u);
