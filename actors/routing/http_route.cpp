@@ -28,6 +28,8 @@ bool is_printable(std::string_view text, std::string_view forbidden = "") {
 }
 
 Pattern compile(const std::string& text) {
+  // Unicode classes are slow to parse, and have no use for bytes.
+  if (text.find("\\p") != text.npos || text.find("\\P") != text.npos) return nullptr;
   RE2::Options options(RE2::Quiet);
   options.set_max_mem(pattern_bytes_max);
   // A dot matches any byte. Otherwise, %0a or %ff would let a request bypass the rule.

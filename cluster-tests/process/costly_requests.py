@@ -272,6 +272,8 @@ def custom_resources():
         "enum": listed({**text, "enum": list(keys(10_000))}),
         "defaults": listed({"type": "object", "properties": keys(1000, {**text, "default": "x" * 100})}),
         "required": listed({"type": "object", "required": list(keys(10_000))}),
+        "compiles": listed({**text, "maxLength": 20}, maxItems=1000,
+                           **{"x-kubernetes-validations": [{"rule": "self.all(p, !''.matches(p))"}]}),
         "pattern": {**text, "allOf": [{"pattern": "a[ab]{900}c"}] * 50},
     }, additionalPrinterColumns=[{"name": "n", "type": "string", "jsonPath": ".free..a"}]), status=201)
     for name, parts in {
@@ -282,6 +284,7 @@ def custom_resources():
         "enum": {"enum": ["x"] * 250_000},
         "defaults": {"defaults": [{}] * 250_000},
         "required": {"required": [{}] * 250_000},
+        "patterns as values": {"compiles": each(1000, lambda i: f"{i}\\pL{{300}}")},
         "pattern": {"pattern": bin(7**350_000)[2:].replace("0", "a").replace("1", "b")},
         "long paths": {"free": nest(150, keys(80_000), lambda inside: {"x" * 4000: inside})},
     }.items():

@@ -5,6 +5,7 @@
 #include "schema/cel/field_names.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/part_types.hpp"
+#include "schema/cel/regex.hpp"
 #include "schema/cel/result_type.hpp"
 #include "schema/cel/static_type.hpp"
 
@@ -167,10 +168,9 @@ class TypeCheck {
     if (!pattern && !timestamp && part.name != "duration") return;
     const Part& last = part.args.back();
     if (last.kind != Part::Kind::literal || !last.literal.is(Value::Kind::text)) return;
-    const Value subject("");
-    const Value args[] = {pattern ? subject : last.literal, last.literal};
     RegexCache regexes;
-    if (call_function(part.name, false, Args(args, pattern ? 2 : 1), regexes).is_error())
+    if (pattern ? !Regex::seems_valid(last.literal.text())
+                : call_function(part.name, false, Args(&last.literal, 1), regexes).is_error())
       report(last.position, "invalid " + part.name + " argument");
   }
 

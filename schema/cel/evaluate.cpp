@@ -9,6 +9,7 @@
 #include "schema/cel/go_text.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/operators.hpp"
+#include "schema/cel/regex.hpp"
 
 namespace shoal::cel {
 namespace {
@@ -71,6 +72,18 @@ int64_t lighter_weight(const Value& a, const Value& b, int64_t limit) {
   }
 }
 
+// The cost of compiling the pattern of a call, if it has one, and of the slowest possible match.
+int64_t pattern_cost(const std::string& name, const Values& args, RegexCache& regexes) {
+  if ((name != "matches" && name != "find" && name != "findAll") || args.size() < 2 ||
+      !args[0].is(Kind::text) || !args[1].is(Kind::text))
+    return 0;
+  const int64_t before = regexes.cost(), bytes = static_cast<int64_t>(args[0].text().size());
+  const int64_t instructions = std::max(regexes.get(args[1].text()).get().ProgramSize(), 0);
+  // Each search of findAll may read the rest of the text.
+  const int64_t searches = name == "findAll" ? 1 + bytes / 500 : 1;
+  return regexes.cost() - before + searches * bytes * instructions / 200;
+}
+
 // The cost of a call, in addition to its one step.
 int64_t call_cost(const std::string& name, const Values& args, int64_t limit) {
   // Only the size of a text needs to be counted, which is fast.
@@ -84,7 +97,6 @@ int64_t call_cost(const std::string& name, const Values& args, int64_t limit) {
   if (args.size() < 2 || !args[0].is(Kind::text) || !args[1].is(Kind::text)) return weight;
   // A search may compare each byte of the text with each byte of the pattern.
   const int64_t product = weight_of(args[0], limit) * weight_of(args[1], limit);
-  if (name == "matches" || name == "find" || name == "findAll") return weight + product;
   const bool searches = name == "contains" || name == "indexOf" || name == "lastIndexOf" ||
                         name == "replace" || name == "split";
   return weight + (searches ? product / 100 : 0);
@@ -294,7 +306,8 @@ Value Evaluation::call(const Part& part, const Scope* scope) {
   if (!part.member && name == "-x") return negate(args[0]);
   const bool is_operator = !part.member && name.find_first_of("=<>+-*/%[") != std::string::npos;
   if (is_operator || (!part.member && name == "in")) return operate(name, args[0], args[1]);
-  if (!charge(call_cost(name, args, cost_max_))) return {};
+  if (!charge(call_cost(name, args, cost_max_)) || !charge(pattern_cost(name, args, regexes_)))
+    return {};
   return call_function(name, part.member, args, regexes_);
 }
 

@@ -99,7 +99,9 @@ const Regex& RegexCache::get(std::string_view pattern) {
   constexpr size_t known_max = 100;
   if (const auto at = known_.find(pattern); at != known_.end()) return *at->second;
   if (known_.size() >= known_max) known_.clear();
-  return *known_.emplace(pattern, std::make_shared<const Regex>(pattern)).first->second;
+  const auto regex = std::make_shared<const Regex>(pattern);
+  cost_ += regex->cost();
+  return *known_.emplace(pattern, regex).first->second;
 }
 
 Value call_function(std::string_view name, bool member, Args args, RegexCache& regexes) {

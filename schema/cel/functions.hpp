@@ -20,8 +20,11 @@ using Args = std::span<const Value>;
 class RegexCache {
  public:
   const Regex& get(std::string_view pattern);
+  // The sum of Regex::cost() of all that it has compiled.
+  int64_t cost() const { return cost_; }
 
  private:
+  int64_t cost_ = 0;
   std::map<std::string, std::shared_ptr<const Regex>, std::less<>> known_;
 };
 

@@ -1,5 +1,7 @@
 #include "schema/cel/regex.hpp"
 
+#include <algorithm>
+
 namespace shoal::cel {
 namespace {
 
@@ -7,6 +9,28 @@ re2::RE2::Options quiet() {
   re2::RE2::Options options;
   options.set_log_errors(false);
   return options;
+}
+
+// RE2 limits its programs, but not its parser. There, each Unicode class and each range that
+// ignores case becomes hundreds of ranges.
+int64_t parse_cost(std::string_view pattern) {
+  constexpr int64_t class_cost = 1000, folded_range_cost = 100;
+  const bool may_fold = pattern.find("(?") != pattern.npos && pattern.find('i') != pattern.npos;
+  int64_t cost = 2 * static_cast<int64_t>(pattern.size());
+  for (size_t i = 1; i < pattern.size(); ++i) {
+    if (pattern[i - 1] == '\\' && (pattern[i] == 'p' || pattern[i] == 'P')) cost += class_cost;
+    if (may_fold && pattern[i - 1] == '-' && (pattern[i] == '\\' || pattern[i] & 0x80))
+      cost += class_cost;
+    if (may_fold && pattern[i] == '[') cost += folded_range_cost;
+  }
+  return cost;
+}
+
+constexpr int64_t regex_cost_max = 500'000;
+
+re2::StringPiece piece_to_parse(std::string_view pattern) {
+  if (parse_cost(pattern) > regex_cost_max) return "(";
+  return {pattern.data(), pattern.size()};
 }
 
 std::string_view words_of(re2::RE2::ErrorCode code) {
@@ -44,10 +68,25 @@ std::string_view words_of(re2::RE2::ErrorCode code) {
 
 }  // namespace
 
+bool Regex::seems_valid(std::string_view pattern) {
+  if (parse_cost(pattern) > 20 * static_cast<int64_t>(pattern.size())) return true;
+  re2::RE2::Options options = quiet();
+  options.set_max_mem(8 << 10);
+  const re2::RE2 regex(piece_to_parse(pattern), options);
+  return regex.ok() || regex.error_code() == re2::RE2::ErrorPatternTooLarge;
+}
+
 Regex::Regex(std::string_view pattern)
-    : regex_(re2::StringPiece(pattern.data(), pattern.size()), quiet()) {
+    : regex_(piece_to_parse(pattern), quiet()), cost_(parse_cost(pattern)) {
+  const bool too_large =
+      cost_ > regex_cost_max || regex_.error_code() == re2::RE2::ErrorPatternTooLarge;
+  cost_ += too_large ? regex_cost_max : std::max(regex_.ProgramSize(), 0);
   if (regex_.ok()) return;
   fault_ = "error parsing regexp: ";
+  if (too_large) {
+    fault_ += "expression too large";
+    return;
+  }
   fault_ += words_of(regex_.error_code());
   fault_ += ": `" + regex_.error_arg() + "`";
 }

@@ -12,6 +12,12 @@ namespace shoal::cel {
 class Regex {
  public:
   explicit Regex(std::string_view pattern);
+  // A check that is always fast, for patterns that are not needed yet. It may miss faults.
+  static bool seems_valid(std::string_view pattern);
+
+  // Estimates the work that compiling has taken, in steps of about 0.2 microseconds. A pattern of
+  // ten bytes, such as \pL{300}, takes a tenth of a second.
+  int64_t cost() const { return cost_; }
   // Empty if the pattern is valid, for example "error parsing regexp: missing closing ): `(`".
   const std::string& fault() const { return fault_; }
   const re2::RE2& get() const { return regex_; }
@@ -19,6 +25,7 @@ class Regex {
  private:
   re2::RE2 regex_;
   std::string fault_;
+  int64_t cost_ = 0;
 };
 
 }  // namespace shoal::cel

@@ -31,16 +31,10 @@ bool has_unsupported(const Value& schema) {
                              [](const json::Member& p) { return has_unsupported(p.value); });
 }
 
-// Subtracts the instructions of all patterns from `left`, and stops when none are left. A pattern
-// of ten bytes, such as \pL{900}, takes megabytes and a tenth of a second to compile.
+// Subtracts the cost of compiling all patterns from `left`, and stops when nothing is left.
 void charge_patterns(const Value& schema, int64_t& left) {
-  constexpr int64_t too_large = 1'000'000;
-  if (const std::string_view pattern = text_of(schema, "pattern"); left >= 0 && !pattern.empty()) {
-    const cel::Regex regex(pattern);
-    left -= regex.get().error_code() == re2::RE2::ErrorPatternTooLarge
-                ? too_large
-                : std::max(regex.get().ProgramSize(), 0);
-  }
+  if (const std::string_view pattern = text_of(schema, "pattern"); left >= 0 && !pattern.empty())
+    left -= cel::Regex(pattern).cost();
   for (const char* key : {"items", "additionalProperties", "not"})
     if (const Value* nested = schema_of(schema, key)) charge_patterns(*nested, left);
   for (const char* key : {"allOf", "anyOf", "oneOf"})
@@ -92,9 +86,9 @@ void check_root_with_status(const Value& schema, const Path& path, Outcome& outc
 }  // namespace
 
 std::vector<Cause> validate_schema(const Value& schema, const std::string& path, bool has_status) {
-  int64_t instructions_left = 1'000'000;
-  charge_patterns(schema, instructions_left);
-  if (instructions_left < 0)
+  int64_t cost_left = 2'000'000;
+  charge_patterns(schema, cost_left);
+  if (cost_left < 0)
     return {schema::forbidden(path,
                               "the patterns of the schema are too large together; use maxLength in "
                               "place of large repeat counts")};

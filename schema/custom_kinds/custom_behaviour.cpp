@@ -4,6 +4,7 @@
 
 #include "schema/custom/schema.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/custom.hpp"
@@ -100,9 +101,13 @@ void write_cells_of(const schema::Kind& kind, const schema::Box& object, const A
                     json::Writer& out) {
   const CustomKind& custom = custom_of(kind);
   const json::Value tree = tree_of(kind, object);
+  constexpr size_t row_max_bytes = 4u << 20;  // each column can repeat the whole object
+  size_t bytes = 0;
   for (size_t i = 0; i < custom.column_list.size(); ++i) {
     const std::string_view type = custom.column_list[i].type;
-    const json::Value cell = printer_cell(tree, custom.cells[i], type);
+    const json::Value cell =
+        bytes > row_max_bytes ? json::Value() : printer_cell(tree, custom.cells[i], type);
+    bytes += json::weight_of(cell);
     if (type != "date" || cell.is_null()) {
       out.value(cell);
       continue;
