@@ -89,7 +89,10 @@ Status LabelSelector::add(std::string key, std::string_view op, std::vector<std:
 bool LabelSelector::matches(const Labels& labels) const {
   if (nothing_) return false;
   return std::ranges::all_of(requirements_, [&](const LabelRequirement& one) {
-    return meets(one.op, one.values, labels.get(one.key));
+    const std::string* found = labels.get(one.key);
+    if (one.op != Operator::in && one.op != Operator::not_in)
+      return meets(one.op, one.values, found);
+    return (found && std::ranges::binary_search(one.values, *found)) == (one.op == Operator::in);
   });
 }
 
