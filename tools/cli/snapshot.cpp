@@ -12,6 +12,7 @@
 #include "schema/vocab/random.hpp"
 #include "schema/vocab/time.hpp"
 #include "storage/archive/archive.hpp"
+#include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/record.hpp"
 
@@ -111,13 +112,10 @@ Status check_words(const Arguments& arguments) {
 
 Result<archive::Summary> run_save(const Arguments& arguments, const cluster::BackupTarget& file) {
   const auto now = system_clock().wall();
-  if (!arguments.has("data-dir")) {
-    SHOAL_ASSIGN(auto link, local_node(arguments));
-    return cluster::save_live_snapshot(link, now, file);
-  }
-  if (!arguments.has("at")) return cluster::save_snapshot(arguments.get("data-dir"), now, file);
-  SHOAL_ASSIGN(auto link, node_at(arguments));
-  return cluster::save_live_snapshot(link, now, file);
+  if (is_stopped_node(arguments))
+    return cluster::save_snapshot(arguments.get("data-dir"), now, file);
+  SHOAL_ASSIGN(auto link, link_to_node(arguments));
+  return cluster::save_live_snapshot(*link, now, file);
 }
 
 // Without --recovery-key, the key is in FILE.key. It is written first, so that no backup exists
@@ -177,18 +175,15 @@ Command snapshot_command() {
       "--recovery-key, it also checks that this key opens it and that nobody has changed it.\n\n"
       "restore fills an empty data directory. It checks the file, the key and the free space\n"
       "first, and changes nothing if it refuses. The node becomes the only member of a new\n"
-      "cluster epoch. If the directory still has identity/ of a node, no recovery key is "
-      "needed.\n\n"
+      "cluster epoch. A directory that still has identity/ of a node needs no recovery key.\n\n"
       "  shoal snapshot new-key recovery.key\n"
       "  shoal snapshot save backup.shoal --recovery-key recovery.key.pub\n"
       "  shoal snapshot verify backup.shoal --recovery-key recovery.key\n"
       "  shoal snapshot restore backup.shoal --recovery-key recovery.key --data-dir DIR\n",
-      {cluster_name_option(),
-       output_option(),
-       {"recovery-key", "KEY", "file with the recovery key; for save, its public half suffices"},
-       {"data-dir", "DIR", "data directory to save from or to restore into"},
-       {"node", "N", "its name"},
-       {"at", "HOST:PORT", "peer address of the node, if it is running"}},
+      with_cluster_options({node_option(),
+                            {"recovery-key", "KEY",
+                             "file with the recovery key; for save, its public half suffices"},
+                            {"data-dir", "DIR", "data directory to save from or to restore into"}}),
       run_snapshot};
 }
 

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/webhook/inquiry.hpp"
 #include "actors/objects/codec.hpp"
@@ -7,6 +8,7 @@
 #include "actors/objects/read_check.hpp"
 #include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/autoscaling.hpp"
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/pod.hpp"
 #include "storage/store/held_body.hpp"
@@ -173,7 +175,12 @@ Result<PlannedWrite> plan_verb(const WriteContext& context, const objects::View&
     case Verb::create:
       return plan_create(context, view, *o.kind, o.namespace_, o.object.clone());
     case Verb::update:
-      return o.object ? plan_change(context, view, o, Part::main) : plan_rewrite(context, view, o);
+      if (!o.object) return plan_rewrite(context, view, o);
+      if (o.object.is<autoscaling::Scale>())
+        return plan_scale(context, view,
+                          objects::kind_to_change(view, *o.kind, o.namespace_, o.name),
+                          o.namespace_, o.name, o.object);
+      return plan_change(context, view, o, Part::main);
     case Verb::update_status:
       return plan_status(context, view, o);
     case Verb::bind:

@@ -77,9 +77,8 @@ struct BackupTarget {
                                                      const BackupTarget& target);
 
 // Saves the state of a running node, as of the index that it has applied when this is called.
-// `link` contains the node's name and peer port (client_of).
-[[nodiscard]] Result<archive::Summary> save_live_snapshot(const ClientLinkOptions& link,
-                                                          WallTime now, const BackupTarget& target);
+[[nodiscard]] Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
+                                                          const BackupTarget& target);
 
 struct RestoreRequest {
   std::string file;

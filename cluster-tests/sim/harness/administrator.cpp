@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/tls/token.hpp"
-#include "actors/cluster/rules/join.hpp"
+#include "actors/cluster/join_key.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 
@@ -26,9 +26,9 @@ log::Write write_of(std::string key, std::string uid, Bytes body) {
   return write;
 }
 
-log::Transaction first_records(SimCluster& cluster) {
+log::Transaction first_records(SimCluster& cluster, size_t founders) {
   log::Transaction transaction;
-  for (size_t i = 0; i < cluster.founders(); ++i) {
+  for (size_t i = 0; i < founders; ++i) {
     const auto& member = cluster.node(i).self();
     auto key = cluster::member_key(member.name);
     transaction.guards.push_back(log::guard::Absent{key});
@@ -37,7 +37,8 @@ log::Transaction first_records(SimCluster& cluster) {
     transaction.writes.push_back(write_of(key, "m-" + member.name, cluster::encode(member)));
   }
   cluster::StoredToken token{tls::sha256_hex(join_token_secret),
-                             cluster.node(0).clock().wall() + token_life};
+                             cluster.node(0).clock().wall() + token_life,
+                             cluster::JoinKey::of(cluster_data_key)->issuer()};
   transaction.writes.push_back(
       write_of(cluster::token_key(join_token_id), "token", cluster::encode(token)));
   return transaction;
@@ -46,13 +47,21 @@ log::Transaction first_records(SimCluster& cluster) {
 }  // namespace
 
 void Administrator::register_members() {
+  commit_first(first_records(cluster_, cluster_.founders()));
+}
+
+void Administrator::register_token() {
+  commit_first(first_records(cluster_, 0));
+}
+
+void Administrator::commit_first(const log::Transaction& transaction) {
   if (registered_) return;
-  auto again = [this](Duration after) {
-    cluster_.loop().after(after, [this] { register_members(); });
+  auto again = [this, transaction](Duration after) {
+    cluster_.loop().after(after, [this, transaction] { commit_first(transaction); });
   };
   SimNode* leads = cluster_.leader();
   if (!leads) return again(again_after);
-  replica::Propose propose{first_records(cluster_), timeout, {}};
+  replica::Propose propose{transaction, timeout, {}};
   propose.reply = Reply<store::Outcome>([this, again](Result<store::Outcome> outcome) {
     using store::Refusal;
     if (outcome.ok() && (outcome->committed() || outcome->refusal == Refusal::absent))
