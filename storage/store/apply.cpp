@@ -105,7 +105,7 @@ void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, O
 }
 
 Outcome Store::Machine::attempt(const log::Transaction& transaction, Applied& applied) {
-  Trial trial(state);
+  Trial trial(state, applied.term);
   auto outcome = trial.check(transaction);
   if (outcome.committed()) commit(transaction, trial, outcome, applied);
   return outcome;
@@ -144,7 +144,7 @@ void Store::Machine::begin_cluster_epoch(ClusterEpoch epoch, Applied& applied) {
   state.revision = registers.revision;
   registers.horizon = registers.revision;
   origins.close_all();
-  Trial raised(state);
+  Trial raised(state, applied.term);
   state.records.scan("", [&](const RecordPtr& record) {
     const bool is_epoch =
         record->key.starts_with(record_key::shard) || record->key.starts_with(record_key::node);

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <map>
 
+#include "storage/log/leader_shard.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::store {
@@ -28,6 +29,21 @@ TEST(Store, an_old_snapshot_stays_as_it_was) {
     kept.push_back({store.snapshot(), show(store.snapshot())});
   }
   for (const auto& [snapshot, shown] : kept) ASSERT_EQ(show(snapshot), shown);
+}
+
+TEST(Store, a_transaction_of_a_leader_is_refused_in_the_entry_of_another_term) {
+  Store store;
+  (void)store.apply({1}, Term{3}, workload(1, 1).front());
+  const auto commits = [&](Term decided, Term appended) {
+    auto transaction = testing::proposal(store.applied().next().value);
+    transaction.guards.push_back(log::in_term(decided));
+    const auto applied =
+        store.apply(store.applied().next(), appended, testing::entry_of({transaction}, 2));
+    return applied.outcomes.at(0).outcome.committed();
+  };
+  EXPECT_TRUE(commits(Term{3}, Term{3}));
+  EXPECT_FALSE(commits(Term{3}, Term{4}));
+  EXPECT_TRUE(commits(Term{4}, Term{4}));
 }
 
 TEST(Store, counts_and_pages_by_prefix) {

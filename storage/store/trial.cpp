@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "storage/log/leader_shard.hpp"
 #include "storage/store/binary.hpp"
 
 namespace shoal::store {
@@ -82,7 +83,8 @@ struct Trial::GuardCheck {
     return (found && found->revision == g.revision) || trial.refuse(Refusal::revision, have);
   }
   bool operator()(const log::guard::AtShardEpoch& g) {
-    const auto have = trial.number(record_key::shard, g.shard);
+    const auto have =
+        g.shard == log::leader_shard ? trial.term_.value : trial.number(record_key::shard, g.shard);
     return have == g.epoch.value || trial.refuse(Refusal::shard_epoch, have);
   }
   bool operator()(const log::guard::AtNodeEpoch& g) {

@@ -14,7 +14,8 @@ namespace shoal::store {
 
 class Trial {
  public:
-  explicit Trial(const SnapshotState& state) : state_(state) {}
+  // `term` is that of the entry that contains the transaction.
+  Trial(const SnapshotState& state, Term term) : state_(state), term_(term) {}
 
   // Returns Refusal::none or the reason (with `part` and `have`). After none, the other members
   // contain the changes.
@@ -48,6 +49,7 @@ class Trial {
   void expire(const log::record::Expiry& expiry, const log::Transaction& transaction);
 
   const SnapshotState& state_;
+  const Term term_;
   std::map<std::string, RecordPtr, std::less<>> written_;  // null: deleted
   Outcome outcome_;
   std::vector<RecordChange> changes_;
