@@ -1,6 +1,7 @@
 #include "node/guard/decide.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace shoal::guard {
 
@@ -13,7 +14,8 @@ int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
 
 bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns) {
-  if (heartbeat != watch.heartbeat || heartbeat == 0) {
+  const bool paused = now_ns - std::exchange(watch.looked_ns, now_ns) > guard_pause_ns;
+  if (heartbeat != watch.heartbeat || heartbeat == 0 || paused) {
     watch.heartbeat = heartbeat;
     watch.changed_ns = now_ns;
     return false;

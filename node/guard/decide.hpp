@@ -24,13 +24,17 @@ struct Deaths {
 // start.
 int64_t restart_delay(Deaths& deaths, int64_t lived_ns);
 
+// The guard looks much more often. After a longer gap, the whole machine was probably paused.
+inline constexpr int64_t guard_pause_ns = 500'000'000;
+
 struct Watch {
   uint64_t heartbeat = 0;
   int64_t changed_ns = 0;
+  int64_t looked_ns = 0;
 };
 // Returns true if the heartbeat has not changed for bound_ns while one message was being handled
 // for at least as long. oldest_since_ns is the earliest start time of the messages being handled; 0
-// if there are none. Always false while the heartbeat is 0.
+// if there are none. Always false while the heartbeat is 0. The time counts again from the end of a pause of the guard.
 bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns);
 

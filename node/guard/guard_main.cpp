@@ -26,6 +26,7 @@
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/fence.hpp"
+#include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
 
 namespace shoal::guard {
@@ -40,6 +41,7 @@ struct Guard {
   LeaseTable* leases = nullptr;
   pid_t fence_child = 0;
   char** program = nullptr;
+  char memory_folder[4000];
   char page_file[4096];
   char crashes[4096];
   int64_t watchdog_ns = 2'000'000'000;
@@ -52,6 +54,7 @@ struct Guard {
   int64_t shutdown_ns = 0;  // when the machine began to shut down; 0: it has not
   int shutdown_restarts = 0;
   bool spun = false;
+  bool on_tmpfs = false;
   Deaths deaths;
   Watch watch;
 
@@ -63,6 +66,7 @@ struct Guard {
   // Returns true if the guard should exit, and sets the exit code.
   bool child_ended(int status, int& code);
   int run();
+  void remove_files() const;
 };
 
 // Receiving a message without its descriptor closes that descriptor.
@@ -196,6 +200,13 @@ int Guard::run() {
   }
 }
 
+// The next guard needs the table only if pods still hold leases.
+void Guard::remove_files() const {
+  unlink(page_file);
+  if (leases != nullptr && leases->count_valid(boot_now_ns()) == 0) unlink(getenv(leases_variable));
+  if (on_tmpfs) rmdir(memory_folder);
+}
+
 // A guard that replaces a lost one continues with its table. Without a table, the node runs no
 // lease-bound pods.
 LeaseTable* open_leases(const char* dir) {
@@ -222,8 +233,11 @@ bool open_store() {
 
 bool prepare(Guard& guard, const char* dir) {
   if (!open_store()) return false;
-  guard.leases = open_leases(dir);
-  snprintf(guard.page_file, sizeof guard.page_file, "%s/guard.page", dir);
+  guard.on_tmpfs = make_memory_folder(dir, guard.memory_folder, sizeof guard.memory_folder);
+  if (!guard.on_tmpfs)
+    fprintf(stderr, "shoal-guard: no tmpfs at /run or /dev/shm; shoald stops if %s hangs\n", dir);
+  guard.leases = open_leases(guard.memory_folder);
+  snprintf(guard.page_file, sizeof guard.page_file, "%s/guard.page", guard.memory_folder);
   snprintf(guard.crashes, sizeof guard.crashes, "%s/%s", dir, crashes_file);
   // Always creates a new file. If the previous guard died, its shoald may still write to the old
   // one.
@@ -270,5 +284,7 @@ int main(int argc, char** argv) {
     perror("shoal-guard: cannot make its page");
     return 1;
   }
-  return guard.run();
+  const int code = guard.run();
+  guard.remove_files();
+  return code;
 }

@@ -14,6 +14,7 @@
 #include "node/guard/crash_record.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/lease_table.hpp"
+#include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
 
 namespace shoal::guard {
@@ -33,7 +34,13 @@ class Guarded : public testing::Test {
   void TearDown() override {
     if (guard_ > 0) kill(guard_, SIGTERM), end();
     for (const Start& start : starts()) kill(start.pid, SIGKILL);
+    std::filesystem::remove_all(memory_folder());
     std::filesystem::remove_all(dir_);
+  }
+  std::string memory_folder() const {
+    char path[4096];
+    EXPECT_TRUE(make_memory_folder(dir_.c_str(), path, sizeof path)) << "this test needs a tmpfs";
+    return path;
   }
   void guard(const std::string& behaviour) {
     // A limit is short only in the test that exceeds it.
@@ -88,6 +95,19 @@ TEST_F(Guarded, a_killed_child_is_back_at_once_and_its_death_is_recorded) {
   ASSERT_EQ(deaths()[0].active_messages.size(), 1u);
   EXPECT_EQ(deaths()[0].active_messages[0].actor, "n1/controllers/deployment/default/web");
   EXPECT_EQ(deaths()[0].active_messages[0].message, 4711u);
+}
+
+TEST_F(Guarded, the_shared_files_are_not_on_the_disk_and_end_with_the_guard) {
+  guard("live");
+  ASSERT_EQ(starts(1).size(), 1u);
+  const std::string folder = memory_folder();
+  for (const char* file : {"/guard.page", "/leases-1"}) {
+    EXPECT_TRUE(std::filesystem::exists(folder + file)) << file;
+    EXPECT_FALSE(std::filesystem::exists(dir_ + file)) << file;
+  }
+  kill(guard_, SIGTERM);
+  EXPECT_EQ(end(), 0);
+  EXPECT_FALSE(std::filesystem::exists(folder));
 }
 
 TEST_F(Guarded, sigterm_reaches_the_child_and_ends_both) {
@@ -171,7 +191,7 @@ class Fenced : public Guarded {
       std::ofstream(root_ + parent + "/cgroup.subtree_control") << "+pids";
     guard("live");
     ASSERT_EQ(starts(1).size(), 1u);
-    table_ = map_leases((dir_ + "/leases-1").c_str());
+    table_ = map_leases((memory_folder() + "/leases-1").c_str());
     ASSERT_TRUE(table_ && table_->grant("pod", INT64_MAX, 0) &&
                 table_->set_folder(root_ + "/lease-bound"));
     for (pod_ = fork(); pod_ == 0;) pause();
@@ -257,6 +277,15 @@ TEST(Decide, a_spin_needs_a_still_heart_and_an_old_message) {
   EXPECT_FALSE(spins(watch, 2, 9000, 9600, 100)) << "the heart beats";
   EXPECT_FALSE(spins(watch, 2, 9000, 9699, 100));
   EXPECT_TRUE(spins(watch, 2, 9000, 9700, 100));
+}
+
+TEST(Watchdog, a_pause_of_the_machine_is_no_spin) {
+  constexpr int64_t ms = 1'000'000, bound = 2000 * ms;
+  Watch watch;
+  EXPECT_FALSE(spins(watch, 1, 1, 50 * ms, bound));
+  for (int64_t now = 9000 * ms; now < 11'000 * ms; now += 50 * ms)
+    ASSERT_FALSE(spins(watch, 1, 1, now, bound)) << now;
+  EXPECT_TRUE(spins(watch, 1, 1, 11'000 * ms, bound));
 }
 
 TEST(LeaseTable, only_expired_leases_make_room) {

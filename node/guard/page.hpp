@@ -1,5 +1,5 @@
 #pragma once
-// A memory page that shoald shares with its guard, as a mapped file. It contains what the guard has
+// A memory page that shoald shares with its guard, as a mapped file on a tmpfs (memory_folder.hpp). It contains what the guard has
 // to know when shoald is dead, stopped or hangs in a loop. shoald updates it for every message,
 // without locks or allocation; the guard reads it regularly. Readers must not trust the content,
 // because shoald may have died during an update. They therefore limit counts and the length of
