@@ -102,5 +102,6 @@ int run(int argc, char** argv) {
 int main(int argc, char** argv) {
   const int code = run(argc, argv);
   std::fflush(nullptr);
+  shoal::node::flush_log();
   std::_Exit(code);
 }

@@ -60,6 +60,7 @@ Result<std::unique_ptr<State>> without_a_state(const StateOptions& options, cons
 
 void end_with_failed_disk(const Status& status) {
   log_event(Severity::error, "event=disk_failed reason=" + quoted_text(status.message()));
+  flush_log();
   std::_Exit(exit_disk_failed);
 }
 
@@ -121,6 +122,7 @@ Result<std::unique_ptr<State>> open_or_rejoin(StateOptions options, const NodeNa
 
 void end_former_member(const Status& why) {
   log_event(Severity::error, "event=cluster_epoch_ended reason=" + quoted_text(why.message()));
+  flush_log();
   std::_Exit(guard::do_not_restart);
 }
 
@@ -129,6 +131,7 @@ void rebuild(const std::string& data_dir, const std::string& why) {
   log_event(Severity::error, "event=replica_rebuilt reason=" + quoted_text(why) +
                                  " kept_at=" + quoted_text(data_dir + "/damaged") +
                                  (kept.ok() ? "" : " failed=" + quoted_text(kept.message())));
+  flush_log();
   std::_Exit(exit_disk_failed);
 }
 

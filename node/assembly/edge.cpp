@@ -47,6 +47,7 @@ Status fetch_first_state(const NodeName& node, cluster::Cluster& cluster,
 
 void restart_in_role(bool edge) {
   log_line(std::string("event=role_changed role=") + (edge ? "edge" : "replica"));
+  flush_log();
   std::_Exit(exit_role_changed);
 }
 

@@ -87,6 +87,7 @@ Status watch_apply(replica::DiskParts& parts, const StateOptions& options) {
 
 void stop_unknown_level(const Status& why) {
   log_event(Severity::error, "event=unknown_feature_level reason=" + quoted_text(why.message()));
+  flush_log();
   std::_Exit(guard::do_not_restart);
 }
 

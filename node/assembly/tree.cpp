@@ -1,7 +1,6 @@
 // The supervision tree of a node, and what its parts are created from.
 
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
@@ -77,7 +76,7 @@ std::shared_ptr<const replica::RaftSetup> Node::raft_setup() {
     // The size of a batch is limited when its transactions are accepted.
     return entry.ok() ? *entry : Bytes();
   };
-  setup->log = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
+  setup->log = log_plain;
   return setup;
 }
 

@@ -1,10 +1,30 @@
 #include "node/logging/logging.hpp"
 
-#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include "node/logging/line_writer.hpp"
 
 namespace shoal::node {
 namespace {
+
+constexpr std::chrono::milliseconds line_patience(20), exit_patience(1000);
+
+// Never destroyed, because actors may log until the process ends.
+LineWriter& error_lines() {
+  static auto* writer = new LineWriter(STDERR_FILENO);
+  return *writer;
+}
+
+class LineSink final : public spdlog::sinks::base_sink<std::mutex> {
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    error_lines().add({line.data(), line.size()});
+  }
+  void flush_() override {}
+};
 
 spdlog::level::level_enum level_of(Severity severity) {
   switch (severity) {
@@ -19,12 +39,10 @@ spdlog::level::level_enum level_of(Severity severity) {
 }
 
 spdlog::logger& standard_error() {
-  // Never destroyed, because actors may log until the process ends.
   static auto* logger = [] {
-    auto sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+    auto sink = std::make_shared<LineSink>();
     auto* made = new spdlog::logger("shoald", std::move(sink));
     made->set_pattern("time=%Y-%m-%dT%H:%M:%S.%eZ level=%l %v", spdlog::pattern_time_type::utc);
-    made->flush_on(spdlog::level::info);
     return made;
   }();
   return *logger;
@@ -34,6 +52,16 @@ spdlog::logger& standard_error() {
 
 void log_event(Severity severity, std::string_view line) {
   standard_error().log(level_of(severity), "{}", line.substr(0, log_line_bytes_max));
+  error_lines().flush(line_patience);
+}
+
+void log_plain(std::string_view line) {
+  error_lines().add(std::string(line.substr(0, log_line_bytes_max)) + "\n");
+  error_lines().flush(line_patience);
+}
+
+void flush_log() {
+  error_lines().flush(exit_patience);
 }
 
 std::string quoted_text(std::string_view text) {
