@@ -72,6 +72,7 @@ class RealCluster final : public Cluster {
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
+    core_->notified = core_->setup.disk->store().applied().value;
     if (const auto meta = core_->setup.disk->log().snapshot())
       edges_->advance({meta->index, meta->term});
     core_->refresh();
@@ -99,7 +100,7 @@ class RealCluster final : public Cluster {
   bool hosts(std::string_view shard) const override {
     const auto members = core_->directory.members();
     if (!members->contains(core_->name())) return false;
-    return host_of(shard, live_members(*members)) == core_->name();
+    return host_of(shard, shard_hosts(*members)) == core_->name();
   }
   std::string full_disks() const override { return core_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
@@ -271,6 +272,7 @@ LinkCallbacks RealCluster::callbacks() {
 
 Status RealCluster::open() {
   const auto& setup = core_->setup;
+  core_->notified = setup.disk->store().applied().value;
   if (setup.make_links) {
     SHOAL_ASSIGN(auto links, setup.make_links(callbacks()));
     core_->open(std::move(links));
@@ -295,6 +297,7 @@ Status RealCluster::open() {
 }
 
 void RealCluster::applied(const store::Applied& applied) {
+  core_->notified = applied.index.value;
   // Several entries may become visible together. Edge nodes get them with the last one.
   if (applied.index == core_->setup.disk->store().applied())
     edges_->advance({applied.index, applied.term});

@@ -164,6 +164,19 @@ void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (notify_actors) notify_actors();
 }
 
+void Core::receive_unheard(const NodeName& from, const std::vector<Observation>& unheard) {
+  const auto members = directory.members();
+  if (const auto sender = members->find(from); sender == members->end() || sender->second.edge)
+    return;
+  std::map<NodeName, PeerHealth> health;  // a missing peer gets the first value, `alive`
+  for (const auto& observation : unheard) health[observation.peer] = observation.health;
+  const MonoTime now = setup.clock->mono();
+  bool changed = false;
+  for (const auto& [peer, member] : *members)
+    if (peer != from) changed |= peer_observations.note(from, peer, health[peer], now);
+  if (changed && notify_actors) notify_actors();
+}
+
 void Core::beats_began() const {
   std::shared_lock lock(links_mutex_);
   if (links_) links_->beats_began();

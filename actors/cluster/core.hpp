@@ -31,6 +31,9 @@ struct Core {
   LiveExports exports;
   HashExchange hashes;
   std::atomic<bool> readable{false};  // of a replica that has stopped applying entries, see Held
+  // The last entry that Cluster::applied() was called for. It is behind the store's index while the
+  // applier waits for the disk.
+  std::atomic<uint64_t> notified{0};
   // Called when the members or their observed states have changed. Set before anything runs.
   std::function<void()> notify_actors;
   // Sends transactions to the leader, without this node's proposer. Returns false if no leader is
@@ -60,6 +63,8 @@ struct Core {
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
+  // Replaces all observations of another member: it hears everybody except these.
+  void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
 
   // Reads the members from the replicated state again and updates the links.
   void refresh();

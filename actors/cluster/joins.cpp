@@ -156,6 +156,7 @@ bool register_self(const CorePtr& core) {
     self.pod_cidr = mine->second.pod_cidr;
     self.generation = mine->second.generation;
     self.dead = mine->second.dead;  // changed only by the leader
+    self.stalled = mine->second.stalled;
     if (mine->second == self) return true;
   }
   auto transaction = registration(snapshot, self);

@@ -95,8 +95,11 @@ void MembersActor::judge(const raft::RaftStatus& status) {
 // Saves the addresses of members, in case this node loses its log (identity.hpp).
 void MembersActor::keep_members_file() {
   const auto& directory = core_->setup.identity_dir;
-  auto now = core_->directory.members();
-  if (directory.empty() || now == kept_ || !now->contains(core_->name())) return;
+  if (directory.empty()) return;
+  auto now = std::make_shared<Members>(*core_->directory.members());
+  if (!now->contains(core_->name())) return;
+  // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
+  for (auto& [name, member] : *now) member.dead = member.stalled = false;
   if (kept_ && *kept_ == *now) return;
   auto status = keep_members(directory, *now);
   if (status.ok())

@@ -1,5 +1,6 @@
 // The part of MembersActor that turns edge nodes into replicas, and replicas into edge nodes.
 #include "actors/cluster/members_actor.hpp"
+#include "storage/log/leader_shard.hpp"
 
 namespace shoal::cluster {
 
@@ -9,9 +10,12 @@ void MembersActor::assign_roles(const raft::RaftStatus& status) {
   const auto change = decide_edge_roles(members, status.membership);
   if (std::exchange(role_change_, change) != change) role_change_since_ = context().now();
   if (assigning_ || change.empty()) return;
-  // The dead replica may only be restarting.
-  if (change.is_swap() && context().now() - role_change_since_ < core_->setup.spread_after) return;
+  // The dead replica may only be restarting. A pause of this node does not count as its absence.
+  const auto since =
+      std::max(role_change_since_, core_->peer_observations.running_since(context().now()));
+  if (change.is_swap() && context().now() - since < core_->setup.spread_after) return;
   log::Transaction transaction;
+  transaction.guards.push_back(log::in_term(status.term));
   for (const auto& name : {change.to_replica, change.to_edge}) {
     if (name.empty()) continue;
     Member member = members.at(name);

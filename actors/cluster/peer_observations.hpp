@@ -1,6 +1,7 @@
 #pragma once
 // PeerObservations contains what this node and the others observe about each member: alive, refused
 // (its control connection was closed and its port refuses connections) or silent, and since when.
+// It also knows since when this node has been running without a pause.
 // It belongs to the node and not to an actor, so it survives a restart of WatchActor. Thread safe;
 // times are arguments.
 
@@ -12,8 +13,22 @@
 
 namespace shoal::cluster {
 
+// A longer gap between two calls of note_running() is a pause of this node.
+inline constexpr Duration pause_min = std::chrono::milliseconds(500);
+
 class PeerObservations {
  public:
+  // Returns running_since().
+  MonoTime note_running(MonoTime now) {
+    std::lock_guard lock(mutex_);
+    if (paused(now)) running_since_ = now;
+    ran_at_ = now;
+    return running_since_;
+  }
+  MonoTime running_since(MonoTime now) const {
+    std::lock_guard lock(mutex_);
+    return paused(now) ? now : running_since_;
+  }
   // Returns true if the observation of `peer` by `observer` has changed.
   bool note(const NodeName& observer, const NodeName& peer, PeerHealth health, MonoTime now) {
     std::lock_guard lock(mutex_);
@@ -32,14 +47,27 @@ class PeerObservations {
     all_.erase(node);
     for (auto& [peer, observers] : all_) observers.erase(node);
   }
+  std::vector<Observation> unheard_by(const NodeName& observer) const {
+    std::lock_guard lock(mutex_);
+    std::vector<Observation> unheard;
+    for (const auto& [peer, observers] : all_)
+      if (auto by = observers.find(observer);
+          by != observers.end() && by->second.health != PeerHealth::alive)
+        unheard.push_back({peer, by->second.health});
+    return unheard;
+  }
   Observations seen() const {
     std::lock_guard lock(mutex_);
     return all_;
   }
 
  private:
+  bool paused(MonoTime now) const { return !ran_at_ || now - *ran_at_ > pause_min; }
+
   mutable std::mutex mutex_;
   Observations all_;
+  std::optional<MonoTime> ran_at_;
+  MonoTime running_since_{};
 };
 
 }  // namespace shoal::cluster

@@ -1,7 +1,8 @@
 #pragma once
 // PlacementActor starts and stops the controllers of the shards that this node hosts. hosts()
-// distributes the shards over all members that are not declared dead. A shard may run on two nodes
-// for a short time. Its epoch is raised at every start, so only the newer one can write.
+// distributes the shards over all members that are neither declared dead nor stalled. A shard may run on two nodes for a short time. Its epoch is raised at every start, so only the newer one can write.
+//
+// It also logs when a member stalls or recovers. The leader cannot do that alone, because its own disk may be the one that hangs.
 
 #include <set>
 
@@ -19,8 +20,11 @@ class PlacementActor final : public Actor<PlacementActor, LookAtPlacement> {
   void on(const LookAtPlacement& m);
 
  private:
+  void log_stalls(const Members& members);
+
   CorePtr core_;
   std::set<std::string> running_;  // the shards started by this incarnation
+  std::set<NodeName> stalled_;
   bool first_look_ = true;
 };
 

@@ -138,8 +138,11 @@ void UpstreamActor::check() {
   context().later(
       upstream_check_every, [this] { check(); }, "check");
   publish_leader();
+  // The upstream is not blamed for a pause of this node.
+  const MonoTime now = context().now();
+  if (now - std::exchange(checked_at_, now) > upstream_check_every + pause_min) healthy_at_ = now;
   if (!polling_) return;
-  if (context().now() - healthy_at_ > timeout_) {
+  if (now - healthy_at_ > timeout_) {
     timeout_ = std::min(2 * timeout_, upstream_timeout_max);
     return leave("it is behind the leader, or no leader answers");
   }

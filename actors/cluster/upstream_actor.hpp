@@ -66,6 +66,7 @@ class UpstreamActor final
   bool polling_ = false;  // that request has no answer yet
   bool links_changed_ = false;
   MonoTime healthy_at_{};
+  MonoTime checked_at_{};
   Duration timeout_ = upstream_timeout;
   Duration retry_after_{};
   MemberId leader_;  // as reported by the upstream

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/gather.hpp"
 #include "actors/cluster/rules/documents.hpp"
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/raft_document.hpp"
 #include "schema/vocab/actor_path.hpp"
 
@@ -44,8 +45,13 @@ std::vector<ActorRow> local_rows(const Core& core) {
 }
 
 NodeStatus status_of(const Core& core) {
-  return {core.setup.self.id, role_of(core), core.setup.leadership->term(),
-          core.setup.disk->store().applied(), core.setup.disk->held_at()};
+  return {core.setup.self.id,
+          role_of(core),
+          core.setup.leadership->term(),
+          core.setup.disk->store().applied(),
+          core.setup.disk->held_at(),
+          LogIndex{core.notified.load()},
+          core.peer_observations.unheard_by(core.name())};
 }
 
 }  // namespace
@@ -62,8 +68,11 @@ void list_peers(const CorePtr& core, Reply<std::string> reply) {
          [core, reply](const std::map<NodeName, Bytes>& answers) {
            std::vector<PeerRow> rows;
            const auto members = core->directory.members();
+           const auto placed = hosts(core->setup.shards.shards, shard_hosts(*members));
            for (const auto& [name, member] : *members) {
              PeerRow row{member, {}, name == core->name()};
+             for (const auto& [shard, host] : placed)
+               if (host == name) row.shards.push_back(shard);
              if (row.connected) row.status = status_of(*core);
              auto answer = answers.find(name);
              auto status = answer == answers.end() ? Result<NodeStatus>(Code::unavailable, "")

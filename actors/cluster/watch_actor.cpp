@@ -1,32 +1,38 @@
 #include "actors/cluster/watch_actor.hpp"
 
-#include "actors/cluster/rules/dead_node.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "storage/store/held_body.hpp"
+#include "storage/log/leader_shard.hpp"
+#include "storage/planted/planted.hpp"
 
 namespace shoal::cluster {
 namespace {
 
-constexpr Duration death_look_soon = std::chrono::milliseconds(200);  // while a node is returning
-constexpr Duration death_look_seldom = std::chrono::seconds(2);
+constexpr Duration watch_round = std::chrono::milliseconds(200);
+constexpr Duration watch_soon = std::chrono::milliseconds(20);
+constexpr Duration member_ask_gap = watch_round / 2;
+constexpr Duration member_ask_deadline = std::chrono::seconds(2);
+// The leader's verdict about itself must reach the log before its term ends.
+constexpr Duration hand_over_delay = std::chrono::milliseconds(100);
+constexpr Duration hand_over_gap = std::chrono::seconds(1);
+constexpr Duration write_backoff_first = std::chrono::milliseconds(50);
+constexpr Duration write_backoff_max = std::chrono::seconds(1);
+constexpr Duration write_backoff_reset = std::chrono::seconds(2);  // without a write
+constexpr size_t verdicts_in_flight_max = 128;
 constexpr size_t node_cache_bytes_max = 4u << 20;
-constexpr size_t transaction_nodes_max = 500;
 
-void put_node(log::Transaction& transaction, const objects::Typed<core::Node>& before,
-              core::Node after) {
-  const auto& kind = objects::View::kind_of<core::Node>();
-  const std::string name = after.metadata.name, uid = after.metadata.uid;
-  auto encoded = objects::encode(kind, schema::Box::of(std::move(after)));
-  log::Write write;
-  write.key = objects::key_of(kind, "", name);
-  write.uid = uid;
-  write.flags = encoded.flags;
-  write.indexes = std::move(encoded.indexes);
-  write.encoding = encoded.encoding;
-  write.body = std::move(encoded.body);
-  transaction.guards.push_back(log::guard::AtRevision{write.key, before.revision});
-  transaction.writes.push_back(std::move(write));
+static_assert(2 * watch_round < pause_min);
+
+struct StoredMembers {
+  static constexpr std::string_view sources[] = {members_prefix};
+  static StoredMembers derive(const objects::View& view) { return {members_of(view.snapshot())}; }
+  Members all;
+};
+
+// Returns the line for the log. Every node logs stalls itself (placement_actor.hpp).
+std::string describe_write(const NodeName& host, const Member* stored, const Member* wanted) {
+  const std::string node = "cluster: node " + host;
+  if (!stored) return node + " is no longer a member, so it is not ready";
+  if (stored->dead == wanted->dead) return "";
+  return node + (wanted->dead ? " is declared dead" : " is back");
 }
 
 }  // namespace
@@ -35,7 +41,7 @@ WatchActor::WatchActor(Context& context, CorePtr core)
     : Actor(context),
       core_(std::move(core)),
       cache_(std::make_shared<objects::Cache>(node_cache_bytes_max)),
-      rounds_(context, death_look_soon, death_look_seldom, [this] { look(); }) {}
+      rounds_(context, watch_soon, watch_round, [this] { look(); }) {}
 
 Status WatchActor::start() {
   rounds_.begin();
@@ -47,106 +53,164 @@ void WatchActor::on(const LookAtDeaths&) {
 }
 
 void WatchActor::look() {
-  if (!core_->leads()) return;
-  auto verdict = decide_deaths(*core_->directory.members(), core_->peer_observations.seen(),
-                               core_->name(), context().now());
-  for (const auto& name : verdict.dead) set_dead(name, true);
-  for (const auto& name : verdict.back) set_dead(name, false);
-  clear_taints();
-  if (verdict.ask_again) rounds_.look_at(*verdict.ask_again);
-}
-
-std::vector<objects::Typed<core::Node>> WatchActor::nodes_of(const objects::View& view,
-                                                             const NodeName& name) const {
-  std::vector<objects::Typed<core::Node>> out;
-  for (auto& node : view.list<core::Node>("")) {
-    if (!node) continue;  // cannot be decoded
-    auto hosted = node->metadata.annotations.find(std::string(hosted_by_annotation));
-    bool theirs = hosted != node->metadata.annotations.end() && hosted->second == name;
-    if (theirs || node->metadata.name == name) out.push_back(std::move(node));
+  const MonoTime now = context().now();
+  // All actors that poll do so at multiples of their period, so that the process wakes up less.
+  rounds_.look_at(now + watch_round - now.time_since_epoch() % watch_round);
+  const MonoTime running_since = core_->peer_observations.note_running(now);
+  if (!core_->leads()) return tenure_.reset();
+  if (tenure_ && tenure_->term != core_->setup.leadership->term()) tenure_.reset();
+  if (tenure_ && tenure_->leader.running_since != running_since) {
+    tenure_->leader.running_since = running_since;
+    tenure_->stalls = StallDetector();
   }
-  return out;
+  if (tenure_) judge();
+  if (std::exchange(asking_raft_, true)) return;
+  core_->setup.raft.send_unbounded(replica::GetStatus{
+      reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
+        asking_raft_ = false;
+        if (status.ok()) take_status(*status);
+      })});
 }
 
-void WatchActor::set_dead(const NodeName& name, bool dead) {
-  objects::View view(core_->snapshot(), cache_);
-  auto object = view.snapshot().get(member_key(name));
-  auto member =
-      object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
-  if (!member.ok() || member->dead == dead || writing_.contains(name)) return;
-  member->dead = dead;
-  log::Transaction transaction;
-  bool complete = true;
-  if (dead) {
-    auto nodes = nodes_of(view, name);
-    if (nodes.empty()) {
-      auto epoch = view.snapshot().node_epoch(name).next();
-      transaction.records.push_back(log::record::NodeEpochRaise{name, epoch});
-    }
-    if (nodes.size() > transaction_nodes_max) {
-      std::erase_if(nodes, [&](const auto& node) {
-        return node->metadata.name != name && is_declared_dead(*node) && !is_back(*node);
-      });
-      complete = nodes.size() <= transaction_nodes_max;
-      if (!complete) nodes.resize(transaction_nodes_max);
-      rounds_.soon();
-    }
-    for (const auto& node : nodes) {
-      auto epoch = view.snapshot().node_epoch(node->metadata.name).next();
-      transaction.records.push_back(log::record::NodeEpochRaise{node->metadata.name, epoch});
-      put_node(transaction, node, declare_dead(*node, context().wall()));
-    }
+// The role and the term come from one answer, so a verdict never gets the term of a successor.
+void WatchActor::take_status(const raft::RaftStatus& status) {
+  if (status.role != raft::Role::leader) return tenure_.reset();
+  if (!tenure_ || tenure_->term != status.term) {
+    const MonoTime running_since = core_->peer_observations.running_since(context().now());
+    tenure_ = Tenure{status.term, {core_->name(), {}, running_since}};
+    rounds_.soon();
   }
-  if (!complete) return write(name, std::move(transaction), "loses a part of its simulated nodes");
-  put_member(transaction, *member, object);
-  write(name, std::move(transaction), dead ? "is declared dead" : "is back");
+  tenure_->leader.group = status.membership;
+  tenure_->stalls.note_committed(status.committed, context().now());
 }
 
-// Decodes only the nodes that have changed since the last call.
-void WatchActor::find_tainted(const objects::View& view) {
-  const auto& kind = objects::View::kind_of<core::Node>();
-  const auto prefix = objects::prefix_of(kind, {});
-  if (scanned_ && view.snapshot().last_change(store::Resources::place_of(prefix)) <= scanned_)
-    return;
-  view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
-    const auto node = object->revision > scanned_ ? cache_->get(kind, object) : nullptr;
-    if (node && is_declared_dead(node->as<core::Node>()))
-      tainted_.insert(node->as<core::Node>().metadata.name);
-    return true;
-  });
-  scanned_ = view.revision();
+void WatchActor::judge() {
+  const MonoTime now = context().now();
+  tenure_->stalls.note_applied(core_->name(), LogIndex{core_->notified.load()}, now);
+  const objects::View view(core_->snapshot(), cache_);
+  const auto stored = view.derived<StoredMembers>();
+  const Members& members = stored->all;
+  const auto deaths = decide_deaths(members, core_->peer_observations.seen(), tenure_->leader, now);
+  const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
+  Members wanted = members;
+  for (const auto& name : deaths.dead) wanted.at(name).dead = true;
+  for (const auto& name : deaths.back) wanted.at(name).dead = false;
+  for (const auto& name : stalls.stalled) wanted.at(name).stalled = true;
+  for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
+  reconcile(view, members, wanted);
+  if (stalls.stalled.contains(core_->name())) hand_over(members, stalls.keeping_up);
+  std::erase_if(tenure_->asked,
+                [&](const auto& each) { return now - each.second >= member_ask_gap; });
+  for (const auto& name : stalls.ask) ask(name);
+  // Observations are sent when they change, and that message may have been lost.
+  if (deaths.disputed || !deaths.suspected.empty())
+    for (const auto& [name, member] : members)
+      if (!member.dead && !member.edge) ask(name);
+  if (deaths.ask_again) rounds_.look_at(*deaths.ask_again);
 }
 
-void WatchActor::clear_taints() {
-  objects::View view(core_->snapshot(), cache_);
-  find_tainted(view);
-  for (const auto& name : std::exchange(tainted_, {})) {
-    const auto node = view.get<core::Node>("", name);
-    if (!node || !is_declared_dead(*node)) continue;
-    tainted_.insert(name);
-    rounds_.soon();  // there is no notification when the node is ready
-    if (!is_back(*node) || writing_.contains(name)) continue;
-    log::Transaction transaction;
-    put_node(transaction, node, declare_back(*node));
-    write(name, std::move(transaction), "is ready again");
-  }
-}
-
-void WatchActor::write(const NodeName& about, log::Transaction transaction, const char* what) {
-  writing_.insert(about);
-  core_->propose(std::move(transaction), write_timeout,
-                 [back = context().reentry(), this, about, what](Result<store::Outcome> outcome) {
-                   bool done = outcome.ok() && outcome->committed();
+// Asks a member for its position in the log, and for the members that it does not hear.
+void WatchActor::ask(const NodeName& name) {
+  if (name == core_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
+  core_->request(name, PeerFrame::status, {}, LinkClass::control, member_ask_deadline,
+                 [back = context().reentry(), core = core_, this, name](Result<Frame> answer) {
+                   if (!answer.ok()) return;
+                   const auto status = decode_node_status(answer->payload);
+                   if (!status.ok()) return;
+                   core->receive_unheard(name, status->unheard);
                    back.post(
-                       [this, about, what, done] {
-                         writing_.erase(about);
-                         if (done)
-                           core_->setup.log("cluster: node " + about + " " + what);
-                         else
-                           look();  // the state has changed in the meantime, so check again
+                       [this, name, index = status->notified] {
+                         if (tenure_) tenure_->stalls.note_applied(name, index, context().now());
                        },
-                       "written");
+                       "position");
                  });
+}
+
+// A leader that does not apply the log decides about an old state.
+void WatchActor::hand_over(const Members& members, const std::vector<NodeName>& keeping_up) {
+  if (context().now() - tenure_->handed_over < hand_over_gap) return;
+  const auto successor = std::ranges::find_if(keeping_up, [&](const NodeName& name) {
+    return tenure_->leader.group.is_voter(members.at(name).id);
+  });
+  if (successor == keeping_up.end()) return;
+  tenure_->handed_over = context().now();
+  core_->setup.log("event=leader_stalled successor=" + *successor);
+  context().later(
+      hand_over_delay,
+      [this, to = members.at(*successor).id] {
+        core_->setup.raft.send_unbounded(replica::TransferLeadership{to, {}});
+      },
+      "hand over");
+}
+
+void WatchActor::reconcile(const objects::View& view, const Members& stored,
+                           const Members& wanted) {
+  std::erase_if(tenure_->writes, [&](const auto& each) {
+    return !each.second.in_flight && context().now() - each.second.ended >= write_backoff_reset;
+  });
+  auto outdated = nodes_.outdated(view, wanted, core_->name());
+  for (const auto& [name, member] : wanted) {
+    auto nodes = outdated.extract(name);
+    if (nodes.empty() && member == stored.at(name)) continue;
+    write(view, name, &stored.at(name), &member,
+          nodes.empty() ? OutdatedNodes{state_of(member), {}} : std::move(nodes.mapped()));
+  }
+  // A record that cannot be decoded is missing in `stored`, but its member was not removed.
+  for (auto& [host, nodes] : outdated)
+    if (!view.snapshot().get(member_key(host)))
+      write(view, host, nullptr, nullptr, std::move(nodes));
+}
+
+// `stored` and `wanted` are null if the host is no longer a member.
+void WatchActor::write(const objects::View& view, const NodeName& host, const Member* stored,
+                       const Member* wanted, OutdatedNodes outdated) {
+  const bool verdict = stored && *stored != *wanted;
+  const bool lost = outdated.host == HostState::lost;
+  if (planted::on(planted::Bug::verdict_after_own_pause) && lost && !verdict) return;
+  const auto in_flight = std::ranges::count_if(
+      tenure_->writes, [](const auto& each) { return each.second.in_flight; });
+  if (static_cast<size_t>(in_flight) >= verdicts_in_flight_max) return;
+  Writes& writes = tenure_->writes[host];
+  if (writes.in_flight) return;
+  const MonoTime due = writes.ended + (verdict ? write_backoff_first : writes.backoff);
+  if (due > context().now()) return rounds_.look_at(due);
+  // A Node that keeps changing must not delay the verdict.
+  if (verdict && writes.failed) outdated.nodes.clear();
+  auto transaction = correct_nodes(view, host, outdated, context().wall(), context().random());
+  // The backoff grows while the same Nodes are corrected again, because a client undoes that.
+  const bool advances = verdict || transaction.guards.size() < outdated.nodes.size();
+  writes.backoff = advances
+                       ? write_backoff_first
+                       : std::clamp(2 * writes.backoff, write_backoff_first, write_backoff_max);
+  const auto record = view.snapshot().get(member_key(host));
+  if (verdict)
+    put_member(transaction, *wanted, record);
+  else if (record)
+    transaction.guards.push_back(log::guard::AtRevision{record->key, record->revision});
+  else
+    transaction.guards.push_back(log::guard::Absent{member_key(host)});
+  // Writes of the dead node are refused from now on, also if its Node needs no change.
+  if (verdict && lost && (outdated.nodes.empty() || outdated.nodes.front() != host))
+    transaction.records.push_back(
+        log::record::NodeEpochRaise{host, view.snapshot().node_epoch(host).next()});
+  propose(host, std::move(transaction), describe_write(host, stored, wanted));
+}
+
+void WatchActor::propose(const NodeName& host, log::Transaction transaction, std::string line) {
+  if (!planted::on(planted::Bug::verdict_after_own_pause))
+    transaction.guards.push_back(log::in_term(tenure_->term));
+  tenure_->writes[host].in_flight = true;
+  auto reply = reply_here<store::Outcome>(
+      2 * write_timeout, [this, host, line = std::move(line)](Result<store::Outcome> outcome) {
+        const bool committed = outcome.ok() && outcome->committed();
+        if (committed && !line.empty()) core_->setup.log(line);
+        if (!tenure_) return;
+        Writes& writes = tenure_->writes[host];
+        writes = {false, !committed, context().now(), writes.backoff};
+        rounds_.soon();
+      });
+  core_->propose(std::move(transaction), write_timeout,
+                 [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
 }
 
 }  // namespace shoal::cluster

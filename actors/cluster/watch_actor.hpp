@@ -1,16 +1,19 @@
 #pragma once
-// WatchActor runs on the leader. It declares nodes dead as decided by decide_deaths(), and revokes
-// this when they return. A single transaction raises the epochs and updates the Node objects and
-// the member's record. It also covers the simulated nodes that the node's process hosts; if there
-// are too many for one transaction, the record is written by the last one.
+// WatchActor decides on the leader which members are dead (rules/death.hpp) or stalled
+// (rules/stall.hpp), and makes the member records and the Node objects say so
+// (rules/node_liveness.hpp). Every round starts from the replicated state, so it also repairs what
+// earlier leaders or clients have left. Each transaction concerns one member and its Nodes, and is
+// guarded by the term in which it was decided.
+//
+// The rounds run on every replica, because a node that becomes leader must know when it was paused.
 
-#include <set>
+#include <map>
 
 #include "actors/cluster/core.hpp"
 #include "actors/cluster/look_rounds.hpp"
-#include "actors/objects/view.hpp"
+#include "actors/cluster/rules/node_liveness.hpp"
+#include "actors/cluster/rules/stall.hpp"
 #include "schema/actor/actor.hpp"
-#include "schema/kinds/node.hpp"
 
 namespace shoal::cluster {
 
@@ -23,20 +26,38 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
   void on(const LookAtDeaths& m);
 
  private:
+  // The recent transactions about one member.
+  struct Writes {
+    bool in_flight = false;
+    bool failed = false;  // the last one
+    MonoTime ended{};
+    Duration backoff{};  // before the next one that only corrects Nodes
+  };
+  // What this node has learned as the leader of one term, since its last pause.
+  struct Tenure {
+    Term term;
+    ObservingLeader leader;
+    StallDetector stalls = StallDetector();
+    std::map<NodeName, Writes> writes = {};
+    std::map<NodeName, MonoTime> asked = {};
+    MonoTime handed_over{};
+  };
+
   void look();
-  void set_dead(const NodeName& name, bool dead);
-  void find_tainted(const objects::View& view);
-  void clear_taints();
-  void write(const NodeName& about, log::Transaction transaction, const char* what);
-  // Returns the Node object of the member and those of the nodes that it simulates.
-  std::vector<objects::Typed<core::Node>> nodes_of(const objects::View& view,
-                                                   const NodeName& name) const;
+  void take_status(const raft::RaftStatus& status);
+  void judge();
+  void ask(const NodeName& name);
+  void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
+  void reconcile(const objects::View& view, const Members& stored, const Members& wanted);
+  void write(const objects::View& view, const NodeName& host, const Member* stored,
+             const Member* wanted, OutdatedNodes outdated);
+  void propose(const NodeName& host, log::Transaction transaction, std::string line);
 
   CorePtr core_;
   std::shared_ptr<objects::Cache> cache_;
-  std::set<NodeName> writing_;  // nodes with a transaction in flight
-  std::set<NodeName> tainted_;  // includes all nodes that were declared dead at revision scanned_
-  Revision scanned_;
+  NodeLiveness nodes_;
+  std::optional<Tenure> tenure_;
+  bool asking_raft_ = false;
   CheckTimer rounds_;
 };
 

@@ -1,3 +1,4 @@
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/table/controllers.hpp"
 #include "node/control_plane/control_plane.hpp"
 
@@ -42,8 +43,9 @@ ActorSpec ControlPlane::bootstrap() const {
 
 controllers::ApiServers ControlPlane::api_servers() const {
   controllers::ApiServers servers;
-  for (const auto& [name, member] : setup_.members())
-    if (!member.dead && !member.witness) servers.addresses.push_back(member.host);
+  const auto members = setup_.members();
+  for (const auto& name : cluster::prefer_unstalled(cluster::live_nodes(members), members))
+    servers.addresses.push_back(members.at(name).host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;
   servers.root_certificate = setup_.root_certificate();

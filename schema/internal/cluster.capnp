@@ -34,6 +34,8 @@ struct Member {
   # The node runs with --edge, so it never gets a replica.
   roleChanges @15 :UInt64;
   # How often the leader has changed `edge`.
+  stalled @16 :Bool;
+  # The leader has found that the node does not apply the log, so it gets no duties.
 }
 
 struct Members {
@@ -181,6 +183,10 @@ struct NodeStatus {
   applied @3 :UInt64;
   heldAt @4 :UInt64;
   # The entry that this replica does not apply, because it crashes the process. 0: none.
+  notified @5 :UInt64;
+  # The last entry that the node has applied, saved and told its actors about.
+  unheard @6 :List(Observation);
+  # The members that the node does not hear.
 }
 
 struct StateHashes {

@@ -63,6 +63,7 @@ struct Peer
         (name = "Address", cell = ".status.peerAddress"),
         (name = "Term", type = "integer", cell = ".status.term"),
         (name = "Applied", type = "integer", cell = ".status.appliedIndex"),
+        (name = "Health", cell = ".status.health"),
         (name = "Zone", priority = 1, cell = ".status.zone", none = "<none>"),
         (name = "Pod CIDR", priority = 1, cell = ".status.podCIDR", none = "<none>")]) {
   # A member of the cluster, as the node that answers the request sees it.
@@ -94,6 +95,13 @@ struct PeerStatus {
   # Its failure zone, as given by --zone.
   declaredDead @9 :Bool $Api.proto(10) $Api.always;
   # Whether the leader has declared the member dead.
+  stalled @10 :Bool $Api.proto(11) $Api.always;
+  # Whether the leader has found that the member does not apply the log, for example because its
+  # disk hangs. A stalled member hosts no controllers and gets no new pods.
+  health @11 :Text $Api.proto(12) $Api.always;
+  # What the cluster believes: Dead if declaredDead is set, else Stalled or Healthy.
+  controllers @12 :List(Text) $Api.proto(13);
+  # The shards of controllers that are placed on the member, such as deployment-0 or scheduler.
 }
 
 struct RaftStatus

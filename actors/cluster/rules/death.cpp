@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "storage/planted/planted.hpp"
+#include "storage/raft/quorum.hpp"
+
 namespace shoal::cluster {
 namespace {
 
@@ -17,6 +20,66 @@ bool gone(const ObservedHealth* what) {
   return what && what->health != PeerHealth::alive;
 }
 
+bool heard(const ObservedHealth* what) {
+  return what && what->health == PeerHealth::alive;
+}
+
+// Returns since when the observer has heard a majority of the voters without interruption.
+std::optional<MonoTime> hears_majority_since(const NodeName& observer, const Members& members,
+                                             const Observations& seen,
+                                             const raft::Membership& group, MonoTime now) {
+  // A voter's value is 0 if it is not heard, and otherwise 1 + the time for which it was heard.
+  const uint64_t value = raft::quorum_value(group, [&](MemberId id) -> uint64_t {
+    const Member* voter = find_member(members, id);
+    if (!voter) return 0;
+    const auto* link = sighted(seen, voter->name, observer);
+    if (voter->name != observer && !heard(link)) return 0;
+    const MonoTime since = voter->name == observer ? MonoTime{} : link->since;
+    return 1 + static_cast<uint64_t>(std::max(now - since, Duration{}).count());
+  });
+  if (value == 0) return std::nullopt;
+  return now - Duration(static_cast<int64_t>(value - 1));
+}
+
+// Maps the leader, and each observer that it hears, to the time from which its observations count.
+// There is no such time for an observer that hears no majority.
+using Observers = std::map<NodeName, std::optional<MonoTime>>;
+
+Observers observers_of(const Members& members, const Observations& seen,
+                       const ObservingLeader& leader, MonoTime now, const DeathRules& rules) {
+  Observers observers;
+  const auto add = [&](const NodeName& name, MonoTime running_since) {
+    auto& counts_from = observers[name];
+    if (planted::on(planted::Bug::verdict_after_own_pause))
+      counts_from = MonoTime{};
+    else if (const auto since = hears_majority_since(name, members, seen, leader.group, now))
+      counts_from = std::max(*since, running_since) + rules.reconnect;
+  };
+  add(leader.name, leader.running_since);
+  for (const auto& [name, member] : members) {
+    if (name == leader.name || member.dead || member.edge) continue;
+    // A pause of another node shows as an interruption of its link to the leader.
+    if (const auto* link = sighted(seen, name, leader.name); heard(link)) add(name, link->since);
+  }
+  return observers;
+}
+
+// Returns from when the death of `name` counts as confirmed; nothing if it is disputed.
+std::optional<MonoTime> confirmed_at(const NodeName& name, const NodeName& leader,
+                                     const Observers& observers, const Observations& seen) {
+  std::optional<MonoTime> earliest;
+  bool disputed = false;
+  for (const auto& [observer, counts_from] : observers) {
+    if (observer == leader) continue;
+    if (!gone(sighted(seen, name, observer)))
+      disputed = true;
+    else if (counts_from)
+      earliest = std::min(earliest.value_or(*counts_from), *counts_from);
+  }
+  if (earliest || disputed) return earliest;
+  return MonoTime{};
+}
+
 // Returns when the grace period of this observation ends.
 MonoTime ripe(const ObservedHealth& what, const DeathRules& rules) {
   return what.since +
@@ -25,28 +88,25 @@ MonoTime ripe(const ObservedHealth& what, const DeathRules& rules) {
 
 }  // namespace
 
-Verdict decide_deaths(const Members& members, const Observations& seen, const NodeName& self,
-                      MonoTime now, const DeathRules& rules) {
+Verdict decide_deaths(const Members& members, const Observations& seen,
+                      const ObservingLeader& leader, MonoTime now, const DeathRules& rules) {
   Verdict verdict;
+  const Observers observers = observers_of(members, seen, leader, now, rules);
+  const auto leader_counts_from = observers.at(leader.name);
   for (const auto& [name, member] : members) {
-    if (name == self) continue;
-    const ObservedHealth* mine = sighted(seen, name, self);
-    if (member.dead) {
-      if (mine && mine->health == PeerHealth::alive) verdict.back.push_back(name);
+    const bool self = name == leader.name;
+    if (self && planted::on(planted::Bug::verdict_after_own_pause)) continue;
+    const ObservedHealth* mine = sighted(seen, name, leader.name);
+    if (member.dead && (self || heard(mine))) verdict.back.push_back(name);
+    if (member.dead || self || !gone(mine)) continue;
+    const auto confirmed = confirmed_at(name, leader.name, observers, seen);
+    if (!confirmed) {
+      verdict.disputed = true;
       continue;
     }
-    if (!gone(mine)) continue;
-    // Other members can only confirm it if this leader can reach them.
-    bool anybody = false, agreed = false;
-    MonoTime due = ripe(*mine, rules);
-    for (const auto& [observer, record] : members) {
-      if (observer == self || observer == name || record.dead || record.edge) continue;
-      const ObservedHealth* link = sighted(seen, observer, self);
-      if (!link || link->health != PeerHealth::alive) continue;
-      anybody = true;
-      agreed = agreed || gone(sighted(seen, name, observer));
-    }
-    if (anybody && !agreed) continue;
+    verdict.suspected.insert(name);
+    if (!leader_counts_from) continue;
+    const MonoTime due = std::max({ripe(*mine, rules), *leader_counts_from, *confirmed});
     if (due <= now)
       verdict.dead.push_back(name);
     else

@@ -1,20 +1,26 @@
 #pragma once
 // Decides when a node is declared dead. The evidence comes from the state of control links. It must
 // be confirmed by the leader and at least one other node, or by the leader alone if no other node
-// is left to observe it. A restart of shoald takes less time than grace_refused and does not count.
-// Edge nodes are observed, but do not observe. Pure; the time is an argument.
+// hears it or could confirm it. A restart of shoald takes less time than grace_refused and does not
+// count. Edge nodes are observed, but do not observe.
+//
+// An observer that was paused or cut off has heard nobody, so what it reports counts only after it
+// has been running and has heard a majority of the voters for `reconnect`. This holds for the
+// leader and for the node that confirms. Pure; the time is an argument.
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/node_messages.hpp"
+#include "storage/raft/types.hpp"
 
 namespace shoal::cluster {
 
 struct ObservedHealth {
   PeerHealth health = PeerHealth::alive;
-  MonoTime since{};
+  MonoTime since{};  // by the clock of the node that decides
 };
 // peer -> observer -> observation
 using Observations = std::map<NodeName, std::map<NodeName, ObservedHealth>>;
@@ -22,18 +28,30 @@ using Observations = std::map<NodeName, std::map<NodeName, ObservedHealth>>;
 struct DeathRules {
   Duration grace_refused = std::chrono::milliseconds(700);  // the port refuses connections
   Duration grace_silent = std::chrono::milliseconds(1200);  // no answer, for any reason
+  // The time that links need to come back after an outage, because of the backoff of TCP and of
+  // LinkOptions.
+  Duration reconnect = std::chrono::seconds(2);
+};
+
+struct ObservingLeader {
+  NodeName name;
+  raft::Membership group;
+  MonoTime running_since{};  // its start, or the end of its last pause
 };
 
 struct Verdict {
   std::vector<NodeName> dead;  // nodes to declare dead now
-  std::vector<NodeName> back;  // nodes declared dead earlier that the leader can reach again
+  std::vector<NodeName> back;  // nodes declared dead that the leader hears, or the leader itself
+  // Nodes that the leader does not hear, and that will be declared dead if nothing changes.
+  std::set<NodeName> suspected;
+  bool disputed = false;  // other nodes hear a node that the leader does not hear
   // When to call decide_deaths() again if there are no new observations: at the end of the earliest
   // grace period.
   std::optional<MonoTime> ask_again;
 };
 
-// `self` must be the leader. It never declares itself dead.
-Verdict decide_deaths(const Members& members, const Observations& seen, const NodeName& self,
-                      MonoTime now, const DeathRules& rules = {});
+// The leader never declares itself dead.
+Verdict decide_deaths(const Members& members, const Observations& seen,
+                      const ObservingLeader& leader, MonoTime now, const DeathRules& rules = {});
 
 }  // namespace shoal::cluster

@@ -29,6 +29,12 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
     member(out, "podCIDR", row.member.pod_cidr);
     member(out, "zone", row.member.zone);
     member(out, "declaredDead", row.member.dead);
+    member(out, "stalled", row.member.stalled);
+    member(out, "health", row.member.dead ? "Dead" : row.member.stalled ? "Stalled" : "Healthy");
+    out.plain_key("controllers");
+    out.begin_array();
+    for (const auto& shard : row.shards) out.text(shard);
+    out.end_array();
     end_item(out);
   }
   return end_list(out);

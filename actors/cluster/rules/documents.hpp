@@ -11,8 +11,9 @@ namespace shoal::cluster {
 
 struct PeerRow {
   Member member;
-  NodeStatus status;       // empty if the node is not connected
-  bool connected = false;  // the node has answered, or is this node
+  NodeStatus status;                     // empty if the node is not connected
+  bool connected = false;                // the node has answered, or is this node
+  std::vector<std::string> shards = {};  // the controller shards that are placed on it
 };
 std::string peers_document(const std::vector<PeerRow>& rows);
 std::string actors_document(const std::vector<ActorRow>& rows, WallTime now);

@@ -75,7 +75,8 @@ TEST(EdgeRoles, a_death_needs_no_confirmation_by_edge_nodes) {
   Observations seen;
   seen["b"]["a"] = {PeerHealth::alive, {}};
   seen["c"]["a"] = {PeerHealth::refused, {}};
-  EXPECT_EQ(decide_deaths(Lineup("VOO").members, seen, "a", MonoTime(10s)).dead,
+  const Lineup lineup("VOO");
+  EXPECT_EQ(decide_deaths(lineup.members, seen, {"a", lineup.group}, MonoTime(10s)).dead,
             std::vector<NodeName>{"c"});
 }
 

@@ -26,6 +26,7 @@ void put(wire::Member::Builder out, const Member& in) {
   out.setEdge(in.edge);
   out.setEdgeOnly(in.edge_only);
   out.setRoleChanges(in.role_changes);
+  out.setStalled(in.stalled);
 }
 
 Result<Member> get(wire::Member::Reader in) {
@@ -46,6 +47,7 @@ Result<Member> get(wire::Member::Reader in) {
   out.edge = in.getEdge();
   out.edge_only = in.getEdgeOnly();
   out.role_changes = in.getRoleChanges();
+  out.stalled = in.getStalled();
   if (out.name.empty() || out.name.size() > 253 || !out.id || out.pin.size() != pin_bytes)
     return Status(Code::bad_request, "no member: a name, an id or a key is missing");
   return out;

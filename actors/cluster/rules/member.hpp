@@ -38,6 +38,7 @@ struct Member {
   bool edge = false;          // has no replica and is not in the Raft group (edge_roles.hpp)
   bool edge_only = false;     // never gets a replica
   uint64_t role_changes = 0;  // how often the leader has changed `edge`
+  bool stalled = false;       // does not apply the log, so it gets no duties (stall.hpp)
   bool has_replica() const { return !witness && !edge; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.

@@ -1,10 +1,26 @@
 #include "actors/cluster/rules/node_messages.hpp"
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/message_io.hpp"
 #include "schema/internal/cluster.capnp.h"
 #include "storage/store/effect_hash.hpp"
 
 namespace shoal::cluster {
+namespace {
+
+void put_observation(wire::Observation::Builder out, const Observation& observation) {
+  out.setPeer(observation.peer);
+  out.setSight(static_cast<wire::Observation::Sight>(observation.health));
+}
+
+Result<Observation> get_observation(wire::Observation::Reader in) {
+  auto health = static_cast<uint16_t>(in.getSight());
+  if (health > static_cast<uint16_t>(PeerHealth::silent))
+    return Status(Code::bad_request, "an unknown observation");
+  return Observation{io::text(in.getPeer()), static_cast<PeerHealth>(health)};
+}
+
+}  // namespace
 
 Bytes encode(const Chunk& chunk) {
   capnp::MallocMessageBuilder message;
@@ -86,19 +102,12 @@ Result<SnapshotPart> decode_snapshot_part(const Bytes& bytes) {
 
 Bytes encode(const Observation& observation) {
   capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::Observation>();
-  out.setPeer(observation.peer);
-  out.setSight(static_cast<wire::Observation::Sight>(observation.health));
+  put_observation(message.initRoot<wire::Observation>(), observation);
   return io::flat(message);
 }
 
 Result<Observation> decode_observation(const Bytes& bytes) {
-  return io::read<wire::Observation>(bytes.view(), [](auto in) -> Result<Observation> {
-    auto health = static_cast<uint16_t>(in.getSight());
-    if (health > static_cast<uint16_t>(PeerHealth::silent))
-      return Status(Code::bad_request, "an unknown observation");
-    return Observation{io::text(in.getPeer()), static_cast<PeerHealth>(health)};
-  });
+  return io::read<wire::Observation>(bytes.view(), [](auto in) { return get_observation(in); });
 }
 
 Bytes encode(const NodeStatus& status) {
@@ -109,16 +118,21 @@ Bytes encode(const NodeStatus& status) {
   out.setTerm(status.term.value);
   out.setApplied(status.applied.value);
   out.setHeldAt(status.held_at.value);
+  out.setNotified(status.notified.value);
+  auto unheard = out.initUnheard(static_cast<unsigned>(status.unheard.size()));
+  for (unsigned i = 0; i < unheard.size(); ++i) put_observation(unheard[i], status.unheard[i]);
   return io::flat(message);
 }
 
 Result<NodeStatus> decode_node_status(const Bytes& bytes) {
   return io::read<wire::NodeStatus>(bytes.view(), [](auto in) -> Result<NodeStatus> {
-    return NodeStatus{{in.getMember()},
-                      io::text(in.getRole()),
-                      {in.getTerm()},
-                      {in.getApplied()},
-                      {in.getHeldAt()}};
+    NodeStatus status{{in.getMember()},  io::text(in.getRole()), {in.getTerm()},
+                      {in.getApplied()}, {in.getHeldAt()},       {in.getNotified()}};
+    if (in.getUnheard().size() > members_max) return Status(Code::too_large, "too many members");
+    for (auto one : in.getUnheard()) {
+      SHOAL_ASSIGN(status.unheard.emplace_back(), get_observation(one));
+    }
+    return status;
   });
 }
 

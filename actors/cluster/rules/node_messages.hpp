@@ -72,7 +72,9 @@ struct NodeStatus {
   std::string role;  // Leader, Voter, Learner
   Term term;
   LogIndex applied;
-  LogIndex held_at;  // the entry before which it has stopped applying; 0: none
+  LogIndex held_at;        // the entry before which it has stopped applying; 0: none
+  LogIndex notified = {};  // the last entry that it has applied and told its actors about
+  std::vector<Observation> unheard = {};
 };
 Bytes encode(const NodeStatus& status);
 [[nodiscard]] Result<NodeStatus> decode_node_status(const Bytes& bytes);

@@ -1,5 +1,7 @@
 #include "actors/cluster/rules/placement.hpp"
 
+#include <algorithm>
+
 namespace shoal::cluster {
 namespace {
 
@@ -36,11 +38,28 @@ Assignment hosts(const std::vector<std::string>& shards, const std::vector<NodeN
   return out;
 }
 
+std::vector<NodeName> live_nodes(const Members& members) {
+  std::vector<NodeName> live;
+  for (const auto& [name, member] : members)
+    if (!member.dead && !member.witness) live.push_back(name);
+  return live;
+}
+
 std::vector<NodeName> live_members(const Members& members) {
   std::vector<NodeName> live;
   for (const auto& [name, member] : members)
     if (!member.dead && member.has_replica()) live.push_back(name);
   return live;
+}
+
+std::vector<NodeName> prefer_unstalled(std::vector<NodeName> candidates, const Members& members) {
+  const auto stalled = [&](const NodeName& name) { return members.at(name).stalled; };
+  if (!std::ranges::all_of(candidates, stalled)) std::erase_if(candidates, stalled);
+  return candidates;
+}
+
+std::vector<NodeName> shard_hosts(const Members& members) {
+  return prefer_unstalled(live_members(members), members);
 }
 
 }  // namespace shoal::cluster

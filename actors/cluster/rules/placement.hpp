@@ -18,7 +18,17 @@ Assignment hosts(const std::vector<std::string>& shards, const std::vector<NodeN
 // "" if no member is alive.
 NodeName host_of(std::string_view shard, const std::vector<NodeName>& live);
 
-// Returns the members that can host shards: those with a replica that are not declared dead.
+// Returns the members that serve clients and are not declared dead, with the edge nodes.
+std::vector<NodeName> live_nodes(const Members& members);
+
+// Returns the members with a replica that are not declared dead.
 std::vector<NodeName> live_members(const Members& members);
+
+// Returns the candidates for a duty that are not stalled. If all are stalled, returns all, so that
+// the duty has a host. The candidates must be members.
+std::vector<NodeName> prefer_unstalled(std::vector<NodeName> candidates, const Members& members);
+
+// Returns the members over which the shards are distributed.
+std::vector<NodeName> shard_hosts(const Members& members);
 
 }  // namespace shoal::cluster

@@ -20,12 +20,13 @@ struct Scene {
     return !member || member->edge;
   }
   bool dead(MemberId id) const { return stranger(id) || find_member(members, id)->dead; }
-  // Alive and close to the end of the log.
+  // Alive, not stalled, and close to the end of the log.
   bool hot(MemberId id) const {
     if (id == status.id) return true;
     for (const auto& peer : status.peers) {
       if (peer.id != id) continue;
-      return !dead(id) && peer.recently_active && peer.state == raft::ReplicaState::replicate &&
+      return !dead(id) && !find_member(members, id)->stalled && peer.recently_active &&
+             peer.state == raft::ReplicaState::replicate &&
              peer.match.value + hot_lag_entries >= status.committed.value;
     }
     return false;

@@ -3,7 +3,6 @@
 #include <sstream>
 
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/cluster/rules/death.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/placement.hpp"
@@ -107,46 +106,6 @@ TEST(Roles, without_a_learner_one_loss_after_another_leaves_three_configured) {
 TEST(Roles, a_removed_member_leaves_the_raft_group) {
   EXPECT_EQ(decide("1 2", "1 2 3", ""), "remove 3");
   EXPECT_EQ(decide("1 2", "1 2", ""), "learner 2");  // with two voters, neither may fail
-}
-
-ObservedHealth sees(PeerHealth health, int ms) {
-  return {health, MonoTime(std::chrono::milliseconds(ms))};
-}
-std::string verdict(const Members& all, const Observations& seen, int now_ms) {
-  auto v = decide_deaths(all, seen, "n1", MonoTime(std::chrono::milliseconds(now_ms)));
-  std::string out;
-  for (const auto& name : v.dead) out += "dead " + name + ";";
-  for (const auto& name : v.back) out += "back " + name + ";";
-  if (v.ask_again)
-    out +=
-        "ask at " + std::to_string(v.ask_again->time_since_epoch() / std::chrono::milliseconds(1));
-  return out;
-}
-
-TEST(Death, a_refused_node_is_dead_after_the_grace_of_a_restart) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 1);
-  seen["n3"]["n1"] = sees(PeerHealth::refused, 1000);
-  seen["n3"]["n2"] = sees(PeerHealth::refused, 1001);
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 1100), "ask at 1700");
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 1700), "dead n3;");
-}
-
-TEST(Death, one_broken_link_is_no_death) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 1);
-  seen["n3"]["n1"] = sees(PeerHealth::silent, 1000);
-  seen["n3"]["n2"] = sees(PeerHealth::alive, 500);
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 9000), "");
-}
-
-TEST(Death, with_nobody_else_to_ask_the_leader_decides_alone) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::silent, 1000);
-  EXPECT_EQ(verdict(members("1 2"), seen, 2199), "ask at 2200");
-  EXPECT_EQ(verdict(members("1 2"), seen, 2200), "dead n2;");
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 2300);
-  EXPECT_EQ(verdict(members("1 2!"), seen, 2400), "back n2;");
 }
 
 TEST(Death, the_node_object_says_so_until_its_agent_is_ready_again) {

@@ -8,7 +8,7 @@ namespace {
 bool may_send(const raft::RaftStatus& status, const Members& members, const raft::PeerStatus& peer,
               const SourceQuestion& question) {
   const auto* member = find_member(members, peer.id);
-  if (!member || member->dead || !member->has_replica()) return false;
+  if (!member || member->dead || member->stalled || !member->has_replica()) return false;
   if (peer.id == question.receiver || !status.membership.contains(peer.id)) return false;
   if (question.tried.contains(peer.id) || question.sending.contains(peer.id)) return false;
   return question.reached.contains(peer.id) && peer.recently_active &&

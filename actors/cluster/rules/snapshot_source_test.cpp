@@ -58,6 +58,7 @@ TEST(SnapshotSource, a_learner_goes_before_voters_and_of_equals_the_nearest) {
 TEST(SnapshotSource, unsuitable_members_are_not_chosen) {
   const std::pair<const char*, std::function<void(SourceGroup&)>> reasons[] = {
       {"dead", [](SourceGroup& g) { g.members["n4"].dead = true; }},
+      {"stalled", [](SourceGroup& g) { g.members["n4"].stalled = true; }},
       {"a witness", [](SourceGroup& g) { g.members["n4"].witness = true; }},
       {"no member", [](SourceGroup& g) { g.members.erase("n4"); }},
       {"not in the group", [](SourceGroup& g) { g.status.membership.learners = {{5}}; }},

@@ -10,13 +10,13 @@ struct LiveNodes {
   static constexpr std::string_view sources[] = {cluster::members_prefix};
   static LiveNodes derive(const objects::View& view) {
     LiveNodes nodes;
-    for (const auto& [name, member] : cluster::members_of(view.snapshot())) {
-      if (member.dead || member.witness) continue;
-      nodes.names.push_back(name);
-      if (const auto ip = parse_ipv4(member.host)) nodes.ips[name] = *ip;
-    }
+    nodes.members = cluster::members_of(view.snapshot());
+    nodes.names = cluster::live_nodes(nodes.members);
+    for (const auto& name : nodes.names)
+      if (const auto ip = parse_ipv4(nodes.members.at(name).host)) nodes.ips[name] = *ip;
     return nodes;
   }
+  cluster::Members members;
   std::vector<NodeName> names;
   std::map<NodeName, uint32_t> ips;
 };
@@ -42,6 +42,7 @@ Announcements announced_by(const std::string& node, const objects::View& view,
       std::erase_if(candidates, [&](const auto& name) { return !serving.contains(name); });
     }
     if (candidates.empty()) continue;
+    candidates = cluster::prefer_unstalled(std::move(candidates), live->members);
     const NodeName owner = cluster::host_of(print_ipv4(ip), candidates);
     std::erase(candidates, owner);
     if (owner == node)

@@ -1,0 +1,190 @@
+#include "actors/cluster/rules/node_liveness.hpp"
+
+#include <algorithm>
+
+#include "actors/cluster/rules/dead_node.hpp"
+#include "actors/cluster/rules/document_writer.hpp"
+#include "actors/objects/codec.hpp"
+#include "actors/objects/key.hpp"
+#include "schema/kinds/core.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr const char* stalled_message =
+    "The node does not apply the cluster's log. Its duties have moved to other nodes, and it gets "
+    "no new pods. Check its disk and its link to the leader.";
+constexpr const char* progress_message = "The node keeps up with the cluster's log.";
+
+std::string_view condition_status(const core::Node& node, std::string_view type) {
+  for (const auto& condition : node.status.conditions)
+    if (condition.type == type) return condition.status;
+  return {};
+}
+
+bool is_stalled_taint(const core::Taint& taint) {
+  return taint.key == stalled_taint;
+}
+
+bool has_stalled_taint(const core::Node& node) {
+  return std::any_of(node.spec.taints.begin(), node.spec.taints.end(), is_stalled_taint);
+}
+
+bool shows_stalled(const core::Node& node, bool stalled) {
+  const auto status = condition_status(node, stalled_condition);
+  if (stalled) return status == "True" && has_stalled_taint(node);
+  return (status.empty() || status == "False") && !has_stalled_taint(node);
+}
+
+bool agrees(const core::Node& node, HostState host) {
+  if (host == HostState::lost)
+    return condition_status(node, "Ready") == "Unknown" && is_declared_dead(node);
+  return !is_back(node) && shows_stalled(node, host == HostState::stalled);
+}
+
+void set_stalled(core::Node& node, bool stalled, api::Time now) {
+  auto& all = node.status.conditions;
+  auto condition = std::find_if(all.begin(), all.end(),
+                                [](const auto& each) { return each.type == stalled_condition; });
+  if (condition == all.end()) condition = all.emplace(all.end());
+  const char* status = stalled ? "True" : "False";
+  if (condition->status != status) condition->lastTransitionTime = now;
+  condition->type = stalled_condition;
+  condition->status = status;
+  condition->lastHeartbeatTime = now;
+  condition->reason = stalled ? "NoProgress" : "MakingProgress";
+  condition->message = stalled ? stalled_message : progress_message;
+  std::erase_if(node.spec.taints, is_stalled_taint);
+  if (!stalled) return;
+  auto& taint = node.spec.taints.emplace_back();
+  taint.key = stalled_taint;
+  taint.effect = "NoSchedule";
+  taint.timeAdded = now;
+}
+
+core::Node corrected(core::Node node, HostState host, WallTime now) {
+  if (host == HostState::lost) return declare_dead(std::move(node), now);
+  if (is_back(node)) node = declare_back(std::move(node));
+  if (const bool stalled = host == HostState::stalled; !shows_stalled(node, stalled))
+    set_stalled(node, stalled, api::Time::from_unix_ns(to_unix_ns(now)));
+  return node;
+}
+
+core::Event stall_event(const core::Node& node, bool stalled, WallTime now, Random& random) {
+  const auto time = api::Time::from_unix_s(to_unix_ns(now) / 1'000'000'000);
+  constexpr size_t name_prefix_max = 200;
+  core::Event event;
+  event.metadata.name = node.metadata.name.substr(0, name_prefix_max) + "." +
+                        hexadecimal(static_cast<uint64_t>(to_unix_ns(now)));
+  event.metadata.namespace_ = "default";
+  event.metadata.uid = random.uuid();
+  event.metadata.creationTimestamp = event.firstTimestamp = event.lastTimestamp = time;
+  event.involvedObject.apiVersion = "v1";
+  event.involvedObject.kind = "Node";
+  event.involvedObject.name = node.metadata.name;
+  event.involvedObject.uid = node.metadata.uid;
+  event.type = stalled ? "Warning" : "Normal";
+  event.reason = stalled ? "NodeStalled" : "NodeMakesProgress";
+  event.message = stalled ? stalled_message : progress_message;
+  event.source.component = event.reportingComponent = "node-controller";
+  event.count = 1;
+  return event;
+}
+
+template <class T>
+log::Write write_of(T value) {
+  const auto& kind = objects::View::kind_of<T>();
+  log::Write write;
+  write.key = objects::key_of(kind, value.metadata.namespace_, value.metadata.name);
+  write.uid = value.metadata.uid;
+  auto encoded = objects::encode(kind, schema::Box::of(std::move(value)));
+  write.flags = encoded.flags;
+  write.indexes = std::move(encoded.indexes);
+  write.encoding = encoded.encoding;
+  write.body = std::move(encoded.body);
+  return write;
+}
+
+// Every member opens an origin before it writes its Node. The record of that origin outlives the
+// member, also in a restored or recovered cluster.
+bool was_member(const store::Snapshot& state, const NodeName& name) {
+  return state.origin_instance(log::node_origin(name)) > 0;
+}
+
+}  // namespace
+
+HostState state_of(const Member& member) {
+  return member.dead ? HostState::lost : member.stalled ? HostState::stalled : HostState::healthy;
+}
+
+// Decodes only the Nodes that have changed since the last call.
+void NodeLiveness::refresh(const objects::View& view) {
+  const auto prefix = objects::prefix_of(objects::View::kind_of<core::Node>(), {});
+  const Revision last_change = view.snapshot().last_change(store::Resources::place_of(prefix));
+  if (std::exchange(last_change_, last_change) == last_change) return;
+  auto before = std::exchange(nodes_, {});
+  view.snapshot().scan(prefix, {}, [&](const store::ObjectPtr& object) {
+    const auto name = std::string_view(object->key).substr(prefix.size());
+    const auto known = before.find(name);
+    if (known != before.end() && known->second.revision == object->revision) {
+      nodes_.insert(nodes_.end(), before.extract(known));
+    } else if (const auto node = view.get<core::Node>("", name)) {
+      const auto* host = node->metadata.annotations.get(std::string(hosted_by_annotation));
+      nodes_[NodeName(name)] = {
+          object->revision,
+          host ? *host : NodeName(),
+          {agrees(*node, HostState::healthy), agrees(*node, HostState::stalled),
+           agrees(*node, HostState::lost)}};
+    }
+    return true;
+  });
+}
+
+std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(const objects::View& view,
+                                                         const Members& members,
+                                                         const NodeName& leader) {
+  refresh(view);
+  std::map<NodeName, OutdatedNodes> by_host;
+  if (members.empty()) return by_host;  // the first member has not written its record yet
+  for (const auto& [name, summary] : nodes_) {
+    const bool simulated = !summary.hosted_by.empty() && !members.contains(name);
+    const NodeName& host = simulated ? summary.hosted_by : name;
+    const auto member = members.find(host);
+    const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
+    if (summary.agrees[static_cast<size_t>(state)]) continue;
+    if (member == members.end() && (host == leader || !was_member(view.snapshot(), host))) continue;
+    auto& outdated = by_host[host];
+    outdated.host = state;
+    outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
+  }
+  return by_host;
+}
+
+log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
+                               const OutdatedNodes& outdated, WallTime now, Random& random) {
+  log::Transaction transaction;
+  size_t bytes = 0;
+  for (const auto& name : outdated.nodes) {
+    if (transaction.guards.size() >= liveness_nodes_max || bytes >= liveness_bytes_max) break;
+    const auto node = view.get<core::Node>("", name);
+    if (!node) continue;
+    auto write = write_of(corrected(*node, outdated.host, now));
+    bytes += write.body->size();
+    transaction.guards.push_back(log::guard::AtRevision{write.key, node.revision});
+    transaction.writes.push_back(std::move(write));
+    if (outdated.host == HostState::lost) {
+      const auto epoch = view.snapshot().node_epoch(name).next();
+      transaction.records.push_back(log::record::NodeEpochRaise{name, epoch});
+      continue;
+    }
+    const bool stalled = outdated.host == HostState::stalled;
+    const bool was_stalled =
+        has_stalled_taint(*node) || condition_status(*node, stalled_condition) == "True";
+    if (name == host && stalled != was_stalled)
+      transaction.writes.push_back(write_of(stall_event(*node, stalled, now, random)));
+  }
+  return transaction;
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,61 @@
+#pragma once
+// NodeLiveness makes Node objects agree with the member records, whatever state they are in. The
+// *host* of a Node is the member with its name, or the one that simulates it.
+//
+//   host      Node
+//   healthy   no taint `stalled`; no taint `unreachable` once its agent has reported Ready
+//   stalled   the condition Stalled and the taint `stalled`, which keeps new pods away
+//   lost      all conditions Unknown, the taint `unreachable`, and a higher node epoch
+//
+// A host is lost if it is declared dead or is no longer a member. A Node that a client has created
+// and that never belonged to a member is left alone. Pure; it only caches what it has decoded.
+
+#include <array>
+#include <map>
+#include <vector>
+
+#include "actors/cluster/rules/member.hpp"
+#include "actors/objects/view.hpp"
+#include "schema/vocab/random.hpp"
+#include "storage/log/transaction.hpp"
+
+namespace shoal::cluster {
+
+inline constexpr std::string_view stalled_condition = "Stalled";
+inline constexpr std::string_view stalled_taint = "shoal.dev/stalled";
+
+// Limits of one transaction. The remaining Nodes are left for the next one.
+inline constexpr size_t liveness_nodes_max = 500;
+inline constexpr size_t liveness_bytes_max = 1u << 20;
+
+enum class HostState : uint8_t { healthy, stalled, lost };
+HostState state_of(const Member& member);
+
+struct OutdatedNodes {
+  HostState host = HostState::healthy;
+  std::vector<NodeName> nodes;  // the host's own Node comes first
+};
+
+class NodeLiveness {
+ public:
+  // Returns the Nodes that disagree with `members`, by host. `leader` never counts as removed.
+  std::map<NodeName, OutdatedNodes> outdated(const objects::View& view, const Members& members,
+                                             const NodeName& leader);
+
+ private:
+  struct Summary {
+    Revision revision;
+    NodeName hosted_by;
+    std::array<bool, 3> agrees{true, true, true};  // with each HostState
+  };
+  void refresh(const objects::View& view);
+
+  std::map<NodeName, Summary, std::less<>> nodes_;
+  std::optional<Revision> last_change_;
+};
+
+// Returns the writes that correct these Nodes, and an Event if the host stalls or recovers.
+log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
+                               const OutdatedNodes& outdated, WallTime now, Random& random);
+
+}  // namespace shoal::cluster

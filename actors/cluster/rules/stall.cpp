@@ -1,0 +1,92 @@
+#include "actors/cluster/rules/stall.hpp"
+
+#include <algorithm>
+
+#include "storage/planted/planted.hpp"
+
+namespace shoal::cluster {
+
+void StallDetector::note_committed(LogIndex index, MonoTime now) {
+  commits_.try_emplace(index, now);
+  while (commits_.size() > 1 && now - std::next(commits_.begin())->second >= rules_.lag_max)
+    commits_.erase(commits_.begin());
+}
+
+void StallDetector::note_applied(const NodeName& member, LogIndex index, MonoTime now) {
+  Position& position = position_of(member, now);
+  if (position.applied && index > *position.applied) position.advanced_at = now;
+  position.applied = index;
+}
+
+StallDetector::Position& StallDetector::position_of(const NodeName& member, MonoTime now) {
+  return positions_.try_emplace(member, Position{now}).first->second;
+}
+
+// A member that has just joined or returned is not blamed for the time before.
+Duration StallDetector::lag_of(const Position& position, MonoTime now) const {
+  const auto missing = commits_.upper_bound(position.applied.value_or(LogIndex{}));
+  if (missing == commits_.end()) return {};
+  return now - std::max(missing->second, position.tracked_since);
+}
+
+bool StallDetector::keeps_up(const Position& position, MonoTime now) const {
+  if (!position.applied || commits_.empty()) return false;
+  const auto missing = commits_.upper_bound(*position.applied);
+  if (missing == commits_.end()) return true;
+  return missing != commits_.begin() && now - missing->second < rules_.keeps_up_lag;
+}
+
+void StallDetector::follow_record(const Member& member, Position& position, MonoTime now) const {
+  if (std::exchange(position.recorded_stalled, member.stalled) == member.stalled) return;
+  if (!member.stalled)
+    position.recovered_at = now;
+  else if (position.recovered_at && now - *position.recovered_at < rules_.relapse)
+    position.recovery = std::min(2 * position.recovery, rules_.recovery_max);
+  else
+    position.recovery = rules_.recovery_first;
+}
+
+void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
+                          StallVerdict& verdict) {
+  Position& position = position_of(member.name, now);
+  follow_record(member, position, now);
+  if (suspected) {
+    position.advanced_at = now;  // it needs some time to catch up if it is heard again
+    position.keeps_up_since.reset();
+    return;
+  }
+  const Duration lag = lag_of(position, now);
+  if (lag >= (member.edge && !member.stalled ? rules_.ask_edge_lag : rules_.ask_lag))
+    verdict.ask.push_back(member.name);
+  const Duration standstill = std::min(lag, now - position.advanced_at);
+  if (lag >= rules_.lag_max || (!member.edge && standstill >= rules_.standstill))
+    verdict.stalled.insert(member.name);
+  if (!keeps_up(position, now)) return position.keeps_up_since.reset();
+  if (!position.keeps_up_since) position.keeps_up_since = now;
+  if (member.has_replica()) verdict.keeping_up.push_back(member.name);
+  if (member.stalled && now - *position.keeps_up_since >= position.recovery)
+    verdict.recovered.push_back(member.name);
+}
+
+StallVerdict StallDetector::decide(const Members& members, const std::set<NodeName>& suspected,
+                                   MonoTime now) {
+  if (planted::on(planted::Bug::duties_kept_with_hung_disk)) return {};
+  std::erase_if(positions_, [&](const auto& each) {
+    const auto member = members.find(each.first);
+    return member == members.end() || member->second.dead;
+  });
+  StallVerdict verdict;
+  for (const auto& [name, member] : members)
+    if (!member.dead && !member.witness) judge(member, suspected.contains(name), now, verdict);
+  if (verdict.keeping_up.empty()) verdict.stalled.clear();
+  // If no other replica can host the duties, those that keep up need not prove it any longer.
+  const bool has_host = std::ranges::any_of(members, [&](const auto& each) {
+    const Member& member = each.second;
+    return member.has_replica() && !member.dead && !member.stalled &&
+           !verdict.stalled.contains(member.name);
+  });
+  if (!has_host) verdict.recovered = verdict.keeping_up;
+  return verdict;
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,76 @@
+#pragma once
+// StallDetector decides on the leader which members are *stalled*: they are alive, but do not apply
+// the log. The cause does not matter. It may be a disk that hangs, an entry that the replica is
+// held at, a long snapshot, or a broken link to the leader.
+//
+// The *lag* of a member is the age of the oldest committed entry that it is not known to have
+// applied. An idle cluster has no lag, and a busy member keeps applying. No member is declared
+// stalled unless a replica keeps up, so duties never move to a host that is no better.
+//
+// A detector is valid while its node leads without a pause. Pure; times are arguments.
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "actors/cluster/rules/member.hpp"
+
+namespace shoal::cluster {
+
+struct StallRules {
+  // A replica is stalled if it has applied nothing for this time although entries were waiting.
+  Duration standstill = std::chrono::milliseconds(1500);
+  // Any member is stalled with this lag. It is the only limit for edge nodes, which stand still
+  // while they change their upstream.
+  Duration lag_max = std::chrono::seconds(5);
+  Duration keeps_up_lag = std::chrono::seconds(1);  // a member with less lag keeps up
+  // The lag from which the leader asks a member for its position.
+  Duration ask_lag = std::chrono::milliseconds(300);
+  Duration ask_edge_lag = std::chrono::seconds(1);
+  // A stalled member must keep up for this time before it gets duties again. The time doubles if
+  // the member stalls again within `relapse`.
+  Duration recovery_first = std::chrono::seconds(3);
+  Duration recovery_max = std::chrono::seconds(24);
+  Duration relapse = std::chrono::minutes(1);
+};
+
+struct StallVerdict {
+  std::set<NodeName> stalled;       // members that exceed a limit now, whatever their record says
+  std::vector<NodeName> recovered;  // members whose record must no longer say that they are stalled
+  std::vector<NodeName> keeping_up;  // only replicas
+  std::vector<NodeName> ask;         // members whose position is needed
+};
+
+class StallDetector {
+ public:
+  explicit StallDetector(StallRules rules = {}) : rules_(rules) {}
+
+  void note_committed(LogIndex index, MonoTime now);
+  void note_applied(const NodeName& member, LogIndex index, MonoTime now);
+  // `suspected` is that of decide_deaths(). These members are probably dead instead of stalled.
+  StallVerdict decide(const Members& members, const std::set<NodeName>& suspected, MonoTime now);
+
+ private:
+  struct Position {
+    MonoTime tracked_since;
+    MonoTime advanced_at = tracked_since;
+    std::optional<LogIndex> applied = {};
+    std::optional<MonoTime> keeps_up_since = {};
+    bool recorded_stalled = false;
+    std::optional<MonoTime> recovered_at = {};
+    Duration recovery{};
+  };
+  Position& position_of(const NodeName& member, MonoTime now);
+  Duration lag_of(const Position& position, MonoTime now) const;
+  bool keeps_up(const Position& position, MonoTime now) const;
+  void follow_record(const Member& member, Position& position, MonoTime now) const;
+  void judge(const Member& member, bool suspected, MonoTime now, StallVerdict& verdict);
+
+  StallRules rules_;
+  // When each commit index was first seen. Only one sample is older than lag_max.
+  std::map<LogIndex, MonoTime> commits_;
+  std::map<NodeName, Position> positions_;
+};
+
+}  // namespace shoal::cluster
