@@ -2,8 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace shoal::cli {
 namespace {
+
+constexpr size_t table_columns_max = 100;
 
 std::string api_of(const local::NodePlan& node) {
   return fmt::format("https://127.0.0.1:{}", node.forward_port);
@@ -15,43 +19,71 @@ std::string state_of(const local::NodeRecord& node) {
   return local::shoald_of(node) == 0 ? "restarting" : "running";
 }
 
-std::string role_of(const local::NodeRecord& node, const local::Roles& roles) {
-  const auto found = roles.find(node.plan.name);
-  return found == roles.end() ? "Unknown" : found->second;
+local::Peer peer_of(const local::NodeRecord& node, Peers peers) {
+  const auto found = std::ranges::find(peers, node.plan.name, &local::Peer::name);
+  if (found != peers.end()) return *found;
+  local::Peer unknown;
+  unknown.role = unknown.health = "Unknown";
+  return unknown;
 }
 
-std::string node_json(const local::NodeRecord& node, const local::Roles& roles) {
+// Returns the members of a JSON object that say what the cluster believes about a node.
+std::string belief_json(const local::Peer& peer) {
+  using local::json_quoted;
+  std::string shards;
+  for (const auto& shard : peer.controllers)
+    shards += (shards.empty() ? "" : ",") + json_quoted(shard);
+  return fmt::format(R"("leader":{},"role":{},"health":{},"controllers":[{}])", peer.leader,
+                     json_quoted(peer.role), json_quoted(peer.health), shards);
+}
+
+std::string node_json(const local::NodeRecord& node, Peers peers) {
   using local::json_quoted;
   bool alive = local::is_alive(node.guard);
   return fmt::format(
-      R"({{"name":{},"api":{},"pid":{},"guard_pid":{},"cgroup":{},"leader":{},"state":{},)"
-      R"("address":{},"role":{}}})",
+      R"({{"name":{},"api":{},"pid":{},"guard_pid":{},"cgroup":{},"state":{},"address":{},{}}})",
       json_quoted(node.plan.name), json_quoted(api_of(node.plan)), local::shoald_of(node),
-      alive ? node.guard.pid : 0, json_quoted(node.plan.cgroup), role_of(node, roles) == "Leader",
-      json_quoted(state_of(node)), json_quoted(node.plan.address),
-      json_quoted(role_of(node, roles)));
+      alive ? node.guard.pid : 0, json_quoted(node.plan.cgroup), json_quoted(state_of(node)),
+      json_quoted(node.plan.address), belief_json(peer_of(node, peers)));
 }
 
 }  // namespace
 
-std::string cluster_json(const local::ClusterRecord& record, const local::Roles& roles) {
+std::string cluster_json(const local::ClusterRecord& record, Peers peers) {
   std::string nodes;
   for (const auto& node : record.nodes) {
-    nodes += (nodes.empty() ? "" : ",") + node_json(node, roles);
+    nodes += (nodes.empty() ? "" : ",") + node_json(node, peers);
   }
   return fmt::format(R"({{"kubeconfig":{},"nodes":[{}]}})", local::json_quoted(record.kubeconfig()),
                      nodes);
 }
 
-std::string cluster_table(const local::ClusterRecord& record, const local::Roles& roles) {
-  std::string text = fmt::format("{:<6} {:<11} {:<7} {:>8} {:<14} {}\n", "NODE", "STATE", "ROLE",
-                                 "PID", "ADDRESS", "API");
+std::string cluster_table(const local::ClusterRecord& record, Peers peers) {
+  constexpr const char* row = "{:<6} {:<11} {:<7} {:<7} {:>8} {:<14} {}\n";
+  std::string text = fmt::format(row, "NODE", "STATE", "ROLE", "HEALTH", "PID", "ADDRESS", "API");
   for (const auto& node : record.nodes) {
-    text += fmt::format("{:<6} {:<11} {:<7} {:>8} {:<14} {}\n", node.plan.name, state_of(node),
-                        role_of(node, roles), local::shoald_of(node), node.plan.address,
-                        api_of(node.plan));
+    const auto peer = peer_of(node, peers);
+    text += fmt::format(row, node.plan.name, state_of(node), peer.role, peer.health,
+                        local::shoald_of(node), node.plan.address, api_of(node.plan));
   }
-  return text;
+  return text + controllers_table(peers);
+}
+
+std::string controllers_table(Peers peers) {
+  size_t width = 6;
+  for (const auto& peer : peers) width = std::max(width, peer.name.size());
+  std::string text;
+  for (const auto& peer : peers) {
+    if (peer.controllers.empty()) continue;
+    std::string line = fmt::format("{:<{}}", peer.name, width);
+    for (const auto& shard : peer.controllers) {
+      if (line.size() > width && line.size() + 1 + shard.size() > table_columns_max)
+        text += std::exchange(line, std::string(width, ' ')) + "\n";
+      line += " " + shard;
+    }
+    text += line + "\n";
+  }
+  return text.empty() ? "" : fmt::format("\n{:<{}} CONTROLLERS\n{}", "NODE", width, text);
 }
 
 }  // namespace shoal::cli

@@ -1,14 +1,22 @@
 #pragma once
-// Prints a local cluster as JSON or as a table.
+// Prints a cluster as JSON or as tables: what the cluster believes about its members, and for a
+// local cluster also the processes of its nodes. `peers` is empty if no node answers.
 
+#include <span>
 #include <string>
 
 #include "tools/local_cluster/cluster.hpp"
 
 namespace shoal::cli {
 
-// {"kubeconfig":..,"nodes":[{"name":..,"api":..,"pid":..,"guard_pid":..,"leader":..,"role":..}]}
-std::string cluster_json(const local::ClusterRecord& record, const local::Roles& roles);
-std::string cluster_table(const local::ClusterRecord& record, const local::Roles& roles);
+using Peers = std::span<const local::Peer>;
+
+// {"kubeconfig":..,"nodes":[{"name":..,"api":..,"pid":..,"guard_pid":..,"leader":..,"role":..,
+// "health":..,"controllers":[..]}]}
+std::string cluster_json(const local::ClusterRecord& record, Peers peers);
+std::string cluster_table(const local::ClusterRecord& record, Peers peers);
+
+// Lists the controllers of each node, after an empty line. Empty if there are none.
+std::string controllers_table(Peers peers);
 
 }  // namespace shoal::cli

@@ -8,10 +8,10 @@ namespace {
 
 Status run_status(const Arguments& arguments) {
   SHOAL_ASSIGN(local::ClusterRecord record, local::load_record(arguments.get("name")));
-  const local::Roles roles = local::roles_of(record);
-  print(arguments.json() ? cluster_json(record, roles) + "\n" : cluster_table(record, roles));
-  for (const auto& [node, role] : roles)
-    if (role == "Leader") return {};
+  const auto peers = local::peers_of(record);
+  print(arguments.json() ? cluster_json(record, peers) + "\n" : cluster_table(record, peers));
+  for (const auto& peer : peers)
+    if (peer.leader) return {};
   return Status(Code::unavailable, "no node reports that it is the leader");
 }
 
@@ -20,8 +20,10 @@ Status run_status(const Arguments& arguments) {
 Command status_command() {
   return {"status",
           "[--name X] [-o json]",
-          "Shows the nodes of a local cluster and their roles",
+          "Shows the nodes of a local cluster, their health and their controllers",
           "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
+          "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
+          "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           {cluster_name_option(), output_option()},
           run_status};

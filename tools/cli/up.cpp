@@ -45,7 +45,7 @@ Status run_up(const Arguments& arguments) {
   SHOAL_ASSIGN(local::UpOptions options, read_options(arguments));
   SHOAL_ASSIGN(local::ClusterRecord record, local::up(options, say));
   if (arguments.json()) {
-    print(cluster_json(record, local::roles_of(record)) + "\n");
+    print(cluster_json(record, local::peers_of(record)) + "\n");
     return {};
   }
   say(fmt::format("'{}' is up. Try:", record.plan.name));

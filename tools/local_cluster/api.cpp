@@ -35,6 +35,9 @@ Peer read_peer(dom::element item) {
   peer.leader = peer.role == "Leader";
   peer.connected = value_at(item, "/status/connected", true);
   peer.applied_index = value_at(item, "/status/appliedIndex", uint64_t{0});
+  peer.health = text_at(item, "/status/health");
+  if (dom::array shards; item.at_pointer("/status/controllers").get(shards) == simdjson::SUCCESS)
+    for (auto shard : shards) peer.controllers.push_back(text_at(shard, ""));
   return peer;
 }
 

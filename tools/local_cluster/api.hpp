@@ -37,6 +37,8 @@ struct Peer {
   bool leader = false;
   bool connected = true;
   uint64_t applied_index = 0;
+  std::string health;                    // Healthy, Stalled or Dead
+  std::vector<std::string> controllers;  // the shards that are placed on it
 };
 Result<std::vector<Peer>> list_peers(const ApiCall& call);  // sets the call's target and method
 

@@ -306,17 +306,14 @@ pid_t shoald_of(const NodeRecord& node) {
   return 0;
 }
 
-Roles roles_of(const ClusterRecord& record) {
+std::vector<Peer> peers_of(const ClusterRecord& record) {
   auto kubeconfig = read_whole_file(record.kubeconfig());
   if (!kubeconfig.ok()) return {};
   ApiCall call;
   call.kubeconfig = *kubeconfig;
   call.context = record.plan.name;
   auto peers = list_peers(call);
-  if (!peers.ok()) return {};
-  Roles roles;
-  for (const auto& peer : *peers) roles[peer.name] = peer.role;
-  return roles;
+  return peers.ok() ? std::move(*peers) : std::vector<Peer>();
 }
 
 }  // namespace shoal::local

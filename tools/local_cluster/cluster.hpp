@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/record.hpp"
 
 namespace shoal::local {
@@ -51,8 +52,7 @@ Status refresh_kubeconfig(const ClusterRecord& record);
 
 pid_t shoald_of(const NodeRecord& node);  // 0 if it is not running
 
-// Maps the names of nodes to their roles, as in Peer. Empty if no node answers.
-using Roles = std::map<std::string, std::string>;
-Roles roles_of(const ClusterRecord& record);
+// Empty if no node answers.
+std::vector<Peer> peers_of(const ClusterRecord& record);
 
 }  // namespace shoal::local
