@@ -127,8 +127,8 @@ class Cluster {
   virtual void replaced() = 0;
 
   // Returns actors for the node's tree: "members" (manages members and voters), "watch" (declares
-  // nodes dead or stalled), "placement" (starts controller shards) and "disk" (reports free space). A witness
-  // and an edge node have only the first and the last.
+  // nodes dead or stalled), "placement" (starts controller shards) and "disk" (reports free space).
+  // A witness and an edge node have only the first and the last.
   virtual std::vector<ActorSpec> actors() = 0;
   // Returns the actor that an edge node runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;

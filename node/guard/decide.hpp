@@ -34,7 +34,8 @@ struct Watch {
 };
 // Returns true if the heartbeat has not changed for bound_ns while one message was being handled
 // for at least as long. oldest_since_ns is the earliest start time of the messages being handled; 0
-// if there are none. Always false while the heartbeat is 0. The time counts again from the end of a pause of the guard.
+// if there are none. Always false while the heartbeat is 0. The time counts again from the end of a
+// pause of the guard.
 bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns);
 

@@ -1,9 +1,9 @@
 #pragma once
-// A memory page that shoald shares with its guard, as a mapped file on a tmpfs (memory_folder.hpp). It contains what the guard has
-// to know when shoald is dead, stopped or hangs in a loop. shoald updates it for every message,
-// without locks or allocation; the guard reads it regularly. Readers must not trust the content,
-// because shoald may have died during an update. They therefore limit counts and the length of
-// texts.
+// A memory page that shoald shares with its guard, as a mapped file on a tmpfs (memory_folder.hpp).
+// It contains what the guard has to know when shoald is dead, stopped or hangs in a loop. shoald
+// updates it for every message, without locks or allocation; the guard reads it regularly. Readers
+// must not trust the content, because shoald may have died during an update. They therefore limit
+// counts and the length of texts.
 //
 // Layout version 2. Times are CLOCK_BOOTTIME in nanoseconds.
 

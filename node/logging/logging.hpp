@@ -2,7 +2,9 @@
 // The log of shoald on standard error, one line for each event, in logfmt:
 //   time=2026-11-23T22:40:39.123Z level=info event=serving node=n1
 // The caller passes `event=NAME key=value ...` and quotes values with spaces with quoted_text().
-// A call normally returns when its line is written, so nothing is lost if the process is killed. If the log's disk hangs, calls return after at most 20 ms, and lines are written later. Never pass secrets. Thread safe.
+// A call normally returns when its line is written, so nothing is lost if the process is killed. If
+// the log's disk hangs, calls return after at most 20 ms, and lines are written later. Never pass
+// secrets. Thread safe.
 
 #include <cstdint>
 #include <string>
