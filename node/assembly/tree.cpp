@@ -135,6 +135,7 @@ Status Node::make_control_plane() {
   setup.disabled_plugins = disabled_plugins(options_);
   setup.not_ready_toleration = options_.not_ready_toleration;
   setup.unreachable_toleration = options_.unreachable_toleration;
+  setup.early_replacement = options_.early_replacement;
   setup.lease_bound_statefulsets = options_.lease_bound_statefulsets;
   setup.tokens = tokens_;
   setup.metrics = &metrics_;
@@ -185,7 +186,7 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->why_no_leader = [this](Reply<std::string> reply) { explain_no_leader(std::move(reply)); };
   setup->raft_statuses = [this](const api::Call& call, auto done) { answer_raft(call, done); };
   setup->connect = std::bind_front(&Node::connect, this);
-  setup->extensions = make_extensions();
+  setup->extensions = with_admin_api(make_extensions());
   setup->log = [this](const api::Call& call, auto exchange) { return stream_log(call, exchange); };
   setup->tokens = tokens_;
   setup->client_trust = [this] { return client_trust_.load(); };

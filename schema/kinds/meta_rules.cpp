@@ -6,12 +6,15 @@ namespace shoal {
 namespace {
 
 constexpr size_t annotations_max_bytes = 256 * 1024;
+constexpr size_t shown_owners_max_bytes = 64 * 1024;
 
 void validate_owner(const meta::OwnerReference& owner, const std::string& path, Faults& faults) {
   const std::string version = owner.apiVersion.substr(owner.apiVersion.find('/') + 1);
-  if (version.empty())
+  if (owner.apiVersion.empty())
+    faults.push_back(schema::required(path + ".apiVersion", "must not be empty"));
+  else if (version.empty() || version.find('/') != std::string::npos)
     faults.push_back(schema::invalid(path + ".apiVersion", schema::quoted(owner.apiVersion),
-                                     "version must not be empty"));
+                                     "must be <group>/<version> or <version>"));
   const std::string* rest[] = {&owner.kind, &owner.name, &owner.uid};
   const char* names[] = {".kind", ".name", ".uid"};
   for (size_t i = 0; i < 3; ++i)
@@ -30,6 +33,7 @@ void validate_owner(const meta::OwnerReference& owner, const std::string& path, 
 void validate_owners(const std::vector<meta::OwnerReference>& owners, const std::string& path,
                      Faults& faults) {
   const meta::OwnerReference* controller = nullptr;
+  size_t shown_bytes = 0;  // each error about a further controller shows all owners
   for (size_t i = 0; i < owners.size(); ++i) {
     validate_owner(owners[i], path + "[" + std::to_string(i) + "]", faults);
     if (!owners[i].controller.value_or(false)) continue;
@@ -37,9 +41,11 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
       controller = &owners[i];
       continue;
     }
+    if (shown_bytes > shown_owners_max_bytes) continue;
     std::string all;
     for (const meta::OwnerReference& owner : owners)
       (all += all.empty() ? "[" : ",") += as_json(owner);
+    shown_bytes += all.size();
     faults.push_back(schema::invalid(
         path, all + "]",
         "Only one reference can have Controller set to true. Found \"true\" in references for " +
@@ -48,18 +54,15 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
   }
 }
 
+// Most built-in kinds have a further rule; see actors/apiserver/registry/metadata_rules.hpp.
 void validate_finalizers(const std::vector<std::string>& finalizers, const std::string& path,
                          Faults& faults) {
-  static constexpr std::string_view standard[] = {"kubernetes", "orphan", "foregroundDeletion"};
-  for (size_t i = 0; i < finalizers.size(); ++i) {
-    const std::string& name = finalizers[i];
+  for (const std::string& name : finalizers)
     add_invalid(faults, path, name, schema::check_qualified_name(name));
-    const bool qualified = name.find('/') != std::string::npos;
-    if (!qualified && std::ranges::find(standard, name) == std::end(standard))
-      faults.push_back(
-          schema::invalid(path + "[" + std::to_string(i) + "]", schema::quoted(name),
-                          "name is neither a standard finalizer name nor is it fully qualified"));
-  }
+  if (std::ranges::count(finalizers, "orphan") &&
+      std::ranges::count(finalizers, "foregroundDeletion"))
+    faults.push_back(schema::invalid(path, as_json(finalizers),
+                                     "finalizer orphan and foregroundDeletion cannot be both set"));
 }
 
 }  // namespace

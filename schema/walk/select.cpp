@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "schema/walk/query_limits.hpp"
+
 namespace shoal::schema {
 namespace {
 
@@ -87,7 +89,10 @@ Status LabelSelector::add(std::string key, std::string_view op, std::vector<std:
 bool LabelSelector::matches(const Labels& labels) const {
   if (nothing_) return false;
   return std::ranges::all_of(requirements_, [&](const LabelRequirement& one) {
-    return meets(one.op, one.values, labels.get(one.key));
+    const std::string* found = labels.get(one.key);
+    if (one.op != Operator::in && one.op != Operator::not_in)
+      return meets(one.op, one.values, found);
+    return (found && std::ranges::binary_search(one.values, *found)) == (one.op == Operator::in);
   });
 }
 
@@ -162,6 +167,10 @@ Result<std::string> unescape(std::string_view value) {
 Result<FieldSelector> FieldSelector::parse(std::string_view text) {
   FieldSelector selector;
   for (std::string_view term : terms_of(text)) {
+    if (selector.requirements_.size() == query_requirements_max)
+      return Status(Code::bad_request, "a field selector may have at most " +
+                                           std::to_string(query_requirements_max) +
+                                           " requirements");
     const size_t at = term.find('=');
     if (at == std::string_view::npos)
       return Status(Code::bad_request, "invalid selector: '" + std::string(text) +

@@ -19,6 +19,20 @@ std::string state_of(const local::NodeRecord& node) {
   return local::shoald_of(node) == 0 ? "restarting" : "running";
 }
 
+std::string api_of(const local::Peer& peer) {
+  return peer.address.empty() ? "" : "https://" + peer.address;
+}
+
+std::string state_of(const local::Peer& peer) {
+  return peer.connected ? "running" : "unreachable";
+}
+
+size_t name_width(Peers peers) {
+  size_t width = 6;
+  for (const auto& peer : peers) width = std::max(width, peer.name.size());
+  return width;
+}
+
 local::Peer peer_of(const local::NodeRecord& node, Peers peers) {
   const auto found = std::ranges::find(peers, node.plan.name, &local::Peer::name);
   if (found != peers.end()) return *found;
@@ -69,9 +83,28 @@ std::string cluster_table(const local::ClusterRecord& record, Peers peers) {
   return text + controllers_table(peers);
 }
 
+std::string members_json(Peers peers) {
+  using local::json_quoted;
+  std::string nodes;
+  for (const auto& peer : peers)
+    nodes += fmt::format(R"({}{{"name":{},"api":{},"state":{},{}}})", nodes.empty() ? "" : ",",
+                         json_quoted(peer.name), json_quoted(api_of(peer)),
+                         json_quoted(state_of(peer)), belief_json(peer));
+  return fmt::format(R"({{"nodes":[{}]}})", nodes);
+}
+
+std::string members_table(Peers peers) {
+  constexpr const char* row = "{:<{}} {:<11} {:<7} {:<7} {}\n";
+  const size_t width = name_width(peers);
+  std::string text = fmt::format(row, "NODE", width, "STATE", "ROLE", "HEALTH", "API");
+  for (const auto& peer : peers)
+    text +=
+        fmt::format(row, peer.name, width, state_of(peer), peer.role, peer.health, api_of(peer));
+  return text + controllers_table(peers);
+}
+
 std::string controllers_table(Peers peers) {
-  size_t width = 6;
-  for (const auto& peer : peers) width = std::max(width, peer.name.size());
+  const size_t width = name_width(peers);
   std::string text;
   for (const auto& peer : peers) {
     if (peer.controllers.empty()) continue;

@@ -16,6 +16,10 @@ using Peers = std::span<const local::Peer>;
 std::string cluster_json(const local::ClusterRecord& record, Peers peers);
 std::string cluster_table(const local::ClusterRecord& record, Peers peers);
 
+// The same for a cluster that is not local, without the fields about processes.
+std::string members_json(Peers peers);
+std::string members_table(Peers peers);
+
 // Lists the controllers of each node, after an empty line. Empty if there are none.
 std::string controllers_table(Peers peers);
 
