@@ -1,3 +1,4 @@
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/table/controllers.hpp"
 #include "node/control_plane/control_plane.hpp"
 
@@ -47,9 +48,11 @@ controllers::ApiServers ControlPlane::api_servers() const {
     return address.empty() || address.ends_with(":0") ||
            address.ends_with(":" + std::to_string(setup_.api_port));
   };
-  for (const auto& [name, member] : setup_.members())
-    if (!member.dead && member.has_replica() && uses_port(member.api))
-      servers.addresses.push_back(member.host);
+  auto members = setup_.members();
+  std::erase_if(members,
+                [&](const auto& each) { return each.second.edge || !uses_port(each.second.api); });
+  for (const auto& name : cluster::prefer_unstalled(cluster::live_nodes(members), members))
+    servers.addresses.push_back(members.at(name).host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;
   servers.root_certificate = setup_.root_certificate();

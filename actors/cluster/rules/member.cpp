@@ -26,6 +26,7 @@ void put(wire::Member::Builder out, const Member& in) {
   out.setEdge(in.edge);
   out.setEdgeOnly(in.edge_only);
   out.setRoleChanges(in.role_changes);
+  out.setStalled(in.stalled);
 }
 
 Result<Member> get(wire::Member::Reader in) {
@@ -46,6 +47,7 @@ Result<Member> get(wire::Member::Reader in) {
   out.edge = in.getEdge();
   out.edge_only = in.getEdgeOnly();
   out.role_changes = in.getRoleChanges();
+  out.stalled = in.getStalled();
   if (out.name.empty() || out.name.size() > 253 || !out.id || out.pin.size() != pin_bytes)
     return Status(Code::bad_request, "no member: a name, an id or a key is missing");
   return out;
@@ -108,6 +110,17 @@ Members members_of(const store::Snapshot& snapshot) {
     return true;
   });
   return out;
+}
+
+std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot) {
+  std::vector<NodeName> names;
+  snapshot.scan(members_prefix, "", [&](const store::ObjectPtr& object) {
+    const auto member = decode_member(store::body_of(*object));
+    if (!member.ok() || member_key(member->name) != object->key)
+      names.push_back(object->key.substr(members_prefix.size()));
+    return true;
+  });
+  return names;
 }
 
 size_t count_replicas(const Members& members) {
