@@ -49,9 +49,8 @@ controllers::ApiServers ControlPlane::api_servers() const {
            address.ends_with(":" + std::to_string(setup_.api_port));
   };
   auto members = setup_.members();
-  std::erase_if(members,
-                [&](const auto& each) { return each.second.edge || !uses_port(each.second.api); });
-  for (const auto& name : cluster::prefer_unstalled(cluster::live_nodes(members), members))
+  std::erase_if(members, [&](const auto& each) { return !uses_port(each.second.api); });
+  for (const auto& name : cluster::prefer_unstalled(cluster::live_members(members), members))
     servers.addresses.push_back(members.at(name).host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;
