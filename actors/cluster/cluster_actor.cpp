@@ -10,6 +10,7 @@
 #include "actors/cluster/removal.hpp"
 #include "actors/cluster/retention_actor.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
 #include "actors/cluster/upstream_actor.hpp"
@@ -141,9 +142,11 @@ struct Inbox {
   void take(const NodeName& from, const Frame& frame) const {
     auto type = peer_frame(frame.type);
     if (!type) return;
+    if (const auto sender = core->directory.find(from); !sender || !role_allows(*sender, *type))
+      return core->refuse(from, frame);
     switch (*type) {
       case PeerFrame::raft:
-        return transport->take_raft(from, frame.payload);
+        return transport->take_raft(from, frame);
       case PeerFrame::submit:
         return transport->take_submit(frame.payload);
       case PeerFrame::observation:
@@ -187,7 +190,7 @@ struct Inbox {
       case PeerFrame::skip:
       case PeerFrame::rotate:
       case PeerFrame::remove_member:
-        return;  // only programs of this node send these
+        return;  // role_allows() has refused them
     }
   }
   void answer(const NodeName& from, const Frame& frame, LinkClass lane, Status status) const {

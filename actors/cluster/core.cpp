@@ -215,6 +215,16 @@ void Core::respond(const NodeName& to, const Frame& request, Result<Bytes> answe
   if (links_) links_->respond(to, request, std::move(answer), lane);
 }
 
+void Core::refuse(const NodeName& from, const Frame& frame) {
+  const Status why(Code::forbidden, "the role of " + from + " does not allow messages of type " +
+                                        std::to_string(frame.type));
+  if (frame.kind == FrameKind::request) respond(from, frame, why, LinkClass::control);
+  std::unique_lock lock(refused_mutex_);
+  if (!refused_.emplace(from, frame.type).second) return;
+  lock.unlock();
+  setup.log("cluster: refused a message: " + why.message());
+}
+
 void Core::propose(log::Transaction transaction, Duration timeout,
                    std::function<void(Result<store::Outcome>)> done) const {
   transaction.user = "system:shoal:cluster";

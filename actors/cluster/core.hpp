@@ -57,6 +57,8 @@ struct Core {
   std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                LinkClass lane) const;
+  // Drops a frame that its sender may not send, and answers it with `forbidden` if it is a request.
+  void refuse(const NodeName& from, const Frame& frame);
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
@@ -94,6 +96,8 @@ struct Core {
   mutable std::mutex moved_mutex_;
   // Members that say that they listen elsewhere than replicated state has it.
   std::map<NodeName, PeerAddress> moved_;
+  std::mutex refused_mutex_;
+  std::set<std::pair<NodeName, uint32_t>> refused_;  // senders and frame types that were logged
   mutable std::shared_mutex links_mutex_;
   std::unique_ptr<Links> links_;
 };

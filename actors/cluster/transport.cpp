@@ -1,5 +1,6 @@
 #include "actors/cluster/transport.hpp"
 
+#include "actors/cluster/rules/senders.hpp"
 #include "storage/raft/codec.hpp"
 #include "storage/replica/thread_executor.hpp"
 
@@ -68,12 +69,13 @@ bool Transport::submit(std::vector<Bytes> transactions) {
   return true;
 }
 
-void Transport::take_raft(const NodeName& from, const Bytes& payload) {
-  auto message = raft::decode_message(payload);
+void Transport::take_raft(const NodeName& from, const Frame& frame) {
+  auto message = raft::decode_message(frame.payload);
   auto sender = core_->directory.find(from);
   if (!message.ok() || !sender || message->from != sender->id ||
       message->to != core_->setup.self.id)
     return;
+  if (!role_allows(*sender, message->type)) return core_->refuse(from, frame);
   const auto beat = repeated_heartbeats_.take(*message, core_->setup.clock->mono());
   if (beat.answer) send(*beat.answer);
   if (beat.taken) return;

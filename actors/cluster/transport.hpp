@@ -26,7 +26,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   std::optional<Frame> beat(const NodeName& peer) const;
   bool submit(std::vector<Bytes> transactions);
   // Handle frames with Raft messages and with transactions for the leader.
-  void take_raft(const NodeName& from, const Bytes& payload);
+  void take_raft(const NodeName& from, const Frame& frame);
   void take_submit(const Bytes& payload);
   // Saves a part of a snapshot on the thread that reads snapshots. The answer is sent when it is on
   // disk.

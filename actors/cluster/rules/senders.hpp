@@ -1,0 +1,19 @@
+#pragma once
+// Decides which messages a member may send to other nodes. A link proves only who the sender is.
+// The receiver takes the sender's role from its own list of members, never from the message. Pure.
+//
+// - A witness runs on a machine that is trusted less. It may vote, acknowledge entries, and report
+//   what it observes. It may not write, read the state, or control other nodes.
+// - An edge node may do what its API server and its agent need. It takes no part in Raft.
+
+#include "actors/cluster/rules/member.hpp"
+#include "schema/vocab/peer_frame.hpp"
+#include "storage/raft/types.hpp"
+
+namespace shoal::cluster {
+
+bool role_allows(const Member& sender, PeerFrame type);
+// For the content of a frame of the type PeerFrame::raft.
+bool role_allows(const Member& sender, raft::MessageType type);
+
+}  // namespace shoal::cluster
