@@ -58,6 +58,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Whether anything was written since the last call of this function.
   bool wrote() { return std::exchange(wrote_, false); }
   bool heard_anything() const { return heard_; }
+  // For an accepted connection: whether the other side has sent its first TLS message.
+  bool began_tls() { return SSL_get_state(stream_.native_handle()) != TLS_ST_BEFORE; }
   // Sends what was written, then closes.
   void close_after_write(CloseReason why, std::string text);
   void close(CloseReason why, std::string text);

@@ -149,6 +149,23 @@ Frame frame(const std::string& payload) {
   return f;
 }
 
+TEST(Link, idle_connections_do_not_keep_a_member_out) {
+  Pair p;
+  p.a.options.handshake_max = 1h;
+  p.a.open(p.pins);
+  p.b.open(p.pins);
+  const sockaddr_in address{AF_INET, htons(p.a.links->port()), {htonl(INADDR_LOOPBACK)}};
+  std::vector<int> idle;
+  for (size_t i = 0; i < 3 * p.a.options.strangers_max; ++i) {
+    idle.push_back(::socket(AF_INET, SOCK_STREAM, 0));
+    ASSERT_EQ(::connect(idle.back(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
+              0);
+  }
+  p.b.links->remember(p.a.address());  // a does not know where b is, so only b can connect
+  p.both_up("control");
+  for (const int socket : idle) ::close(socket);
+}
+
 TEST(Link, frames_pass_both_ways_on_both_lanes) {
   Pair p;
   p.open();

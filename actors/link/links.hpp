@@ -36,9 +36,11 @@ struct LinkOptions {
   size_t bulk_queue_bytes_max = size_t{32} << 20;
   size_t control_window_bytes = size_t{4} << 20;  // data sent but not handled by the peer yet
   size_t bulk_window_bytes = size_t{8} << 20;
-  size_t strangers_max = 64;  // connections that have not identified themselves yet
-  size_t joins_per_second_max = 10;
-  size_t clients_max = 64;  // connected programs of this node (client_link.hpp)
+  // Connections that have not identified themselves yet (handshake_slots.hpp). Those from the
+  // addresses of members have the same number of slots for themselves.
+  size_t strangers_max = 64;
+  size_t joins_per_second_max = 10;  // members that return have the same number for themselves
+  size_t clients_max = 64;           // connected programs of this node (client_link.hpp)
   // This is such a program. `name` and `key` are those of its node, and it does not listen.
   bool client = false;
   std::function<void(const std::string&)> log = [](const std::string&) {};

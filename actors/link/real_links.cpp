@@ -1,10 +1,12 @@
+#include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl.hpp>
+#include <map>
 #include <mutex>
-#include <set>
 #include <thread>
 
+#include "actors/link/handshake_slots.hpp"
 #include "actors/link/link_measures.hpp"
 #include "actors/link/peer.hpp"
 #include "actors/link/peer_discovery.hpp"
@@ -71,7 +73,8 @@ class Impl final : public RealLinks {
         client_tls_(asio::ssl::context::tls_client),
         acceptor_(io_),
         accept_again_(io_),
-        joins_(options_.joins_per_second_max) {}
+        joins_(options_.joins_per_second_max),
+        returns_(options_.joins_per_second_max) {}
   ~Impl() override;
   void open();
 
@@ -91,6 +94,10 @@ class Impl final : public RealLinks {
 
  private:
   using Guest = std::shared_ptr<Connection>;
+  struct Slot {
+    std::string source;     // the IP address
+    bool reserved = false;  // for the addresses of members
+  };
   PeerContext context() {
     return {io_,
             client_tls_,
@@ -107,6 +114,7 @@ class Impl final : public RealLinks {
   void welcome_client(const Guest& guest);
   void listen();
   void accept();
+  bool make_room(const Slot& wanted);
   void receive(Tcp::socket socket);
   void greeted(const Guest& guest, Wire type, const Bytes& body);
   void welcome(const Guest& guest, const Hello& hello);
@@ -126,8 +134,9 @@ class Impl final : public RealLinks {
   Tcp::acceptor acceptor_;
   asio::steady_timer accept_again_;
   uint16_t port_ = 0;
-  std::set<Guest> strangers_;
-  PerSecond joins_;
+  std::map<Guest, Slot> strangers_;
+  std::map<NodeName, std::string> member_hosts_;
+  PerSecond joins_, returns_;
   PerSecond log_lines_{log_lines_per_second_max};
   std::shared_ptr<PeerDiscovery> discovery_;  // for the newest place without a name
   mutable std::mutex mutex_;
@@ -179,7 +188,7 @@ Impl::~Impl() {
     acceptor_.close(ignored);
     accept_again_.cancel();
     if (discovery_) discovery_->end();
-    for (const auto& guest : std::set<Guest>(strangers_)) {
+    for (const auto& [guest, slot] : strangers_) {
       guest->close(Connection::CloseReason::local, "stopping");
     }
     std::map<NodeName, std::shared_ptr<Peer>> peers;
@@ -212,8 +221,9 @@ std::shared_ptr<Peer> Impl::obtain(const NodeName& name) {
 
 void Impl::remember(const PeerAddress& peer) {
   asio::post(io_, [this, peer] {
-    if (!ending_ && (options_.client || peer.name != options_.name))
-      obtain(peer.name)->set_address(peer);
+    if (ending_ || (!options_.client && peer.name == options_.name)) return;
+    member_hosts_[peer.name] = peer.host;
+    obtain(peer.name)->set_address(peer);
   });
 }
 
@@ -236,6 +246,7 @@ void Impl::found(const PeerAddress& at) {
 
 void Impl::forget(const NodeName& name) {
   asio::post(io_, [this, name] {
+    member_hosts_.erase(name);
     auto peer = find(name);
     if (!peer) return;
     {
@@ -306,8 +317,29 @@ void Impl::accept() {
   });
 }
 
+bool Impl::make_room(const Slot& wanted) {
+  const auto now = asio::steady_timer::clock_type::now();
+  std::vector<Guest> guests;
+  std::vector<Handshake> open;
+  for (const auto& [guest, slot] : strangers_) {
+    if (slot.reserved != wanted.reserved) continue;
+    guests.push_back(guest);
+    open.push_back({slot.source, !guest->began_tls(), now - guest->began()});
+  }
+  if (open.size() < options_.strangers_max) return true;
+  const auto displaced = choose_displaced(open, wanted.source);
+  if (!displaced) return false;
+  guests[*displaced]->close(Connection::CloseReason::local, "too many handshakes at once");
+  strangers_.erase(guests[*displaced]);
+  return true;
+}
+
 void Impl::receive(Tcp::socket socket) {
-  if (strangers_.size() >= options_.strangers_max) return;  // closes the socket
+  boost::system::error_code error;
+  Slot slot{socket.remote_endpoint(error).address().to_string()};
+  slot.reserved = std::ranges::any_of(
+      member_hosts_, [&](const auto& member) { return member.second == slot.source; });
+  if (error || !make_room(slot)) return;  // closes the socket
   auto guest = std::make_shared<Connection>(io_, server_tls_, options_.handshake_max);
   std::weak_ptr<Connection> weak = guest;
   Connection::Events events;
@@ -323,7 +355,7 @@ void Impl::receive(Tcp::socket socket) {
     }
   };
   guest->set_events(std::move(events));
-  strangers_.insert(guest);
+  strangers_.emplace(guest, std::move(slot));
   guest->accept(std::move(socket));
 }
 
@@ -378,7 +410,8 @@ void Impl::refuse(const Guest& guest, Refusal refusal) {
 }
 
 void Impl::let_join(const Guest& guest, const Hello& hello) {
-  if (!callbacks_.on_join || !joins_.take(system_clock().mono())) {
+  PerSecond& limit = callbacks_.is_pinned(guest->pin()).empty() ? joins_ : returns_;
+  if (!callbacks_.on_join || !limit.take(system_clock().mono())) {
     return refuse(guest, {RefusalReason::busy, "too many joins at once; try again"});
   }
   std::weak_ptr<Connection> weak = guest;
