@@ -32,7 +32,7 @@ DOCUMENTS = {
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
-    """Serves DOCUMENTS and /page, and describes every other request."""
+    """Serves DOCUMENTS and /page, redirects paths that end with /moved, and describes every other request."""
     protocol_version = "HTTP/1.1"
 
     def log_message(self, *_):
@@ -44,7 +44,10 @@ class Echo(http.server.BaseHTTPRequestHandler):
                 "headers": {name.lower(): self.headers.get_all(name) for name in self.headers}}
         is_page = self.path == "/page"
         body = '<a href="/next">' if is_page else json.dumps(DOCUMENTS.get(self.path, seen))
-        self.send_response(200)
+        is_moved = self.path.endswith("/moved")
+        self.send_response(307 if is_moved else 200)
+        if is_moved:
+            self.send_header("Location", "https://elsewhere.example/")
         self.send_header("Content-Type", "text/html" if is_page else "application/json")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -125,6 +128,10 @@ class AggregatedServers(ProxyCase):
         self.assertEqual(self.client.get("/apis/sea.example.com")["preferredVersion"]["version"], "v1")
         self.assertEqual(self.client.get("/openapi/v3" + FISH)["path"], "/openapi/v3" + FISH)
 
+        for headers in ({}, UPGRADE):
+            moved = self.ask(FISH + "/fishes/moved", headers=headers)
+            self.assertEqual((moved.status, moved.getheader("Location"), moved.text), (
+                502, None, "the backend attempted to redirect this request, which is not permitted"))
         self.assert_refused(self.ask(FISH + "/fishes", headers={"Impersonate-User": "eve"}), 403, "eve")
         seen = json.loads(self.ask(FISH + "/fishes?a=b", "POST", body="{}", at="n2", headers={
             "Impersonate-User": "ann", "Impersonate-Group": "system:masters", "Impersonate-Extra-a%2fb": "c",

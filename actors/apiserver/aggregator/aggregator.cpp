@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/http/forwarding_exchange.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/request_id.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
@@ -41,6 +42,23 @@ bool is_replaced(const BuiltInApi& own, const ApiServices& services) {
   return std::ranges::any_of(
       services.remote, [&](const auto& entry) { return entry.second->spec.group == own.group; });
 }
+
+// A client would follow a redirect with its credentials, to a place that the aggregated server has
+// chosen (CVE-2022-3172). Status and text are those of kube-apiserver.
+class RedirectRefusal final : public http::ForwardingExchange {
+ public:
+  using ForwardingExchange::ForwardingExchange;
+
+  // The answer ends the exchange, which then ignores the body of the redirect.
+  void start(int status, http::Headers headers) override {
+    if (status / 100 != 3 || !headers.has("location"))
+      return ForwardingExchange::start(status, std::move(headers));
+    respond(
+        {502,
+         {{"content-type", "text/plain; charset=utf-8"}},
+         Bytes::copy("the backend attempted to redirect this request, which is not permitted")});
+  }
+};
 
 }  // namespace
 
@@ -103,7 +121,8 @@ void Aggregator::forward(const APIService& api, const api::Call& call,
   const auto unreachable = streams::report_unreachable("error trying to reach service", exchange);
   auto server = server_of(api, request);
   if (!server.ok()) return unreachable(server.status());
-  setup_.proxy->forward(std::move(*server), std::move(request), exchange, unreachable);
+  setup_.proxy->forward(std::move(*server), std::move(request),
+                        std::make_shared<RedirectRefusal>(exchange), unreachable);
 }
 
 void Aggregator::fetch(const APIService& api, std::string path,
