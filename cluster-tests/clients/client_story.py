@@ -231,10 +231,9 @@ def tell_through_edge(stories):
 
 
 def start_cluster():
-    for tool in TOOLS:
-        if subprocess.call([ROOT / "tools" / tool, "--help"], stdout=subprocess.DEVNULL) != 0:
-            print(f"The stories need {tool}, and tools/{tool} could not fetch it: they cannot be told.")
-            return 1
+    if subprocess.call([ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL) != 0:
+        print("The stories need kubectl, and tools/kubectl could not fetch it.")
+        return 1
     if CLUSTER_FILE.exists():  # of a run that was cut short
         stop_cluster()
     CLUSTER_FILE.write_text(f"clients-{secrets.token_hex(3)}")
