@@ -2,6 +2,7 @@
 
     ingress_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
+import base64
 import concurrent.futures
 import contextlib
 import http.client
@@ -77,8 +78,9 @@ class WithBackend(unittest.TestCase):
             *KEEP_PODS, "--listen-http", "0.0.0.0:80", "--listen-https", "0.0.0.0:443", "--gateway-https-ports", "8443"])
         cls.addClassCleanup(cluster.down)
         cls.start_backend("web", "n2")
-        authority = cluster.api.get("/api/v1/namespaces/kube-system/configmaps/kube-root-ca.crt")["data"]["ca.crt"]
-        cls.trusts_cluster = ssl.create_default_context(cadata=authority)
+        secrets = "/api/v1/namespaces/kube-system/secrets?fieldSelector=metadata.name=shoal-ingress-ca"
+        authority = until("the authority exists", lambda: cluster.api.get(secrets)["items"])[0]["data"]["tls.crt"]
+        cls.trusts_cluster = ssl.create_default_context(cadata=base64.b64decode(authority).decode())
 
     def publish(self, name, **spec):
         """Publishes http://NAME.example/app."""
@@ -198,6 +200,8 @@ class Ingress(WithBackend):
     def test_certificates(self):
         host = self.publish("secure", tls=[{"hosts": ["secure.example", "kubernetes.default.svc"], "secretName": "own"}])
         self.expect(200, host, tls=self.trusts_cluster)
+        trusts_api = ssl.create_default_context(cadata=self.cluster.api.get(f"{CORE}/configmaps/kube-root-ca.crt")["data"]["ca.crt"])
+        self.assertIn("CERTIFICATE_VERIFY_FAILED", self.ask(host, tls=trusts_api)[1])
         self.assertEqual(self.ask(host, "/app?a"), (308, f"https://{host}/app?a"))
         for other in ("kubernetes.default.svc", "unknown.example", self.cluster.ips["n1"]):
             self.assertIn("UNRECOGNIZED_NAME", self.ask(other, tls=self.trusts_cluster)[1])
@@ -235,7 +239,9 @@ class Ingress(WithBackend):
     def test_a_service_cannot_take_over_the_ports(self):
         ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (80, 81)]
         ip = self.cluster.ips["n1"]
-        self.cluster.create(f"{CORE}/services", "thief", {"selector": {"app": "web"}, "ports": ports, "externalIPs": [ip]})
+        self.cluster.create(f"{CORE}/services", "thief", {"selector": {"app": "web"}, "ports": ports, "type": "LoadBalancer",
+                                                          "loadBalancerClass": "example.com/other"})
+        self.cluster.patch(f"{CORE}/services/thief/status", {"status": {"loadBalancer": {"ingress": [{"ip": ip}]}}})
         with inside(self.cluster.networks["switch"]):
             until("the Service works", lambda: socket.socket().connect_ex((ip, 81)) == 0)
         self.assertEqual(self.ask("unknown.example")[0], 404)

@@ -46,12 +46,14 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
     return Status(
         Code::invalid,
         "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
-  std::vector own_ports{options.listen_api.port, options.listen_peer.port};
-  if (options.listen_kubelet.port != 0) own_ports.push_back(options.listen_kubelet.port);
-  for (const auto& [port, address] : ingress_addresses(options)) own_ports.push_back(address.port);
-  return network::LocalNode{
-      options.name, options.zone, *ip, *pods, parse_ipv4(options.cluster_dns).value(),
-      own_ports,    options.vxlan};
+  return network::LocalNode{options.name,
+                            options.zone,
+                            *ip,
+                            *pods,
+                            parse_ipv4(options.cluster_dns).value(),
+                            options.own_ports(),
+                            options.vxlan,
+                            options.listen_peer.port};
 }
 
 std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
@@ -123,13 +125,9 @@ Status Node::make_syncs() {
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
-    const auto issue = [this](const std::string& host) -> Result<tls::KeyPair> {
-      SHOAL_ASSIGN(const auto signer, authority());
-      return signer.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
-    };
     specs.push_back(network::ingress_sync({ingress_addresses(options_),
                                            {options_.name, options_.zone},
-                                           issue,
+                                           writer,
                                            &state_->store().window(),
                                            &clock_,
                                            sockets}));

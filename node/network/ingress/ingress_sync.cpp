@@ -8,6 +8,7 @@
 #include "node/logging/logging.hpp"
 #include "node/network/acme/certificates.hpp"
 #include "node/network/acme/order.hpp"
+#include "node/network/ingress/ingress_authority.hpp"
 #include "node/network/ingress/router.hpp"
 #include "node/network/rules/frontends.hpp"
 #include "schema/kinds/core.hpp"
@@ -54,6 +55,15 @@ class IssuedCertificates {
  public:
   explicit IssuedCertificates(const IngressSetup& setup) : setup_(setup) {}
 
+  void use(const tls::KeyPair& authority) {
+    std::lock_guard lock(mutex_);
+    if (authority.certificate_pem == authority_.certificate_pem &&
+        authority.key_pem == authority_.key_pem)
+      return;
+    authority_ = authority;
+    by_host_.clear();
+  }
+
   Router::Certificate of(const std::string& host) {
     if (!routing::may_issue_certificate(host)) return nullptr;
     std::lock_guard lock(mutex_);
@@ -70,12 +80,19 @@ class IssuedCertificates {
 
  private:
   Result<Router::Certificate> issue(const std::string& host) const {
-    SHOAL_ASSIGN(const auto issued, setup_.issue(host));
+    const auto signer = tls::Authority::from_pem(authority_.certificate_pem, authority_.key_pem);
+    if (!signer.ok())
+      return Status(Code::invalid,
+                    "the Secret kube-system/shoal-ingress-ca has no usable "
+                    "authority; delete it to get a new one");
+    SHOAL_ASSIGN(const auto issued,
+                 signer->issue_server("shoal ingress", {.dns = {host}}, setup_.clock->wall()));
     return http::TlsContext::server(issued, "");
   }
 
   const IngressSetup& setup_;
   std::mutex mutex_;
+  tls::KeyPair authority_;
   std::map<std::string, Router::Certificate> by_host_;
   WallTime emptied_{};
 };
@@ -114,7 +131,7 @@ class IngressSync final : public node::Sync {
     if (std::exchange(installed_, now) != now)
       router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
     if (index_.is_of_empty_replica()) return {};  // every request would get status 404
-    Status status;
+    Status status = keep_authority(view);
     for (const auto& [port, address] : setup_.addresses)
       if (Status listening = listen(port, address); !listening.ok()) status = listening;
     return status;
@@ -125,6 +142,16 @@ class IngressSync final : public node::Sync {
     Revision revision;
     Router::Certificate context;
   };
+
+  // If several nodes create the Secret at once, only one of them succeeds.
+  Status keep_authority(const objects::View& view) {
+    if (const auto authority = read_ingress_authority(view)) {
+      issued_.use(*authority);
+      return {};
+    }
+    SHOAL_ASSIGN(const auto plan, plan_ingress_authority(view, setup_.clock->wall()));
+    return writer_.write(view, plan);
+  }
 
   // This node reaches its own pods, even if the cluster has declared it dead.
   void read_dead_nodes(const objects::View& view) {
@@ -190,6 +217,7 @@ class IngressSync final : public node::Sync {
   }
 
   const IngressSetup setup_;
+  node::Writer writer_{"ingress", setup_.writer};
   ServiceIndex index_;
   std::set<std::string> dead_nodes_;
   std::optional<Revision> nodes_read_;

@@ -1,10 +1,10 @@
 #pragma once
 // Serves the Ingresses and Gateways of the cluster on this node; see docs/ingress.md.
 
-#include "actors/apiserver/tls/certificate.hpp"
 #include "actors/routing/route.hpp"
 #include "node/network/sockets/kept_sockets.hpp"
 #include "node/sync/sync.hpp"
+#include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::network {
@@ -12,9 +12,7 @@ namespace shoal::network {
 struct IngressSetup {
   std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
   LocalNode node;                                      // only its name and zone are used
-  // Issues a server certificate with the cluster's authority. It must be valid for some hours.
-  // Must be thread safe.
-  std::function<Result<tls::KeyPair>(const std::string& host)> issue;
+  node::WriterSetup writer;
   // Both must outlive the Sync.
   const store::WatchWindow* window = nullptr;
   const Clock* clock = nullptr;
