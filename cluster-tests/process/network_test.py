@@ -196,14 +196,46 @@ class Network(WithPods, NameServerChecks):
                 capture_output=True, text=True, timeout=120)
         self.assertIn("the pod range 10.244.0.0/22 is another node's", result.stderr)
 
-    def test_a_service_cannot_take_over_a_node_port_or_the_api(self):
+    def test_a_service_cannot_take_over_addresses_of_the_cluster(self):
         taken = self.service("victim", {"name": "b"}, type="NodePort")["ports"][0]["nodePort"]
-        ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (6443, 81, taken)]
-        self.service("thief", {"name": "a"}, externalTrafficPolicy="Local", externalIPs=[self.ips["n1"]], ports=ports)
-        self.expect("switch", "n1", 81, ("a", "switch"))
+        ports = [{"name": f"p{port}", "port": port, "targetPort": 8080} for port in (6443, 8080, taken)]
+        second_address = "198.51.100.22"
+        self.cluster.run("n2", "ip", "address", "add", second_address, "dev", "lo")
+        self.addCleanup(self.cluster.run, "n2", "ip", "address", "del", f"{second_address}/32", "dev", "lo")
+        self.service("thief", {"name": "a"}, ports=ports,
+                     externalIPs=[*(self.ips[name] for name in ("n1", "n2", "b")), second_address, "198.51.100.21"])
+        for client in ("a", "c"):
+            until("the Service works", lambda: self.call(client, "198.51.100.21", 8080)[0] == "a")
+            self.assertEqual([self.call(client, host, 8080)[0] for host in ("b", "n2")], ["b", "n2"])
+        self.assertEqual(self.call("c", second_address, 8080)[0], "n2")
+        self.assertEqual(self.call("switch", "n2", 8080)[0], "n2")
         self.expect("switch", "n1", taken, ("b", "n1"))
         self.cluster.api.close()
         self.assertEqual(self.cluster.api.get("/version")["major"], "1")
+        self.cluster.wait_for_event("thief", "AddressProtected")
+        self.cluster.api.call("DELETE", f"{CORE}/services/thief")
+
+    def test_a_host_port_cannot_capture_the_name_server_or_the_api(self):
+        self.cluster.run("n1", "/usr/sbin/nft", """table ip portmap { chain c { type nat hook prerouting priority -100;
+            fib daddr type local meta l4proto { tcp, udp } th dport { 53, 6443 } dnat to %s:8080; }; }""" % self.ips["c"])
+        self.addCleanup(self.cluster.run, "n1", "/usr/sbin/nft", "delete table ip portmap")
+        self.resolves(f"kubernetes.default.svc.{DOMAIN}", "10.96.0.1")
+        self.cluster.api.close()
+        self.assertEqual(self.cluster.api.get("/version")["major"], "1")
+        self.expect("switch", "n1", 53, ("c", "switch"))
+        self.cluster.create(f"{CORE}/pods", "on-api-port", {"nodeName": "n1", "containers": [
+            {"name": "main", "image": "none", "ports": [{"containerPort": 80, "hostPort": 6443}]}]})
+        until("the pod is rejected", lambda: "shoald uses the host port 6443" in self.cluster.api.get(
+            f"{CORE}/pods/on-api-port")["status"].get("message", ""))
+
+    def test_pods_cannot_reach_peer_ports(self):
+        for node in ("n1", "n2"):
+            with self.open("switch") as link:
+                link.settimeout(30)
+                link.connect((self.ips[node], 7443))
+            with self.open("a") as link, self.assertRaises(TimeoutError):
+                link.settimeout(0.5)
+                link.connect((self.ips[node], 7443))
 
     def test_session_affinity_lasts_as_long_as_the_endpoint(self):
         ip = self.service("sticky", {"app": "web"})["clusterIP"]

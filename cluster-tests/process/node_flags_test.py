@@ -22,6 +22,22 @@ class NodeFlagsTest(group.Group):
         self.assertIn("or pass --runtime process", done.stderr)
         self.assertFalse(os.path.exists(new))
 
+    def test_external_ips_can_be_denied(self):
+        services, node = "/api/v1/namespaces/default/services", self.nodes["n1"]
+        spec = {"ports": [{"port": 80}], "externalIPs": ["192.0.2.1", "192.0.2.2"]}
+        self.client.call("POST", services, {"metadata": {"name": "old"}, "spec": spec})
+        node.end()
+        self.assertIn("no admission plugin DenyAll", node.refused("--enable-admission-plugins=DenyAll")[1])
+        client = self.start("n1", "--enable-admission-plugins=DenyServiceExternalIPs").ready()
+
+        def change(*ips):
+            client.call("PATCH", f"{services}/old", {"spec": {"externalIPs": ips}}, "application/merge-patch+json")
+        change("192.0.2.2")
+        with self.assertRaisesRegex(api.Refused, "Use of external IPs is denied"):
+            change("192.0.2.1", "192.0.2.2")
+        with self.assertRaisesRegex(api.Refused, "Use of external IPs is denied"):
+            client.call("POST", services, {"metadata": {"name": "new"}, "spec": spec})
+
     def test_a_node_keeps_its_runtime(self):
         node = self.nodes["n1"]
         node.end()

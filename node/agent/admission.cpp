@@ -85,6 +85,10 @@ bool is_over(const core::Pod& pod) {
 
 }  // namespace
 
+void Admission::reserve_ports(const std::vector<uint16_t>& ports) {
+  reserved_ports_ = ports;
+}
+
 void Admission::see_node(const core::Node& node) {
   node_.describe(node);
 }
@@ -110,6 +114,11 @@ std::optional<Rejection> Admission::see(const core::Pod& pod, bool runs) {
 
 Rejected Admission::check(const core::Pod& pod, const scheduler::PodClass& cls) const {
   if (shutting_down_) return Rejection{"NodeShutdown", "the node is shutting down."};
+  for (const auto& port : cls.ports)
+    if (port.protocol == "TCP" && std::ranges::count(reserved_ports_, port.port))
+      return Rejection{"NodePorts", fmt::format("Predicate NodePorts failed: shoald uses the host "
+                                                "port {} on this node; choose another one",
+                                                port.port)};
   if (!node_.present) return {};
   if (auto no = refusal_under(pressures_, pod)) return no;
   if (auto no = check_resources(cls.requests, node_)) return no;

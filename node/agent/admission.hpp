@@ -16,6 +16,8 @@ namespace shoal::agent {
 
 class Admission {
  public:
+  // Pods with one of these TCP ports as a hostPort are rejected.
+  void reserve_ports(const std::vector<uint16_t>& ports);
   void see_node(const core::Node& node);
   void see_report(const NodeReport& report);
   // The pod as it is now; `runs`: the runtime holds it already. A pod that was admitted, or that
@@ -38,6 +40,7 @@ class Admission {
   void count(const Taken& taken, int32_t sign);
 
   scheduler::NodeState node_;
+  std::vector<uint16_t> reserved_ports_;
   Pressures pressures_;
   bool shutting_down_ = false;
   std::map<std::string, Taken> taken_;  // by id

@@ -126,8 +126,9 @@ struct AgentSetup {
   // agent_wake(agent).
   std::function<void()> advance;
   Prober prober;
-  Prober hook_prober;  // httpGet hooks, which may take long and must not delay probes
-  OpenPort open_port;  // hostPort; null: none is opened
+  Prober hook_prober;               // httpGet hooks, which may take long and must not delay probes
+  OpenPort open_port;               // hostPort; null: none is opened
+  std::vector<uint16_t> own_ports;  // TCP ports of shoald, which no pod gets as a hostPort
   // Told what becomes an Event of a pod, or of the Node when the namespace is empty. Any thread,
   // never in the way. Null: nobody listens.
   std::function<void(const std::string& namespace_, const std::string& pod, const Uid&,

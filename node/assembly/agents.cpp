@@ -206,6 +206,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     SHOAL_ASSIGN(setup->runtime, open_runtime(options, *setup, agent::agent_events(agent)));
     if (options.runtime == RuntimeChoice::cri)
       setup->drivers = std::make_shared<plugins::PodRequests>();
+    if (options.manage_network) setup->own_ports = options.own_ports();
     setup->prober = agent::make_prober();
     setup->hook_prober = agent::make_prober();
     // Without networks of their own, the nodes of a local cluster share the machine's ports.

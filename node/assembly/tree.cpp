@@ -29,11 +29,6 @@ namespace {
 
 constexpr Duration propose_timeout = std::chrono::seconds(30);
 
-api::DisabledPlugins disabled_plugins(const Options& options) {
-  if (options.disabled_plugins.empty()) return nullptr;
-  return std::make_shared<const std::vector<std::string>>(options.disabled_plugins);
-}
-
 }  // namespace
 
 std::vector<ActorSpec> Node::tree() {
@@ -133,7 +128,7 @@ Status Node::make_control_plane() {
   setup.root_certificate = [this] { return trusted_pem(); };
   setup.serves_dns = options_.manage_network;
   setup.service_range = options_.service_range;
-  setup.disabled_plugins = disabled_plugins(options_);
+  setup.disabled_plugins = disabled_plugins_;
   setup.not_ready_toleration = options_.not_ready_toleration;
   setup.unreachable_toleration = options_.unreachable_toleration;
   setup.lease_bound_statefulsets = options_.lease_bound_statefulsets;
@@ -164,7 +159,7 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
   setup->version = std::string(version);
   setup->id_seed = entropy();
   setup->on_failed = log_failed_request;
-  setup->disabled_plugins = disabled_plugins(options_);
+  setup->disabled_plugins = disabled_plugins_;
   setup->not_ready_toleration = options_.not_ready_toleration;
   setup->unreachable_toleration = options_.unreachable_toleration;
   if (options_.runtime == RuntimeChoice::simulated) setup->pod_runtime = PodRuntime::none;

@@ -30,7 +30,7 @@ struct CurrentRanges : ClusterRanges {
     CurrentRanges ranges;
     for (const auto& [name, member] : cluster::members_of(view.snapshot()))
       if (const auto ip = parse_ipv4(member.host))
-        ranges.nodes.push_back({*ip, parse_ipv4_range(member.pod_cidr)});
+        ranges.nodes.push_back({*ip, parse_ipv4_range(member.pod_cidr), member.port});
     for (const auto& object : view.list<networking::ServiceCIDR>(""))
       for (const auto& text : object->spec.cidrs)
         if (const auto range = parse_ipv4_range(text); range && !ranges.is_in_use(*range))
@@ -47,13 +47,13 @@ struct CurrentRanges : ClusterRanges {
   }
 };
 
-// All nodes see that a Service is too large, but only one reports it.
-void report_limit(const NetworkSetup& setup, node::Writer& writer, const objects::View& view,
-                  const core::Service& service, const std::string& message) {
+// All nodes see the problem, but only one reports it.
+void report_problem(const NetworkSetup& setup, node::Writer& writer, const objects::View& view,
+                    const ServiceProblem& problem) {
   if (view.snapshot().shard_host("load-balancer-0") != setup.node.name) return;
-  const auto& metadata = service.metadata;
+  const auto& metadata = problem.service->metadata;
   writer.report(view, {"v1", "Service", metadata.namespace_, metadata.name, metadata.uid},
-                {true, "LimitExceeded", message});
+                {true, problem.reason, problem.message});
 }
 
 class RouteSync final : public node::Sync {
@@ -84,10 +84,8 @@ class ServiceSync final : public node::Sync {
   Status run(const objects::View& view, bool verify) override {
     if (auto ranges = view.derived<CurrentRanges>(); std::exchange(ranges_, ranges) != ranges)
       rules_.set_ranges(*ranges);
-    for (const auto& service : rules_.update(view, *setup_.window))
-      report_limit(setup_, writer_, view, *service,
-                   "The Service gets no traffic, because it has too many combinations of ports, "
-                   "addresses and endpoints. Split it into several Services");
+    for (const auto& problem : rules_.update(view, *setup_.window))
+      report_problem(setup_, writer_, view, problem);
     SHOAL_TRY(apply_table(rules_.table(), verify));
     health_ports_.update(rules_.health_checks());
     auto& changed = rules_.changed_udp();
@@ -262,9 +260,10 @@ class DnsSync final : public node::Sync {
     if (!server_) server_ = dns::make_server(setup_.node.dns_ip, setup_.sockets);
     for (const auto& id : index_.update(view, *setup_.window))
       if (const auto* entry = index_.find(id); !server_->put(id, entry))
-        report_limit(
-            setup_, writer_, view, *entry->service,
-            "Some SRV records are omitted, because the Service has too many ports and endpoints");
+        report_problem(
+            setup_, writer_, view,
+            {entry->service, "LimitExceeded",
+             "Some SRV records are omitted, because the Service has too many ports and endpoints"});
     if (verify) {
       std::ostringstream text;
       text << std::ifstream(setup_.resolv_conf).rdbuf();

@@ -139,6 +139,9 @@ void add_api_flags(po::options_description& flags) {
       "service-cluster-ip-range", text(),
       "range from which Services get their cluster IPs. A cluster keeps the range that it was "
       "created with. Give every node the same value (default: 10.96.0.0/16)")(
+      "enable-admission-plugins", po::value<std::vector<std::string>>()->composing(),
+      "admission plugins that run besides the default ones: DenyServiceExternalIPs. Give every "
+      "node the same value")(
       "disable-admission-plugins", po::value<std::vector<std::string>>()->composing(),
       "admission plugins that do not run, such as ServiceAccount,PodSecurity. Give every node the "
       "same value");
@@ -463,6 +466,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   set_number(given, "audit-log-maxbackup", o.audit_log_max_backups);
   set_number(given, "audit-log-maxsize", o.audit_log_max_size_mb);
   set_text(given, "log-level", o.log_level);
+  set_texts(given, "enable-admission-plugins", true, o.enabled_plugins);
   set_texts(given, "disable-admission-plugins", true, o.disabled_plugins);
   SHOAL_TRY(set_endpoint(given, "listen-api", o.listen_api));
   SHOAL_TRY(set_endpoint(given, "listen-peer", o.listen_peer));
@@ -545,6 +549,14 @@ Result<Invocation> parse(const std::vector<std::string>& arguments) {
   }
   SHOAL_ASSIGN(invocation.options, from_flags(given));
   return invocation;
+}
+
+std::vector<uint16_t> Options::own_ports() const {
+  std::vector<uint16_t> ports;
+  for (const auto& each : {listen_api, listen_peer, listen_kubelet, listen_http, listen_https})
+    if (each.port != 0) ports.push_back(each.port);
+  for (const auto& [port, with_tls] : gateway_ports) ports.push_back(port);
+  return ports;
 }
 
 }  // namespace shoal::node

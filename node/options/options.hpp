@@ -86,7 +86,8 @@ struct Options {
   disk_pressure::DiskLimit log_kept = disk_pressure::log_kept_default;
   // For tests: DATA/log-fault and DATA/apply-fault define the faults to inject.
   bool disk_faults = false;
-  std::vector<std::string> disabled_plugins;  // of admission, by their names in Kubernetes
+  // Admission plugins, by their names in Kubernetes.
+  std::vector<std::string> enabled_plugins, disabled_plugins;
   std::string token_auth_file;  // static bearer tokens in the format of kube-apiserver; empty: none
   // Service account tokens. The first issuer is that of new tokens. Empty: see shoald --help.
   std::vector<std::string> service_account_issuers;
@@ -111,7 +112,8 @@ struct Options {
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
-  std::string volumes_dir;  // of local-path volumes; empty: DATA/volumes
+  std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
+  std::string volumes_dir;                  // of local-path volumes; empty: DATA/volumes
   std::string volumes_path() const {
     return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
   }

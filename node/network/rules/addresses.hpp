@@ -23,8 +23,10 @@ struct LocalNode {
   uint32_t ip = 0;
   Ipv4Range pod_range;
   uint32_t dns_ip = 0;
-  std::vector<uint16_t> own_ports;  // those that shoald listens on; no Service can take them over
+  // The TCP ports that shoald listens on. No Service and no hostPort can take them over.
+  std::vector<uint16_t> own_ports;
   bool vxlan = false;
+  uint16_t peer_port = 0;  // the one of them that is only for other nodes
 };
 
 // The indexes of the interfaces through which a node reaches its pods. 0: none.

@@ -51,6 +51,25 @@ TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
   EXPECT_EQ(script().size(), 0u);
 }
 
+TEST_F(NetworkRules, ignore_external_ips_that_belong_to_the_cluster) {
+  const ClusterRanges::Node second{*parse_ipv4("10.0.0.2"), parse_ipv4_range("10.244.2.0/24"), 1},
+      third{*parse_ipv4("10.0.0.3"), parse_ipv4_range("10.244.3.0/24"), 1};
+  const auto services = *parse_ipv4_range("10.96.0.0/16");
+  services_.set_ranges({{second}, {services}});
+  script();
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: 22}],"
+      " externalIPs: [10.0.0.1, 10.0.0.2, 10.244.1.7, 10.244.2.7, 10.96.0.9, 10.244.3.7]}");
+  EXPECT_EQ(script(),
+            "add element ip shoal cluster-services { 10.244.3.7 . tcp . 22 : goto refuse, "
+            "10.96.0.5 . tcp . 22 : goto refuse }\n"
+            "add element ip shoal firewalls { 10.244.3.7 . tcp . 22 : jump external-ip }\n");
+  services_.set_ranges({{second, third}, {services}});
+  EXPECT_NE(script().find("delete element ip shoal cluster-services { 10.244.3.7 . tcp . 22 }"),
+            std::string::npos)
+      << "the range of a node that joins later is protected too";
+}
+
 TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
   stage_.run(
       "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: "

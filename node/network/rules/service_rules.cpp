@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace shoal::network {
 namespace {
 
@@ -25,18 +27,28 @@ Items fixed_items(const LocalNode& node) {
   // Replies must return through this node. Those to its own pods do so anyway.
   items.chain("mark-remote",
               {fmt::format("ip saddr != {} meta mark set meta mark | {}", pods, masquerade_bit)});
-  std::vector<std::string> rules;
-  for (const auto port : node.own_ports)
-    if (port != 0) rules.push_back(fmt::format("ip daddr @nodes tcp dport {} return", port));
+  // The first translation of a connection is final, even if it changes nothing. This keeps the
+  // connection from the rules for host ports, which come later and match every local address.
+  items.chain("keep-destination", {"dnat to ip daddr"});
+  items.chain("external-ip", {"fib daddr type local accept"});
+  std::vector<std::string> rules, last_rules;
+  for (const auto port : node.own_ports) {
+    rules.push_back(fmt::format("ip daddr @nodes tcp dport {} goto keep-destination", port));
+    last_rules.push_back(
+        fmt::format("tcp dport {} fib daddr type local goto keep-destination", port));
+  }
   if (node.vxlan) rules.push_back(fmt::format("ip daddr @nodes udp dport {} return", vxlan_port));
   rules.insert(rules.end(),
                {fmt::format("ip daddr {} {} drop", print_ipv4(node.dns_ip), remote),
+                fmt::format("ip daddr {} goto keep-destination", print_ipv4(node.dns_ip)),
                 fmt::format("{} vmap @firewalls", destination),
                 fmt::format("{} {} vmap @local-services", remote, destination),
-                fmt::format("{} vmap @cluster-services", destination), "goto unassigned"});
+                fmt::format("{} vmap @cluster-services", destination)});
+  rules.insert(rules.end(), last_rules.begin(), last_rules.end());
+  rules.push_back("goto unassigned");
   items.chain("services", std::move(rules));
-  items.hook("prerouting", "type nat hook prerouting priority -100", {"jump services"});
-  items.hook("output", "type nat hook output priority -100", {"jump services"});
+  items.hook("prerouting", "type nat hook prerouting priority -110", {"jump services"});
+  items.hook("output", "type nat hook output priority -110", {"jump services"});
   items.hook(
       "postrouting", "type nat hook postrouting priority 100",
       {fmt::format("meta mark & {0} != 0 meta mark set meta mark ^ {0} masquerade fully-random",
@@ -50,6 +62,18 @@ Items fixed_items(const LocalNode& node) {
   items.hook("dns-refusals", "type filter hook output priority 0",
              {from_dns + " icmp type destination-unreachable icmp code port-unreachable drop",
               from_dns + " tcp sport 53 tcp flags rst tcp sequence 0 drop"});
+  return items;
+}
+
+// Only nodes talk to peer ports. A node stops its own pods, because others may see its address.
+Items peer_port_items(const LocalNode& node) {
+  Items items;
+  items.set("peer-ports", "type ipv4_addr . inet_proto . inet_service");
+  items.hook("peer-forward", "type filter hook forward priority 0",
+             {fmt::format("tcp flags syn {} @peer-ports goto only-nodes", destination)});
+  if (node.peer_port != 0)
+    items.hook("peer-input", "type filter hook input priority 0",
+               {fmt::format("tcp dport {} tcp flags syn goto only-nodes", node.peer_port)});
   return items;
 }
 
@@ -87,7 +111,12 @@ class FrontendItems {
       route(local_scope, *frontend_.local_backends);
     else if (frontend_.address.ip == node.ip || frontend_.origin == Frontend::load_balancer)
       items_.element("local-services", key_, "continue");  // keeps external IPs from this place
-    if (frontend_.allowed_sources) add_firewall();
+    if (frontend_.allowed_sources)
+      add_firewall();
+    else if (frontend_.origin == Frontend::load_balancer)
+      items_.element("firewalls", key_, "continue");
+    else if (frontend_.origin == Frontend::external)  // a node may have more than one address
+      items_.element("firewalls", key_, "jump external-ip");
     for (const auto& backend : frontend_.serving)
       if (contains(node.pod_range, backend.ip))
         items_.element("hairpins", fmt::format("{0} . {0}", print_ipv4(backend.ip)));
@@ -178,18 +207,23 @@ HealthCheck health_check_of(const IndexedService& entry, const LocalNode& node) 
 
 ServiceRules::ServiceRules(LocalNode node) : node_(std::move(node)) {
   table_.put("fixed", fixed_items(node_));
+  table_.put("peers", peer_port_items(node_));
   if (node_.vxlan) table_.put("vxlan", vxlan_items(node_));
   set_ranges({});
 }
 
 void ServiceRules::set_ranges(const ClusterRanges& ranges) {
+  ranges_ = ranges;
+  ranges_changed_ = true;
   Items items;
   std::string pods = node_.pod_range.to_string();
   for (const auto& node : ranges.nodes) {
     items.element("nodes", print_ipv4(node.ip));
+    items.element("peer-ports", fmt::format("{} . tcp . {}", print_ipv4(node.ip), node.peer_port));
     if (node.pods && node.pods != node_.pod_range) pods += ", " + node.pods->to_string();
   }
   items.chain("leave-cluster", {"ip daddr != { " + pods + " } masquerade fully-random"});
+  items.chain("only-nodes", {"ip saddr { " + pods + " } drop", "ct status dnat drop"});
   std::vector<std::string> unassigned;
   for (const auto& range : ranges.services)
     unassigned.push_back("ip daddr " + range.to_string() + " goto refuse");
@@ -197,13 +231,50 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
   table_.put("ranges", std::move(items));
 }
 
-std::vector<std::shared_ptr<const core::Service>> ServiceRules::update(
-    const objects::View& view, const store::WatchWindow& window) {
-  std::vector<std::shared_ptr<const core::Service>> too_large;
-  for (const auto& id : index_.update(view, window)) {
+// Any user who may write a Service chooses its external IPs. The address of a load balancer comes
+// from a controller, which may use the addresses of nodes.
+std::optional<uint32_t> ServiceRules::drop_protected(std::vector<Frontend>& frontends) const {
+  const auto is_protected = [&](uint32_t ip, Frontend::Origin origin) {
+    const auto owns = [&](const ClusterRanges::Node& node) {
+      return (node.pods && contains(*node.pods, ip)) ||
+             (node.ip == ip && origin == Frontend::external);
+    };
+    return ip == node_.dns_ip || owns({node_.ip, node_.pod_range}) ||
+           std::ranges::any_of(ranges_.nodes, owns) ||
+           std::ranges::any_of(ranges_.services, [&](auto& range) { return contains(range, ip); });
+  };
+  std::optional<uint32_t> dropped;
+  std::map<std::pair<uint32_t, Frontend::Origin>, bool> known;  // each port repeats the addresses
+  std::erase_if(frontends, [&](const Frontend& frontend) {
+    if (frontend.origin == Frontend::allocated) return false;
+    const auto [at, first] = known.try_emplace({frontend.address.ip, frontend.origin});
+    if (first) at->second = is_protected(frontend.address.ip, frontend.origin);
+    if (at->second) dropped = frontend.address.ip;
+    return at->second;
+  });
+  return dropped;
+}
+
+std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
+                                                 const store::WatchWindow& window) {
+  std::vector<ServiceProblem> problems;
+  auto changed = index_.update(view, window);
+  if (std::exchange(ranges_changed_, false)) changed.merge(with_chosen_addresses_);
+  for (const auto& id : changed) {
     const auto* entry = index_.find(id);
-    const auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
-    if (entry && is_too_large(*entry)) too_large.push_back(entry->service);
+    auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
+    if (entry && is_too_large(*entry))
+      problems.push_back({entry->service, "LimitExceeded",
+                          "The Service gets no traffic, because it has too many combinations of "
+                          "ports, addresses and endpoints. Split it into several Services"});
+    with_chosen_addresses_.erase(id);
+    if (std::ranges::any_of(frontends, [](auto& f) { return f.origin != Frontend::allocated; }))
+      with_chosen_addresses_.insert(id);
+    if (const auto ip = drop_protected(frontends))
+      problems.push_back({entry->service, "AddressProtected",
+                          "The Service gets no traffic at " + print_ipv4(*ip) +
+                              ", because that address belongs to the nodes, pods or Services of "
+                              "the cluster. Use another address, a node port or a load balancer"});
     Items items[Frontend::origins];
     for (const auto& frontend : frontends)
       FrontendItems(frontend, items[frontend.origin]).add(node_);
@@ -214,7 +285,7 @@ std::vector<std::shared_ptr<const core::Service>> ServiceRules::update(
     if (!frontends.empty() && entry->service->spec.healthCheckNodePort != 0)
       health_checks_[id] = health_check_of(*entry, node_);
   }
-  return too_large;
+  return problems;
 }
 
 void ServiceRules::note_udp(const std::string& id, const std::vector<Frontend>& frontends) {

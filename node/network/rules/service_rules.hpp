@@ -12,9 +12,16 @@ struct ClusterRanges {
   struct Node {
     uint32_t ip = 0;
     std::optional<Ipv4Range> pods;  // a witness has none
+    uint16_t peer_port = 0;
   };
   std::vector<Node> nodes;
   std::vector<Ipv4Range> services;
+};
+
+// A Service that does not get all the traffic that it asks for. The texts are those of its Event.
+struct ServiceProblem {
+  std::shared_ptr<const core::Service> service;
+  std::string reason, message;
 };
 
 // UDP has no end of a connection, so the kernel keeps sending a client's datagrams to an endpoint
@@ -31,9 +38,8 @@ class ServiceRules {
   explicit ServiceRules(LocalNode node);
 
   void set_ranges(const ClusterRanges& ranges);
-  // Returns the changed Services that get no rules because they are too large.
-  std::vector<std::shared_ptr<const core::Service>> update(const objects::View& view,
-                                                           const store::WatchWindow& window);
+  // Returns the problems of the Services that have changed.
+  std::vector<ServiceProblem> update(const objects::View& view, const store::WatchWindow& window);
 
   Table& table() { return table_; }
   // The frontends that have changed. The caller clears it after it has deleted their other flows.
@@ -42,9 +48,14 @@ class ServiceRules {
   const std::map<std::string, HealthCheck>& health_checks() const { return health_checks_; }
 
  private:
+  // Removes the frontends at addresses of the cluster, and returns one of these addresses.
+  std::optional<uint32_t> drop_protected(std::vector<Frontend>& frontends) const;
   void note_udp(const std::string& id, const std::vector<Frontend>& frontends);
 
   LocalNode node_;
+  ClusterRanges ranges_;
+  bool ranges_changed_ = false;
+  std::set<std::string> with_chosen_addresses_;  // Services whose rules depend on ranges_
   ServiceIndex index_;
   Table table_{"shoal"};
   std::map<std::string, UdpTargets> udp_;  // by Service

@@ -61,6 +61,10 @@ Status admit(AdmissionRequest& request);
 
 // Whether there is a plugin with this name.
 bool has_plugin(std::string_view name);
+// Returns the plugins that do not run: `disabled`, and those that are off by default and not in
+// `enabled`. Code::invalid: an enabled plugin does not exist, or is disabled too.
+Result<DisabledPlugins> choose_plugins(const std::vector<std::string>& enabled,
+                                       std::vector<std::string> disabled);
 
 ResourceName resource_name(const schema::Kind& kind);
 // Writes several errors as Kubernetes does: [first, second]

@@ -28,6 +28,7 @@ constexpr Plugin table[] = {
     {.name = "ClusterTrustBundleAttest", .validate = check_attestation},
     {.name = "CertificateSubjectRestriction", .validate = check_requested_groups},
     {.name = "DefaultIngressClass", .mutate = set_ingress_class},
+    {.name = "DenyServiceExternalIPs", .validate = deny_external_ips, .off_by_default = true},
     {.name = "PodTopologyLabels", .mutate = add_topology_labels},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
@@ -42,7 +43,7 @@ constexpr Plugin table[] = {
 };
 
 bool runs(const Plugin& plugin, const WriteContext& context) {
-  if (!context.disabled_plugins) return true;
+  if (!context.disabled_plugins) return !plugin.off_by_default;
   const auto& disabled = *context.disabled_plugins;
   return std::find(disabled.begin(), disabled.end(), plugin.name) == disabled.end();
 }
@@ -71,6 +72,19 @@ bool has_plugin(std::string_view name) {
   const auto all = plugins();
   return std::any_of(all.begin(), all.end(),
                      [&](const Plugin& plugin) { return plugin.name == name; });
+}
+
+Result<DisabledPlugins> choose_plugins(const std::vector<std::string>& enabled,
+                                       std::vector<std::string> disabled) {
+  for (const auto& name : enabled) {
+    if (!has_plugin(name)) return Status(Code::invalid, "shoal has no admission plugin " + name);
+    if (std::ranges::count(disabled, name))
+      return Status(Code::invalid, "the admission plugin " + name + " is also disabled");
+  }
+  for (const auto& plugin : plugins())
+    if (plugin.off_by_default && !std::ranges::count(enabled, plugin.name))
+      disabled.emplace_back(plugin.name);
+  return std::make_shared<const std::vector<std::string>>(std::move(disabled));
 }
 
 Status admit(AdmissionRequest& request) {

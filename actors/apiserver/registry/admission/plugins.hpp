@@ -12,6 +12,7 @@ struct Plugin {
   std::string_view name;  // that of the plugin of Kubernetes with the same task
   Status (*mutate)(AdmissionRequest& request) = nullptr;
   Status (*validate)(AdmissionRequest& request) = nullptr;
+  bool off_by_default = false;
 };
 
 // Marks a pod that represents one that a node runs on its own.
@@ -56,6 +57,8 @@ Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
 // host_ownership.cpp
 Status check_host_ownership(AdmissionRequest& request);
+// external_ips.cpp
+Status deny_external_ips(AdmissionRequest& request);
 // devices.cpp
 Status check_devices(AdmissionRequest& request);
 // mutating_policies.cpp
