@@ -34,6 +34,8 @@ std::string encode(const KeySet& keys) {
     authorities[i].setCertificate(keys.authorities[i].certificate_pem);
     authorities[i].setKey(keys.authorities[i].key_pem);
   }
+  auto token_keys = out.initTokenKeys(keys.token_keys.size());
+  for (unsigned i = 0; i < token_keys.size(); ++i) token_keys.set(i, keys.token_keys[i]);
   return std::string(io::flat(message).view());
 }
 
@@ -44,8 +46,10 @@ Result<KeySet> decode_key_set(std::string_view bytes) {
     for (const auto key : in.getDataKeys()) keys.data_keys.emplace_back(io::view(key));
     for (const auto one : in.getAuthorities())
       keys.authorities.push_back({io::text(one.getCertificate()), io::text(one.getKey())});
+    for (const auto key : in.getTokenKeys()) keys.token_keys.push_back(io::text(key));
     SHOAL_TRY(objects::make_keyring(keys.data_keys));
-    if (keys.active >= keys.data_keys.size() || keys.signer >= keys.authorities.size())
+    if (keys.active >= keys.data_keys.size() || keys.signer >= keys.authorities.size() ||
+        keys.token_keys.size() != keys.authorities.size())
       return Status(Code::bad_request, "a key is missing");
     return keys;
   });

@@ -10,7 +10,8 @@
 namespace shoal::keys {
 namespace {
 
-const KeySet first_keys{.data_keys = {std::string(32, 'k')}, .authorities = {{"old", "key"}}};
+const KeySet first_keys{
+    .data_keys = {std::string(32, 'k')}, .authorities = {{"old", "key"}}, .token_keys = {"old"}};
 
 class Rotation : public ::testing::Test {
  protected:
@@ -110,6 +111,29 @@ TEST_F(Rotation, replaying_old_entries_does_not_bring_back_a_retired_authority) 
   const NodeKeys joined(*n1->current(), *tls::PrivateKey::generate(), [&] { return early; });
   ASSERT_EQ(joined.current()->authorities.size(), 1u);
   EXPECT_NE(joined.current()->trusted_pem(), "old");
+}
+
+TEST_F(Rotation, the_token_key_is_replaced_with_the_authority) {
+  const auto signer = [&] { return n1->current()->token_keys.at(n1->current()->signer); };
+  commit(*plan("ca start"));
+  distribute();
+  EXPECT_EQ(signer(), "old");
+  commit(*plan("ca switch"));
+  EXPECT_NE(signer(), "old");
+  EXPECT_EQ(n1->current()->token_keys, (std::vector<std::string>{"old", signer()}));
+  commit(*plan("ca finish"));
+  EXPECT_EQ(n1->current()->token_keys, std::vector{signer()});
+}
+
+TEST_F(Rotation, replacing_all_keys_also_ends_those_of_an_unfinished_rotation) {
+  commit(*plan("ca start"));
+  const auto stolen = n1->current();
+  ASSERT_TRUE(commit(*plan("all")));
+  const auto now = n1->current();
+  ASSERT_EQ(now->authorities.size(), 1u);
+  EXPECT_EQ(stolen->trusted_pem().find(now->trusted_pem()), std::string::npos);
+  EXPECT_EQ(std::ranges::count(stolen->token_keys, now->token_keys.at(now->signer)), 0);
+  EXPECT_EQ(std::ranges::count(stolen->data_keys, now->data_keys.front()), 0);
 }
 
 TEST_F(Rotation, keys_of_another_history_do_not_hide_those_of_a_restored_state) {

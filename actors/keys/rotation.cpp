@@ -88,18 +88,36 @@ std::string next_ca_step(const KeySet& keys) {
   return keys.signer == 0 ? "switch" : "finish";
 }
 
+// Whoever has the old authority's key has the other keys too, so all of them are replaced.
+Status add_keys(KeySet& keys, WallTime now) {
+  SHOAL_ASSIGN(const auto made, tls::Authority::create("shoal-ca-" + tls::random_token(8), now));
+  SHOAL_ASSIGN(const auto token_key, tls::PrivateKey::generate());
+  keys.authorities.push_back({made.certificate().to_pem(), made.key().to_pem()});
+  keys.token_keys.push_back(token_key.to_pem());
+  add_data_key(keys);
+  return {};
+}
+
+void retire_old_keys(KeySet& keys) {
+  keys.authorities = {keys.authorities.back()};
+  keys.token_keys = {keys.token_keys.back()};
+  keys.signer = 0;
+}
+
+// Between separate steps, a thief could use the old keys to obtain new credentials.
+Status replace_all_keys(KeySet& keys, WallTime now) {
+  SHOAL_TRY(add_keys(keys, now));
+  retire_old_keys(keys);
+  return {};
+}
+
 Status advance_authority(KeySet& keys, std::string_view step, WallTime now) {
   if (const auto next = "ca " + next_ca_step(keys); step != next)
     return {Code::conflict, "this is not the next step; that is `shoal rotate " + next + "`"};
-  if (step == "ca start") {
-    SHOAL_ASSIGN(const auto made, tls::Authority::create("shoal-ca-" + tls::random_token(8), now));
-    keys.authorities.push_back({made.certificate().to_pem(), made.key().to_pem()});
-    add_data_key(keys);  // whoever has the old authority's key may have the old data key, too
-    return {};
-  }
+  if (step == "ca start") return add_keys(keys, now);
   if (keys.active > 0)
     return {Code::conflict, "some nodes do not have the new keys yet; see `shoal rotate status`"};
-  if (step == "ca finish") keys.authorities.erase(keys.authorities.begin());
+  if (step == "ca finish") retire_old_keys(keys);
   keys.signer = static_cast<uint32_t>(keys.authorities.size() - 1);
   return {};
 }
@@ -121,6 +139,8 @@ Result<log::Transaction> plan_step(const store::Snapshot& state, const KeySet& k
   KeySet next = keys;
   if (step == "data-key")
     add_data_key(next);
+  else if (step == "all")
+    SHOAL_TRY(replace_all_keys(next, now));
   else
     SHOAL_TRY(advance_authority(next, step, now));
   add_envelopes(state, next, record);

@@ -11,8 +11,8 @@ namespace shoal::keys {
 
 inline constexpr std::string_view secrets_prefix = "/secrets/";
 
-// `step` is "data-key", "ca start", "ca switch" or "ca finish". Returns conflict if the step is not
-// possible now; the message says what to do.
+// `step` is "data-key", "ca start", "ca switch", "ca finish" or "all". Returns conflict if the step
+// is not possible now; the message says what to do.
 Result<log::Transaction> plan_step(const store::Snapshot& state, const KeySet& keys,
                                    std::string_view step, WallTime now);
 

@@ -2,17 +2,22 @@
 
     rotation_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
+import base64
+import contextlib
+import http.client
 import json
 import pathlib
 import shutil
 import signal
+import ssl
 
 import api
 import group
 from group import shoal
 from shoald_node import MAPS
 
-SECRETS = "/api/v1/namespaces/default/secrets"
+CORE = "/api/v1/namespaces/default"
+SECRETS = f"{CORE}/secrets"
 
 
 class RotationTest(group.Group):
@@ -101,14 +106,67 @@ class RotationTest(group.Group):
             self.connect("n1", original).get(MAPS)
         final = self.ca_step("finish", 1)
         self.connect("n1", renewed).get(MAPS)
-        for link in (kept, self.connect("n1", trusts_both)):
-            with self.assertRaisesRegex(api.Refused, "401"):
-                link.get(MAPS)
+        with self.assertRaises((api.Refused, api.Unsure)):
+            kept.get(MAPS)
+        with self.assertRaisesRegex(api.Refused, "401"):
+            self.connect("n1", trusts_both).get(MAPS)
         self.start("n3")
         self.start("n4", *self.flags["n2"])
         for name in self.nodes:
             link = self.connect(name, final)
             self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
+
+    def accepts(self, link, token):
+        review = link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+        return review["status"].get("authenticated", False)
+
+    def new_token(self, link):
+        return link.call("POST", f"{CORE}/serviceaccounts/default/token", {"spec": {}})["status"]["token"]
+
+    def test_service_account_tokens_follow_the_authority(self):
+        self.grow(2)
+        self.await_true("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
+        old = self.new_token(self.client)
+        self.ca_step("start", 2)
+        link = self.connect("n1", self.ca_step("switch", 2))
+        new = self.new_token(link)
+        self.assertEqual([self.accepts(link, token) for token in (old, new)], [True, True])
+        self.assertEqual(len(link.get("/openid/v1/jwks")["keys"]), 2)
+        link = self.connect("n1", self.ca_step("finish", 1))
+        self.assertEqual([self.accepts(link, token) for token in (old, new)], [False, True])
+        self.assertEqual(len(link.get("/openid/v1/jwks")["keys"]), 1)
+
+    def test_the_procedure_for_a_stolen_machine(self):
+        """Follows docs/key-rotation.md."""
+        self.grow(3)
+        self.await_true("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
+        self.client.call("POST", SECRETS, {"type": "kubernetes.io/service-account-token", "metadata": {
+            "name": "legacy", "annotations": {"kubernetes.io/service-account.name": "default"}}})
+
+        def legacy_token(link):
+            return base64.b64decode(link.get(f"{SECRETS}/legacy").get("data", {}).get("token", "")).decode()
+        stolen_tls = self.client.tls
+        stolen_tokens = [self.new_token(self.client), self.await_true("a token", lambda: legacy_token(self.client))]
+        stolen_tls.check_hostname, stolen_tls.verify_mode = False, ssl.CERT_NONE
+        spy = http.client.HTTPSConnection(self.link("n2").host, context=stolen_tls, timeout=group.PATIENCE_S)
+        self.addCleanup(spy.close)
+        spy.request("GET", f"{SECRETS}?watch=true")
+        watch = spy.getresponse()
+        self.nodes["n3"].end(signal.SIGKILL)
+
+        self.await_true("n3 is removed", lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0)
+        self.rotate("n1", "all")
+
+        with contextlib.suppress(http.client.IncompleteRead, ConnectionError, ssl.SSLError):
+            watch.read()  # fails with a timeout if the watch goes on
+        for name in ("n1", "n2"):
+            link = self.connect(name, api.tls_of(self.nodes["n1"].data / "admin.kubeconfig"))
+            self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
+            with self.assertRaisesRegex(api.Refused, "401"):
+                self.connect(name, stolen_tls).get(MAPS)
+            self.assertEqual([self.accepts(link, token) for token in stolen_tokens], [False, False])
+            self.assertTrue(self.accepts(link, self.new_token(link)))
+            self.await_true("the Secret has a new token", lambda: self.accepts(link, legacy_token(link)))
 
     def test_edge_nodes_start_rotations_and_follow_them(self):
         first = self.nodes["n1"]

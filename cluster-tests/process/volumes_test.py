@@ -7,6 +7,7 @@ import sys
 import tempfile
 import unittest
 
+import api
 from pod_cluster import CORE, KEEP_PODS, PodCluster, until
 
 CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
@@ -86,6 +87,28 @@ class Volumes(unittest.TestCase):
                         securityContext={"runAsUser": 1000, "fsGroup": 2000})
         self.assertEqual(self.output_of("member"), "")
         self.assertEqual([(disk / "file").read_text(), outside.stat().st_gid], ["hello\n", 0])
+
+
+class TokenVolumes(unittest.TestCase):
+    def test_a_running_pod_gets_a_new_token_after_a_rotation(self):
+        cluster = PodCluster(SHOAL, "tok", 1)
+        self.addCleanup(cluster.down)
+        cluster.create(f"{CORE}/pods", "reader", {
+            "automountServiceAccountToken": False,
+            "volumes": [{"name": "token", "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}],
+            "containers": [{"name": "main", "image": "none", "volumeMounts": [{"name": "token", "mountPath": "/data"}],
+                            "command": ["sh", "-c", "while cat /data/token; do echo; sleep 0.2; done"]}]})
+        until("the pod runs", lambda: cluster.api.get(f"{CORE}/pods/reader")["status"]["phase"] == "Running")
+
+        def valid_token(link):
+            token = link.get(f"{CORE}/pods/reader/log?tailLines=1").strip()
+            review = token and link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+            return review and review["status"].get("authenticated") and token
+        before = until("the pod has a token", lambda: valid_token(cluster.api))
+        cluster.shoal("rotate", "all")
+        link = api.Api(cluster.nodes["n1"]["api"], api.tls_of(f"{cluster.folder}/kubeconfig"), timeout_s=60)
+        self.addCleanup(link.close)
+        self.assertNotEqual(until("the pod has a new token", lambda: valid_token(link)), before)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/keys/key_set.hpp"
 #include "actors/objects/key.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
@@ -38,11 +39,14 @@ store::Resources watched_resources() {
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   watched.add(store::Resources::of(trust_bundles_prefix));
+  watched.add(store::Resources::of(keys::record_key));
   return watched;
 }
 
 AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {}
+    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {
+  admission_.reserve_ports(setup().own_ports);
+}
 
 Status AgentActor::start() {
   // Asks for the timers again that an earlier incarnation had requested.
@@ -331,9 +335,13 @@ bool AgentActor::may_be_static(const Uid& uid) const {
 }
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {
+  // After a rotation of the cluster's keys, pods need new service account tokens.
+  const auto record = snapshot.get(keys::record_key);
+  const Revision keys_now = record ? record->revision : Revision();
+  const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
   std::map<std::string, Revision> now;
   for (const auto& [id, seen] : seen_) {
-    bool changed = false;
+    bool changed = rotated;
     for (const auto& key : seen.references) {
       const auto [at, first] = now.try_emplace(key);
       Revision& revision = at->second;

@@ -84,6 +84,7 @@ class AgentActor final
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.
   std::map<std::string, Revision> references_;
+  Revision keys_seen_;
   Revision node_seen_;
   Admission admission_;
   std::set<std::string> mirrors_;   // mirror pods, which have no actors

@@ -288,6 +288,7 @@ Result<std::string> PodActor::token(const core::Pod& pod, const objects::View& v
                                     const core::ServiceAccountTokenProjection& wanted) {
   const WallTime now = context().wall();
   const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
+  if (setup().tokens) tokens_.see_signing_key(setup().tokens->signing_key_id());
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
     if (!setup().tokens) return Status(Code::unavailable, "this node issues no tokens");
     SHOAL_ASSIGN(auto issued, api::issue_pod_token(*setup().tokens, view, pod, wanted.audience,

@@ -1,19 +1,27 @@
-// Connects a node with the data key and the authority of its cluster, which can be rotated.
+// Connects a node with the keys of its cluster, which can be rotated.
 
 #include "node/assembly/node.hpp"
 #include "node/logging/logging.hpp"
 
 namespace shoal::node {
+namespace {
+
+// The time that open requests get when an authority is retired. One of them may be the rotation.
+constexpr Duration retired_connections_grace = std::chrono::seconds(1);
+
+}  // namespace
 
 Status Node::open_keys() {
   const auto& secrets = identity_.secrets;
   Result<keys::KeySet> known =
       keys::KeySet{.data_keys = {secrets.data_key},
-                   .authorities = {{secrets.ca_certificate_pem, secrets.ca_key_pem}}};
+                   .authorities = {{secrets.ca_certificate_pem, secrets.ca_key_pem}},
+                   .token_keys = {secrets.service_account_key_pem}};
   if (!secrets.rotated_keys.empty()) known = keys::decode_key_set(secrets.rotated_keys);
   if (!known.ok())
     return {Code::invalid,
             options_.data_dir + "/identity/keys is damaged; copy it from another node"};
+  oldest_authority_ = known->authorities.front().certificate_pem;
   SHOAL_ASSIGN(auto node_key, tls::PrivateKey::from_pem(identity_.key.private_pem));
   keys_ = std::make_shared<const keys::NodeKeys>(std::move(*known), std::move(node_key),
                                                  [this] { return state_->store().snapshot(); });
@@ -59,6 +67,13 @@ Status Node::install_keys(const keys::KeySet& keys) {
     for (auto& certificate : certificates_) certificate.expire();
   }
   const Status renewed = renew_certificates();
+  // A watch or a stream is authenticated only when it begins, so it would outlive its credentials.
+  if (const auto& oldest = keys.authorities.front().certificate_pem;
+      std::exchange(oldest_authority_, oldest) != oldest) {
+    std::lock_guard lock(certificates_mutex_);
+    const bool serves = !certificates_.empty();
+    if (serves) server_->disconnect_clients(retired_connections_grace);
+  }
   SHOAL_TRY(cluster::keep_rotated_keys(options_.data_dir + "/identity", encode(keys)));
   return renewed;
 }

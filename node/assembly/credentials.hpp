@@ -9,6 +9,7 @@
 #include "actors/apiserver/auth/client_trust.hpp"
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/apiserver/tls/authority.hpp"
+#include "actors/keys/node_keys.hpp"
 #include "node/options/options.hpp"
 #include "schema/vocab/result.hpp"
 
@@ -55,9 +56,9 @@ Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair
 using StaticTokens = std::function<std::optional<api::Caller>(std::string_view token)>;
 Result<StaticTokens> read_static_tokens(const std::string& token_file);
 
-// Creates what this node needs to issue and check tokens. `cluster_key_pem` is the key that all
-// nodes share; it is not used if the options name others.
+// Creates what this node needs to issue and check tokens. They follow the rotations of the keys
+// that all nodes share, unless the options name another signing key.
 Result<std::shared_ptr<const api::Tokens>> open_tokens(const Options& options,
-                                                       const std::string& cluster_key_pem);
+                                                       std::shared_ptr<const keys::NodeKeys> keys);
 
 }  // namespace shoal::node

@@ -48,6 +48,8 @@ Node::Node(const Options& options)
 
 Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   std::unique_ptr<Node> node(new Node(options));
+  SHOAL_ASSIGN(node->disabled_plugins_,
+               api::choose_plugins(options.enabled_plugins, options.disabled_plugins));
   stop_pod_that_fills_disk(options);
   SHOAL_TRY(node->open_state());
   SHOAL_TRY(cluster::check_cluster_epoch(
@@ -57,8 +59,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   measure_process(node->metrics_);
   measure_replica(node->metrics_, *node->state_);
   measure_disk(node->metrics_, options.data_dir);
-  const auto& secrets = node->identity_.secrets;
-  SHOAL_ASSIGN(const auto tokens, open_tokens(options, secrets.service_account_key_pem));
+  SHOAL_ASSIGN(const auto tokens, open_tokens(options, node->keys_));
   node->tokens_ = with_authority(*tokens, [self = node.get()] { return self->authority(); });
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name))

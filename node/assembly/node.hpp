@@ -121,10 +121,12 @@ class Node {
   std::atomic<std::shared_ptr<const tls::KeyPair>> inner_client_;
   std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
   std::shared_ptr<const api::Tokens> tokens_;
+  api::DisabledPlugins disabled_plugins_;
   Refs refs_;
   std::shared_ptr<replica::Outbox> outbox_;
   std::unique_ptr<State> state_;
   std::shared_ptr<const keys::NodeKeys> keys_;
+  std::string oldest_authority_;  // the certificate, as of the last install_keys()
   webhook::Webhooks webhooks_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<ControlPlane> control_plane_;

@@ -10,7 +10,8 @@ struct KeySet {
   dataKeys @1 :List(Data);    # 32 bytes each, newest first; all of them decrypt
   active @2 :UInt32;          # index of the data key that encrypts
   authorities @3 :List(Authority);  # one, or during a rotation the old and the new one
-  signer @4 :UInt32;          # index of the authority that signs
+  signer @4 :UInt32;          # index of the authority and of the token key that sign
+  tokenKeys @5 :List(Text);   # PEM; one for each authority; they sign service account tokens
 
   struct Authority {
     certificate @0 :Text;  # PEM

@@ -59,9 +59,10 @@ Status run_rotate(const Arguments& arguments) {
   std::string step;
   for (const auto& word : arguments.words()) step += (step.empty() ? "" : " ") + word;
   const bool reads = step == "status" || step == "ca bundle";
-  const bool changes_ca = step == "ca start" || step == "ca switch" || step == "ca finish";
+  const bool changes_ca =
+      step == "ca start" || step == "ca switch" || step == "ca finish" || step == "all";
   if (!reads && !changes_ca && step != "data-key")
-    return {Code::bad_request, "expected status, data-key, or ca with a step"};
+    return {Code::bad_request, "expected status, data-key, all, or ca with a step"};
   SHOAL_ASSIGN(const int timeout_s, arguments.number("timeout"));
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(timeout_s);
   SHOAL_ASSIGN(auto link, link_to_node(arguments, rotate_link_timeout));
@@ -86,26 +87,30 @@ Status run_rotate(const Arguments& arguments) {
 }  // namespace
 
 Command rotate_command() {
-  return {"rotate",
-          "(status | data-key | ca (start | bundle | switch | finish)) "
-          "[--name X | --data-dir DIR --node N --at HOST:PORT] [-o json]",
-          "Replaces the key that encrypts Secrets, or the certificate authority",
-          "No node has to be restarted. Nodes that are down get the new keys when they return.\n\n"
-          "  shoal rotate status      shows the progress, and the next step\n"
-          "  shoal rotate data-key    creates a new key and encrypts all Secrets with it\n\n"
-          "The authority is replaced in three steps, so that clients can follow:\n\n"
-          "  shoal rotate ca start    creates a new authority and a new data key\n"
-          "  shoal rotate ca bundle   prints the certificates that clients must trust\n"
-          "  shoal rotate ca switch   signs with the new authority; clients need the bundle first\n"
-          "  shoal rotate ca finish   refuses client certificates of the old authority\n\n"
-          "See docs/key-rotation.md.\n",
-          {cluster_name_option(),
-           output_option(),
-           {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"},
-           {"data-dir", "DIR", "data directory of the node to ask"},
-           {"node", "N", "its name"},
-           {"at", "HOST:PORT", "peer address of the node"}},
-          run_rotate};
+  return {
+      "rotate",
+      "(status | data-key | all | ca (start | bundle | switch | finish)) "
+      "[--name X | --data-dir DIR --node N --at HOST:PORT] [-o json]",
+      "Replaces the key that encrypts Secrets, or the certificate authority",
+      "No node has to be restarted. Nodes that are down get the new keys when they return.\n\n"
+      "  shoal rotate status      shows the progress, and the next step\n"
+      "  shoal rotate data-key    creates a new key and encrypts all Secrets with it\n\n"
+      "The authority and the key of service account tokens are replaced in three steps, so\n"
+      "that clients can follow:\n\n"
+      "  shoal rotate ca start    creates a new authority and a new data key\n"
+      "  shoal rotate ca bundle   prints the certificates that clients must trust\n"
+      "  shoal rotate ca switch   signs with the new authority; clients need the bundle first\n"
+      "  shoal rotate ca finish   refuses the old certificates and tokens\n\n"
+      "If a machine was stolen, remove it (`shoal raft remove`). Then run this on a node:\n\n"
+      "  shoal rotate all         replaces every key at once; all clients need new credentials\n\n"
+      "See docs/key-rotation.md.\n",
+      {cluster_name_option(),
+       output_option(),
+       {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"},
+       {"data-dir", "DIR", "data directory of the node to ask"},
+       {"node", "N", "its name"},
+       {"at", "HOST:PORT", "peer address of the node"}},
+      run_rotate};
 }
 
 }  // namespace shoal::cli

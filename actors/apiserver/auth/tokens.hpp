@@ -22,8 +22,15 @@ namespace shoal::api {
 
 struct CertificateOrder;
 
-// How this cluster issues and checks tokens, and issues certificates for users. Immutable and
-// thread safe. All nodes must have the same keys, issuers and audiences.
+// The documents with which relying parties verify tokens themselves: the OpenID configuration and
+// the JSON Web Key Set. Empty: the first issuer is not an https URL.
+struct OpenIdDocuments {
+  std::string configuration, key_set;
+};
+
+// How this cluster issues and checks tokens, and issues certificates for users. Thread safe. The
+// functions use the keys that are current when they are called. All nodes must have the same keys,
+// issuers and audiences.
 struct Tokens {
   // Accepted issuers of service account tokens. The first one is that of new tokens.
   std::vector<std::string> issuers;
@@ -38,9 +45,9 @@ struct Tokens {
   std::function<std::optional<Caller>(std::string_view token)> find_static;
   // Returns the certificate as PEM. Null: this node has no authority.
   std::function<Result<std::string>(const CertificateOrder& order)> sign_certificate;
-  // The documents with which relying parties verify tokens themselves: the OpenID configuration and
-  // the JSON Web Key Set. Empty: the first issuer is not an https URL.
-  std::string openid_configuration, key_set;
+  std::function<OpenIdDocuments()> documents = [] { return OpenIdDocuments(); };
+  // Identifies the key that signs. When it changes, earlier tokens are about to become invalid.
+  std::function<std::string()> signing_key_id = [] { return std::string(); };
 };
 
 // The clocks of two machines may differ by this much.

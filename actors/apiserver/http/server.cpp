@@ -27,6 +27,7 @@ struct Shard {
   std::shared_ptr<IoLoop> loop = std::make_shared<IoLoop>();
   asio::steady_timer timer{loop->context()};
   std::map<Connection*, std::shared_ptr<Connection>> connections;
+  std::map<Connection*, MonoTime> close_at;  // of those that are being disconnected
 };
 
 class Server::Impl : public std::enable_shared_from_this<Impl> {
@@ -38,6 +39,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void run();
   uint16_t port() const { return port_; }
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
+  void disconnect_clients(Duration drain);
   ServerCounters counters() const;
   void stop(Duration drain);
 
@@ -195,6 +197,7 @@ void Server::Impl::make_room(Shard& shard) {
 }
 
 void Server::Impl::on_closed(Shard& shard, Connection* connection) {
+  shard.close_at.erase(connection);
   if (auto node = shard.connections.extract(connection)) {
     // The connection is calling this function, so it is destroyed later.
     shard.loop->post([last = std::move(node.mapped())] {});
@@ -217,12 +220,24 @@ void Server::Impl::tick(Shard& shard) {
   MonoTime now = shard.loop->now();
   auto connections = shard.connections;  // a copy, because tick() may close a connection
   for (const auto& [key, connection] : connections) connection->tick(now);
+  for (const auto& [connection, deadline] : std::map(shard.close_at))
+    if (now >= deadline) connection->close();
   make_room(shard);
   shard.timer.expires_after(tick_every());
   shard.timer.async_wait([weak = weak_from_this(), &shard](error_code error) {
     auto self = weak.lock();
     if (!error && self) self->tick(shard);
   });
+}
+
+void Server::Impl::disconnect_clients(Duration drain) {
+  for (auto& shard : shards_)
+    shard->loop->post([self = shared_from_this(), &shard = *shard, drain] {
+      for (const auto& [key, connection] : std::map(shard.connections)) {
+        shard.close_at.emplace(key, shard.loop->now() + drain);
+        connection->shut_down();
+      }
+    });
 }
 
 ServerCounters Server::Impl::counters() const {
@@ -277,6 +292,9 @@ Server::~Server() {
 }
 uint16_t Server::port() const {
   return impl_->port();
+}
+void Server::disconnect_clients(Duration drain) {
+  impl_->disconnect_clients(drain);
 }
 ServerCounters Server::counters() const {
   return impl_->counters();

@@ -74,6 +74,9 @@ class Server {
   uint16_t port() const;
   // New connections use the new certificate and client CA. Open connections keep the old ones.
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
+  // Sends GOAWAY on the connections that are open now, and closes them after `drain` at the latest.
+  // Does not wait. New connections are not affected.
+  void disconnect_clients(Duration drain);
   ServerCounters counters() const;
   // Accepts no new connections, sends GOAWAY, waits up to `drain` for open requests, then closes
   // all connections.

@@ -24,7 +24,8 @@ std::optional<Answer> openid_document(const Tokens& tokens, std::string_view pat
                                       std::string_view accept) {
   const bool configuration = path == "/.well-known/openid-configuration";
   if (!configuration && path != "/openid/v1/jwks") return std::nullopt;
-  const auto& document = configuration ? tokens.openid_configuration : tokens.key_set;
+  const auto documents = tokens.documents();
+  const auto& document = configuration ? documents.configuration : documents.key_set;
   if (document.empty()) return std::nullopt;
   const std::string type = configuration ? "application/json" : "application/jwk-set+json";
   if (!accept.empty() && !accepts(accept, type))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/apiserver/tls/token.hpp"
 #include "actors/apiserver/token_keys/verified_tokens.hpp"
 #include "schema/json/writer.hpp"
 
@@ -23,8 +24,8 @@ bool is_openid_issuer(std::string_view issuer) {
          issuer.find_first_of("?#") == issuer.npos;
 }
 
-Status write_documents(const TokenKeys& keys, Tokens& tokens) {
-  if (!is_openid_issuer(keys.issuers.front())) return {};
+Result<OpenIdDocuments> documents_of(const TokenKeys& keys) {
+  if (!is_openid_issuer(keys.issuers.front())) return OpenIdDocuments();
   std::set<std::string> algorithms;
   json::Writer key_set;
   key_set.begin_object();
@@ -38,7 +39,6 @@ Status write_documents(const TokenKeys& keys, Tokens& tokens) {
   }
   key_set.end_array();
   key_set.end_object();
-  tokens.key_set = key_set.take();
 
   json::Writer out;
   out.begin_object();
@@ -50,8 +50,7 @@ Status write_documents(const TokenKeys& keys, Tokens& tokens) {
   put_texts(out, "subject_types_supported", {"public"});
   put_texts(out, "id_token_signing_alg_values_supported", algorithms);
   out.end_object();
-  tokens.openid_configuration = out.take();
-  return {};
+  return OpenIdDocuments{out.take(), key_set.take()};
 }
 
 }  // namespace
@@ -72,8 +71,20 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
   issuers.emplace_back(legacy_issuer);
   auto verified = std::make_shared<VerifiedTokens>(std::move(accepted), std::move(issuers));
   tokens->verify = [verified](std::string_view token) { return verified->verify(token); };
-  SHOAL_TRY(write_documents(keys, *tokens));
+  SHOAL_ASSIGN(const auto documents, documents_of(keys));
+  tokens->documents = [documents] { return documents; };
+  tokens->signing_key_id = [id = tls::sha256_hex(keys.signer.public_key().to_der())] { return id; };
   return std::shared_ptr<const Tokens>(std::move(tokens));
+}
+
+std::shared_ptr<const Tokens> follow_tokens(
+    const std::function<std::shared_ptr<const Tokens>()>& current) {
+  auto tokens = std::make_shared<Tokens>(*current());
+  tokens->sign = [current](const std::string& claims) { return current()->sign(claims); };
+  tokens->verify = [current](std::string_view token) { return current()->verify(token); };
+  tokens->documents = [current] { return current()->documents(); };
+  tokens->signing_key_id = [current] { return current()->signing_key_id(); };
+  return tokens;
 }
 
 }  // namespace shoal::api

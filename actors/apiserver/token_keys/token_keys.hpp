@@ -24,4 +24,9 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
     const TokenKeys& keys,
     std::function<std::optional<Caller>(std::string_view token)> find_static);
 
+// Returns Tokens that use the keys of whatever `current` returns at each call. Everything else must
+// be the same in all its results. `current` must be thread safe and never return null.
+std::shared_ptr<const Tokens> follow_tokens(
+    const std::function<std::shared_ptr<const Tokens>()>& current);
+
 }  // namespace shoal::api

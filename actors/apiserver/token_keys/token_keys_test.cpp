@@ -50,13 +50,14 @@ TEST(TokenKeys, documents_for_relying_parties) {
   const auto tokens = make_tokens(keys, {});
   ASSERT_TRUE(tokens.ok());
   EXPECT_EQ((*tokens)->audiences, keys.issuers);
-  EXPECT_EQ((*tokens)->openid_configuration,
+  EXPECT_EQ((*tokens)->documents().configuration,
             R"({"issuer":"https://a","jwks_uri":"https://a/keys",)"
             R"("response_types_supported":["id_token"],"subject_types_supported":["public"],)"
             R"("id_token_signing_alg_values_supported":["ES256"]})");
-  EXPECT_EQ((*tokens)->key_set, "{\"keys\":[" + *tls::json_web_key(key.public_key()) + "]}");
+  EXPECT_EQ((*tokens)->documents().key_set,
+            "{\"keys\":[" + *tls::json_web_key(key.public_key()) + "]}");
   keys.issuers = {"shoal"};
-  EXPECT_EQ((*make_tokens(keys, {}))->openid_configuration, "") << "not an OpenID issuer";
+  EXPECT_EQ((*make_tokens(keys, {}))->documents().configuration, "") << "not an OpenID issuer";
 }
 
 }  // namespace

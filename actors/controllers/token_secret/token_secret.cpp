@@ -48,7 +48,14 @@ bool has(const core::Secret& secret, std::string_view key) {
   return value && !value->empty();
 }
 
-// Adds what the Secret lacks. The certificate is replaced when that of the cluster has changed.
+// Whether the cluster has issued the token with a key that it has retired since.
+bool has_retired_token(const core::Secret& secret, const api::Tokens& tokens) {
+  return tokens.verify &&
+         tokens.verify(*secret.data.get("token")).status().code() == Code::unauthorized;
+}
+
+// Adds what the Secret lacks. After a rotation of the cluster's keys, which always changes the
+// certificate, it replaces the certificate and the token.
 void fill(core::Secret& secret, const TokenSecretController::Observed& observed,
           const api::Tokens* tokens) {
   const auto& account = *observed.account;
@@ -56,7 +63,7 @@ void fill(core::Secret& secret, const TokenSecretController::Observed& observed,
       observed.certificate ? observed.certificate->data.get(root_certificate_key) : nullptr;
   if (pem && !pem->empty()) secret.data[root_certificate_key] = *pem;
   if (!has(secret, "namespace")) secret.data["namespace"] = secret.metadata.namespace_;
-  if (!has(secret, "token") && tokens) {
+  if (tokens && (!has(secret, "token") || has_retired_token(secret, *tokens))) {
     auto token = api::issue_secret_token(*tokens, account, secret.metadata.name);
     if (token.ok()) secret.data["token"] = std::move(*token);
   }

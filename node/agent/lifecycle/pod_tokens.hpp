@@ -22,6 +22,10 @@ class PodTokens {
  public:
   using Issue = std::function<Result<VolumeToken>()>;
 
+  // Forgets all tokens if another key signs them now (api::Tokens::signing_key_id).
+  void see_signing_key(const std::string& id) {
+    if (std::exchange(signing_key_id_, id) != id) held_.clear();
+  }
   // Returns the token for an audience and a life in seconds. Calls `issue` if there is none, or if
   // it is due to be replaced.
   Result<std::string> get(const std::string& audience, int64_t seconds, WallTime now,
@@ -37,6 +41,7 @@ class PodTokens {
     Duration until_renewal(WallTime now) const;
   };
   std::map<std::pair<std::string, int64_t>, Held> held_;
+  std::string signing_key_id_;
 };
 
 }  // namespace shoal::agent
