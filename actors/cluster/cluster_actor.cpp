@@ -12,6 +12,7 @@
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
+#include "actors/cluster/tokens.hpp"
 #include "actors/cluster/transport.hpp"
 #include "actors/cluster/upstream_actor.hpp"
 #include "actors/cluster/views.hpp"
@@ -73,6 +74,7 @@ class RealCluster final : public Cluster {
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
+    core_->notified = core_->setup.disk->store().applied().value;
     if (const auto meta = core_->setup.disk->log().snapshot())
       edges_->advance({meta->index, meta->term});
     core_->refresh();
@@ -100,11 +102,15 @@ class RealCluster final : public Cluster {
   bool hosts(std::string_view shard) const override {
     const auto members = core_->directory.members();
     if (!members->contains(core_->name())) return false;
-    return host_of(shard, live_members(*members)) == core_->name();
+    return host_of(shard, shard_hosts(*members)) == core_->name();
   }
   std::string full_disks() const override { return core_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
-    make_token(core_, lifetime, std::move(reply));
+    make_token(core_, lifetime, JoinRole::node, std::move(reply));
+  }
+  void administer(const std::string& user, PeerFrame type, Bytes payload,
+                  Reply<Bytes> reply) override {
+    serve_request(core_, "api/" + user, type, payload, std::move(reply));
   }
   void leave(const NodeName& node, Reply<Done> reply) override;
   Held held() const override { return {core_->setup.disk->held_at(), core_->readable}; }
@@ -189,6 +195,9 @@ struct Inbox {
       case PeerFrame::snapshot_read:
       case PeerFrame::skip:
       case PeerFrame::rotate:
+      case PeerFrame::join_tokens:
+      case PeerFrame::kubeconfig:
+      case PeerFrame::kill_process:
       case PeerFrame::remove_member:
         return;  // role_allows() has refused them
     }
@@ -262,8 +271,6 @@ LinkCallbacks RealCluster::callbacks() {
   callbacks.beat = [transport = transport_](const NodeName& peer) { return transport->beat(peer); };
   callbacks.is_pinned = [core](const KeyPin& pin) { return core->directory.owner_of(pin); };
   callbacks.on_join = [core](const JoinHello& hello, JoinDone done) {
-    if (core->witness())
-      return done(Status(Code::unavailable, "this is a witness; ask a node with a replica"));
     if (core->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
     if (core->edge() && !core->snapshot().applied()) return done(no_replica_here());
@@ -274,6 +281,7 @@ LinkCallbacks RealCluster::callbacks() {
 
 Status RealCluster::open() {
   const auto& setup = core_->setup;
+  core_->notified = setup.disk->store().applied().value;
   if (setup.make_links) {
     SHOAL_ASSIGN(auto links, setup.make_links(callbacks()));
     core_->open(std::move(links));
@@ -292,12 +300,17 @@ Status RealCluster::open() {
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
   if (!setup.self.port) core_->setup.self.port = port_;
+  if (!setup.identity_dir.empty())
+    if (auto kept = keep_address(setup.identity_dir, {core_->name(), setup.listen_host, port_});
+        !kept.ok())
+      setup.log("cluster: the shoal command cannot find this node: " + kept.message());
   core_->open(std::move(links));
   core_->refresh();
   return {};
 }
 
 void RealCluster::applied(const store::Applied& applied) {
+  core_->notified = applied.index.value;
   // Several entries may become visible together. Edge nodes get them with the last one.
   if (applied.index == core_->setup.disk->store().applied())
     edges_->advance({applied.index, applied.term});

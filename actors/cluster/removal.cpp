@@ -18,9 +18,12 @@ log::Record close_origin(const store::Snapshot& state, const NodeName& node) {
 void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done> reply) {
   const auto state = core.snapshot();
   auto object = state.get(member_key(node));
-  auto member =
-      object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
-  if (!member.ok()) return reply.answer(Status(Code::not_found, "there is no member " + node));
+  if (!object) return reply.answer(Status(Code::not_found, "there is no member " + node));
+  auto member = decode_member(store::body_of(*object));
+  if (!member.ok()) {  // no verdict could be recorded for it
+    member = core.directory.find(node).value_or(Member{.edge = true});
+    member->dead = !core.is_up(node);
+  }
   if (removal == Removal::gone && !member->dead)
     return reply.answer(
         Status(Code::conflict, node + " is not dead: stop it, wait a few seconds, and try again"));
@@ -44,11 +47,10 @@ void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done
   });
 }
 
-void serve_removal(const CorePtr& core, const NodeName& client, Frame frame) {
-  const NodeName node(frame.payload.view());
-  auto reply = Reply<Done>([core, client, frame = std::move(frame)](const Result<Done>& removed) {
-    core->respond(client, frame, removed.ok() ? Result<Bytes>(Bytes()) : removed.status(),
-                  LinkClass::control);
+void serve_removal(const CorePtr& core, const Bytes& name, Reply<Bytes> answer) {
+  const NodeName node(name.view());
+  auto reply = Reply<Done>([answer](const Result<Done>& removed) {
+    answer.answer(removed.ok() ? Result<Bytes>(Bytes()) : removed.status());
   });
   if (core->witness())
     return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));

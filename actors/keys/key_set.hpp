@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "actors/apiserver/tls/certificate.hpp"
+#include "actors/cluster/rules/join_token.hpp"
 #include "actors/objects/keyring.hpp"
 #include "storage/store/snapshot.hpp"
 
 namespace shoal::keys {
 
-inline constexpr std::string_view record_key = "shoal.dev/keys/cluster";
+inline constexpr std::string_view record_key = cluster::keys_record_key;
 // Old data keys are kept for the history of watches, and for old snapshots.
 inline constexpr size_t data_keys_max = 1024;
 
@@ -39,9 +40,10 @@ struct KeyRecord {
   uint64_t generation = 0;
   std::string sealed;
   std::map<std::string, std::string> envelopes;  // by the pin of a member
+  bool unreadable = false;  // it exists, but is malformed; it may contain keys that are in use
 };
 Bytes encode(const KeyRecord& record);
-// Returns an empty record if the keys were never rotated, or if the record is malformed.
+// Returns an empty record if the keys were never rotated.
 KeyRecord record_of(const store::Snapshot& state);
 
 }  // namespace shoal::keys

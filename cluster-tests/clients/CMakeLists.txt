@@ -7,6 +7,8 @@ add_test(NAME client_story_test COMMAND ${Python3_EXECUTABLE} -B client_story_te
 # Recorded requests, against a node without controllers.
 add_test(NAME recording_test COMMAND ${Python3_EXECUTABLE} -B recording_test.py
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME generation_test COMMAND ${Python3_EXECUTABLE} -B generation_test.py
+         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME recorded_behaviour
          COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/replay
                  --programs $<TARGET_FILE_DIR:shoald>)
@@ -104,3 +106,8 @@ add_test(NAME controller_runtime CONFIGURATIONS Clients
 file(RELATIVE_PATH build ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 set_tests_properties(envtest controller_runtime PROPERTIES ENVIRONMENT "SHOAL_NO_BUILD=1;SHOAL_BUILD_DIR=${build}")
 set_tests_properties(controller_runtime PROPERTIES TIMEOUT 3600)
+
+# The fixtures of the Pod Security Standards. Go fetches them.
+add_test(NAME pod_security_fixtures CONFIGURATIONS Clients
+         COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/pod_security_test.py $<TARGET_FILE:shoald>)
+set_tests_properties(pod_security_fixtures PROPERTIES TIMEOUT 900)

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "node/options/flags.hpp"
+#include "node/options/volumes_dir.hpp"
 
 namespace shoal::node {
 namespace {
@@ -25,7 +26,7 @@ answers the Kubernetes API, may hold the state, and may host any controller.
   shoald --name n2 --data-dir /var/lib/shoal --join 10.0.0.7:7443     the same, after all have moved
   shoald --name w --data-dir /var/lib/shoal --witness --join 10.0.0.1:7443 --token-file token
 
-The first node writes DATA/admin.kubeconfig and DATA/join-token, readable by their owner alone.
+On any node, `shoal token create` prints a join token, and `shoal kubeconfig` a kubeconfig.
 
 )";
 
@@ -104,7 +105,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "resolv-conf", text(),
       "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
       "/dev/null: none)")("volumes-dir", text(),
-                          "folder for the data of local-path volumes (default: DATA/volumes)")(
+                          "folder for the data of local-path volumes (default: DATA-volumes)")(
       "listen-http", text(),
       "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
       "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)")(
@@ -123,6 +124,9 @@ void add_api_flags(po::options_description& flags) {
       "cluster's authority). A new certificate in this file is used within 10 s. Other nodes "
       "always get an issued one")("tls-private-key-file", text(),
                                   "the private key of --tls-cert-file")(
+      "tls-san", po::value<std::vector<std::string>>()->composing(),
+      "further DNS names and IP addresses for the issued certificate, such as those of a load "
+      "balancer, separated by commas. Give every node the same value")(
       "client-ca-file", text(),
       "also accept client certificates that the authorities in this file signed: the common name "
       "is the user, the organizations are the groups")(
@@ -196,11 +200,13 @@ po::options_description described() {
       "dev", po::bool_switch(),
       "run a single node for development, with all files in one private directory")(
       "default-not-ready-toleration-seconds", po::value<int64_t>(),
-      "how long pods tolerate a node that is not ready (default: 3)")(
+      "how long pods tolerate a node that is not ready (default: 300)")(
       "default-unreachable-toleration-seconds", po::value<int64_t>(),
-      "how long pods tolerate a node that cannot be reached (default: 3)")(
-      "lease-bound-statefulsets", po::bool_switch(),
-      "new pods of StatefulSets never run twice; set it on all nodes")(
+      "how long pods tolerate a node that cannot be reached (default: 300)")(
+      "early-replacement-seconds", po::value<int64_t>(),
+      "how long a node is dead before ReplicaSets replace its pods; same on all nodes (default: "
+      "3)")("lease-bound-statefulsets", po::bool_switch(),
+            "new pods of StatefulSets never run twice; set it on all nodes")(
       "scrub-interval-seconds", po::value<int64_t>(),
       "seconds between two checks of this node's disk for damage (default: 86400; 0: never)")(
       "history-seconds", po::value<int64_t>(),
@@ -481,6 +487,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_size(given, "list-cache", o.list_cache_bytes));
   SHOAL_TRY(set_seconds(given, "default-not-ready-toleration-seconds", o.not_ready_toleration));
   SHOAL_TRY(set_seconds(given, "default-unreachable-toleration-seconds", o.unreachable_toleration));
+  SHOAL_TRY(set_seconds(given, "early-replacement-seconds", o.early_replacement));
   SHOAL_TRY(set_seconds(given, "scrub-interval-seconds", o.scrub_interval));
   SHOAL_TRY(set_seconds(given, "history-seconds", o.history, retention_seconds_min));
   SHOAL_TRY(set_seconds(given, "event-ttl-seconds", o.event_ttl, retention_seconds_min));
@@ -494,9 +501,11 @@ Result<Options> from_flags(const po::variables_map& given) {
   o.api_only = given["api-only"].as<bool>();
   o.unsafe_no_fsync = given["unsafe-no-fsync"].as<bool>();
   if (given.count("simulated-nodes")) o.simulated_nodes = given["simulated-nodes"].as<uint32_t>();
+  SHOAL_TRY(set_tls_names(given, o));
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);
+  if (has_volumes_in_data_dir(o)) return wrong("volumes-dir", "must be outside the data directory");
   SHOAL_TRY(set_kubelet_endpoint(given, o));
   SHOAL_TRY(check(o));
   return o;

@@ -76,8 +76,9 @@ struct Options {
   std::string scheduler_config;            // a file; empty: the default profile
   bool api_only = false;  // only run the API: no scheduler, agent or other controllers
   bool dev = false;       // one node in the foreground, with defaults for trying shoal out
-  Duration not_ready_toleration = std::chrono::seconds(3);
-  Duration unreachable_toleration = std::chrono::seconds(3);
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = std::chrono::seconds(3);
   Duration scrub_interval = std::chrono::hours(24);  // between looks for damage; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
   Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written
@@ -98,6 +99,7 @@ struct Options {
   // The certificate of the API server and its key; empty: issued by the cluster's authority.
   std::string tls_cert_file;
   std::string tls_private_key_file;
+  std::vector<std::string> tls_dns_names, tls_addresses;  // further names in the issued one
   // Authorities whose client certificates are accepted besides those of the cluster; empty: none.
   std::string client_ca_file;
   FrontProxyOptions front_proxy;
@@ -113,10 +115,8 @@ struct Options {
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
   std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
-  std::string volumes_dir;                  // of local-path volumes; empty: DATA/volumes
-  std::string volumes_path() const {
-    return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
-  }
+  std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory
+  std::string volumes_path() const;
   // As for kube-apiserver, their sum is the number of seats that the priority levels share.
   uint32_t max_requests_inflight = 400;
   uint32_t max_mutating_requests_inflight = 200;
@@ -147,5 +147,7 @@ Result<Invocation> parse(const std::vector<std::string>& arguments);
 inline constexpr std::string_view version = "0.1.0";
 
 Result<Endpoint> parse_endpoint(std::string_view text);
+// Whether the text consists of DNS labels and dots. An IPv4 address does, too.
+bool is_host_name(std::string_view text);
 
 }  // namespace shoal::node

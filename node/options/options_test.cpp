@@ -12,6 +12,15 @@ std::string refused(std::vector<std::string> arguments) {
   return result.ok() ? "accepted" : result.status().message();
 }
 
+TEST(Options, further_names_of_the_certificate_are_checked) {
+  const auto run = parse({"--name=a", "--tls-san=api.test,10.0.0.9", "--tls-san=*.b.test,::1"});
+  ASSERT_TRUE(run.ok());
+  EXPECT_EQ(run->options.tls_dns_names, (std::vector<std::string>{"api.test", "*.b.test"}));
+  EXPECT_EQ(run->options.tls_addresses, (std::vector<std::string>{"10.0.0.9", "::1"}));
+  for (auto* flag : {"--tls-san=a.test:443", "--tls-san=a..b", "--tls-san=*.", "--witness"})
+    EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
+}
+
 TEST(Options, dev_is_one_private_node) {
   auto run = parse({"--dev"});
   ASSERT_TRUE(run.ok());
@@ -36,6 +45,14 @@ TEST(Options, a_member_that_looks_for_the_others_needs_no_token) {
   auto run = parse({"--name", "a", "--join", "10.0.0.1:7443"});
   ASSERT_TRUE(run.ok());
   EXPECT_EQ(run->options.join.port, 7443);
+}
+
+TEST(Options, volumes_are_never_in_the_data_directory) {
+  EXPECT_EQ(parse({"--name=a", "--data-dir=/no/n1/"})->options.volumes_path(), "/no/n1-volumes");
+  EXPECT_EQ(refused({"--name=a", "--data-dir=/no/n1", "--volumes-dir=/no/n10"}), "accepted");
+  for (const char* inside : {"--volumes-dir=/no/n1", "--volumes-dir=/no/other/../n1/volumes"})
+    EXPECT_NE(refused({"--name=a", "--data-dir=/no/n1", inside}).find("outside"),
+              std::string::npos);
 }
 
 TEST(Options, containers_are_the_default) {

@@ -31,9 +31,11 @@ struct Member {
   edge @13 :Bool;
   # The node has no replica and is not part of the Raft group.
   edgeOnly @14 :Bool;
-  # The node runs with --edge, so it never gets a replica.
+  # The node has run with --edge or has joined with an edge token, so it never gets a replica.
   roleChanges @15 :UInt64;
   # How often the leader has changed `edge`.
+  stalled @16 :Bool;
+  # The leader has found that the node does not apply the log, so it gets no duties.
 }
 
 struct Members {
@@ -51,6 +53,26 @@ struct StoredToken {
   # SHA-256 of the secret, in hexadecimal.
   expiresNs @1 :Int64;
   # Unix time in nanoseconds.
+  role @2 :Text;
+  # What a machine may become with this token: "node", "edge" or "witness".
+  issuer @3 :Text;
+  # The hash of the join key at the time of creation. The token ends when that key changes.
+}
+
+struct Introduction {
+  # A member proves to a new node that it belongs to the cluster of the node's token.
+  joinKey @0 :Data;
+  # The public join key (DER). The token contains its hash.
+  pin @1 :Data;
+  # The pin of the member's own key.
+  signature @2 :Data;
+  # Of the cluster's id and `pin`, made with the join key.
+  others @3 :List(Address);
+  # Instead of the fields above, from a witness, which has no join key: members that have it.
+  struct Address {
+    host @0 :Text;
+    port @1 :UInt16;
+  }
 }
 
 struct JoinRequest {
@@ -61,10 +83,12 @@ struct JoinRequest {
   life @2 :UInt64;
   # If not 0, the sender does not want to join. It asks whether the cluster still has this cluster
   # epoch, which it has found on its disk.
+  wantsIntroduction @3 :Bool;
+  # The sender does not trust the receiver yet. `token` has no secret; the answer is an Introduction.
 }
 
 struct JoinAnswer {
-  # Sent over a TLS connection to the key that is part of the token.
+  # Sent over a TLS connection on which both sides have proved their keys.
   cluster @0 :Text;
   caCertificate @1 :Text;
   caKey @2 :Text;
@@ -149,6 +173,8 @@ struct SnapshotPart {
   # The applied index and term of the whole state.
   bytes @3 :Data;
   # Empty: there are no more parts.
+  secrets @4 :Data;
+  # Only with the empty part: the keys of the cluster, as a JoinAnswer without members.
 }
 
 struct Observation {
@@ -181,6 +207,10 @@ struct NodeStatus {
   applied @3 :UInt64;
   heldAt @4 :UInt64;
   # The entry that this replica does not apply, because it crashes the process. 0: none.
+  notified @5 :UInt64;
+  # The last entry that the node has applied, saved and told its actors about.
+  unheard @6 :List(Observation);
+  # The members that the node does not hear.
 }
 
 struct StateHashes {

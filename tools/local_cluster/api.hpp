@@ -1,6 +1,5 @@
 #pragma once
-// Sends requests to the API of a local cluster as its administrator, through the loopback
-// forwarder.
+// Sends requests to the API of a cluster, with the credentials of a kubeconfig.
 
 #include <cstdint>
 #include <string>
@@ -37,6 +36,8 @@ struct Peer {
   bool leader = false;
   bool connected = true;
   uint64_t applied_index = 0;
+  std::string health;                    // Healthy, Stalled or Dead
+  std::vector<std::string> controllers;  // the shards that are placed on it
 };
 Result<std::vector<Peer>> list_peers(const ApiCall& call);  // sets the call's target and method
 

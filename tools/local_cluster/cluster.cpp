@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <thread>
 
@@ -81,9 +82,11 @@ Status start_node(ClusterRecord& record, NodeRecord& node, const NodeOptions& op
   return save_record(record);
 }
 
-// The node renews the certificate in this file.
+// Every node renews the certificate in this file while it runs.
 std::string admin_kubeconfig(const ClusterRecord& record) {
-  return data_folder(record.plan.nodes.front()) + "/admin.kubeconfig";
+  const auto runs = std::ranges::find(record.nodes, false, &NodeRecord::killed);
+  const NodeRecord& node = runs == record.nodes.end() ? record.nodes.front() : *runs;
+  return data_folder(node.plan) + "/admin.kubeconfig";
 }
 
 Status start_first(ClusterRecord& record, const UpOptions& options, const Progress& progress) {
@@ -306,17 +309,14 @@ pid_t shoald_of(const NodeRecord& node) {
   return 0;
 }
 
-Roles roles_of(const ClusterRecord& record) {
+std::vector<Peer> peers_of(const ClusterRecord& record) {
   auto kubeconfig = read_whole_file(record.kubeconfig());
   if (!kubeconfig.ok()) return {};
   ApiCall call;
   call.kubeconfig = *kubeconfig;
   call.context = record.plan.name;
   auto peers = list_peers(call);
-  if (!peers.ok()) return {};
-  Roles roles;
-  for (const auto& peer : *peers) roles[peer.name] = peer.role;
-  return roles;
+  return peers.ok() ? std::move(*peers) : std::vector<Peer>();
 }
 
 }  // namespace shoal::local

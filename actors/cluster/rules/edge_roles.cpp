@@ -36,6 +36,7 @@ Member with_joining_role(Member joining, const Members& known) {
 Member with_known_role(Member self, const Members& known) {
   if (const Member* own = find_member(known, self.id)) {
     self.edge = own->edge;
+    self.edge_only |= own->edge_only;
     self.role_changes = own->role_changes;
   }
   return self;
@@ -61,7 +62,7 @@ NodeName choose_upstream(const Members& members, const Member& self,
   std::map<std::pair<bool, bool>, std::vector<NodeName>> ranked;
   for (const auto& [name, member] : members)
     if (name != self.name && member.has_replica() && candidates.contains(name))
-      ranked[{member.dead, member.zone != self.zone}].push_back(name);
+      ranked[{member.dead || member.stalled, member.zone != self.zone}].push_back(name);
   return ranked.empty() ? "" : host_of(self.name, ranked.begin()->second);
 }
 

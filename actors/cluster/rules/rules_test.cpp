@@ -3,7 +3,6 @@
 #include <sstream>
 
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/cluster/rules/death.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/placement.hpp"
@@ -109,46 +108,6 @@ TEST(Roles, a_removed_member_leaves_the_raft_group) {
   EXPECT_EQ(decide("1 2", "1 2", ""), "learner 2");  // with two voters, neither may fail
 }
 
-ObservedHealth sees(PeerHealth health, int ms) {
-  return {health, MonoTime(std::chrono::milliseconds(ms))};
-}
-std::string verdict(const Members& all, const Observations& seen, int now_ms) {
-  auto v = decide_deaths(all, seen, "n1", MonoTime(std::chrono::milliseconds(now_ms)));
-  std::string out;
-  for (const auto& name : v.dead) out += "dead " + name + ";";
-  for (const auto& name : v.back) out += "back " + name + ";";
-  if (v.ask_again)
-    out +=
-        "ask at " + std::to_string(v.ask_again->time_since_epoch() / std::chrono::milliseconds(1));
-  return out;
-}
-
-TEST(Death, a_refused_node_is_dead_after_the_grace_of_a_restart) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 1);
-  seen["n3"]["n1"] = sees(PeerHealth::refused, 1000);
-  seen["n3"]["n2"] = sees(PeerHealth::refused, 1001);
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 1100), "ask at 1700");
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 1700), "dead n3;");
-}
-
-TEST(Death, one_broken_link_is_no_death) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 1);
-  seen["n3"]["n1"] = sees(PeerHealth::silent, 1000);
-  seen["n3"]["n2"] = sees(PeerHealth::alive, 500);
-  EXPECT_EQ(verdict(members("1 2 3"), seen, 9000), "");
-}
-
-TEST(Death, with_nobody_else_to_ask_the_leader_decides_alone) {
-  Observations seen;
-  seen["n2"]["n1"] = sees(PeerHealth::silent, 1000);
-  EXPECT_EQ(verdict(members("1 2"), seen, 2199), "ask at 2200");
-  EXPECT_EQ(verdict(members("1 2"), seen, 2200), "dead n2;");
-  seen["n2"]["n1"] = sees(PeerHealth::alive, 2300);
-  EXPECT_EQ(verdict(members("1 2!"), seen, 2400), "back n2;");
-}
-
 TEST(Death, the_node_object_says_so_until_its_agent_is_ready_again) {
   core::Node node;
   node.metadata.name = "n3";
@@ -184,10 +143,10 @@ TEST(Placement, only_the_dead_nodes_share_moves) {
 }
 
 TEST(Join, a_token_reads_as_it_was_printed_and_rubbish_is_refused) {
-  JoinToken token{"0123abcd", "id1", "secret", {std::string(32, 'p'), std::string(32, '\xff')}};
+  JoinToken token{"0123abcd", "id1", "secret", std::string(64, 'f')};
   auto text = print_token(token);
   EXPECT_EQ(*parse_token(" " + text + "\n"), token);
-  for (size_t cut = 0; cut < text.size() - 65; ++cut)
+  for (size_t cut = 0; cut < text.size(); ++cut)
     EXPECT_FALSE(parse_token(text.substr(0, cut)).ok()) << cut;
   EXPECT_FALSE(parse_token(text + "0").ok());
 }
@@ -204,13 +163,16 @@ TEST(NodeMessages, submissions_read_as_they_were_written) {
 TEST(NodeMessages, readers_survive_any_bytes) {
   Random random(7);
   Member member = members("1").at("n1");
-  std::vector<Bytes> seeds = {encode(member),
-                              encode(members("1 2")),
-                              encode(Chunk{Bytes::copy("m"), 1, true, Bytes::copy("abc")}),
-                              encode(Observation{"n1", PeerHealth::silent}),
-                              encode(std::vector<ActorRow>(3)),
-                              encode_submits({Bytes::copy("transaction")})[0],
-                              encode(JoinRequest{"id", "secret", member})};
+  std::vector<Bytes> seeds = {
+      encode(member),
+      encode(members("1 2")),
+      encode(Chunk{Bytes::copy("m"), 1, true, Bytes::copy("abc")}),
+      encode(Observation{"n1", PeerHealth::silent}),
+      encode(std::vector<ActorRow>(3)),
+      encode_submits({Bytes::copy("transaction")})[0],
+      encode(JoinRequest{"id", "secret", member}),
+      encode(StoredToken{"hash", {}, "issuer"}),
+      encode(Introduction{"key", "pin", "signature", {{"", "10.0.0.1", 1}}})};
   for (int i = 0; i < 20000; ++i) {
     std::string bytes(seeds[random.below(seeds.size())].view());
     for (uint64_t n = random.below(4); n; --n)
@@ -228,6 +190,7 @@ TEST(NodeMessages, readers_survive_any_bytes) {
     (void)decode_join_request(input);
     (void)decode_join_answer(input);
     (void)decode_stored_token(input);
+    (void)decode_introduction(input);
     (void)parse_token(bytes);
   }
 }

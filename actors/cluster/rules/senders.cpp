@@ -31,6 +31,9 @@ bool role_allows(const Member& sender, PeerFrame type) {
     case PeerFrame::submit:
       return !sender.witness;
     // Only programs on the receiver's own machine send these.
+    case PeerFrame::join_tokens:
+    case PeerFrame::kill_process:
+    case PeerFrame::kubeconfig:
     case PeerFrame::propose:
     case PeerFrame::remove_member:
     case PeerFrame::rotate:

@@ -1,6 +1,7 @@
 // The commands of stories.
 
 #include "actors/controllers/admit.hpp"
+#include "actors/controllers/checked_look.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/story.hpp"
 #include "actors/objects/codec.hpp"
@@ -78,7 +79,7 @@ std::string Stage::reconcile(Words words, bool write) {
   const auto usage = world_.usage();
   Inputs inputs{world_.clock().wall(), random_.next(),        std::exchange(last, {}),
                 &times->second,        world_.tokens().get(), usage.get()};
-  auto plan = row->look(view, name, inputs);
+  auto plan = checked_look(*row, view, name, inputs);
   std::string out = print(plan, view, full);
   if (!write) return out;
   api::WriteContext context;
@@ -192,6 +193,7 @@ std::string Stage::control(const Words& words) {
   if (verb == "kubelet" && words.size() == 2) return world_.set_kubelet(words[1] == "on"), "";
   if (verb == "run" && words.size() == 1) return world_.run() ? "" : "it never came to rest\n";
   if (words.size() != 2) return "no command " + verb + "\n";
+  if (verb == "leader") return world_.set_leader(words[1] == "on"), "";
   if (verb == "load") return world_.set_load(std::stoll(words[1])), "";
   auto duration = duration_of(words[1]);
   if (!duration.ok()) return told(duration.status());
