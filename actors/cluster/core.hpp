@@ -31,6 +31,9 @@ struct Core {
   LiveExports exports;
   HashExchange hashes;
   std::atomic<bool> readable{false};  // of a replica that has stopped applying entries, see Held
+  // The last entry that Cluster::applied() was called for. It is behind the store's index while the
+  // applier waits for the disk.
+  std::atomic<uint64_t> notified{0};
   // Called when the members or their observed states have changed. Set before anything runs.
   std::function<void()> notify_actors;
   // Sends transactions to the leader, without this node's proposer. Returns false if no leader is
@@ -57,9 +60,13 @@ struct Core {
   std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                LinkClass lane) const;
+  // Drops a frame that its sender may not send, and answers it with `forbidden` if it is a request.
+  void refuse(const NodeName& from, const Frame& frame);
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
+  // Replaces all observations of another member: it hears everybody except these.
+  void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
 
   // Reads the members from the replicated state again and updates the links.
   void refresh();
@@ -94,6 +101,8 @@ struct Core {
   mutable std::mutex moved_mutex_;
   // Members that say that they listen elsewhere than replicated state has it.
   std::map<NodeName, PeerAddress> moved_;
+  std::mutex refused_mutex_;
+  std::set<std::pair<NodeName, uint32_t>> refused_;  // senders and frame types that were logged
   mutable std::shared_mutex links_mutex_;
   std::unique_ptr<Links> links_;
 };

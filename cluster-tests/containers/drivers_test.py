@@ -7,7 +7,6 @@ from pathlib import Path
 import suite
 from api import Refused
 from containers import DEFAULT, IDLE, PODS, pod, until
-from pod_cluster import KEEP_PODS
 
 from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 DRIVER = "fake.test"
@@ -30,7 +29,7 @@ class Drivers(DriverTest):
     def start_driver(cls, node):
         # Only Debian's own interpreter finds the package python3-grpcio.
         subprocess.run(["/usr/bin/python3", "-c", "import grpc"], check=True)
-        driver = subprocess.Popen(["nsenter", "-t", str(cls.cluster.nodes[node]["guard_pid"]), "-m", "/usr/bin/python3",
+        driver = subprocess.Popen(["nsenter", "-t", str(cls.cluster.nodes[node]["guard_pid"]), "-m", "/usr/bin/python3", "-B",
                                    Path(__file__).resolve().with_name("fake_driver.py"), cls.disks, node],
                                   stdin=subprocess.PIPE)
         cls.addClassCleanup(lambda: driver.poll() is None and driver.communicate())
@@ -104,7 +103,7 @@ class Drivers(DriverTest):
                 self.cluster.shoal("kill", "--process", "n2")
                 self.cluster.wait_event("stays", "FailedMount", "on fire")
                 self.post(f"{DEFAULT}/configmaps", "late", data={"new": ""})
-                until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/data/pods/*/volumes/late/new")))
+                until("other volumes updated", lambda: list(self.cluster.folder.glob("nodes/n2/kubelet/pods/*/volumes/kubernetes.io~configmap/late/new")))
             until("the calls repeated", lambda: self.methods("kept"), "Stage Publish Publish Stage Publish".__eq__)
         until("the deleted pod released", lambda: self.methods("kept"), lambda all: all.endswith("Unpublish"))
         until("its record removed", lambda: len(self.cluster.on_node("ls /var/lib/kubelet/shoal", "n2").split()) == 1)
@@ -198,4 +197,4 @@ class Drivers(DriverTest):
 
 
 if __name__ == "__main__":
-    suite.main("drivers", KEEP_PODS, nodes=2)
+    suite.main("drivers", nodes=2)

@@ -86,9 +86,9 @@ class Kills(ContainerTest):
     def test_shoald(self):
         with self.undisturbed(), self.killed(*self.program("shoald", self.data())):
             self.meanwhile()
-            stale = self.data() / "pods/deleted-meanwhile/volumes/secret"
+            stale = "/var/lib/kubelet/pods/deleted-meanwhile/volumes/kubernetes.io~secret/key"
             self.cluster.on_node(f"mkdir -p {stale} && mount -t tmpfs secret {stale}")
-        until("the folder of an unknown pod removed", lambda: not stale.exists())
+        until("the folder of an unknown pod removed", lambda: not (self.pods_folder() / "deleted-meanwhile").exists())
 
     def test_shoald_stops_with_its_guard_and_is_started_again(self):
         with self.undisturbed():
@@ -99,12 +99,10 @@ class Kills(ContainerTest):
             self.cluster.start_node("n1")
 
     def test_a_shutdown_of_the_machine_stops_the_pods_in_order(self):
-        stays = [{"operator": "Exists"}]  # otherwise, a pod is deleted 3 s after its node became NotReady
-
         def stopping(name, hook):
             self.start(name, f"trap 'echo {name} >> /v/order; echo bye; exit' TERM; touch /v/{name}; sleep 999 & wait",
                        {"lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", hook]}}}}, terminationGracePeriodSeconds=999,
-                       tolerations=stays, **({"priorityClassName": "system-node-critical"} if name == "critical" else {}))
+                       **({"priorityClassName": "system-node-critical"} if name == "critical" else {}))
             self.cluster.wait_ready(name)
             until("the trap", (self.shared / name).exists)
 
@@ -114,7 +112,7 @@ class Kills(ContainerTest):
         os.kill(guard, signal.SIGPWR)
         self.cluster.wait("normal", lambda status: not is_ready({"status": status}))
         until("NotReady", lambda: not is_ready(self.cluster.api.get("/api/v1/nodes/n1")))
-        self.cluster.create(pod("late", nodeName="n1", tolerations=stays))
+        self.cluster.create(pod("late", nodeName="n1"))
         self.cluster.wait("late", lambda status: status["reason"] == "NodeShutdown")
         with self.killed(*self.program("shoald", self.data())):
             self.assertFalse((self.shared / "order").exists())
@@ -133,7 +131,7 @@ class Kills(ContainerTest):
         names = [f"starts-{i}" for i in range(6)]
         for name in names:
             self.cluster.create(pod(name))
-        until("a first container", lambda: list(self.data().glob("pods/*/logs/app/0.log")))
+        until("a first container", lambda: list(self.cluster.folder.glob("nodes/n1/log/pods/*/app/0.log")))
         self.cluster.shoal("kill", "--process", "n1")
         for name in names:
             self.cluster.wait_ready(name)
@@ -193,8 +191,8 @@ class Kills(ContainerTest):
         self.cluster.wait_container("wiped", lambda c: c["restartCount"] > 0 and c["ready"])
 
     def test_a_full_disk_delays_a_pod(self):
-        pods = self.data() / "pods"
-        until("the folders of earlier pods removed", lambda: not list(pods.iterdir()))
+        pods = "/var/lib/kubelet/pods"
+        until("the folders of earlier pods removed", lambda: not list(self.pods_folder().iterdir()))
         self.cluster.on_node(f"mount -t tmpfs -o nr_inodes=1 full {pods}")
         self.cluster.create(pod("cramped"))
         self.cluster.wait_event("cramped", "FailedMount", "No space left on device")

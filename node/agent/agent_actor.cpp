@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/join_token.hpp"
 #include "actors/objects/key.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
@@ -38,15 +39,22 @@ store::Resources watched_resources() {
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   watched.add(store::Resources::of(trust_bundles_prefix));
+  watched.add(store::Resources::of(keys::record_key));
   return watched;
 }
 
 AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {}
+    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {
+  admission_.reserve_ports(setup().own_ports);
+}
 
 Status AgentActor::start() {
   // Asks for the timers again that an earlier incarnation had requested.
   if (setup().advance) on(RuntimeDue{context().now()});
+  setup().view().snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
+    before_start_[object->uid] = object;
+    return true;
+  });
   look_soon();
   (void)context().later(
       relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
@@ -100,8 +108,8 @@ void AgentActor::catch_up() {
   setup().catch_up(answer);
 }
 
-// Before the agent does anything else under a new epoch, it kills pods that are not bound to this
-// node any more.
+// Before the agent does anything else under a new epoch, it begins to stop pods that are not bound
+// to this node any more.
 void AgentActor::adopt(NodeEpoch epoch) {
   adopting_ = true;
   MonoTime asked = context().now();
@@ -123,21 +131,35 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   });
   auto table = parts_->table->all();
   found_.clear();
+  std::map<std::pair<std::string, std::string>, size_t> names;
+  for (const auto& each : all) ++names[{each.pod_namespace, each.name}];
   for (auto& each : all) {
-    if (!bound.contains(each.uid) && !may_be_static(each.uid)) {
-      orphans_.insert(each.uid);
-      continue;
-    }
-    parts_->table->hold_address(each.uid, each.ip);
     auto shown = std::make_shared<const runtime::SandboxStatus>(std::move(each));
-    found_[shown->uid] = shown;
+    parts_->table->hold_address(shown->uid, shown->ip);
+    if (bound.contains(shown->uid) || may_be_static(shown->uid) ||
+        stop_orphan(shown, names[{shown->pod_namespace, shown->name}] - 1))
+      found_[shown->uid] = shown;
+    else
+      orphans_.insert(shown->uid);
   }
+  before_start_.clear();
   for (const auto& [id, entry] : table)
     if (auto at = found_.find(entry.uid); at != found_.end())
       (void)entry.ref.send(PodShown{at->second, asked});
   if (orphans_.empty()) return finish_adoption(epoch);
   epoch_ = epoch;
   for (const auto& uid : std::set<Uid>(orphans_)) kill_orphan(uid);
+}
+
+// Leaves a pod whose object is gone to an actor, which stops it with its hooks and grace period. A
+// successor with the same name starts afterwards. Returns false if another pod has that name.
+bool AgentActor::stop_orphan(const Shown& orphan, size_t namesakes) {
+  if (is_static_uid(orphan->uid)) return false;
+  if (parts_->table->find_uid(orphan->uid)) return true;
+  const PodName name{orphan->pod_namespace, orphan->name, orphan->uid};
+  if (namesakes > 0 || parts_->table->find(name.id())) return false;
+  start_pod_actor(parts_, name, orphan, std::nullopt, {before_start_[orphan->uid], std::nullopt});
+  return true;
 }
 
 void AgentActor::kill_orphan(const Uid& uid) {
@@ -196,6 +218,11 @@ void AgentActor::relist() {
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(runtime_timeout, [this, asked](Result<All> all) {
+    if (const auto& measures = setup().measures; measures && setup().hosted_by.empty()) {
+      measures->relist_duration.observe(context().now() - asked);
+      if (relisted_) measures->relist_interval.observe(asked - *relisted_);
+    }
+    relisted_ = asked;
     if (!all.ok()) return;
     std::map<Uid, Shown> shown;
     for (auto& each : *all) {
@@ -246,7 +273,9 @@ void AgentActor::bring_pods(const objects::View& view) {
     };
     return rank(*a) < rank(*b);
   });
-  for (const auto& pod : changed) see_pod(*pod, pod.revision);
+  for (const auto& pod : changed)
+    see_pod(*pod, view.snapshot().get(
+                      objects::key_of(pods(), pod->metadata.namespace_, pod->metadata.name)));
   found_.clear();
   if (parts_->runs_images)
     for (const auto& pod : changed) allocate(*pod);
@@ -269,7 +298,7 @@ void AgentActor::see_own_node(const objects::View& view) {
   if (object && object->revision == node_seen_) return;
   auto stored = view.get<core::Node>("", setup().node);
   core::Node node = stored ? *stored : new_node(setup());
-  set_resources(setup().facts, node.status);
+  set_resources(setup(), node.status);
   admission_.see_node(node);
 }
 
@@ -279,7 +308,7 @@ bool AgentActor::is_seen(std::string_view id, const store::Object& object) const
          seen->second.revision == object.revision;
 }
 
-void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
+void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   const PodName name = PodName::of(pod);
   const std::string id = name.id();
   auto& seen = seen_[id];
@@ -289,14 +318,18 @@ void AgentActor::see_pod(const core::Pod& pod, Revision revision) {
   }
   bool first = seen.uid != name.uid;
   seen.uid = name.uid;
-  seen.revision = revision;
+  seen.revision = stored->revision;
   if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
   auto shown = found_.find(name.uid);
   auto rejection = admission_.see(pod, shown != found_.end());
   auto entry = parts_->table->find(id);
-  if (!entry || (entry->uid == name.uid && first))
+  if (!entry || (entry->uid == name.uid && first)) {
     start_pod_actor(parts_, name, shown == found_.end() ? nullptr : shown->second,
-                    std::move(rejection));
+                    std::move(rejection), {stored, epoch_});
+  } else if (entry->uid == name.uid) {
+    entry->last_seen = {stored, epoch_};
+    parts_->table->put(id, *entry);
+  }
   seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.
   const References refs = is_terminal(pod.status.phase) ? References() : references_of(pod.spec);
@@ -331,9 +364,13 @@ bool AgentActor::may_be_static(const Uid& uid) const {
 }
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {
+  // After a rotation of the cluster's keys, pods need new service account tokens.
+  const auto record = snapshot.get(keys::record_key);
+  const Revision keys_now = record ? record->revision : Revision();
+  const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
   std::map<std::string, Revision> now;
   for (const auto& [id, seen] : seen_) {
-    bool changed = false;
+    bool changed = rotated;
     for (const auto& key : seen.references) {
       const auto [at, first] = now.try_emplace(key);
       Revision& revision = at->second;

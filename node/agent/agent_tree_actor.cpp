@@ -51,13 +51,13 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
 
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
                      std::shared_ptr<const runtime::SandboxStatus> shown,
-                     std::optional<Rejection> rejection) {
+                     std::optional<Rejection> rejection, LastSeen last_seen) {
   const std::string id = name.id();
   auto entry = parts->table->find(id);
   PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
   // Add the entry first, because the actor reads it when it starts.
-  parts->table->put(
-      id, {name.uid, ref, std::move(rejection), entry ? entry->allocation : Allocation()});
+  parts->table->put(id, {name.uid, ref, std::move(rejection),
+                         entry ? entry->allocation : Allocation(), std::move(last_seen)});
   auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),
                                std::move(shown));
   spec.shutdown(Shutdown::kill());
@@ -88,6 +88,7 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->static_pods = nullptr;
   setup->facts.reserved_cpu = setup->facts.reserved_memory = setup->facts.reserved_storage = {};
   setup->check_lease = nullptr;
+  setup->policy_gate = nullptr;
   setup->pod_cidr = std::move(pod_cidr);
   setup->publish_pod_cidr = true;
   setup->facts.hostname = setup->node;

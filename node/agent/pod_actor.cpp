@@ -4,9 +4,14 @@
 
 #include "actors/apiserver/auth/tokens.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
+#include "actors/objects/codec.hpp"
+#include "actors/objects/pod_move.hpp"
+#include "actors/objects/read_check.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -151,6 +156,7 @@ Sources PodActor::sources(const objects::View& view) const {
     return all;
   };
   const auto& facts = setup().facts;
+  s.routes_services = setup().routes_services;
   s.node_ip = facts.internal_ip;
   s.pod_ip = shown_ ? shown_->ip : "";
   s.node_cpu = facts.cpu - facts.reserved_cpu;
@@ -175,26 +181,67 @@ PodInput PodActor::input(const core::Pod* pod) const {
   return in;
 }
 
-// Begins the short grace period of a pod whose object has just disappeared. A lease-bound pod gets
-// none, and neither does a pod on a node that was declared dead, because its replacement may run.
+// Returns what to stop in order, if the object was removed while the node was away. Returns null if
+// a user removed it by force, or if it is lease-bound, because its replacement may run already.
+std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::View& view) const {
+  const auto entry = parts_->table->find(name_->id());
+  if (!shown_ || is_static_uid(name_->uid) || !entry || entry->uid != name_->uid) return nullptr;
+  const auto& [object, epoch] = entry->last_seen;
+  std::optional<core::Pod> last;
+  if (object)
+    if (auto box = objects::decode(objects::View::kind_of<core::Pod>(), *object); box.ok())
+      last = box->as<core::Pod>();
+  const auto node = view.get<core::Node>("", setup().node);
+  const bool away = epoch != view.snapshot().node_epoch(setup().node) || !node ||
+                    cluster::is_declared_dead(*node) || (last && is_abandoned(*last));
+  if (!away || (last && core::is_lease_bound(*last))) return nullptr;
+  return std::make_unique<const core::Pod>(removed_pod(std::move(last), *shown_, context().wall()));
+}
+
+// Begins the grace period of a pod whose object has just disappeared.
 void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
   if (pod) lease_bound_ = core::is_lease_bound(*pod);
-  if (!std::exchange(exists_, pod != nullptr) || pod) return;
+  const bool existed = std::exchange(exists_, pod != nullptr);
+  if (std::exchange(deletion_noted_, pod == nullptr) || pod) return;
+  removed_ = removed_in_absence(view);
+  if (removed_) return;
   memory_.stopping_since.reset();
-  if (lease_bound_ || !shown_) return;
-  const auto node = view.get<core::Node>("", setup().node);
-  if (node && !cluster::is_declared_dead(*node)) memory_.stopping_since = context().now();
+  if (existed && !lease_bound_ && shown_) memory_.stopping_since = context().now();
+}
+
+// Returns false when nothing is left to stop.
+bool PodActor::stop_removed_pod(const objects::View& view) {
+  if (!removed_) return false;
+  if (!std::exchange(remembered_, true))
+    memory_ = remember(*removed_, shown(), context().wall(), context().now());
+  note_ephemeral(memory_, *removed_);
+  refresh(memory_, shown(), context().wall(), context().now());
+  PodActions actions = decide(input(removed_.get()));
+  if (actions.delete_object) return removed_.reset(), false;
+  actions.probes.clear();  // there is no status to report their results in
+  carry_out(actions, removed_.get(), view);
+  keep_host_ports(nullptr);
+  if (actions.look_again) look_in(*actions.look_again);
+  return true;
 }
 
 void PodActor::look() {
   if (!known_) return;
+  const MonoTime began = context().now();
   const objects::View view = setup().view();
+  const objects::ReadCheck reads;
   const PodPtr pod = own_pod(view);
+  if (!reads.ok()) {  // the pod is not deleted, so its containers and files stay
+    record_problem("StorageReadError", reads.status().message());
+    return look_in(5s);
+  }
   if (pod && !remembered_) {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
+    if (pod->status.startTime.is_zero()) starting_since_ = began;
   }
   note_deletion(pod.value.get(), view);
+  if (!pod && stop_removed_pod(view)) return;
   if (pod) note_ephemeral(memory_, *pod);
   refresh(memory_, shown(), context().wall(), context().now());
   if (pod) keep_resources(pod);
@@ -210,6 +257,7 @@ void PodActor::look() {
   Duration again = actions.look_again.value_or(Duration::max());
   if (!config_errors_.empty() || !volumes_error_.empty()) again = std::min<Duration>(again, 5s);
   if (again < Duration::max()) look_in(again);
+  if (setup().measures) setup().measures->pod_sync.observe(context().now() - began);
 }
 
 // Volumes are written before the sandbox is created, again when their sources have changed, and
@@ -241,7 +289,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
+  const objects::ReadCheck reads;  // an optional source that cannot be read is not missing
   auto plans = plan_volumes(pod, given);
+  if (!reads.ok()) plans = reads.status();
   if (!plans.ok()) {
     volumes_error_ = plans.status().message();
     return;
@@ -261,7 +311,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
 
 void PodActor::send_volumes(std::vector<VolumePlan> plans) {
   auto done = here<Status>(
-      [this](Status status) {
+      [this, began = context().now()](Status status) {
+        if (setup().measures)
+          setup().measures->volumes_written(context().now() - began, status.ok());
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
         if (status.ok()) volumes_backoff_ = {};
         if (status.ok() || !wants_volumes_) return look();
@@ -288,6 +340,7 @@ Result<std::string> PodActor::token(const core::Pod& pod, const objects::View& v
                                     const core::ServiceAccountTokenProjection& wanted) {
   const WallTime now = context().wall();
   const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
+  if (setup().tokens) tokens_.see_signing_key(setup().tokens->signing_key_id());
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
     if (!setup().tokens) return Status(Code::unavailable, "this node issues no tokens");
     SHOAL_ASSIGN(auto issued, api::issue_pod_token(*setup().tokens, view, pod, wanted.audience,
@@ -306,17 +359,36 @@ void PodActor::keep_host_ports(const core::Pod* pod) {
   look_in(5s);
 }
 
+// A controller marks the pods of a node that is not ready. Overwriting that would make their
+// endpoints flap.
+void PodActor::wait_for_ready_node(const core::Pod& pod, core::PodStatus& status) {
+  const auto stored = std::ranges::find(pod.status.conditions, "Ready", &core::PodCondition::type);
+  if (stored == pod.status.conditions.end() || stored->reason != objects::node_not_ready_reason)
+    return;
+  const auto next = std::ranges::find(status.conditions, "Ready", &core::PodCondition::type);
+  if (next == status.conditions.end() || next->status != "True") return;
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
+  if (!node || std::ranges::none_of(node->status.conditions, fails)) return;
+  *next = *stored;
+  look_in(status_write_gap);
+}
+
 void PodActor::report(const PodInput& in, const core::Pod& pod) {
   if (reporting_) return;
   core::PodStatus status = status_of(in);
+  wait_for_ready_node(pod, status);
   if (in.rejection && !is_terminal(pod.status.phase))
     record_problem(in.rejection->reason.c_str(), in.rejection->message);
   report_problems(pod, status);
+  if (starting_since_ && status.phase == "Running" && setup().measures)
+    setup().measures->pod_start.observe(context().now() - *std::exchange(starting_since_, {}));
   if (status == pod.status) return;
   bool starting =
       pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
   bool often = reported_ && !is_terminal(status.phase);
-  if ((starting || often) && context().now() < report_after_)
+  const bool urgent = waits_for_policies_ && status.podIP != pod.status.podIP;
+  if ((starting || often) && !urgent && context().now() < report_after_)
     return look_in(report_after_ - context().now());
   send_report(false, std::move(status), pod.metadata.resourceVersion);
 }

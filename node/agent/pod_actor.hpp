@@ -52,12 +52,15 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void ask_runtime();
   void look();
   void note_deletion(const core::Pod* pod, const objects::View& view);
+  std::unique_ptr<const core::Pod> removed_in_absence(const objects::View& view) const;
+  bool stop_removed_pod(const objects::View& view);
   void look_in(Duration delay);
   PodInput input(const core::Pod* pod) const;
   PodPtr own_pod(const objects::View& view) const;
   Sources sources(const objects::View& view) const;
   Places places() const;
   void report(const PodInput& in, const core::Pod& pod);
+  void wait_for_ready_node(const core::Pod& pod, core::PodStatus& status);
   void report_locally(bool remove, core::PodStatus status);
   void send_report(bool remove, core::PodStatus status, std::string based_on = "");
   void write_volumes(const core::Pod& pod, const objects::View& view);
@@ -70,6 +73,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   // pod_work_actor.cpp: carrying out actions
   void carry_out(const PodActions& actions, const core::Pod* pod, const objects::View& view);
   bool may_start(const core::Pod& pod);
+  void check_policies(const core::Pod& pod, const objects::View& view);
   void run_sandbox(const core::Pod& pod);
   void remove_sandbox();
   void start_container(const StartContainer& start, const core::Pod& pod,
@@ -118,6 +122,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   Status plan_claim(const core::Pod& pod, const core::Volume& volume, const objects::View& view,
                     VolumePlan& plan) const;
   Status add_devices(const core::Container& container, runtime::ContainerSpec& spec);
+  void start_with_devices(runtime::ContainerSpec spec, const core::Container& container,
+                          const std::string& field);
 
   // pod_probes_actor.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
@@ -153,7 +159,9 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   bool known_ = false;   // shown_ is up to date
   bool exists_ = false;  // the object, at the last check
   bool lease_bound_ = false;
-  bool remembered_ = false;  // memory_ was initialized
+  bool deletion_noted_ = false;
+  std::unique_ptr<const core::Pod> removed_;  // stands in for the object while the pod is stopped
+  bool remembered_ = false;                   // memory_ was initialized
   PodMemory memory_;
   MonoTime last_act_{};  // when the runtime last completed an operation
   std::vector<std::pair<std::string, std::string>> config_errors_;
@@ -176,6 +184,8 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   bool reported_ = false;
   bool removal_reported_ = false;
   MonoTime report_after_{};
+  std::optional<MonoTime> waits_for_policies_;  // since when
+  std::optional<MonoTime> starting_since_;      // until a new pod runs
   bool waits_for_drivers_ = false;  // to set up its volumes and devices, or to release them
   std::shared_ptr<const plugins::Prepared> prepared_;
   // By reason and field: the last message and its time.
@@ -186,7 +196,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 // Enters the pod in the table and starts its actor, unless it has one already.
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
                      std::shared_ptr<const runtime::SandboxStatus> shown,
-                     std::optional<Rejection> rejection);
+                     std::optional<Rejection> rejection, LastSeen last_seen = {});
 
 // Finds named ports in the container's ports. Returns 0 if there is no such port.
 uint16_t port_number(const core::Container& container, const api::IntOrString& port);

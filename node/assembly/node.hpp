@@ -64,6 +64,7 @@ class Node {
   Status join_links();
   Status make_agents();
   Status make_syncs();
+  Ipv4Range service_range() const;
   Status serve_api();
   Renewed api_certificate(Renewed::Source source);
   Status install_certificate(const tls::KeyPair& certificate, Renewed::Source source);
@@ -120,15 +121,18 @@ class Node {
   cluster::Member self_;
   std::mutex certificates_mutex_;
   std::vector<Renewed> certificates_;
+  Ipv4Range certified_range_;  // its first address is in the certificate of the API server
   std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
   // Presented to the API servers of other nodes.
   std::atomic<std::shared_ptr<const tls::KeyPair>> inner_client_;
   std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
   std::shared_ptr<const api::Tokens> tokens_;
+  api::DisabledPlugins disabled_plugins_;
   Refs refs_;
   std::shared_ptr<replica::Outbox> outbox_;
   std::unique_ptr<State> state_;
   std::shared_ptr<const keys::NodeKeys> keys_;
+  std::string oldest_authority_;  // the certificate, as of the last install_keys()
   webhook::Webhooks webhooks_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<ControlPlane> control_plane_;

@@ -7,24 +7,26 @@
 namespace shoal::cli {
 namespace {
 
+Status require_leader(Peers peers) {
+  for (const auto& peer : peers)
+    if (peer.leader) return {};
+  return Status(Code::unavailable, "no node reports that it is the leader");
+}
+
 Status show_peers(const ClusterAccess& cluster, bool json) {
   SHOAL_ASSIGN(const auto call, cluster.api());
   SHOAL_ASSIGN(const auto peers, local::list_peers(call));
   print(json ? members_json(peers) + "\n" : members_table(peers));
-  for (const auto& peer : peers)
-    if (peer.leader) return {};
-  return Status(Code::unavailable, "no node reports that it is the leader");
+  return require_leader(peers);
 }
 
 Status run_status(const Arguments& arguments) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   if (!cluster.local_record()) return show_peers(cluster, arguments.json());
   const local::ClusterRecord& record = *cluster.local_record();
-  const local::Roles roles = local::roles_of(record);
-  print(arguments.json() ? cluster_json(record, roles) + "\n" : cluster_table(record, roles));
-  for (const auto& [node, role] : roles)
-    if (role == "Leader") return {};
-  return Status(Code::unavailable, "no node reports that it is the leader");
+  const auto peers = local::peers_of(record);
+  print(arguments.json() ? cluster_json(record, peers) + "\n" : cluster_table(record, peers));
+  return require_leader(peers);
 }
 
 }  // namespace
@@ -32,8 +34,10 @@ Status run_status(const Arguments& arguments) {
 Command status_command() {
   return {"status",
           "[-o json]",
-          "Shows the nodes of a cluster and their roles",
+          "Shows the nodes of a cluster, their health and their controllers",
           "The Leader, Voters and Learners have a replica of the state. An Edge node has none.\n"
+          "HEALTH is what the cluster believes. A Dead node was declared dead. A Stalled node is\n"
+          "alive but does not apply the log; it hosts no controllers and gets no new pods.\n"
           "Exit code 1 when the cluster has no leader now.\n",
           with_cluster_options({}),
           run_status};

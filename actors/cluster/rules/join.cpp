@@ -62,6 +62,14 @@ Result<Introduction> decode_introduction(const Bytes& bytes) {
 
 namespace {
 
+// As shoald --name requires. Names with other characters stand for local clients and for actors.
+bool is_member_name(std::string_view name) {
+  const auto plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+  };
+  return name.size() <= 63 && std::all_of(name.begin(), name.end(), plain);
+}
+
 JoinRole join_role_of(const Member& member) {
   return member.witness ? JoinRole::witness : member.edge_only ? JoinRole::edge : JoinRole::node;
 }
@@ -105,6 +113,8 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
                      const std::string& secret_hash, const TokenValidity& validity) {
   if (request.member.pin != pin)
     return Status(Code::forbidden, "the request names another node's key");
+  if (!is_member_name(request.member.name))
+    return Status(Code::forbidden, "the name of a node must be a DNS label");
   const Members known = members_of(snapshot);
   const Member* own = find_pin(known, pin);
   SHOAL_ASSIGN(const auto allowed, allowed_role(snapshot, own, request, secret_hash, validity));
@@ -119,6 +129,9 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
     return Status(Code::conflict, "this member id belongs to " + same->name);
   auto before = known.find(member.name);
   if (before == known.end()) {
+    if (snapshot.get(member_key(member.name)))
+      return Status(Code::already_exists,
+                    "the name " + member.name + " belongs to a member whose record is unreadable");
     if (known.size() >= members_max)
       return Status(Code::too_many_requests, "the cluster has the maximum number of members");
     return member;
@@ -132,6 +145,11 @@ Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request
 
 Status judge_cluster_epoch(const store::Snapshot& snapshot, const JoinRequest& request) {
   const auto now = snapshot.cluster_epoch();
+  if (request.epoch > now && find_member(members_of(snapshot), request.member.id) &&
+      now > ClusterEpoch{1})
+    return {Code::gone, "the log of " + request.member.name +
+                            " belongs to another restore of this cluster; to join, it needs an "
+                            "empty data directory and a join token"};
   if (request.epoch >= now) return {};
   return {Code::gone, "epoch " + std::to_string(request.epoch.value) +
                           " of the cluster has ended, and with it the membership of " +

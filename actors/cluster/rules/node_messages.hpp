@@ -53,7 +53,8 @@ struct SnapshotPart {
   uint64_t export_id = 0;
   LogIndex applied;  // of the complete snapshot
   Term term;
-  Bytes bytes;  // empty after the last part
+  Bytes bytes;         // empty after the last part
+  Bytes secrets = {};  // only after the last part: the cluster's keys (identity.hpp)
 };
 Bytes encode(const SnapshotPart& part);
 [[nodiscard]] Result<SnapshotPart> decode_snapshot_part(const Bytes& bytes);
@@ -72,7 +73,9 @@ struct NodeStatus {
   std::string role;  // Leader, Voter, Learner
   Term term;
   LogIndex applied;
-  LogIndex held_at;  // the entry before which it has stopped applying; 0: none
+  LogIndex held_at;        // the entry before which it has stopped applying; 0: none
+  LogIndex notified = {};  // the last entry that it has applied and told its actors about
+  std::vector<Observation> unheard = {};
 };
 Bytes encode(const NodeStatus& status);
 [[nodiscard]] Result<NodeStatus> decode_node_status(const Bytes& bytes);

@@ -122,6 +122,7 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
   }
   if (!observed.history.current) return plan;
 
+  ChurnBackoff churn(set.metadata.generation, observed.owned, inputs, plan);
   Round round{.set = set,
               .claims = observed.claims,
               .current = current_revision(observed),
@@ -129,7 +130,8 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
               .inputs = inputs,
               .pods_left = pods_at_once_max(inputs.last),
               .new_pods_left = new_pods_max(set.spec, observed.owned),
-              .plan = plan};
+              .plan = plan,
+              .churn = churn};
   add_members(observed.owned, round);
   report_refusal(set, inputs.last, plan);
   if (!going) {

@@ -39,6 +39,23 @@ TEST_F(NetworkRules, enforce_network_policies) {
   check("testdata/network_policies.txt");
 }
 
+TEST_F(NetworkRules, send_pods_to_their_own_api_server_only_if_there_is_no_other) {
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: kubernetes}\n"
+      "spec: {clusterIP: 10.96.0.1, ports: [{port: 443}]}");
+  const auto uses_own = [&](const std::string& endpoints) {
+    stage_.run(
+        "given\nkind: EndpointSlice\naddressType: IPv4\nports: [{port: 6443}]\n"
+        "metadata: {name: a, labels: {kubernetes.io/service-name: kubernetes}}\nendpoints: " +
+        endpoints);
+    const std::string changes = script();
+    EXPECT_PRED_FORMAT2(testing::IsSubstring, " . 6443", changes);
+    return changes.find("10.0.0.1 . 6443") != changes.npos;
+  };
+  EXPECT_FALSE(uses_own("[{addresses: [10.0.0.1]}, {addresses: [10.0.0.2]}]"));
+  EXPECT_TRUE(uses_own("[{addresses: [10.0.0.1]}]"));
+}
+
 TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
   std::string ports = "{port: 1}", ips = "192.0.2.1";
   for (int i = 2; i <= 500; ++i) {
@@ -49,6 +66,25 @@ TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
                        ("ports: [" + ports + "], externalIPs: [" + ips + "]}")),
             "");
   EXPECT_EQ(script().size(), 0u);
+}
+
+TEST_F(NetworkRules, ignore_external_ips_that_belong_to_the_cluster) {
+  const ClusterRanges::Node second{*parse_ipv4("10.0.0.2"), parse_ipv4_range("10.244.2.0/24"), 1},
+      third{*parse_ipv4("10.0.0.3"), parse_ipv4_range("10.244.3.0/24"), 1};
+  const auto services = *parse_ipv4_range("10.96.0.0/16");
+  services_.set_ranges({{second}, {services}});
+  script();
+  stage_.run(
+      "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: 22}],"
+      " externalIPs: [10.0.0.1, 10.0.0.2, 10.244.1.7, 10.244.2.7, 10.96.0.9, 10.244.3.7]}");
+  EXPECT_EQ(script(),
+            "add element ip shoal cluster-services { 10.244.3.7 . tcp . 22 : goto refuse, "
+            "10.96.0.5 . tcp . 22 : goto refuse }\n"
+            "add element ip shoal firewalls { 10.244.3.7 . tcp . 22 : jump external-ip }\n");
+  services_.set_ranges({{second, third}, {services}});
+  EXPECT_NE(script().find("delete element ip shoal cluster-services { 10.244.3.7 . tcp . 22 }"),
+            std::string::npos)
+      << "the range of a node that joins later is protected too";
 }
 
 TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
@@ -123,7 +159,9 @@ TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {
   EXPECT_FALSE(allows(6, {ip, "other", "default", "a"}));
   EXPECT_FALSE(allows(6, {"10.244.1.3", uid}));
   EXPECT_TRUE(interfaces.has_unconfirmed());
+  EXPECT_TRUE(interfaces.connected().empty());
   EXPECT_TRUE(allows(7, {ip, uid}));
+  EXPECT_EQ(interfaces.connected(), (ConnectedPods{{uid, ip}}));
   EXPECT_TRUE(allows(7, {})) << "while the runtime is down";
   EXPECT_FALSE(interfaces.has_unconfirmed());
   EXPECT_FALSE(allows(8, {ip, "other"}));
