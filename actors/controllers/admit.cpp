@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/registry/managed_fields.hpp"
 #include "actors/apiserver/webhook/inquiry.hpp"
 
 namespace shoal::controllers {
@@ -66,6 +67,7 @@ api::Caller caller_of(const ControllerRow& row) {
 }
 
 std::string_view manager_of(const ControllerRow& row) {
+  if (row.name == "flow-schema") return api::manager_flow_control;
   return row.name == "custom-resource" ? api::manager_server : api::manager_controllers;
 }
 

@@ -35,7 +35,12 @@ Status conflict_status(const std::vector<Conflict>& conflicts) {
   StatusDetails details;
   std::string list;
   size_t count = 0, bytes_left = 256 << 10;
-  for (const Conflict& conflict : conflicts) {
+  std::vector<const Conflict*> by_manager;
+  for (const Conflict& conflict : conflicts) by_manager.push_back(&conflict);
+  std::ranges::stable_sort(
+      by_manager, {}, [](const Conflict* one) -> auto& { return one->owner.manager; });
+  for (const Conflict* listed : by_manager) {
+    const Conflict& conflict = *listed;
     const std::string owner = shown(conflict.owner);
     list += (list.empty() ? "" : "\n") + ("conflicts with " + owner + ":");
     first_paths(conflict.fields, owner.size(), bytes_left, count)

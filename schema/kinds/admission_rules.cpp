@@ -81,10 +81,8 @@ void validate_webhook_client(const admissionregistration::WebhookClientConfig& c
   } else {
     const auto& service = *client.service;
     const std::string place = path + ".service";
-    if (service.name.empty())
-      faults.push_back(schema::required(place + ".name", "service name is required"));
-    if (service.namespace_.empty())
-      faults.push_back(schema::required(place + ".namespace", "service namespace is required"));
+    if (service.name.empty()) faults.push_back(schema::required(place + ".name"));
+    if (service.namespace_.empty()) faults.push_back(schema::required(place + ".namespace"));
     if (service.port && (*service.port < 1 || *service.port > 65535))
       faults.push_back(
           schema::invalid(place + ".port", std::to_string(*service.port),
@@ -119,13 +117,25 @@ void validate_choice(const std::vector<std::string>& list, const std::string& pa
         path, as_json(list), std::string("if '*' is present, must not specify other ") + others));
 }
 
-void validate_webhook_rule(const admissionregistration::RuleWithOperations& rule,
-                           const std::string& path, Faults& faults) {
+template <class Rule>
+void validate_webhook_rule(const Rule& rule, const std::string& path, Faults& faults) {
   validate_choice(rule.operations, path + ".operations", "operations", faults);
   validate_choice(rule.apiGroups, path + ".apiGroups", "API groups", faults);
   validate_choice(rule.apiVersions, path + ".apiVersions", "API versions", faults);
   const std::string resources = path + ".resources";
   if (rule.resources.empty()) faults.push_back(schema::required(resources));
+  std::set<std::string> wildcards;  // such as pods/* and */status
+  for (size_t i = 0; i < rule.resources.size(); ++i) {
+    const std::string& name = rule.resources[i];
+    const size_t slash = name.find('/');
+    if (name.empty()) faults.push_back(schema::required(item_path(path, "resources", i)));
+    if (slash == name.npos) continue;
+    for (const std::string& wider : {name.substr(0, slash) + "/*", "*" + name.substr(slash)})
+      if (wildcards.contains(wider))
+        add_invalid(faults, item_path(path, "resources", i), name,
+                    {"if '" + wider + "' is present, must not specify " + name});
+    if (name != "*/*" && name.find('*') != name.npos) wildcards.insert(name);
+  }
   const auto has = [&](const char* name) {
     return std::ranges::find(rule.resources, name) != rule.resources.end();
   };
@@ -160,6 +170,53 @@ void validate_webhook(const Webhook& hook, const std::string& path, Faults& faul
   validate_match_conditions(hook.matchConditions, path + ".matchConditions", faults);
 }
 
+void validate_named_rule(const admissionregistration::NamedRuleWithOperations& rule,
+                         const std::string& path, Faults& faults) {
+  std::set<std::string_view> seen;
+  for (size_t i = 0; i < rule.resourceNames.size(); ++i) {
+    const std::string &name = rule.resourceNames[i], place = item_path(path, "resourceNames", i);
+    add_invalid(faults, place, name, schema::check_path_segment(name));
+    if (!seen.insert(name).second) faults.push_back(schema::duplicate(place, schema::quoted(name)));
+  }
+  validate_webhook_rule(rule, path, faults);
+}
+
+void validate_parameters_reference(const admissionregistration::ParamRef& reference,
+                                   const std::string& path, Faults& faults) {
+  if (!reference.name.empty() && reference.selector)
+    for (const char* field : {".name", ".selector"})
+      faults.push_back(schema::forbidden(path + field, "name and selector are mutually exclusive"));
+  const auto& action = reference.parameterNotFoundAction;
+  if (action.value_or("").empty())
+    faults.push_back(schema::required(path + ".parameterNotFoundAction"));
+  else
+    add_unless_one_of(faults, path + ".parameterNotFoundAction", *action, {"Deny", "Allow"});
+}
+
+template <class Spec>
+void validate_policy_binding(const Spec& spec, const std::string& path, Faults& faults) {
+  add_unless_name(faults, path + ".policyName", spec.policyName);
+  if (spec.paramRef && spec.paramRef->name.empty() && !spec.paramRef->selector)
+    faults.push_back(
+        schema::required(path + ".paramRef", "one of name or selector must be specified"));
+  if constexpr (requires { spec.validationActions; }) {
+    const auto& actions = spec.validationActions;
+    std::set<std::string_view> seen;
+    for (size_t i = 0; i < actions.size(); ++i)
+      if (!seen.insert(actions[i]).second)
+        faults.push_back(
+            schema::duplicate(item_path(path, "validationActions", i), schema::quoted(actions[i])));
+    if (seen.contains("Deny") && seen.contains("Warn"))
+      faults.push_back(schema::invalid(
+          path + ".validationActions", as_json(actions),
+          "must not contain both Deny and Warn (repeating the same validation failure information "
+          "in the API response and headers serves no purpose)"));
+    if (actions.empty())
+      faults.push_back(schema::required(path + ".validationActions",
+                                        "at least one validation action is required"));
+  }
+}
+
 template <class Configuration>
 void validate_webhook_names(const Configuration& configuration, const std::string&,
                             Faults& faults) {
@@ -175,12 +232,15 @@ void validate_webhook_names(const Configuration& configuration, const std::strin
 }  // namespace
 
 std::span<const schema::Rules> admission_rules() {
-  using admissionregistration::MutatingWebhook;
-  using admissionregistration::MutatingWebhookConfiguration;
-  using admissionregistration::ValidatingWebhook;
-  using admissionregistration::ValidatingWebhookConfiguration;
+  using namespace admissionregistration;
   static const schema::Rules list[] = {
-      rules_of<admissionregistration::RuleWithOperations, nullptr, validate_webhook_rule>(),
+      rules_of<RuleWithOperations, nullptr, validate_webhook_rule<RuleWithOperations>>(),
+      rules_of<NamedRuleWithOperations, nullptr, validate_named_rule>(),
+      rules_of<ParamRef, nullptr, validate_parameters_reference>(),
+      rules_of<MutatingAdmissionPolicyBindingSpec, nullptr,
+               validate_policy_binding<MutatingAdmissionPolicyBindingSpec>>(),
+      rules_of<ValidatingAdmissionPolicyBindingSpec, nullptr,
+               validate_policy_binding<ValidatingAdmissionPolicyBindingSpec>>(),
       rules_of<MutatingWebhook, nullptr, validate_webhook<MutatingWebhook>>(),
       rules_of<ValidatingWebhook, nullptr, validate_webhook<ValidatingWebhook>>(),
       rules_of<MutatingWebhookConfiguration, nullptr,

@@ -79,7 +79,9 @@ void validate_measured(const v2::MetricIdentifier& metric, const v2::MetricTarge
   if (!target.value && !target.averageValue)
     faults.push_back(
         schema::required(path + ".target.averageValue",
-                         "must set either a target value for metric or a per-pod target"));
+                         path.ends_with("object")
+                             ? "must set either a target value or averageValue"
+                             : "must set either a target value for metric or a per-pod target"));
 }
 
 void validate_source(const v2::MetricSpec& metric, std::string_view source, const std::string& path,
@@ -169,6 +171,10 @@ void validate_scaling_rules(const v2::HPAScalingRules& rules, const std::string&
     if (policy.periodSeconds > period_max_s)
       refuse(place + ".periodSeconds", policy.periodSeconds, "must be less than or equal to 1800");
   }
+  if (rules.tolerance && rules.tolerance->sign() < 0)
+    faults.push_back(schema::invalid(path + ".tolerance",
+                                     schema::quoted(rules.tolerance->to_string()),
+                                     "must be greater than or equal to 0"));
 }
 
 // Completes the rules of one direction of scaling if the user sets only a part of them.
@@ -193,6 +199,9 @@ void validate_autoscaler(const v2::HorizontalPodAutoscaler& autoscaler, const st
   if (spec.minReplicas && spec.maxReplicas < *spec.minReplicas)
     faults.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
                                      "must be greater than or equal to `minReplicas`"));
+  if (spec.maxReplicas < 0)
+    faults.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
+                                     "must be greater than or equal to 1"));
   if (spec.maxReplicas == 0) faults.push_back(schema::required("spec.maxReplicas"));
   for (size_t i = 0; i < spec.metrics.size(); ++i)
     validate_metric(spec.metrics[i], item_path("spec", "metrics", i), faults);

@@ -8,6 +8,7 @@
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/values/time_zones.hpp"
+#include "schema/walk/json_decode.hpp"
 
 namespace shoal {
 namespace {
@@ -26,6 +27,9 @@ void require_indexed(const std::optional<int32_t>& value, const std::string& pat
 }
 
 void validate_indexes(const batch::JobSpec& spec, const std::string& path, Faults& faults) {
+  if (spec.maxFailedIndexes && !spec.backoffLimitPerIndex)
+    faults.push_back(
+        schema::required(path + ".backoffLimitPerIndex", "when maxFailedIndexes is specified"));
   if (spec.completionMode != "Indexed") {
     require_indexed(spec.backoffLimitPerIndex, path + ".backoffLimitPerIndex", faults);
     require_indexed(spec.maxFailedIndexes, path + ".maxFailedIndexes", faults);
@@ -46,9 +50,6 @@ void validate_indexes(const batch::JobSpec& spec, const std::string& path, Fault
     bound(spec.maxFailedIndexes, ".maxFailedIndexes", *spec.completions,
           "must be less than or equal to completions");
   bound(spec.parallelism, ".parallelism", indexes_max, limit + " when completion mode is Indexed");
-  if (spec.maxFailedIndexes && !spec.backoffLimitPerIndex)
-    faults.push_back(
-        schema::required(path + ".backoffLimitPerIndex", "when maxFailedIndexes is specified"));
 }
 
 void validate_exit_codes(const batch::PodFailurePolicyOnExitCodesRequirement& wanted,
@@ -59,9 +60,12 @@ void validate_exit_codes(const batch::PodFailurePolicyOnExitCodesRequirement& wa
     faults.push_back(
         schema::invalid(path + ".containerName", schema::quoted(*wanted.containerName),
                         "must be one of the container or initContainer names in the pod template"));
+  if (wanted.operator_.empty())
+    faults.push_back(schema::required(path + ".operator", R"(valid values: ["In" "NotIn"])"));
   const std::string values = path + ".values";
   if (wanted.values.empty())
-    faults.push_back(schema::invalid(values, "[]", "at least one value is required"));
+    faults.push_back(schema::invalid(values, schema::was_sent(wanted.values) ? "[]" : "null",
+                                     "at least one value is required"));
   else if (wanted.values.size() > exit_codes_max)
     faults.push_back(schema::too_many(values, wanted.values.size(), exit_codes_max));
   std::set<int32_t> seen;
@@ -85,15 +89,21 @@ void validate_failure_policy(const batch::JobSpec& spec, const std::string& path
   for (size_t i = 0; i < rules.size(); ++i) {
     const auto& rule = rules[i];
     const std::string place = item_path(path, "rules", i);
+    if (rule.action.empty())
+      faults.push_back(schema::required(
+          place + ".action", R"(valid values: ["Count" "FailIndex" "FailJob" "Ignore"])"));
     if (rule.action == "FailIndex" && !spec.backoffLimitPerIndex)
       faults.push_back(schema::invalid(place + ".action", schema::quoted(rule.action),
                                        "requires the backoffLimitPerIndex to be set"));
     if (rule.onExitCodes)
       validate_exit_codes(*rule.onExitCodes, spec.template_.spec, place + ".onExitCodes", faults);
-    for (size_t k = 0; k < rule.onPodConditions.size(); ++k)
-      add_invalid(faults, item_path(place, "onPodConditions", k) + ".type",
-                  rule.onPodConditions[k].type,
-                  schema::check_qualified_name(rule.onPodConditions[k].type));
+    for (size_t k = 0; k < rule.onPodConditions.size(); ++k) {
+      const auto& pattern = rule.onPodConditions[k];
+      const std::string item = item_path(place, "onPodConditions", k);
+      add_invalid(faults, item + ".type", pattern.type, schema::check_qualified_name(pattern.type));
+      if (!pattern.status.empty())
+        add_unless_one_of(faults, item + ".status", pattern.status, {"False", "True", "Unknown"});
+    }
   }
 }
 

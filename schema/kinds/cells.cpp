@@ -147,12 +147,12 @@ const meta::ObjectMeta& metadata_of(const schema::Kind& kind, const schema::Box&
 
 void write_cell(const schema::Kind& kind, const schema::Column& column, const schema::Box& object,
                 const Ages& ages, json::Writer& out) {
-  if (!column.cell.empty()) return CellWriter(column, object, ages).write(out);
-  if (column.name == "Name") return out.text(metadata_of(kind, object).name);
-  if (column.name == "Age") return out.text(ages(metadata_of(kind, object).creationTimestamp));
   for (const Cell& cell : behaviour_of(kind).cells)
     if (cell.column == column.name) return cell.write(object, ages, out);
-  out.text(cell_none);
+  if (!column.cell.empty()) return CellWriter(column, object, ages).write(out);
+
+  if (column.name == "Age") return out.text(ages(metadata_of(kind, object).creationTimestamp));
+  out.text(column.name == "Name" ? std::string_view(metadata_of(kind, object).name) : cell_none);
 }
 
 }  // namespace

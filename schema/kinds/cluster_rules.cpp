@@ -34,6 +34,9 @@ void validate_api_service(const apiregistration::APIService& service, const std:
   if (service.metadata.name != name)
     refuse("metadata.name", schema::quoted(service.metadata.name),
            "must be `spec.version+\".\"+spec.group`: " + schema::quoted(name));
+  if (spec.group.empty() && spec.version != "v1")
+    faults.push_back(schema::required(
+        "spec.group", "only v1 may have an empty group and it better be legacy kube"));
   if (!spec.group.empty())
     add_invalid(faults, "spec.group", spec.group, schema::check_dns1123_subdomain(spec.group));
   add_invalid(faults, "spec.version", spec.version, schema::check_dns1035_label(spec.version));
@@ -65,7 +68,8 @@ void validate_signing_request(const certificates::CertificateSigningRequestSpec&
   if (const auto read = read_signing_request(request); !read.ok()) {
     json::Writer text;
     text.base64(request);
-    faults.push_back(schema::invalid(path + ".request", text.take(), read.status().message()));
+    faults.push_back(schema::invalid(path + ".request", spec.request ? text.take() : "null",
+                                     read.status().message()));
   }
   if (spec.usages.empty()) faults.push_back(schema::required(path + ".usages"));
   std::set<std::string_view> seen;
@@ -151,6 +155,30 @@ void validate_request_names(const resource::DeviceClaim& claim, const std::vecto
                             "and a subrequest separated by '/'"));
 }
 
+void validate_slice(const resource::ResourceSliceSpec& spec, const std::string& path,
+                    Faults& faults) {
+  std::string set;
+  int count = 0;
+  for (const auto& [is_set, name] :
+       {std::pair(!spec.nodeName.value_or("").empty(), "`nodeName`"),
+        {spec.nodeSelector.has_value(), "`nodeSelector`"},
+        {spec.allNodes == true, "`allNodes`"},
+        {spec.perDeviceNodeSelection == true, "`perDeviceNodeSelection`"}})
+    if (is_set) (set += count++ == 0 ? "" : ", ") += name;
+  const std::string one =
+      "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
+  if (count == 0) faults.push_back(schema::required(path, one));
+  if (count > 1)
+    add_invalid(faults, path, "{" + set + "}", {one + ", but multiple fields are set"});
+}
+
+void validate_claim_status(const resource::ResourceClaimStatus& status, const std::string& path,
+                           Faults& faults) {
+  if (!status.allocation && !status.reservedFor.empty())
+    faults.push_back(schema::forbidden(path + ".reservedFor",
+                                       "may not be specified when `allocated` is not set"));
+}
+
 void validate_device_claim(const resource::DeviceClaim& claim, const std::string& path,
                            Faults& faults) {
   std::set<std::string_view> names;
@@ -179,6 +207,8 @@ std::span<const schema::Rules> cluster_rules() {
       rules_of<certificates::CertificateSigningRequestSpec, nullptr, validate_signing_request>(),
       rules_of<scheduling::PriorityClass, default_priority_class, validate_priority_class>(),
       rules_of<runtime_class::RuntimeClass, nullptr, validate_runtime_class>(),
+      rules_of<resource::ResourceSliceSpec, nullptr, validate_slice>(),
+      rules_of<resource::ResourceClaimStatus, nullptr, validate_claim_status>(),
       rules_of<resource::DeviceClaim, nullptr, validate_device_claim>()};
   return list;
 }

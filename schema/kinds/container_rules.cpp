@@ -137,6 +137,9 @@ void validate_mounts(const std::vector<core::VolumeMount>& mounts, bool privileg
                                          "subPathExpr and subPath are mutually exclusive"));
       validate_relative_path(mount.subPathExpr, list + ".subPathExpr", faults);
     }
+    if (mount.mountPropagation)
+      add_unless_one_of(faults, list + ".mountPropagation", *mount.mountPropagation,
+                        {"Bidirectional", "HostToContainer", "None"});
     if (mount.mountPropagation == "Bidirectional" && !privileged)
       faults.push_back(schema::forbidden(
           list + ".mountPropagation",
@@ -182,6 +185,8 @@ void validate_ephemeral_container(const core::EphemeralContainer& container,
   refuse(container.lifecycle.has_value(), "lifecycle");
   refuse(!container.resources.limits.empty() || !container.resources.requests.empty(), "resources");
   refuse(!container.resizePolicy.empty(), "resizePolicy");
+  refuse(container.restartPolicy.has_value(), "restartPolicy");
+  refuse(!container.restartPolicyRules.empty(), "restartPolicyRules");
   for (size_t i = 0; i < container.volumeMounts.size(); ++i) {
     const std::string mount = item_path("", "volumeMounts", i);
     refuse(!container.volumeMounts[i].subPath.empty(), mount + ".subPath");
@@ -192,6 +197,9 @@ void validate_ephemeral_container(const core::EphemeralContainer& container,
 void validate_probe(const core::Probe& probe, const std::string& path, Faults& faults) {
   if (!probe.exec && !probe.httpGet && !probe.tcpSocket && !probe.grpc)
     faults.push_back(schema::required(path, no_handler));
+  if (probe.grpc && probe.grpc->port == 0)
+    faults.push_back(
+        schema::invalid(path + ".grpc.port", "0", "must be between 1 and 65535, inclusive"));
 }
 
 void validate_lifecycle_handler(const core::LifecycleHandler& handler, const std::string& path,

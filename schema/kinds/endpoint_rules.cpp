@@ -68,6 +68,25 @@ void validate_hints(const std::vector<Hint>& hints, schema::Faults (*check)(std:
   }
 }
 
+void validate_subset_addresses(const std::vector<core::EndpointAddress>& addresses,
+                               const std::string& list, Faults& faults) {
+  for (size_t i = 0; i < addresses.size(); ++i) {
+    const auto& address = addresses[i];
+    const std::string place = list + "[" + std::to_string(i) + "]";
+    const schema::Faults wrong = schema::check_ip(address.ip);
+    add_invalid(faults, place + ".ip", address.ip, wrong);
+    if (!wrong.empty() && wrong[0].starts_with("must be"))
+      add_invalid(faults, place + ".ip", address.ip, {"must be a valid IP address"});
+    validate_endpoint_address(address.ip, place + ".ip", faults);
+    if (!address.hostname.empty())
+      add_invalid(faults, place + ".hostname", address.hostname,
+                  schema::check_dns1123_label(address.hostname));
+    if (address.nodeName)
+      add_invalid(faults, place + ".nodeName", *address.nodeName,
+                  schema::check_dns1123_subdomain(*address.nodeName));
+  }
+}
+
 void validate_endpoint(const discovery::Endpoint& endpoint, const std::string& path,
                        Faults& faults) {
   const size_t labels = endpoint.deprecatedTopology.size();
@@ -122,12 +141,8 @@ void validate_endpoint_subset(const core::EndpointSubset& subset, const std::str
                               Faults& faults) {
   if (subset.addresses.empty() && subset.notReadyAddresses.empty())
     faults.push_back(schema::required(path, "must specify `addresses` or `notReadyAddresses`"));
-  for (size_t i = 0; i < subset.addresses.size(); ++i)
-    validate_endpoint_address(subset.addresses[i].ip, item_path(path, "addresses", i) + ".ip",
-                              faults);
-  for (size_t i = 0; i < subset.notReadyAddresses.size(); ++i)
-    validate_endpoint_address(subset.notReadyAddresses[i].ip,
-                              item_path(path, "notReadyAddresses", i) + ".ip", faults);
+  validate_subset_addresses(subset.addresses, path + ".addresses", faults);
+  validate_subset_addresses(subset.notReadyAddresses, path + ".notReadyAddresses", faults);
   for (size_t i = 0; i < subset.ports.size(); ++i) {
     const std::string place = item_path(path, "ports", i);
     const core::EndpointPort& port = subset.ports[i];
@@ -135,6 +150,9 @@ void validate_endpoint_subset(const core::EndpointSubset& subset, const std::str
       faults.push_back(schema::required(place + ".name"));
     else if (!port.name.empty())
       add_invalid(faults, place + ".name", port.name, schema::check_dns1123_label(port.name));
+    if (port.appProtocol)
+      add_invalid(faults, place + ".appProtocol", *port.appProtocol,
+                  schema::check_qualified_name(*port.appProtocol));
     if (port.port < 1 || port.port > 65535)
       faults.push_back(schema::invalid(place + ".port", std::to_string(port.port),
                                        "must be between 1 and 65535, inclusive"));

@@ -150,11 +150,9 @@ void validate_env_from(const std::vector<core::EnvFromSource>& sources, const st
       add_invalid(faults, place + ".prefix", source.prefix,
                   schema::check_environment_name(source.prefix));
     if (source.configMapRef)
-      add_invalid(faults, place + ".configMapRef.name", source.configMapRef->name,
-                  schema::check_dns1123_subdomain(source.configMapRef->name));
+      add_unless_name(faults, place + ".configMapRef.name", source.configMapRef->name);
     if (source.secretRef)
-      add_invalid(faults, place + ".secretRef.name", source.secretRef->name,
-                  schema::check_dns1123_subdomain(source.secretRef->name));
+      add_unless_name(faults, place + ".secretRef.name", source.secretRef->name);
     if (!source.configMapRef && !source.secretRef)
       faults.push_back(
           schema::invalid(list, "\"\"", "must specify one of: `configMapRef` or `secretRef`"));

@@ -1,6 +1,7 @@
 // Flow schemas and priority levels of the API's request limits.
 
 #include <algorithm>
+#include <cmath>
 
 #include "schema/kinds/flowcontrol.hpp"
 #include "schema/kinds/group_rules.hpp"
@@ -50,6 +51,10 @@ void validate_resource_rule(const flowcontrol::ResourcePolicyRule& rule, const s
         rule.namespaces, path + ".namespaces",
         "resource rules that are not cluster scoped must supply at least one namespace",
         "namespaces", faults);
+  for (size_t i = 0; i < rule.namespaces.size() && !all_of_them(rule.namespaces); ++i)
+    for (const auto& fault : schema::check_dns1123_label(rule.namespaces[i]))
+      add_invalid(faults, item_path(path, "namespaces", i), rule.namespaces[i],
+                  {"each member of this list must be '*' or a DNS-1123 label; " + fault});
 }
 
 void validate_url_rule(const flowcontrol::NonResourcePolicyRule& rule, const std::string& path,
@@ -57,6 +62,10 @@ void validate_url_rule(const flowcontrol::NonResourcePolicyRule& rule, const std
   validate_verbs(rule.verbs, path + ".verbs", faults);
   validate_targets(rule.nonResourceURLs, path + ".nonResourceURLs",
                    "nonResourceURLs must contain at least one value", "non-resource URLs", faults);
+  for (size_t i = 0; i < rule.nonResourceURLs.size(); ++i)
+    if (const std::string& url = rule.nonResourceURLs[i]; url != "*" && !url.starts_with('/'))
+      add_invalid(faults, item_path(path, "nonResourceURLs", i), url,
+                  {url.empty() ? "must not be empty" : "must start with slash"});
 }
 
 void validate_flow_subject(const flowcontrol::Subject& subject, const std::string& path,
@@ -130,19 +139,41 @@ void validate_queuing(const flowcontrol::QueuingConfiguration& queuing, const st
   if (queuing.handSize > queuing.queues)
     refuse(".handSize", queuing.handSize,
            "should not be greater than queues (" + std::to_string(queuing.queues) + ")");
+  // A hand is drawn from the bits of one hash.
+  constexpr double hash_bits = 60;
+  if (queuing.handSize > 0 && queuing.handSize <= queuing.queues &&
+      std::ceil(std::log2(queuing.queues) * queuing.handSize) > hash_bits)
+    refuse(".handSize", queuing.handSize,
+           "required entropy bits of deckSize " + std::to_string(queuing.queues) +
+               " and handSize " + std::to_string(queuing.handSize) +
+               " should not be greater than 60");
 }
 
 void validate_limit_response(const flowcontrol::LimitResponse& response, const std::string& path,
                              Faults& faults) {
-  if (response.type != "Queue" && response.type != "Reject")
-    faults.push_back(
-        schema::not_supported(path + ".type", schema::quoted(response.type), {"Queue", "Reject"}));
-  if (response.type == "Reject" && response.queuing)
-    faults.push_back(schema::forbidden(path + ".queuing",
-                                       "must be nil if limited.limitResponse.type is not Limited"));
+  if (response.type.empty())
+    faults.push_back(schema::required(path + ".type"));
+  else
+    add_unless_one_of(faults, path + ".type", response.type, {"Queue", "Reject"});
+  if (response.type != "Queue" && response.queuing)
+    faults.push_back(schema::forbidden(path + ".queuing", ""));
   if (response.type == "Queue" && !response.queuing)
-    faults.push_back(schema::required(
-        path + ".queuing", "must not be empty if limited.limitResponse.type is Limited"));
+    faults.push_back(schema::required(path + ".queuing"));
+}
+
+void validate_limited(const flowcontrol::LimitedPriorityLevelConfiguration& level,
+                      const std::string& path, Faults& faults) {
+  const auto refuse_if = [&](bool wrong, const char* field, int32_t value, const char* why) {
+    if (wrong) faults.push_back(schema::invalid(path + field, std::to_string(value), why));
+  };
+  const int32_t shares = level.nominalConcurrencyShares.value_or(0),
+                lent = level.lendablePercent.value_or(0),
+                borrowed = level.borrowingLimitPercent.value_or(0);
+  refuse_if(shares < 0, ".nominalConcurrencyShares", shares, "must be a non-negative integer");
+  refuse_if(lent < 0 || lent > 100, ".lendablePercent", lent,
+            "must be between 0 and 100, inclusive");
+  refuse_if(borrowed < 0, ".borrowingLimitPercent", borrowed,
+            "if specified, must be a non-negative integer");
 }
 
 void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& level,
@@ -151,15 +182,14 @@ void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& leve
   if ((level.metadata.name == "exempt") != (spec.type == "Exempt"))
     faults.push_back(schema::invalid("spec.type", schema::quoted(spec.type),
                                      "must be 'Exempt' if and only if `name` is 'exempt'"));
-  if (spec.type != "Exempt" && spec.type != "Limited")
-    faults.push_back(
-        schema::not_supported("spec.type", schema::quoted(spec.type), {"Exempt", "Limited"}));
-  if (spec.type == "Limited" && !spec.limited)
-    faults.push_back(schema::required("spec.limited", "must not be empty when type is Limited"));
-  if (spec.type == "Limited" && spec.exempt)
-    faults.push_back(schema::forbidden("spec.exempt", "must be nil if the type is Limited"));
-  if (spec.type == "Exempt" && spec.limited)
-    faults.push_back(schema::forbidden("spec.limited", "must be nil if the type is not Limited"));
+  if (spec.type.empty())
+    faults.push_back(schema::required("spec.type"));
+  else
+    add_unless_one_of(faults, "spec.type", spec.type, {"Exempt", "Limited"});
+  if (spec.type == "Limited" && !spec.limited) faults.push_back(schema::required("spec.limited"));
+  if (spec.type != "Limited" && spec.limited)
+    faults.push_back(schema::forbidden("spec.limited", ""));
+  if (spec.type != "Exempt" && spec.exempt) faults.push_back(schema::forbidden("spec.exempt", ""));
 }
 
 }  // namespace
@@ -172,6 +202,7 @@ std::span<const schema::Rules> flowcontrol_rules() {
       rules_of<flowcontrol::ResourcePolicyRule, nullptr, validate_resource_rule>(),
       rules_of<flowcontrol::NonResourcePolicyRule, nullptr, validate_url_rule>(),
       rules_of<flowcontrol::PriorityLevelConfiguration, nullptr, validate_priority_level>(),
+      rules_of<flowcontrol::LimitedPriorityLevelConfiguration, nullptr, validate_limited>(),
       rules_of<flowcontrol::LimitResponse, nullptr, validate_limit_response>(),
       rules_of<flowcontrol::QueuingConfiguration, nullptr, validate_queuing>()};
   return list;

@@ -20,7 +20,8 @@ std::string condition_fault(const std::string& text) {
       parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
   if (!wrong.empty()) return "compilation failed: " + wrong;
   const bool is_boolean = cel::check(*parsed, variables, cel::Wanted::boolean).empty();
-  return is_boolean ? "" : "must evaluate to bool";
+  return is_boolean ? ""
+                    : "must evaluate to bool but got " + cel::type_of_result(*parsed, variables);
 }
 
 }  // namespace

@@ -56,6 +56,11 @@ void validate_node_spec(const core::NodeSpec& spec, const std::string& path, Fau
   for (size_t i = 0; i < spec.podCIDRs.size(); ++i)
     add_invalid(faults, item_path(path, "podCIDRs", i), spec.podCIDRs[i],
                 schema::check_cidr(spec.podCIDRs[i]));
+  const auto v6 = std::ranges::count_if(
+      spec.podCIDRs, [](const auto& cidr) { return cidr.find(':') != cidr.npos; });
+  if (v6 > 1 || std::ssize(spec.podCIDRs) - v6 > 1)
+    faults.push_back(schema::invalid(path + ".podCIDRs", as_json(spec.podCIDRs),
+                                     "may specify no more than one CIDR for each IP family"));
 }
 
 void validate_node_status(const core::NodeStatus& status, const std::string& path, Faults& faults) {

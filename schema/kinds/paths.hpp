@@ -1,6 +1,7 @@
 #pragma once
 // Helpers for validation rules: paths of fields, and errors for invalid names. Pure.
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -55,6 +56,27 @@ inline void add_invalid(Faults& faults, const std::string& field, std::string_vi
                         const schema::Faults& found) {
   for (const std::string& fault : found)
     faults.push_back(schema::invalid(field, schema::quoted(text), fault));
+}
+
+inline void add_if_negative(Faults& faults, const std::string& field, int64_t number) {
+  if (number < 0)
+    faults.push_back(
+        schema::invalid(field, std::to_string(number), "must be greater than or equal to 0"));
+}
+
+// `supported` is listed in this order.
+inline void add_unless_one_of(Faults& faults, const std::string& field, const std::string& value,
+                              const std::vector<std::string>& supported) {
+  if (std::ranges::count(supported, value) == 0)
+    faults.push_back(schema::not_supported(field, schema::quoted(value), supported));
+}
+
+// For a required name of an object.
+inline void add_unless_name(Faults& faults, const std::string& field, const std::string& name) {
+  if (name.empty())
+    faults.push_back(schema::required(field));
+  else
+    add_invalid(faults, field, name, schema::check_dns1123_subdomain(name));
 }
 
 // For taints and tolerations, Kubernetes reports all errors of a label value as one.

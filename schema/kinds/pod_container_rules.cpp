@@ -135,23 +135,22 @@ void validate_init_container(const core::Container& container, const std::string
 
 void validate_restart_rules(const std::vector<core::Container>& containers, const std::string& list,
                             Faults& faults) {
-  const auto one_of = [&](const std::string& path, const std::string& value,
-                          const std::vector<std::string>& supported) {
-    if (!value.empty() && std::ranges::count(supported, value) == 0)
-      faults.push_back(schema::not_supported(path, schema::quoted(value), supported));
-  };
   for (size_t i = 0; i < containers.size(); ++i) {
     const auto& rules = containers[i].restartPolicyRules;
-    if (rules.empty()) continue;
     const std::string path = list + "[" + std::to_string(i) + "]";
-    if (!containers[i].restartPolicy)
+    if (containers[i].restartPolicy)
+      add_unless_one_of(faults, path + ".restartPolicy", *containers[i].restartPolicy,
+                        {"Always", "Never", "OnFailure"});
+    else if (!rules.empty())
       faults.push_back(schema::required(path + ".restartPolicy",
                                         "must specify restartPolicy when restart rules are used"));
     for (size_t r = 0; r < rules.size(); ++r) {
       const std::string place = item_path(path, "restartPolicyRules", r);
-      one_of(place + ".action", rules[r].action, {"Restart", "RestartAllContainers"});
+      add_unless_one_of(faults, place + ".action", rules[r].action,
+                        {"Restart", "RestartAllContainers"});
       if (rules[r].exitCodes)
-        one_of(place + ".exitCodes.operator", rules[r].exitCodes->operator_, {"In", "NotIn"});
+        add_unless_one_of(faults, place + ".exitCodes.operator", rules[r].exitCodes->operator_,
+                          {"In", "NotIn"});
       else
         faults.push_back(schema::required(place + ".exitCodes", "must be specified"));
     }
@@ -185,9 +184,9 @@ void validate_resizing(const core::PodSpec& spec, const Containers<core::Contain
   for (size_t i = 0; i < containers.size(); ++i)
     for (const core::ContainerResizePolicy& policy : containers[i].resizePolicy)
       if (policy.restartPolicy != "NotRequired")
-        faults.push_back(schema::invalid(list + "[" + std::to_string(i) + "].resizePolicy",
-                                         schema::quoted(policy.restartPolicy),
-                                         "must be 'NotRequired' when `restartPolicy` is 'Never'"));
+        faults.push_back(schema::invalid(
+            list + "[" + std::to_string(i) + "].resizePolicy", schema::quoted(policy.restartPolicy),
+            "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ void validate_totals(const core::PodSpec& spec, const std::string& path, Faults&
   const core::ResourceRequirements& pod = *spec.resources;
   if (!pod.claims.empty())
     faults.push_back(
-        schema::forbidden(path + ".claims", "claims cannot be set for Resources at pod-level"));
+        schema::forbidden(path + ".claims", "claims may not be set for Resources at pod-level"));
   for (const auto& [name, needed] : container_requests(spec)) {
     const api::Quantity* asked = pod.requests.get(name);
     if (!is_pod_resource(name) || needed <= (asked ? *asked : api::Quantity())) continue;

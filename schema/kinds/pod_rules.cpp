@@ -81,6 +81,9 @@ void validate_pod(const core::Pod& pod, const std::string&, Faults& faults) {
                                      "must set spec.nodeName if mirror pod annotation is set"));
   validate_pod_annotations(pod.metadata.annotations, "metadata.annotations", faults);
   validate_tokens(pod.spec, faults);
+  for (size_t i = 0; i < pod.spec.volumes.size(); ++i)
+    if (const auto& image = pod.spec.volumes[i].image; image && image->reference.empty())
+      faults.push_back(schema::required(item_path("spec", "volumes", i) + ".image.reference"));
 }
 
 void validate_pod_template(const core::PodTemplateSpec& pods, const std::string& path,
@@ -89,6 +92,8 @@ void validate_pod_template(const core::PodTemplateSpec& pods, const std::string&
   if (!pods.spec.ephemeralContainers.empty())
     faults.push_back(schema::forbidden(join_path(path, "spec.ephemeralContainers"),
                                        "ephemeral containers not allowed in pod template"));
+  if (path == "template")
+    validate_used_volumes(pods.spec, {}, "template.spec", faults);  // a PodTemplate
 }
 
 void validate_pod_spec(const core::PodSpec& spec, const std::string& path, Faults& faults) {

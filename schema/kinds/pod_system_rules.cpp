@@ -130,10 +130,22 @@ void validate_os_fields(const core::PodSpec& spec, const std::string& path, Faul
   });
 }
 
+void validate_pod_context(const core::PodSecurityContext& context, const std::string& path,
+                          Faults& faults) {
+  for (size_t i = 0; i < context.supplementalGroups.size(); ++i)
+    if (const int64_t group = context.supplementalGroups[i]; group < 0 || group > INT32_MAX)
+      faults.push_back(schema::invalid(item_path(path, "supplementalGroups", i),
+                                       std::to_string(group),
+                                       "must be between 0 and 2147483647, inclusive"));
+  if (context.seLinuxChangePolicy)
+    add_unless_one_of(faults, path + ".seLinuxChangePolicy", *context.seLinuxChangePolicy,
+                      {"MountOption", "Recursive"});
+}
+
 void validate_os(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   const std::string& name = spec.os->name;
   if (name.empty())
-    faults.push_back(schema::required(path + ".os.name", "cannot be empty"));
+    faults.push_back(schema::required(path + ".os.name"));
   else if (name != "linux" && name != "windows")
     faults.push_back(
         schema::not_supported(path + ".os", schema::quoted(name), {"linux", "windows"}));
@@ -148,6 +160,8 @@ void validate_system(const core::PodSpec& spec, const std::string& path, Faults&
     faults.push_back(schema::invalid(path + ".shareProcessNamespace", "true",
                                      "ShareProcessNamespace and HostPID cannot both be enabled"));
   if (spec.securityContext) validate_sysctls(spec, path + ".securityContext.sysctls", faults);
+  if (spec.securityContext)
+    validate_pod_context(*spec.securityContext, path + ".securityContext", faults);
   validate_host_users(spec, path, faults);
   if (spec.os) validate_os(spec, path, faults);
 }

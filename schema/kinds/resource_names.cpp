@@ -78,15 +78,16 @@ void validate_resource_name(const std::string& name, ResourceUse use, const std:
                             Faults& faults) {
   const schema::Faults wrong = schema::check_qualified_name(name);
   add_invalid(faults, path, name, wrong);
-  if (!wrong.empty()) return;
   const auto refuse = [&](const char* why) {
     faults.push_back(schema::invalid(path, schema::quoted(name), why));
   };
-  if (use == ResourceUse::pod && !is_pod_resource(name))
+  if (use == ResourceUse::pod && !is_pod_resource(name) && wrong.empty() &&
+      (is_standard(name) || name.find('/') != name.npos))
     return faults.push_back(
         schema::not_supported(path, schema::quoted(name), {"cpu", "hugepages-", "memory"}));
   if (name.find('/') == std::string::npos) {
-    if (!is_standard(name)) refuse("must be a standard resource type or fully qualified");
+    if (wrong.empty() && !is_standard(name))
+      refuse("must be a standard resource type or fully qualified");
     if (use == ResourceUse::container && !is_container_resource(name))
       refuse("must be a standard resource for containers");
     if (use == ResourceUse::quota && !is_quota_resource(name))

@@ -78,6 +78,10 @@ void validate_toleration(const core::Toleration& toleration, const std::string& 
   } else if (toleration.operator_ == "Exists" && !toleration.value.empty()) {
     faults.push_back(schema::invalid(place, schema::quoted(toleration.value),
                                      "value must be empty when `operator` is 'Exists'"));
+  } else if (toleration.operator_ == "Gt" || toleration.operator_ == "Lt") {
+    // Their feature gate is off, but the message of Kubernetes lists them.
+    faults.push_back(schema::not_supported(place, schema::quoted(toleration.operator_),
+                                           {"Equal", "Exists", "Lt", "Gt"}));
   }
 }
 
@@ -86,6 +90,8 @@ void validate_spread(const core::TopologySpreadConstraint& constraint, const std
   validate_positive(constraint.maxSkew, path + ".maxSkew", faults);
   if (constraint.topologyKey.empty())
     faults.push_back(schema::required(path + ".topologyKey", not_empty));
+  add_unless_one_of(faults, path + ".whenUnsatisfiable", constraint.whenUnsatisfiable,
+                    {"DoNotSchedule", "ScheduleAnyway"});
   const auto& keys = constraint.matchLabelKeys;
   validate_label_keys(keys, constraint.labelSelector, path + ".matchLabelKeys", faults);
   for (size_t i = 0; i < keys.size(); ++i)

@@ -42,6 +42,9 @@ void validate_security_context(const core::SecurityContext& context, const std::
 
 void validate_seccomp_profile(const core::SeccompProfile& profile, const std::string& path,
                               Faults& faults) {
+  if (profile.type.empty())
+    faults.push_back(
+        schema::required(path + ".type", "type is required when seccompProfile is set"));
   validate_profile_file(profile, "seccomp", path, faults);
   if (profile.type == "Localhost" && profile.localhostProfile)
     validate_relative_path(*profile.localhostProfile, path + ".localhostProfile", faults);
@@ -49,6 +52,9 @@ void validate_seccomp_profile(const core::SeccompProfile& profile, const std::st
 
 void validate_app_armor_profile(const core::AppArmorProfile& profile, const std::string& path,
                                 Faults& faults) {
+  if (profile.type.empty())
+    faults.push_back(
+        schema::required(path + ".type", "type is required when appArmorProfile is set"));
   validate_profile_file(profile, "AppArmor", path, faults);
 }
 

@@ -29,6 +29,9 @@ void validate_first(const core::ServiceSpec& spec, const std::string& path, Faul
 }
 
 void validate_families(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+  if (spec.ipFamilyPolicy)
+    add_unless_one_of(faults, path + ".ipFamilyPolicy", *spec.ipFamilyPolicy,
+                      {"PreferDualStack", "RequireDualStack", "SingleStack"});
   std::set<std::string_view> seen;
   for (size_t i = 0; i < spec.ipFamilies.size(); ++i) {
     const std::string& family = spec.ipFamilies[i];

@@ -43,7 +43,8 @@ void validate_topologies(const std::vector<core::TopologySelectorTerm>& terms, F
         faults.push_back(
             schema::duplicate(place + "[" + std::to_string(k) + "].key", schema::quoted(key)));
     }
-    if (!seen.insert(std::move(term)).second) faults.push_back(schema::duplicate(place, "\"\""));
+    if (term.empty() || !seen.insert(std::move(term)).second)
+      faults.push_back(schema::duplicate(place, "\"\""));
   }
 }
 
@@ -63,7 +64,7 @@ void validate_parameters(const api::StringMap<std::string>& parameters, Faults& 
 void validate_attributes_class(const storage::VolumeAttributesClass& kind, const std::string&,
                                Faults& faults) {
   if (!kind.driverName.empty())
-    add_invalid(faults, "driverName", kind.driverName,
+    add_invalid(faults, "driverName", lowered(kind.driverName),
                 schema::check_qualified_name(lowered(kind.driverName)));
   validate_parameters(kind.parameters, faults);
   if (kind.parameters.empty())
@@ -72,7 +73,7 @@ void validate_attributes_class(const storage::VolumeAttributesClass& kind, const
 
 void validate_storage_class(const storage::StorageClass& kind, const std::string&, Faults& faults) {
   if (!kind.provisioner.empty())
-    add_invalid(faults, "provisioner", kind.provisioner,
+    add_invalid(faults, "provisioner", lowered(kind.provisioner),
                 schema::check_qualified_name(lowered(kind.provisioner)));
   validate_parameters(kind.parameters, faults);
   validate_topologies(kind.allowedTopologies, faults);
@@ -162,6 +163,17 @@ void validate_attachment(const storage::VolumeAttachmentSpec& spec, const std::s
   else if (name && name->empty())
     faults.push_back(schema::required(path + ".source.persistentVolumeName",
                                       "must specify non empty persistentVolumeName"));
+  if (const auto& inlined = spec.source.inlineVolumeSpec; inlined && !name) {
+    const std::string place = path + ".source.inlineVolumeSpec";
+    const char* not_inline = "may not be specified in the context of inline volumes";
+    if (!inlined->capacity.empty())
+      faults.push_back(schema::forbidden(place + ".capacity", not_inline));
+    if (!inlined->csi)
+      faults.push_back(
+          schema::required(place + ".csi", "has to be specified in the context of inline volumes"));
+    if (inlined->nodeAffinity)
+      faults.push_back(schema::forbidden(place + ".nodeAffinity", not_inline));
+  }
   add_invalid(faults, path + ".nodeName", spec.nodeName,
               schema::check_dns1123_subdomain(spec.nodeName));
 }
@@ -188,6 +200,9 @@ void validate_data_source(const core::PersistentVolumeClaimSpec& spec, const std
   const auto& source = spec.dataSource;
   const auto& reference = spec.dataSourceRef;
   const auto core_kind = [&](const auto& one, const char* field) {
+    if (one && !one->apiGroup.value_or("").empty())
+      add_invalid(faults, path + field + ".apiGroup", *one->apiGroup,
+                  schema::check_dns1123_subdomain(*one->apiGroup));
     if (one && one->apiGroup.value_or("").empty() && !one->kind.empty() &&
         one->kind != "PersistentVolumeClaim")
       faults.push_back(
@@ -242,6 +257,31 @@ std::string shown_amounts(const Amounts& amounts) {
   return text.empty() ? "null" : text + "}";
 }
 
+void validate_csi_volume(const core::CSIPersistentVolumeSource& source, const std::string& path,
+                         Faults& faults) {
+  if (!source.driver.empty())
+    add_invalid(faults, path + ".driver", source.driver,
+                schema::check_dns1123_subdomain(lowered(source.driver)));
+  for (const auto& [secret, field] :
+       {std::pair(&source.controllerPublishSecretRef, ".controllerPublishSecretRef"),
+        {&source.controllerExpandSecretRef, ".controllerExpandSecretRef"},
+        {&source.nodePublishSecretRef, ".nodePublishSecretRef"},
+        {&source.nodeExpandSecretRef, ".nodeExpandSecretRef"}}) {
+    if (!*secret) continue;
+    add_unless_name(faults, path + field + ".name", (*secret)->name);
+    add_unless_name(faults, path + field + ".namespace", (*secret)->namespace_);
+  }
+}
+
+void validate_capacity(const storage::CSIStorageCapacity& space, const std::string&,
+                       Faults& faults) {
+  add_invalid(faults, "storageClassName", space.storageClassName,
+              schema::check_dns1123_subdomain(space.storageClassName));
+  if (space.capacity && space.capacity->sign() < 0)
+    faults.push_back(schema::invalid("capacity", schema::quoted(space.capacity->to_string()),
+                                     "must be greater than or equal to 0"));
+}
+
 // A volume has one type. These are the fields that are no types.
 void validate_volume_type(const core::PersistentVolumeSpec& spec, Faults& faults) {
   constexpr std::string_view others[] = {"claimRef", "nodeAffinity"};
@@ -282,6 +322,11 @@ void validate_volume_object(const core::PersistentVolume& volume, const std::str
   if (spec.volumeAttributesClassName && !spec.csi)
     faults.push_back(
         schema::required("spec.csi", "has to be specified when using volumeAttributesClassName"));
+  validate_class_name(spec.volumeAttributesClassName.value_or(""), "spec.volumeAttributesClassName",
+                      faults);
+  if (spec.nfs && !spec.nfs->path.empty() && !spec.nfs->path.starts_with('/'))
+    faults.push_back(schema::invalid("spec.nfs.path", schema::quoted(spec.nfs->path),
+                                     "must be an absolute path"));
   if (spec.local && !spec.nodeAffinity)
     faults.push_back(schema::required("spec.nodeAffinity", "Local volume requires node affinity"));
   if (spec.hostPath && spec.hostPath->path == "/" &&
@@ -296,6 +341,8 @@ std::span<const schema::Rules> storage_rules() {
   static const schema::Rules list[] = {
       rules_of<core::TopologySelectorLabelRequirement, nullptr, validate_topology>(),
       rules_of<storage::StorageClass, nullptr, validate_storage_class>(),
+      rules_of<core::CSIPersistentVolumeSource, nullptr, validate_csi_volume>(),
+      rules_of<storage::CSIStorageCapacity, nullptr, validate_capacity>(),
       rules_of<storage::CSIDriverSpec, nullptr, validate_csi_driver>(),
       rules_of<storage::CSINodeSpec, nullptr, validate_csi_node>(),
       rules_of<storage::VolumeAttributesClass, nullptr, validate_attributes_class>(),

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 
 #include "schema/descriptor/equal.hpp"
 #include "schema/kinds/paths.hpp"
@@ -128,6 +129,23 @@ void validate_certificate_source(const core::PodCertificateProjection& source,
         path, "specify at least one of credentialBundlePath, keyPath, and certificateChainPath"));
 }
 
+// The sources of a projected volume share one folder.
+void validate_projected_paths(const core::ProjectedVolumeSource& volume, const std::string& path,
+                              Faults& faults) {
+  std::set<std::string_view> taken;
+  const auto take = [&](const auto& items, const std::string& name) {
+    for (const auto& item : items)
+      if (!item.path.empty() && !taken.insert(item.path).second)
+        faults.push_back(schema::invalid(path, schema::quoted(name.empty() ? item.path : name),
+                                         "conflicting duplicate paths"));
+  };
+  for (const auto& source : volume.sources) {
+    if (source.secret) take(source.secret->items, source.secret->name);
+    if (source.configMap) take(source.configMap->items, source.configMap->name);
+    if (source.downwardAPI) take(source.downwardAPI->items, "");
+  }
+}
+
 void require(const std::string& text, const std::string& path, Faults& faults) {
   if (text.empty()) faults.push_back(schema::required(path));
 }
@@ -155,6 +173,10 @@ void validate_volume(const core::Volume& volume, const std::string& path, Faults
     validate_downward_files(volume.downwardAPI->items, path + ".downwardAPI", faults);
   if (volume.ephemeral && !volume.ephemeral->volumeClaimTemplate)
     faults.push_back(schema::required(path + ".ephemeral.volumeClaimTemplate"));
+  if (volume.projected) validate_projected_paths(*volume.projected, path + ".projected", faults);
+  if (volume.csi && volume.csi->nodePublishSecretRef)
+    add_unless_name(faults, path + ".csi.nodePublishSecretRef.name",
+                    volume.csi->nodePublishSecretRef->name);
 }
 
 void validate_volume_projection(const core::VolumeProjection& projection, const std::string& path,

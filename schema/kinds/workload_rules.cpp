@@ -52,7 +52,7 @@ std::string shown_strategy(const std::string& type) {
 }
 
 bool is_none(const api::IntOrString& step) {
-  return step.is_text() ? step.percent() == 0 : step.number() == 0;
+  return step.is_text() ? step.percent().value_or(0) == 0 : step.number() == 0;
 }
 
 std::string shown_step(const api::IntOrString& step) {
@@ -163,6 +163,8 @@ void validate_daemon_set_spec(const apps::DaemonSetSpec& spec, const std::string
                               Faults& faults) {
   validate_selector(spec.selector, spec.template_, "daemonset", path, faults);
   validate_kept_pods(spec.template_, "DaemonSet", path + ".template", faults);
+  add_if_negative(faults, path + ".minReadySeconds", spec.minReadySeconds);
+  add_if_negative(faults, path + ".revisionHistoryLimit", spec.revisionHistoryLimit.value_or(0));
   const std::string place = path + ".updateStrategy";
   const std::string& type = spec.updateStrategy.type;
   if (type == "OnDelete") return;
@@ -193,14 +195,21 @@ void validate_stateful_set_spec(const apps::StatefulSetSpec& spec, const std::st
     faults.push_back(schema::invalid(path + ".podManagementPolicy", schema::quoted(policy),
                                      "must be 'OrderedReady' or 'Parallel'"));
   validate_set_strategy(spec.updateStrategy, path + ".updateStrategy", faults);
-  const auto not_negative = [&](int32_t value, const char* field) {
-    if (value < 0)
-      faults.push_back(schema::invalid(path + field, std::to_string(value),
-                                       "must be greater than or equal to 0"));
-  };
-  not_negative(spec.replicas.value_or(0), ".replicas");
-  not_negative(spec.minReadySeconds, ".minReadySeconds");
-  if (spec.ordinals) not_negative(spec.ordinals->start, ".ordinals.start");
+  if (const auto& kept = spec.persistentVolumeClaimRetentionPolicy) {
+    const std::string place = path + ".persistentVolumeClaimRetentionPolicy";
+    add_unless_one_of(faults, place + ".whenDeleted", kept->whenDeleted, {"Retain", "Delete"});
+    add_unless_one_of(faults, place + ".whenScaled", kept->whenScaled, {"Retain", "Delete"});
+  }
+  add_if_negative(faults, path + ".replicas", spec.replicas.value_or(0));
+  add_if_negative(faults, path + ".minReadySeconds", spec.minReadySeconds);
+  if (spec.ordinals) add_if_negative(faults, path + ".ordinals.start", spec.ordinals->start);
+  for (size_t i = 0; i < claims.size(); ++i) {
+    // Each claim becomes a volume of the pods.
+    const std::string volume = item_path(path + ".template.spec", "volumes", i);
+    if (claims[i].empty())
+      faults.push_back(schema::required(volume + ".persistentVolumeClaim.claimName"));
+    if (claims[i].empty()) faults.push_back(schema::required(volume + ".name"));
+  }
   if (!spec.serviceName.empty())
     add_invalid(faults, path + ".serviceName", spec.serviceName,
                 schema::check_dns1123_label(spec.serviceName));

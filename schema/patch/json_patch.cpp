@@ -87,7 +87,7 @@ class Patcher {
     const auto path = pointer(operation, "path");
     if (!path) return false;
     if (op == "remove") return remove(*path);
-    if (op == "add") return content && add(*path, *content);
+    if (op == "add") return add(*path, content ? *content : Value());
     if (op == "replace") return content && replace(*path, *content);
     if (op == "test") return test(*path, content ? *content : Value());
     const auto from = pointer(operation, "from");
@@ -151,7 +151,12 @@ class Patcher {
 
   bool replace(const Path& path, const Value& value) {
     Value* old = find(path);
-    if (!old || is_too_deep(path, value)) return false;
+    // Unlike RFC 6902, Kubernetes lets this add a missing member of an object.
+    if (!old) {
+      const Value* parent = find(Path(path.begin(), path.end() - 1));
+      return parent && parent->is_object() && add(path, value);
+    }
+    if (is_too_deep(path, value)) return false;
     *old = value;
     return true;
   }

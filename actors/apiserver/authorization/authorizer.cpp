@@ -63,7 +63,7 @@ Decision Authorizer::decide(const Caller& caller, const Attributes& wanted) cons
   if (is_probe(wanted)) return {true, ""};
   if (errors.empty()) return {false, node_reason};
   if (!node_reason.empty()) node_reason += "\n";
-  return {false, node_reason + "RBAC: " + joined_errors(errors)};
+  return {false, node_reason + "rbac: RBAC: " + joined_errors(errors)};
 }
 
 Status Authorizer::check(const Caller& caller, const Attributes& wanted) const {

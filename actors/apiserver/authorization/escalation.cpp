@@ -41,10 +41,10 @@ class EscalationCheck {
     if (has_verb("bind", plural, role.name)) return {};
     if (in_cluster) {
       const auto found = view_.get<rbac::ClusterRole>("", role.name);
-      return found ? holds(found->rules) : no_role(plural, role.name);
+      return found ? holds(found->rules) : no_role(std::string(kind_.plural), role.name);
     }
     const auto found = view_.get<rbac::Role>(metadata_.namespace_, role.name);
-    return found ? holds(found->rules) : no_role(plural, role.name);
+    return found ? holds(found->rules) : no_role(std::string(kind_.plural), role.name);
   }
 
  private:

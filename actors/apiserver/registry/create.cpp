@@ -103,6 +103,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   SHOAL_TRY(check_namespace(kind, namespace_, metadata));
   clear_system_fields(metadata);
   drop_repeated_owners(metadata, planned.warnings);
+  set_default_times(object, context.now);
   set_defaults(kind, object);
   const auto clear_status = [&] {
     if (kind.has_status && !behaviour.keeps_status) clear_field(*kind.structure, "status", object);

@@ -87,6 +87,22 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   return changes;
 }
 
+apply::Entries with_applied_condition(apply::Entries entries, const apply::FieldOwner& manager,
+                                      api::Time now) {
+  std::vector<std::string> path = {"f:status", "f:conditions", R"(k:{"type":"Dangling"})"};
+  FieldSet fields;
+  fields.insert(path);
+  path.emplace_back();
+  for (const char* name : {"f:lastTransitionTime", "f:message", "f:reason", "f:status", "f:type"}) {
+    path.back() = name;
+    fields.insert(path);
+  }
+  std::erase_if(entries, [&](const auto& entry) { return entry.manager == manager.name; });
+  entries.push_back(apply::make_entry(manager, apply::operation_apply, fields, now));
+  apply::sort_entries(entries);
+  return entries;
+}
+
 // The entries that the write starts from.
 apply::Entries entries_before(const Written& written, apply::Entries sent) {
   const apply::Entries none;
@@ -118,6 +134,8 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
   const apply::FieldOwner manager{context.manager.name, std::string(kind.api_version),
                                   std::string(written.subresource)};
   const api::Time now = api::Time::from_unix_ns(to_unix_ns(context.now));
+  if (!context.by_client && manager.name == manager_flow_control)
+    return with_applied_condition(std::move(entries), manager, now);
   return apply::after_update(std::move(entries), manager, now, find_changes);
 }
 

@@ -6,6 +6,10 @@
 
 namespace shoal::api {
 
+// As in Kubernetes, this manager applies the condition Dangling of FlowSchemas.
+inline constexpr std::string_view manager_flow_control =
+    "api-priority-and-fairness-config-consumer-v1";
+
 // A write to an object, before the server makes its own changes.
 struct Written {
   const schema::Kind& kind;

@@ -27,6 +27,14 @@ std::string_view registry_folder(const schema::Kind& kind) {
   return kind.plural;
 }
 
+std::string_view name_format(const schema::Kind& kind) {
+  if (custom::as_custom(kind)) return kind.name_format;
+  if (kind.kind == "StatefulSet") return "dns1123-label";  // a part of the pods' host names
+  const bool is_free =
+      kind.kind == "PodDisruptionBudget" || (kind.kind == "Event" && kind.group.empty());
+  return is_free ? "path-segment" : kind.name_format;
+}
+
 bool lacks_domain(const std::string& finalizer) {
   return finalizer.find('/') == std::string::npos && finalizer != "kubernetes" &&
          finalizer != finalizer_orphan && finalizer != finalizer_foreground;
@@ -71,7 +79,7 @@ void warn_of_finalizers(const schema::Kind& kind, const meta::ObjectMeta& metada
 void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Causes& causes) {
   Causes found;
   const auto check = [&](const char* field, const std::string& shown, const std::string& name) {
-    for (const auto& fault : schema::check_format(kind.name_format, name))
+    for (const auto& fault : schema::check_format(name_format(kind), name))
       found.push_back(schema::invalid(field, schema::quoted(shown), fault));
   };
   std::string prefix = metadata.generateName;

@@ -18,7 +18,7 @@ namespace {
 
 Status check_preconditions(const schema::Kind& kind, const RemoveOptions& options,
                            const meta::ObjectMeta& metadata) {
-  ResourceName by_kind{"", std::string(kind.kind), std::string(kind.kind)};
+  ResourceName by_kind{std::string(kind.group), std::string(kind.kind), std::string(kind.kind)};
   if (options.uid && *options.uid != metadata.uid)
     return conflict(by_kind, metadata.name,
                     "the UID in the precondition (" + *options.uid +

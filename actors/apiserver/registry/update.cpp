@@ -74,9 +74,7 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   schema::Box merged = old.clone();
   copy_field(*kind.structure, "status", next, merged);
   if (!status_keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
-  if (merged.is<core::Pod>())
-    objects::metadata_of(kind, merged).ownerReferences =
-        objects::metadata_of(kind, old).ownerReferences;
+
   if (kind.kind == "Deployment")
     objects::metadata_of(kind, merged).labels = objects::metadata_of(kind, old).labels;
   next = std::move(merged);
@@ -159,6 +157,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   const ObjectPart* own = of_spec ? nullptr : find_part(behaviour, subresource);
   const bool of_status = part == Part::status || (own && own->in_status);
   drop_newer_fields(view, kind, next, planned.warnings);
+  set_default_times(next, context.now);
   drop_repeated_owners(objects::metadata_of(kind, next), planned.warnings);
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
   if (context.by_client && part == Part::main)
@@ -192,8 +191,9 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
                  planned.transaction);
   keep_times(kind, next, old);
   const bool main_part_changed = main_part_differs(kind, next, old);
-  if (kind.generation && (main_part_changed || (of_spec && behaviour.counts_change &&
-                                                behaviour.counts_change(metadata, old_metadata))))
+  if (kind.generation && kind.group != "scheduling.k8s.io" &&
+      (main_part_changed ||
+       (of_spec && behaviour.counts_change && behaviour.counts_change(metadata, old_metadata))))
     ++metadata.generation;
 
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);

@@ -14,6 +14,7 @@
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
+#include "schema/kinds/resource.hpp"
 #include "schema/kinds/rules.hpp"
 #include "schema/kinds/size_limits.hpp"
 #include "schema/walk/defaults.hpp"
@@ -31,6 +32,23 @@ std::vector<NodeName> touched_nodes(const schema::Box& object) {
   if (!object.is<core::Pod>()) return {};
   const auto& node = object.as<core::Pod>().spec.nodeName;
   return node.empty() ? std::vector<NodeName>{} : std::vector<NodeName>{node};
+}
+
+// Kubernetes checks these after everything else, most of them with generated code.
+bool is_reported_last(const Cause& cause) {
+  constexpr std::string_view required[] = {"spec.schedule", "spec.maxReplicas", "spec.attacher",
+                                           "handler", "driverName"};
+  if (cause.reason == "FieldValueForbidden")
+    return cause.field.ends_with("spec.ephemeralContainers");
+  if (cause.reason != "FieldValueRequired") return false;
+  return std::ranges::count(required, cause.field) != 0 ||
+         (cause.field.starts_with("rules[") && cause.field.ends_with(".verbs"));
+}
+
+// The rules for the pod template come before those of the workload about it.
+bool is_about_template(const Cause& cause) {
+  return cause.reason == "FieldValueRequired" &&
+         cause.field.ends_with("template.spec.restartPolicy");
 }
 
 // Without a subresource for it, the status is a field like any other.
@@ -74,6 +92,17 @@ void drop_newer_fields(const objects::View& view, const schema::Kind& kind, sche
     warnings.push_back(path + ": dropped, because not all nodes of the cluster support it yet");
 }
 
+void set_default_times(schema::Box& object, WallTime now) {
+  const auto stamp_taint = [now](resource::DeviceTaint& taint) {
+    if (taint.timeAdded.is_zero()) taint.timeAdded = api::Time::from_unix_ns(to_unix_ns(now));
+  };
+  if (object.is<resource::DeviceTaintRule>())
+    stamp_taint(object.as<resource::DeviceTaintRule>().spec.taint);
+  if (!object.is<resource::ResourceSlice>()) return;
+  for (auto& device : object.as<resource::ResourceSlice>().spec.devices)
+    for (auto& taint : device.taints) stamp_taint(taint);
+}
+
 void set_defaults(const schema::Kind& kind, schema::Box& object) {
   schema::apply_defaults(*kind.structure, object.get(), rules());
   const Behaviour& behaviour = behaviour_of(kind);
@@ -105,6 +134,8 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
   else if (validate_update)
     validate_update(object, *old, causes);
   if (causes.empty()) return {};
+  std::ranges::stable_partition(causes, std::not_fn(is_about_template));
+  std::ranges::stable_partition(causes, std::not_fn(is_reported_last));
   return invalid(resource_name(kind), objects::metadata_of(kind, object).name, std::move(causes));
 }
 

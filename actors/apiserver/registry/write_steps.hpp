@@ -23,6 +23,8 @@ void drop_newer_fields(const objects::View& view, const schema::Kind& kind, sche
 using Causes = std::vector<Cause>;
 
 void set_defaults(const schema::Kind& kind, schema::Box& object);
+// The defaults that depend on the time: when the taint of a device was added.
+void set_default_times(schema::Box& object, WallTime now);
 
 // Validates the object, which has its defaults, with the general rules and those of its kind. `old`
 // is null for a new object. `part` is what the update is limited to, or null. Returns Invalid with

@@ -67,6 +67,9 @@ Status forbidden(const ResourceName& resource, std::string_view name, std::strin
 }
 
 Status invalid(const ResourceName& resource, std::string_view name, std::vector<Cause> found) {
+  // Both API groups of Events share one validation, which names the older one.
+  if (resource.group == "events.k8s.io")
+    return invalid({"", "events", "Event"}, name, std::move(found));
   constexpr size_t causes_max = 200, causes_max_bytes = 1u << 20;
   std::vector<Cause> causes;  // each only once
   size_t bytes = 0;

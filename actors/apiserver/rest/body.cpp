@@ -144,7 +144,7 @@ Status prune(const Expected& expected, FieldValidation validation, Body& body) {
   if (validation != FieldValidation::strict || body.warnings.empty()) return {};
   std::string all;
   for (const auto& fault : body.warnings) all += (all.empty() ? "" : ", ") + fault;
-  return bad_request("strict decoding error: " + all);
+  return decode_failed(expected, bad_request("strict decoding error: " + all));
 }
 
 // A strict check of a custom resource must also cover the fields that prune() finds.

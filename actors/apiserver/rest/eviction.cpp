@@ -2,6 +2,7 @@
 // pod also counts the disruption in the budget, so two evictions cannot both use the last one.
 // A Deployment can ask that its pods are moved instead (actors/objects/pod_move.hpp).
 
+#include "actors/apiserver/registry/managed_fields.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/objects/codec.hpp"
@@ -104,6 +105,9 @@ void count_disruption(const WriteContext& context, const objects::View& view,
   const auto now = api::Time::from_unix_ns(to_unix_ns(context.now));
   budget.status.disruptedPods[pod] = now;
   if (--budget.status.disruptionsAllowed == 0) forbid_more(budget.status, now);
+  WriteContext server = context;
+  server.manager = {std::string(manager_server), "status"};
+  budget.metadata.managedFields = managed_fields(server, {kind, stored.get(), next, "status"}, {});
   const auto& metadata = budget.metadata;
   const auto object =
       view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));

@@ -18,8 +18,7 @@ std::string selected_text(const schema::Kind& kind, const schema::Box& object,
                           const std::string& path) {
   if (path == "status.successful")
     return schema::text_at(*kind.structure, object.get(), "status.succeeded");
-  if (path == "spec.host" && object.is<core::Pod>())
-    return object.as<core::Pod>().spec.nodeName;
+  if (path == "spec.host" && object.is<core::Pod>()) return object.as<core::Pod>().spec.nodeName;
   if (path == "source" && object.is<core::Event>()) {
     const auto& event = object.as<core::Event>();
     return event.source.component.empty() ? event.reportingComponent : event.source.component;
@@ -40,7 +39,8 @@ Result<Filter> Filter::make(const schema::Kind& kind, const ListOptions& options
   Filter filter;
   SHOAL_ASSIGN(filter.labels_, schema::LabelSelector::parse(options.label_selector));
   SHOAL_ASSIGN(filter.fields_, schema::FieldSelector::parse(options.field_selector));
-  const auto known = selectable_fields(kind);
+  auto known = selectable_fields(kind);
+  if (!kind.namespaced && kind.selectable.empty()) known.emplace_back("metadata.namespace");
   // Like Kubernetes, kinds with fields of their own have a shorter message.
   for (const auto& one : filter.fields_.requirements())
     if (!kind.selectable.empty() && std::ranges::find(known, one.path) == known.end())

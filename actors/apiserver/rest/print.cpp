@@ -139,7 +139,11 @@ std::string json_list(const schema::Kind& kind, std::span<const objects::BoxPtr>
   bool head = options.response_format.as == As::partial_metadata || custom::as_custom(kind);
   for (const auto& item : items) json_of(kind, *item, options, head, false, out);
   schema::end_json_list(out);
-  return out.take();
+  std::string text = out.take();
+  // Kubernetes prints an empty list of metadata as null.
+  if (items.empty() && options.response_format.as == As::partial_metadata)
+    text.replace(text.rfind("[]"), 2, "null");
+  return text;
 }
 
 // Encodes a Status for a stream of protobuf objects, because its readers cannot decode anything

@@ -61,6 +61,22 @@ bool is_bindings(const Call& call) {
   return call.kind->group.empty() && call.kind->plural == "bindings";
 }
 
+// A patch cannot change the type of an object.
+Status check_patched_type(const Expected& expected, const json::Value& patched,
+                          const std::string& name) {
+  for (const auto& [field, wanted] :
+       {std::pair<const char*, std::string_view>("kind", expected.kind),
+        {"apiVersion", expected.api_version}}) {
+    const json::Value* found = patched.find(field);
+    if (!found || found->text_or_empty() == wanted) continue;
+    const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
+    if (expected.served && custom::as_custom(*expected.served))
+      return invalid(resource_name(*expected.served), name, {field_invalid(field, shown, why)});
+    return invalid({}, "", {field_invalid("patch", shown, std::string(field) + " " + why)});
+  }
+  return {};
+}
+
 bool is_waiting(const WriteContext& context) {
   return context.inquiry && context.inquiry->is_waiting();
 }
@@ -390,6 +406,7 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
     case PatchType::apply:
       return method_not_allowed();
   }
+  SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
   SHOAL_ASSIGN(auto body,
                read_patched(expected, patch_type_, *patch, document, options_.field_validation));
   if (part) SHOAL_TRY(check_uid(*call_.kind, body.value, *existing));

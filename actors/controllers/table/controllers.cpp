@@ -121,6 +121,7 @@ std::span<const ControllerRow> controllers_with_lease_bound_sets() {
 
 std::span<const ControllerRow> api_controllers() {
   static const std::vector<ControllerRow> rows = {row<CustomResourceController>(),
+                                                  row<FlowSchemaController>(),
                                                   row<ApiOnlyNamespaceController>()};
   return rows;
 }

@@ -160,10 +160,9 @@ KINDS = {
         "request": base64.b64encode((PEM_FILES / "request.pem").read_bytes()).decode(),
         "signerName": "example.com/signer", "usages": ["client auth"]}},
     "TokenReview": {"spec": {"token": "LIMITED_TOKEN"}},
-    "SubjectAccessReview": {"spec": {**ACCESS, "user": "u"}},
+    "SubjectAccessReview": {"metadata": {}, "spec": {**ACCESS, "user": "u"}},
     "LocalSubjectAccessReview": {"metadata": {}, "spec": {**ACCESS, "user": "u"}},
-    "SelfSubjectAccessReview": {"spec": ACCESS},
-    "SelfSubjectRulesReview": {"spec": {"namespace": "default"}}}
+    "SelfSubjectAccessReview": {"metadata": {}, "spec": ACCESS}}
 
 
 def definition(name, plural, scope, schema, **more):

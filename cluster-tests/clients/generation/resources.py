@@ -8,6 +8,7 @@ from recording.scenario import Request
 ITEM, ENTRY = 0, "example.com/key"  # the keys in a path that stand for those of lists and maps
 # Types that are not entered: the server owns their fields, or they contain themselves.
 CLOSED_TYPES = ("ManagedFieldsEntry", "ListMeta")
+UNORDERED = ("SelfSubjectRulesReview",)  # the order of the answer differs each time
 SERVER_FIELDS = ("uid", "resourceVersion", "selfLink", "managedFields", "creationTimestamp")
 
 
@@ -98,7 +99,7 @@ def resources_of_version(get, path, document):
     group, _, version = listed["groupVersion"].rpartition("/")
     names = [row["name"] for row in listed["resources"]]
     for row in listed["resources"]:
-        if "/" in row["name"] or "create" not in row["verbs"]:
+        if "/" in row["name"] or "create" not in row["verbs"] or row["kind"] in UNORDERED:
             continue
         kind = {"group": group, "version": version, "kind": row["kind"]}
         name = next(name for name, schema in definitions.items()

@@ -94,6 +94,8 @@ def probe_scenarios(places, random):
     """Scenarios that try each field of each type once, in one of the resources that have it."""
     by_field = collections.defaultdict(list)
     for place in places:
+        if "get" not in place.resource.verbs and place.path[0] != "spec":
+            continue  # of a review, only the question counts
         # The rules for metadata depend on the kind.
         own = place.path == ("metadata", "name") or place.path == ("metadata", "finalizers")
         by_field[place.resource.name if own else place.owner, place.path[-1]].append(place)

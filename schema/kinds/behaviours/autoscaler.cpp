@@ -77,6 +77,13 @@ void write_targets(const schema::Box& object, const Ages& ages, json::Writer& ou
   out.text(or_else(text, cell_none));
 }
 
+void default_cpu_target(autoscaling::HorizontalPodAutoscaler& autoscaler) {
+  auto& target = autoscaler.spec.targetCPUUtilizationPercentage;
+  if (!target &&
+      !autoscaler.metadata.annotations.contains("autoscaling.alpha.kubernetes.io/metrics"))
+    target = cpu_usage_default;
+}
+
 schema::Box as_v2(const schema::Box& object) {
   schema::Box stored(*autoscaler_conversion.stored);
   autoscaler_conversion.to_stored(object, stored);
@@ -96,6 +103,8 @@ void validate_as_v2(const schema::Kind&, const schema::Box& object, const schema
 
 const schema::Rules autoscaler_rules[] = {
     rules_of<autoscaling_v2::HorizontalPodAutoscalerSpec, default_metrics, nullptr>()};
+const schema::Rules autoscaler_v1_rules[] = {
+    rules_of<autoscaling::HorizontalPodAutoscaler, default_cpu_target, nullptr>()};
 const Cell autoscaler_cells[] = {{"Targets", write_targets}};
 const Cell autoscaler_v1_cells[] = {{"Targets", write_v1_targets}};
 
@@ -104,6 +113,9 @@ const Cell autoscaler_v1_cells[] = {{"Targets", write_v1_targets}};
 const Behaviour autoscaling_v2::HorizontalPodAutoscaler::behaviour{.rules = autoscaler_rules,
                                                                    .cells = autoscaler_cells};
 const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
-    .conversion = &autoscaler_conversion, .validate = validate_as_v2, .cells = autoscaler_v1_cells};
+    .rules = autoscaler_v1_rules,
+    .conversion = &autoscaler_conversion,
+    .validate = validate_as_v2,
+    .cells = autoscaler_v1_cells};
 
 }  // namespace shoal

@@ -1,15 +1,21 @@
 // Config maps and secrets: both can be made immutable.
 
+#include <algorithm>
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/paths.hpp"
+#include "schema/pkix/der.hpp"
 
 namespace shoal {
 namespace {
 
 void keep(bool same, const char* field, Faults& faults) {
-  if (!same)
-    faults.push_back(schema::forbidden(field, "field is immutable when `immutable` is set"));
+  if (same) return;
+  // Kubernetes reports these before faults of the data.
+  const auto first_of_data = std::ranges::find_if(
+      faults, [](const Cause& cause) { return cause.field.find("ata[") != std::string::npos; });
+  faults.insert(first_of_data,
+                schema::forbidden(field, "field is immutable when `immutable` is set"));
 }
 
 void validate_config_map_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
@@ -27,6 +33,19 @@ void validate_secret_update(const schema::Box& next, const schema::Box& old, Fau
   keep(secret.data == before.data, "data", faults);
 }
 
+// Reports the faults that need no cryptography, in the words of Go's TLS library.
+void warn_of_secret(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& secret = object.as<core::Secret>();
+  if (secret.type != "kubernetes.io/tls") return;
+  for (const auto& [key, input] : {std::pair("tls.crt", "certificate"), {"tls.key", "key"}}) {
+    const std::string* data = secret.data.get(key);
+    std::string_view text = data ? std::string_view(*data) : "";
+    if (next_pem_block(text)) continue;
+    return warnings.push_back(std::string("tls: failed to find any PEM data in ") + input +
+                              " input");
+  }
+}
+
 void write_number_of_keys(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& map = object.as<core::ConfigMap>();
   out.integer(static_cast<int64_t>(map.data.size() + map.binaryData.size()));
@@ -38,6 +57,7 @@ const Cell config_map_cells[] = {{"Data", write_number_of_keys}};
 
 const Behaviour core::ConfigMap::behaviour{.validate_update = validate_config_map_update,
                                            .cells = config_map_cells};
-const Behaviour core::Secret::behaviour{.validate_update = validate_secret_update};
+const Behaviour core::Secret::behaviour{.validate_update = validate_secret_update,
+                                        .warn = warn_of_secret};
 
 }  // namespace shoal

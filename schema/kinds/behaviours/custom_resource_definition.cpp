@@ -84,6 +84,18 @@ void write_established(const schema::Box& object, const Ages& ages, json::Writer
   out.boolean(established);
 }
 
+// No other server has to answer for a local API.
+void prepare_api_service(schema::Box& object, const Author& author) {
+  auto& service = object.as<apiregistration::APIService>();
+  if (service.spec.service) return;
+  auto& condition = service.status.conditions.emplace_back();
+  condition.type = "Available";
+  condition.status = "True";
+  condition.lastTransitionTime = service.metadata.creationTimestamp;
+  condition.reason = "Local";
+  condition.message = "Local APIServices are always available";
+}
+
 void write_api_server(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& service = object.as<apiregistration::APIService>().spec.service;
   out.text(service ? service->namespace_ + "/" + service->name : "Local");
@@ -111,6 +123,7 @@ const Behaviour CustomResourceDefinition::behaviour{.rules = definition_rules,
                                                     .warn = warn_of_definition,
                                                     .prepare_remove = prepare_removal,
                                                     .cells = definition_cells};
-const Behaviour apiregistration::APIService::behaviour{.cells = api_service_cells};
+const Behaviour apiregistration::APIService::behaviour{.prepare_create = prepare_api_service,
+                                                       .cells = api_service_cells};
 
 }  // namespace shoal

@@ -44,13 +44,19 @@ void write_class_parameters(const schema::Box& object, const Ages& ages, json::W
   out.text(parameters->kind + (group.empty() ? "" : "." + group) + "/" + parameters->name);
 }
 
-void write_address_parent(const schema::Box& object, const Ages& ages, json::Writer& out) {
-  const auto& parent = object.as<networking::IPAddress>().spec.parentRef;
-  if (!parent) return out.text("");
-  std::string text = parent->resource;
-  if (!parent->group.empty()) text += "." + parent->group;
-  if (!parent->namespace_.empty()) text += "/" + parent->namespace_;
-  out.text(text + "/" + parent->name);
+// Like Kubernetes, this writes the age too, although no column is defined for it.
+void write_address_row(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& address = object.as<networking::IPAddress>();
+  std::string text(cell_none);
+  if (const auto& parent = address.spec.parentRef) {
+    text =
+        lowered(parent->group.empty() ? parent->resource : parent->resource + "." + parent->group);
+    if (!parent->namespace_.empty()) text += "/" + parent->namespace_;
+    text += "/" + parent->name;
+  }
+  out.text(address.metadata.name);
+  out.text(text);
+  out.text(ages(address.metadata.creationTimestamp));
 }
 
 void write_class_name(const schema::Box& object, const Ages& ages, json::Writer& out) {
@@ -88,7 +94,6 @@ const Cell ingress_cells[] = {{"Hosts", write_ingress_hosts},
                               {"Ports", write_ingress_ports}};
 const Cell ingress_class_cells[] = {{"Name", write_class_name},
                                     {"Parameters", write_class_parameters}};
-const Cell ip_address_cells[] = {{"ParentRef", write_address_parent}};
 
 }  // namespace
 
@@ -98,6 +103,6 @@ const Behaviour networking::Ingress::behaviour{.validate_status = validate_ingre
                                                .warned_updates = Behaviour::WarnedUpdates::none,
                                                .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};
-const Behaviour networking::IPAddress::behaviour{.cells = ip_address_cells};
+const Behaviour networking::IPAddress::behaviour{.write_row = write_address_row};
 
 }  // namespace shoal

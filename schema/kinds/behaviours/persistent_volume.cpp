@@ -32,12 +32,21 @@ void prepare_claim(schema::Box& object, const Author& author) {
   claim.status.phase = "Pending";
   auto& source = claim.spec.dataSource;
   auto& reference = claim.spec.dataSourceRef;
+  // Sources in other namespaces are behind a feature gate that is off.
+  if (reference && !reference->namespace_.value_or("").empty()) reference.reset();
+  // The old field has always been ignored for other kinds than these two.
+  const auto is = [&](const char* group, const char* kind) {
+    return source->apiGroup.value_or("") == group && source->kind == kind;
+  };
+  if (source && !reference && !is("", "PersistentVolumeClaim") &&
+      !is("snapshot.storage.k8s.io", "VolumeSnapshot"))
+    source.reset();
   if (source && !reference) {
     reference.emplace();
     reference->apiGroup = source->apiGroup;
     reference->kind = source->kind;
     reference->name = source->name;
-  } else if (reference && !source && !reference->namespace_) {
+  } else if (reference && !source) {
     source.emplace();
     source->apiGroup = reference->apiGroup;
     source->kind = reference->kind;
@@ -56,7 +65,8 @@ void validate_claim_update(const schema::Box& next_box, const schema::Box& old_b
   if (old.spec.volumeName.empty()) allowed.volumeName = next.spec.volumeName;
   if (!old.spec.storageClassName) allowed.storageClassName = next.spec.storageClassName;
   if (next.status.phase == "Bound") allowed.resources.requests = next.spec.resources.requests;
-  allowed.volumeAttributesClassName = next.spec.volumeAttributesClassName;
+  if (next.status.phase == "Bound")
+    allowed.volumeAttributesClassName = next.spec.volumeAttributesClassName;
   if (next.spec != allowed)
     faults.push_back(schema::forbidden("spec",
                                        "spec is immutable after creation except resources.requests "
@@ -66,6 +76,9 @@ void validate_claim_update(const schema::Box& next_box, const schema::Box& old_b
   const auto* capacity = old.status.capacity.get("storage");
   if (wanted && before && *wanted < *before && (!capacity || *wanted <= *capacity))
     faults.push_back(schema::forbidden(size, "field can not be less than status.capacity"));
+  if (next.spec.volumeMode != old.spec.volumeMode)
+    faults.push_back(schema::invalid(
+        "volumeMode", schema::quoted(next.spec.volumeMode.value_or("")), "field is immutable"));
 }
 
 bool is_source(const schema::Field& field) {
@@ -146,6 +159,12 @@ void write_claim_capacity(const schema::Box& object, const Ages& ages, json::Wri
   out.text(size ? size->to_string() : "0");
 }
 
+void write_claim_class(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& claim = object.as<core::PersistentVolumeClaim>();
+  const auto* annotated = claim.metadata.annotations.get("volume.beta.kubernetes.io/storage-class");
+  out.text(annotated ? *annotated : claim.spec.storageClassName.value_or(""));
+}
+
 void write_claim_modes(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   out.text(claim.spec.volumeName.empty() ? "" : access_modes_text(claim.status.accessModes));
@@ -183,7 +202,8 @@ void warn_of_persistent_volume(const schema::Box& object, std::vector<std::strin
 const Cell volume_cells[] = {{"Access Modes", write_volume_modes}, {"Status", write_volume_status}};
 const Cell claim_cells[] = {{"Status", write_claim_status},
                             {"Capacity", write_claim_capacity},
-                            {"Access Modes", write_claim_modes}};
+                            {"Access Modes", write_claim_modes},
+                            {"StorageClass", write_claim_class}};
 
 }  // namespace
 

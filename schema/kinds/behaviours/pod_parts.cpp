@@ -24,6 +24,8 @@ core::Pod unchanged(const core::Pod& next, const core::Pod& old) {
 }
 
 void keep_but_status(schema::Box& next, const schema::Box& old, WallTime) {
+  auto& qos = next.as<core::Pod>().status.qosClass;
+  if (qos.empty()) qos = old.as<core::Pod>().status.qosClass;
   // Nodes may know outdated owners, which would mislead the garbage collector.
   next.as<core::Pod>().metadata.ownerReferences = old.as<core::Pod>().metadata.ownerReferences;
 }
@@ -129,7 +131,7 @@ void validate_resized_containers(const core::PodSpec& next, const core::PodSpec&
   for (size_t i = 0; i < old.initContainers.size(); ++i) {
     const bool sidecar = old.initContainers[i].restartPolicy == "Always";
     if (sidecar && changes_more(next.initContainers[i], old.initContainers[i]))
-      refuse("only cpu and memory resources for sidecar containers are mutable");
+      refuse("only cpu and memory resources for init or sidecar containers are mutable");
     if (!sidecar && next.initContainers[i] != old.initContainers[i])
       refuse("resources for non-sidecar init containers are immutable");
   }

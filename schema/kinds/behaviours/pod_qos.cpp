@@ -6,7 +6,8 @@ namespace shoal {
 namespace {
 
 bool has_any(const api::StringMap<api::Quantity>& amounts) {
-  return amounts.contains("cpu") || amounts.contains("memory");
+  const auto *cpu = amounts.get("cpu"), *memory = amounts.get("memory");
+  return (cpu && cpu->sign() > 0) || (memory && memory->sign() > 0);
 }
 
 // A pod is Guaranteed if every container, or the pod as a whole, has limits for cpu and memory and
@@ -16,7 +17,7 @@ bool is_guaranteed(const core::ResourceRequirements& resources) {
   const auto& requests = resources.requests;
   for (const char* name : {"cpu", "memory"}) {
     const auto* limit = limits.get(name);
-    if (!limit) return false;
+    if (!limit || limit->is_zero()) return false;
     const auto* request = requests.get(name);
     if (request && !(*request == *limit)) return false;
   }

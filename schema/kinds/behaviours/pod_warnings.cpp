@@ -4,7 +4,9 @@
 #include <map>
 #include <set>
 
+#include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/paths.hpp"
+#include "schema/walk/json_decode.hpp"
 
 namespace shoal {
 namespace {
@@ -139,7 +141,8 @@ class PodWarnings {
       warn(place + ".gitRepo", "deprecated in v1.11, and disabled by default in v1.33+");
     if (!volume.projected) return;
     const auto& sources = volume.projected->sources;
-    if (sources.empty() || std::ranges::find(sources, core::VolumeProjection()) != sources.end())
+    if ((sources.empty() && schema::was_sent(sources)) ||
+        std::ranges::find(sources, core::VolumeProjection()) != sources.end())
       warnings_.push_back("volume \"" + volume.name + "\" (Projected) has no sources provided");
   }
 
@@ -172,6 +175,11 @@ class PodWarnings {
     const bool has_field = container.securityContext && container.securityContext->seccompProfile;
     if (!has_field && metadata_.annotations.contains(seccomp))
       warn(key_path(path_ + "metadata.annotations", seccomp), no_seccomp);
+    const std::string app_armor = std::string(apparmor_annotation_prefix) + container.name;
+    if (metadata_.annotations.contains(app_armor) &&
+        !(spec_.securityContext && spec_.securityContext->appArmorProfile))
+      warn(key_path(path_ + "metadata.annotations", app_armor),
+           R"(deprecated since v1.30; use the "appArmorProfile" field instead)");
     fraction(container.resources.limits, place + ".resources.limits");
     fraction(container.resources.requests, place + ".resources.requests");
     std::set<std::string_view> names;

@@ -66,6 +66,10 @@ void validate_stateful_status(const apps::StatefulSetStatus& status, const std::
        status.availableReplicas,
        {{"currentReplicas", status.currentReplicas}, {"updatedReplicas", status.updatedReplicas}}},
       path, faults);
+  if (status.availableReplicas > status.readyReplicas)
+    faults.back() =
+        schema::invalid(path + ".availableReplicas", std::to_string(status.availableReplicas),
+                        "cannot be greater than status.readyReplicas");
 }
 
 void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& warnings) {

@@ -50,8 +50,9 @@ class PolicyCheck {
   }
 
   // `type`: that of the result; empty: any.
-  void expression(const std::string& path, const std::string& text, std::string_view type) {
-    if (is_blank(text)) return require(path, "expression is not specified");
+  void expression(const std::string& path, const std::string& text, std::string_view type,
+                  std::string_view if_blank = "expression is not specified") {
+    if (is_blank(text)) return require(path, if_blank);
     const auto parsed = cel::Expression::parse(text);
     const std::string wrong = parsed.ok() ? cel::check(*parsed, known_) : parsed.status().message();
     if (!wrong.empty()) return refuse(path, text, "compilation failed: " + wrong);
@@ -67,8 +68,8 @@ class PolicyCheck {
     }
     if (!spec.matchConstraints)
       require("spec.matchConstraints", "");
-    else
-      rules(*spec.matchConstraints);
+    else if (spec.matchConstraints->resourceRules.empty())
+      require("spec.matchConstraints.resourceRules", "");
     conditions(spec.matchConditions);
     for (size_t i = 0; i < spec.variables.size(); ++i) {
       const auto& [name, text] = spec.variables[i];
@@ -95,25 +96,13 @@ class PolicyCheck {
   Faults& faults() { return faults_; }
 
  private:
-  void rules(const admissionregistration::MatchResources& resources) {
-    const std::string list = "matchConstraints.resourceRules";
-    if (resources.resourceRules.empty()) require("spec." + list, "");
-    for (size_t i = 0; i < resources.resourceRules.size(); ++i) {
-      const auto& rule = resources.resourceRules[i];
-      if (rule.operations.empty()) require(item(list, i) + ".operations", "");
-      if (rule.apiGroups.empty()) require(item(list, i) + ".apiGroups", "");
-      if (rule.apiVersions.empty()) require(item(list, i) + ".apiVersions", "");
-      if (rule.resources.empty()) require(item(list, i) + ".resources", "");
-    }
-  }
-
   void conditions(const std::vector<admissionregistration::MatchCondition>& list) {
     if (list.size() > conditions_max)
       faults_.push_back(schema::too_many("spec.matchConditions", list.size(), conditions_max));
     std::set<std::string_view> names;
     for (size_t i = 0; i < list.size(); ++i) {
       const std::string path = item("matchConditions", i);
-      expression(path + ".expression", list[i].expression, "bool");
+      expression(path + ".expression", list[i].expression, "bool", "");
       if (list[i].name.empty())
         require(path + ".name", "");
       else if (!names.insert(list[i].name).second)
@@ -146,9 +135,9 @@ void check_validation(const admissionregistration::Validation& validation, const
       check.expression(path + ".messageExpression", validation.messageExpression, "string");
   }
   if (!validation.message.empty() && is_blank(validation.message))
-    check.refuse(path + ".message", validation.message, "message must be non-empty if specified");
+    check.refuse(path + ".message", validation.message, "must be non-empty if specified");
   else if (validation.message.find('\n') != std::string::npos)
-    check.refuse(path + ".message", validation.message, "message must not contain line breaks");
+    check.refuse(path + ".message", validation.message, "must not contain line breaks");
   static const std::vector<std::string> reasons = {"Forbidden", "Invalid", "RequestEntityTooLarge"};
   if (validation.reason && std::ranges::find(reasons, *validation.reason) == reasons.end())
     check.faults().push_back(
@@ -169,11 +158,14 @@ void check_validating(const admissionregistration::ValidatingAdmissionPolicySpec
     check.refuse(
         "spec.auditAnnotations", "",
         "must not have more than " + std::to_string(annotations_max) + " auditAnnotations");
+  std::set<std::string_view> keys;
   for (size_t i = 0; i < spec.auditAnnotations.size(); ++i) {
     const auto& [key, text] = spec.auditAnnotations[i];
     const std::string path = item("auditAnnotations", i);
     if (key.empty()) check.require(path + ".key", "");
-    check.expression(path + ".valueExpression", text, "");
+    if (!keys.insert(key).second)
+      check.faults().push_back(schema::duplicate(path + ".key", schema::quoted(key)));
+    check.expression(path + ".valueExpression", text, "", "valueExpression is not specified");
   }
 }
 
@@ -189,15 +181,22 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
     const std::string path = item("mutations", i);
     if (mutation.patchType == "ApplyConfiguration") {
       if (!mutation.applyConfiguration)
-        check.require(path + ".applyConfiguration", "");
+        check.require(path + ".applyConfiguration",
+                      "must be specified when patchType is ApplyConfiguration");
       else
         check.expression(path + ".applyConfiguration.expression",
-                         mutation.applyConfiguration->expression, "");
+                         mutation.applyConfiguration->expression, "", "");
+      if (mutation.jsonPatch)
+        check.refuse(path + ".jsonPatch", "{jsonPatch}",
+                     "must not be specified when patchType is ApplyConfiguration");
     } else if (mutation.patchType == "JSONPatch") {
       if (!mutation.jsonPatch)
-        check.require(path + ".jsonPatch", "");
+        check.require(path + ".jsonPatch", "must be specified when patchType is JSONPatch");
       else
-        check.expression(path + ".jsonPatch.expression", mutation.jsonPatch->expression, "");
+        check.expression(path + ".jsonPatch.expression", mutation.jsonPatch->expression, "", "");
+      if (mutation.applyConfiguration)
+        check.refuse(path + ".applyConfiguration", "{applyConfiguration}",
+                     "must not be specified when patchType is JSONPatch");
     }
   }
 }
