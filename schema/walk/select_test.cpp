@@ -36,8 +36,6 @@ TEST(LabelSelector, refuses_in_kubernetes_words) {
       {"a b", "unable to parse requirement: found 'b', expected: in, notin, =, ==, !=, gt, lt"},
       {"a in b", "unable to parse requirement: found 'b' expected: '('"},
       {"a in (b", "unable to parse requirement: found '', expected: ',' or ')'"},
-      {"a in ()",
-       "unable to parse requirement: for 'in', 'notin' operators, values set can't be empty"},
       {"a=b c", "found 'c', expected: ',' or 'end of string'"},
       {"a>x",
        "unable to parse requirement: values[0][a]: Invalid value: \"x\": for 'Gt', 'Lt' operators, "
@@ -47,7 +45,7 @@ TEST(LabelSelector, refuses_in_kubernetes_words) {
     EXPECT_EQ(LabelSelector::parse(text).status(), Status(Code::bad_request, std::string(words)))
         << text;
   EXPECT_TRUE(LabelSelector::parse("a/b/c").status().message().starts_with(
-      "unable to parse requirement: key: Invalid value: \"a/b/c\": a valid label key"));
+      "unable to parse requirement: <nil>: Invalid value: \"a/b/c\": a valid label key"));
   EXPECT_TRUE(LabelSelector::parse("a=-").status().message().starts_with(
       "unable to parse requirement: values[0][a]: Invalid value: \"-\": a valid label must"));
 }

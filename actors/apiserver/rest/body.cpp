@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/objects/codec.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/descriptor/equal.hpp"
 #include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
@@ -186,7 +188,10 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   }
   auto type = document->type();
   if (!type.ok()) return invalid_json(expected, type.status().message(), text);
-  SHOAL_TRY(check_type(expected, type->api_version, type->kind, &*document));
+  // The kind of a custom resource is a field that validation checks.
+  const bool is_custom = expected.served && custom::as_custom(*expected.served);
+  SHOAL_TRY(check_type(expected, type->api_version,
+                       is_custom ? expected.kind : std::string_view(type->kind), &*document));
   Body body{schema::Box(*expected.structure), {}, {}};
   schema::FieldReport report;
   auto status = document->decode(*expected.structure, body.value.get(),
@@ -196,6 +201,11 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   body.warnings = std::move(report.faults);
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));
+  if (is_custom && !type->kind.empty() && type->kind != expected.kind)
+    return invalid(resource_name(*expected.served),
+                   objects::metadata_of(*expected.served, body.value).name,
+                   {field_invalid("kind", json::print(json::Value(type->kind)),
+                                  "must be " + std::string(expected.kind))});
   if (has_empty_list(text, "\"managedFields\"")) {
     if (const auto tree = json::parse(text)) keep_reset(*tree, body.value);
   }

@@ -164,7 +164,8 @@ void validate_approval(const schema::Box& next_box, const schema::Box& old_box, 
     faults.push_back(schema::invalid(
         "status.conditions",
         schema::quoted(R"({conditions[{"type": "Approved"}], conditions[{"type": "Denied"}]})"),
-        R"(must specify at most one of: `conditions[{"type": "Approved"}]`, `conditions[{"type": "Denied"}]`)"));
+        R"(must specify at most one of: `conditions[{"type": "Approved"}]`, )"
+        R"(`conditions[{"type": "Denied"}]`)"));
 }
 
 void validate_signer_status(const schema::Box& next_box, const schema::Box& old_box,

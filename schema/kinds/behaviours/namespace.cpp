@@ -13,6 +13,13 @@ void prepare_namespace(schema::Box& object, const Author& author) {
   if (std::ranges::count(finalizers, "kubernetes") == 0) finalizers.emplace_back("kubernetes");
 }
 
+void default_phase(schema::Box& next, const schema::Box&, WallTime) {
+  auto& phase = next.as<core::Namespace>().status.phase;
+  if (phase.empty()) phase = "Active";
+}
+
+constexpr ObjectPart namespace_parts[] = {{"status", default_phase, nullptr}};
+
 void validate_phase(const schema::Box& next, const schema::Box&, Faults& faults) {
   const auto& namespace_ = next.as<core::Namespace>();
   const bool deleted = !namespace_.metadata.deletionTimestamp.is_zero();
@@ -34,6 +41,7 @@ void prepare_namespace_update(schema::Box& next, const schema::Box& old) {
 
 const Behaviour core::Namespace::behaviour{.prepare_create = prepare_namespace,
                                            .prepare_update = prepare_namespace_update,
-                                           .validate_status = validate_phase};
+                                           .validate_status = validate_phase,
+                                           .parts = namespace_parts};
 
 }  // namespace shoal

@@ -81,6 +81,19 @@ void validate_claim_update(const schema::Box& next_box, const schema::Box& old_b
         "volumeMode", schema::quoted(next.spec.volumeMode.value_or("")), "field is immutable"));
 }
 
+// The server notes the time of a new phase, unless the client does.
+void note_phase(schema::Box& next, const schema::Box& old, WallTime now) {
+  auto& status = next.as<core::PersistentVolume>().status;
+  const auto& before = old.as<core::PersistentVolume>().status;
+  if (status.phase.empty()) status.phase = "Pending";
+  auto& since = status.lastPhaseTransitionTime;
+  if (since.is_zero()) since = before.lastPhaseTransitionTime;
+  if (status.phase != before.phase && since == before.lastPhaseTransitionTime)
+    since = api::Time::from_unix_ns(to_unix_ns(now));
+}
+
+constexpr ObjectPart volume_parts[] = {{"status", note_phase, nullptr}};
+
 bool is_source(const schema::Field& field) {
   return field.type == schema::Type::structure && field.name != "claimRef" &&
          field.name != "nodeAffinity";
@@ -209,6 +222,7 @@ const Cell claim_cells[] = {{"Status", write_claim_status},
 
 const Behaviour core::PersistentVolume::behaviour{.prepare_create = prepare_volume,
                                                   .validate_update = validate_volume_update,
+                                                  .parts = volume_parts,
                                                   .warn = warn_of_persistent_volume,
                                                   .cells = volume_cells};
 const Behaviour core::PersistentVolumeClaim::behaviour{.prepare_create = prepare_claim,

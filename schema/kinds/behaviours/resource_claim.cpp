@@ -38,6 +38,14 @@ void validate_device_selector(const resource::DeviceSelector& selector, const st
     faults.push_back(schema::invalid(place, schema::quoted(text), "compilation failed: " + wrong));
 }
 
+// An allocation can only be made and given up.
+void validate_allocation_kept(const schema::Box& next, const schema::Box& old, Faults& faults) {
+  const auto& allocation = next.as<resource::ResourceClaim>().status.allocation;
+  const auto& before = old.as<resource::ResourceClaim>().status.allocation;
+  if (allocation && before && *allocation != *before)
+    faults.push_back(schema::invalid("status.allocation", "null", "field is immutable"));
+}
+
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& claim = object.as<resource::ResourceClaim>();
   std::vector<std::string> words;
@@ -59,6 +67,7 @@ const Cell resource_claim_cells[] = {{"State", write_claim_state}};
 }  // namespace
 
 const Behaviour resource::ResourceClaim::behaviour{.rules = resource_claim_rules,
+                                                   .validate_status = validate_allocation_kept,
                                                    .cells = resource_claim_cells};
 
 }  // namespace shoal
