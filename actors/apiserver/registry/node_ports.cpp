@@ -1,6 +1,7 @@
 #include "actors/apiserver/registry/node_ports.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/apiserver/registry/write.hpp"
@@ -84,14 +85,14 @@ Status give(Pool& from, const core::Service& service, const std::string& field, 
   return {};
 }
 
-// Ports without a nodePort in an update keep the one they have.
+// Ports without a nodePort in an update keep that of the port with the same name.
 void keep_ports(const core::Service& old, core::Service& service) {
+  const auto asked = ports_of(service);
   for (auto& port : service.spec.ports) {
     if (port.nodePort != 0) continue;
-    auto same = std::find_if(old.spec.ports.begin(), old.spec.ports.end(), [&](const auto& had) {
-      return had.port == port.port && had.protocol == port.protocol;
-    });
-    if (same != old.spec.ports.end()) port.nodePort = same->nodePort;
+    const auto same = std::ranges::find(old.spec.ports, port.name, &core::ServicePort::name);
+    if (same != old.spec.ports.end() && !asked.contains(same->nodePort))
+      port.nodePort = same->nodePort;
   }
   if (has_health_port(service) && service.spec.healthCheckNodePort == 0)
     service.spec.healthCheckNodePort = old.spec.healthCheckNodePort;
@@ -113,9 +114,14 @@ Status settle_node_ports(const objects::View& view, uint64_t seed, const core::S
   bool wanted = has_node_ports(service);
   if (old && wanted) keep_ports(*old, service);
   if (old && !wanted) drop_ports(*old, service);
-  for (size_t i = 0; wanted && i < service.spec.ports.size(); ++i)
-    SHOAL_TRY(give(from, service, "spec.ports[" + std::to_string(i) + "].nodePort",
-                   service.spec.ports[i].nodePort));
+  std::map<int32_t, int32_t> port_of;  // by node port, which only protocols of one port may share
+  for (size_t i = 0; wanted && i < service.spec.ports.size(); ++i) {
+    auto& port = service.spec.ports[i];
+    const std::string field = "spec.ports[" + std::to_string(i) + "].nodePort";
+    SHOAL_TRY(give(from, service, field, port.nodePort));
+    if (port_of.emplace(port.nodePort, port.port).first->second != port.port && !old)
+      return refused(service, field, port.nodePort, "provided port is already allocated");
+  }
   if (has_health_port(service))
     SHOAL_TRY(give(from, service, "spec.healthCheckNodePort", service.spec.healthCheckNodePort));
   else if (old && service.spec.healthCheckNodePort == old->spec.healthCheckNodePort)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
