@@ -39,7 +39,7 @@ store::Resources watched_resources() {
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   watched.add(store::Resources::of(trust_bundles_prefix));
-  watched.add(store::Resources::of(keys::record_key));
+  watched.add(store::Resources::of(cluster::keys_record_key));
   return watched;
 }
 
@@ -365,7 +365,7 @@ bool AgentActor::may_be_static(const Uid& uid) const {
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {
   // After a rotation of the cluster's keys, pods need new service account tokens.
-  const auto record = snapshot.get(keys::record_key);
+  const auto record = snapshot.get(cluster::keys_record_key);
   const Revision keys_now = record ? record->revision : Revision();
   const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
   std::map<std::string, Revision> now;
