@@ -3,6 +3,7 @@
 #include <set>
 
 #include "schema/cel/check.hpp"
+#include "schema/cel/result_type.hpp"
 #include "schema/walk/names.hpp"
 #include "schema/walk/validate.hpp"
 
