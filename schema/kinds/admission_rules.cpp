@@ -211,9 +211,7 @@ void validate_policy_binding(const Spec& spec, const std::string& path, Faults& 
           path + ".validationActions", as_json(actions),
           "must not contain both Deny and Warn (repeating the same validation failure information "
           "in the API response and headers serves no purpose)"));
-    if (actions.empty())
-      faults.push_back(schema::required(path + ".validationActions",
-                                        "at least one validation action is required"));
+    if (actions.empty()) faults.push_back(schema::required(path + ".validationActions"));
   }
 }
 

@@ -18,9 +18,10 @@ constexpr int32_t period_max_s = 1800;
 
 void validate_reference(const v2::CrossVersionObjectReference& reference, const std::string& path,
                         Faults& faults) {
-  if (path.ends_with("scaleTargetRef") && reference.apiVersion.empty())
-    faults.push_back(
-        schema::invalid(path + ".apiVersion", "\"\"", "apiVersion must specify API group"));
+  const bool has_group = reference.apiVersion.find('/') != std::string::npos;
+  if (path.ends_with("scaleTargetRef") && !has_group && reference.kind != "ReplicationController")
+    faults.push_back(schema::invalid(path + ".apiVersion", schema::quoted(reference.apiVersion),
+                                     "apiVersion must specify API group"));
   for (const auto& [text, field] :
        {std::pair(&reference.kind, ".kind"), {&reference.name, ".name"}})
     if (!text->empty()) add_invalid(faults, path + field, *text, schema::check_path_segment(*text));

@@ -170,6 +170,17 @@ void validate_slice(const resource::ResourceSliceSpec& spec, const std::string& 
   if (count == 0) faults.push_back(schema::required(path, one));
   if (count > 1)
     add_invalid(faults, path, "{" + set + "}", {one + ", but multiple fields are set"});
+  if (!spec.driver.empty())
+    add_invalid(faults, path + ".driver", spec.driver,
+                schema::check_dns1123_subdomain(lowered(spec.driver)));
+  std::set<std::string_view> names;
+  for (size_t i = 0; i < spec.devices.size(); ++i) {
+    const std::string &name = spec.devices[i].name, place = item_path(path, "devices", i);
+    if (!names.insert(name).second)
+      faults.push_back(schema::duplicate(place, schema::quoted(name)));
+    if (!name.empty())
+      add_invalid(faults, place + ".name", name, schema::check_dns1123_label(name));
+  }
 }
 
 void validate_claim_status(const resource::ResourceClaimStatus& status, const std::string& path,

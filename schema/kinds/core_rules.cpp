@@ -39,6 +39,8 @@ void require_json(const core::Secret& secret, const char* key, Faults& faults) {
   const auto parsed = json::parse(*text);
   if (!parsed.ok())
     faults.push_back(schema::invalid(key_path("data", key), redacted, parsed.status().message()));
+  else if (!parsed->is_object() && !parsed->is_null())
+    faults.push_back(schema::invalid(key_path("data", key), redacted, "must be a JSON object"));
 }
 
 }  // namespace

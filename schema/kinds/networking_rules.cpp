@@ -157,6 +157,8 @@ void validate_ingress_class(const networking::IngressClassSpec& spec, const std:
 
 void validate_policy_port(const networking::NetworkPolicyPort& port, const std::string& path,
                           Faults& faults) {
+  if (port.protocol)
+    add_unless_one_of(faults, path + ".protocol", *port.protocol, {"TCP", "UDP", "SCTP"});
   const std::string end = path + ".endPort";
   const auto refuse_end = [&](const char* why) {
     if (port.endPort) faults.push_back(schema::invalid(end, std::to_string(*port.endPort), why));

@@ -38,7 +38,7 @@ TEST(LabelSelector, refuses_in_kubernetes_words) {
       {"a in (b", "unable to parse requirement: found '', expected: ',' or ')'"},
       {"a=b c", "found 'c', expected: ',' or 'end of string'"},
       {"a>x",
-       "unable to parse requirement: values[0][a]: Invalid value: \"x\": for 'Gt', 'Lt' operators, "
+       "unable to parse requirement: values[0]: Invalid value: \"x\": for 'Gt', 'Lt' operators, "
        "the value must be an integer"},
   };
   for (auto [text, words] : cases)

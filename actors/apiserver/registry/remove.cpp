@@ -83,7 +83,8 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     SHOAL_TRY(admit(request));
   }
 
-  int64_t grace_s = behaviour.grace ? behaviour.grace(object, options.grace_s.value_or(-1)) : 0;
+  const int64_t asked_s = !options.grace_s ? -1 : *options.grace_s < 0 ? 1 : *options.grace_s;
+  int64_t grace_s = behaviour.grace ? behaviour.grace(object, asked_s) : 0;
   set_propagation(metadata, options);
   for (const auto& finalizer : options.dropped_finalizers)
     set_finalizer(metadata, finalizer, false);

@@ -64,7 +64,7 @@ TEST(ListOptions, exact_needs_a_version) {
   EXPECT_FALSE(list_options({{"resourceVersionMatch", "Exact"}}, false).ok());
   EXPECT_TRUE(
       list_options({{"resourceVersionMatch", "Exact"}, {"resourceVersion", "7"}}, false).ok());
-  EXPECT_EQ(list_options({{"resourceVersion", "abc"}}, false).status().code(), Code::internal);
+  EXPECT_EQ(list_options({{"resourceVersion", "abc"}}, false).status().code(), Code::bad_request);
 }
 
 TEST(WriteOptions, unknown_values_are_refused) {

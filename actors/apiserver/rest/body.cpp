@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
@@ -203,7 +202,7 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));
   if (is_custom && !type->kind.empty() && type->kind != expected.kind)
-    return invalid(resource_name(*expected.served),
+    return invalid({std::string(expected.served->group), "", std::string(type->kind)},
                    objects::metadata_of(*expected.served, body.value).name,
                    {field_invalid("kind", json::print(json::Value(type->kind)),
                                   "must be " + std::string(expected.kind))});

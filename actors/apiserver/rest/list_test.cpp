@@ -87,7 +87,8 @@ TEST(List, of_cached_objects_depends_on_the_version_and_format_of_the_request) {
   const std::string v2 = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers";
   log.write(testing::call("POST", v1,
                           R"({"metadata":{"name":"a"},"spec":{"maxReplicas":3,
-      "targetCPUUtilizationPercentage":70,"scaleTargetRef":{"kind":"Deployment","name":"a"}}})"));
+      "targetCPUUtilizationPercentage":70,
+      "scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"a"}}})"));
   const auto item = [&](const std::string& path, const ResponseFormat& format) {
     const auto list = json::parse(log.list(path, format));
     const json::Value* items =

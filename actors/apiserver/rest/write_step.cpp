@@ -69,9 +69,12 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
         {"apiVersion", expected.api_version}}) {
     const json::Value* found = patched.find(field);
     if (!found || found->text_or_empty() == wanted) continue;
+    const json::Value* member_kind = patched.find("kind");
     const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
     if (expected.served && custom::as_custom(*expected.served))
-      return invalid(resource_name(*expected.served), name, {field_invalid(field, shown, why)});
+      return invalid({std::string(expected.served->group), "",
+                      std::string(member_kind ? member_kind->text_or_empty() : expected.kind)},
+                     name, {field_invalid(field, shown, why)});
     return invalid({}, "", {field_invalid("patch", shown, std::string(field) + " " + why)});
   }
   return {};

@@ -46,6 +46,8 @@ Answer aggregated(const KindTable& kinds, bool core) {
   Answer answer = json_answer(aggregated_discovery(kinds, core));
   answer.content_type = aggregated_content_type;
   answer.headers.emplace_back("vary", "Accept");
+  answer.headers.emplace_back("etag",
+                              "\"" + std::to_string(std::hash<std::string>()(answer.body)) + "\"");
   return answer;
 }
 

@@ -88,7 +88,9 @@ TEST(Table, every_kind_writes_as_many_cells_as_it_has_columns) {
     if (kind.columns.empty()) continue;
     auto table = table_of(kind, schema::Box(*kind.structure));
     const auto& cells = *table.find("rows")->elements().front().find("cells");
-    EXPECT_EQ(cells.elements().size(), kind.columns.size()) << kind.plural;
+    // As in Kubernetes, an IPAddress has a cell for its age but no such column.
+    const size_t extra = kind.plural == "ipaddresses" ? 1 : 0;
+    EXPECT_EQ(cells.elements().size(), kind.columns.size() + extra) << kind.plural;
     for (const auto& column : table.find("columnDefinitions")->elements()) {
       auto name = column.find("name")->text();
       EXPECT_NE(column.find("description")->text(), name) << kind.plural << " " << name;

@@ -97,10 +97,11 @@ NamespaceController::Observed NamespaceController::observe(const objects::View& 
 
 objects::Plan NamespaceController::reconcile(const Observed& observed, const Inputs& inputs) {
   if (!observed.namespace_ || observed.namespace_->metadata.deletionTimestamp.is_zero()) return {};
+  if (observed.content.kinds.empty()) return remove_content(observed, inputs);
   const WallTime deleted =
       inputs.times->began("deleted", wall_of(observed.namespace_->metadata.deletionTimestamp));
   const Duration left = deleted + content_kept_for - inputs.now;
-  if (left > Duration(0) && !observed.content.kinds.empty()) return {.look_again = left};
+  if (left > Duration(0)) return {.look_again = left};
   return remove_content(observed, inputs);
 }
 

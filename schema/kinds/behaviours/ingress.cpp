@@ -77,6 +77,9 @@ void validate_policy_types(const networking::NetworkPolicySpec& spec, const std:
   if (spec.policyTypes.size() > 2)
     faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
                                      "may not specify more than two policyTypes"));
+  for (size_t i = 0; i < spec.policyTypes.size(); ++i)
+    add_unless_one_of(faults, item_path(path, "policyTypes", i), spec.policyTypes[i],
+                      {"Ingress", "Egress"});
 }
 
 void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnings) {

@@ -43,7 +43,8 @@ void validate_allocation_kept(const schema::Box& next, const schema::Box& old, F
   const auto& allocation = next.as<resource::ResourceClaim>().status.allocation;
   const auto& before = old.as<resource::ResourceClaim>().status.allocation;
   if (allocation && before && *allocation != *before)
-    faults.push_back(schema::invalid("status.allocation", "null", "field is immutable"));
+    faults.push_back(
+        schema::invalid("status.allocation", "null", "field cannot be modified once set"));
 }
 
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
