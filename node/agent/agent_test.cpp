@@ -305,6 +305,21 @@ TEST_P(Shuffled, a_returning_node_stops_removed_pods_with_their_hooks_and_grace_
   }
 }
 
+TEST_P(Shuffled, a_pod_waits_until_a_removed_pod_with_its_claim_has_stopped) {
+  World w(GetParam());
+  const std::string claim = "  volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n";
+  w.create("old", claim, "shoal.dev/simulated-stop-ms: '100000'");
+  w.pass(1s);
+  w.replica.raise_epoch("sim-1", 7);
+  ASSERT_TRUE(w.replica.remove("default", "old", w.clock.wall(), 0).ok());
+  w.create("new", claim);
+  w.pass(4s);
+  ASSERT_EQ(w.list().size(), 1u);
+  EXPECT_EQ(w.list()[0].name, "old");
+  w.pass(3s);
+  EXPECT_EQ(w.replica.phase("new"), "Running");
+}
+
 TEST_P(Shuffled, a_running_pod_that_the_agent_does_not_know_gets_the_default_grace_period) {
   World w(GetParam());
   w.pass(1s);

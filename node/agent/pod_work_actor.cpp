@@ -3,6 +3,9 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
+#include "actors/objects/codec.hpp"
 #include "node/agent/lifecycle/containers.hpp"
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/qos.hpp"
@@ -19,6 +22,27 @@ namespace {
 
 constexpr Duration runtime_retry = 1s;
 constexpr Duration resize_retry = 5s;
+
+// Whether a pod whose object is gone is still being stopped, and may use a volume of this pod.
+bool volume_is_in_use(const core::Pod& pod, const PodTable& table, const objects::View& view) {
+  std::set<std::string> claims;
+  for (const auto& volume : pod.spec.volumes)
+    if (volume.persistentVolumeClaim) claims.insert(volume.persistentVolumeClaim->claimName);
+  if (claims.empty()) return false;
+  const auto is_shared = [&](const core::Volume& volume) {
+    return volume.persistentVolumeClaim && claims.contains(volume.persistentVolumeClaim->claimName);
+  };
+  for (const auto& [id, entry] : table.all()) {
+    if (!id.starts_with(pod.metadata.namespace_ + "/")) continue;
+    const auto& last = entry.last_seen.object;
+    if (!last) return true;  // its volumes are unknown
+    if (const auto now = view.snapshot().get(last->key); now && now->uid == entry.uid) continue;
+    const auto other = objects::decode(objects::View::kind_of<core::Pod>(), *last);
+    if (!other.ok() || std::ranges::any_of(other->as<core::Pod>().spec.volumes, is_shared))
+      return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -52,6 +76,8 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
 
 bool PodActor::may_start(const core::Pod& pod) {
   if (waits_for_drivers_) return false;
+  if (!shown_ && volume_is_in_use(pod, *parts_->table, setup().view()))
+    return look_in(runtime_retry), false;
   if (!setup().check_lease || !core::is_lease_bound(pod)) return true;
   const Status lease = setup().check_lease(name_->uid);
   if (lease.ok()) return true;

@@ -56,13 +56,29 @@ void cancel_move(core::Pod pod, const Inputs& inputs, objects::Plan& plan) {
 
 void remove_superseded(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan) {
   constexpr Disruption superseded{"ReplacedOnAnotherNode",
-                                  "The node of the pod does not answer, and the pod was replaced"};
+                                  "The pod was replaced while its node did not answer"};
   auto unit = objects::unit_of(remove_disrupted(pod, superseded, inputs.now),
                                "remove superseded pod " + pod.metadata.name);
   unit.reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + pod.metadata.name});
-  unit.reports.push_back(eviction_report(
-      pod, "Superseded", "its node does not answer, and enough other pods are available"));
+  unit.reports.push_back(
+      eviction_report(pod, "Superseded", "it was replaced while its node did not answer"));
   plan.units.push_back(std::move(unit));
+}
+
+// The order for scaling down could choose a pod that has just returned, because it has been ready
+// for the shortest time.
+void remove_replacements(ReplicaSetController::Pods unproven, int64_t count,
+                         ReplicaSetController::Pods& active, objects::Plan& plan) {
+  std::ranges::stable_sort(unproven, {}, [](const auto& pod) {
+    return std::pair(is_ready(*pod), -pod->metadata.creationTimestamp.unix_s());
+  });
+  unproven.resize(std::clamp<int64_t>(count, 0, std::ssize(unproven)));
+  for (const auto& pod : unproven) {
+    const auto& name = pod->metadata.name;
+    plan.units.push_back(objects::unit_of(objects::remove_of(*pod), "remove replacement " + name));
+    plan.units.back().reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + name});
+    std::erase_if(active, [&](const auto& other) { return other->metadata.name == name; });
+  }
 }
 
 }  // namespace
@@ -71,24 +87,34 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
                         ReplicaSetController::Pods& active, const Inputs& inputs,
                         objects::Plan& plan) {
   const auto is_lost = [](const auto& pod) { return objects::move_of(*pod) == Move::node_lost; };
-  ReplicaSetController::Pods lost;
+  ReplicaSetController::Pods lost, unproven;
   std::ranges::copy_if(active, std::back_inserter(lost), is_lost);
   if (lost.empty()) return StablePods::stop(inputs), LostPods();
   std::erase_if(active, is_lost);
   const auto& spec = observed.set->spec;
   StablePods stable(inputs, plan);
   int32_t lacking = spec.replicas.value_or(1);
-  for (const auto& pod : active)
-    lacking -= stable.contain(*pod) && objects::move_of(*pod) == Move::none &&
-               available_at(*pod, spec.minReadySeconds, *inputs.times) <= inputs.now;
+  for (const auto& pod : active) {
+    if (objects::move_of(*pod) != Move::none) continue;
+    const bool available = available_at(*pod, spec.minReadySeconds, *inputs.times) <= inputs.now;
+    if (stable.contain(*pod) && available)
+      --lacking;
+    else
+      unproven.push_back(pod);
+  }
+  const auto serving = std::ranges::count_if(lost, [](const auto& pod) { return is_ready(*pod); });
+  const int64_t surplus = std::ssize(unproven) + serving - lacking;
+  remove_replacements(std::move(unproven), std::min(surplus, serving), active, plan);
+  std::ranges::stable_partition(lost, [](const auto& pod) { return is_ready(*pod); });
   LostPods counts;
   for (const auto& pod : lost) {
-    if (node_has_reported(*pod)) {
+    const bool needed = counts.kept + counts.returned < lacking;
+    if (needed && node_has_reported(*pod)) {
       cancel_move(*pod, inputs, plan);
       ++counts.returned;
-    } else if (counts.kept < lacking) {
+    } else if (needed) {
       ++counts.kept;
-    } else if (observed.most_nodes_are_unhealthy) {
+    } else if (observed.most_nodes_are_unhealthy && !node_has_reported(*pod)) {
       plan.look_again =
           std::min(plan.look_again.value_or(check_other_nodes_every), check_other_nodes_every);
     } else {
