@@ -1,3 +1,4 @@
+#include "actors/cluster/rules/placement.hpp"
 #include "actors/controllers/table/controllers.hpp"
 #include "node/control_plane/control_plane.hpp"
 
@@ -42,8 +43,15 @@ ActorSpec ControlPlane::bootstrap() const {
 
 controllers::ApiServers ControlPlane::api_servers() const {
   controllers::ApiServers servers;
-  for (const auto& [name, member] : setup_.members())
-    if (!member.dead && !member.witness) servers.addresses.push_back(member.host);
+  // The Service has one port for all endpoints. Port 0 stands for one that the kernel has chosen.
+  const auto uses_port = [&](const std::string& address) {
+    return address.empty() || address.ends_with(":0") ||
+           address.ends_with(":" + std::to_string(setup_.api_port));
+  };
+  auto members = setup_.members();
+  std::erase_if(members, [&](const auto& each) { return !uses_port(each.second.api); });
+  for (const auto& name : cluster::prefer_unstalled(cluster::live_members(members), members))
+    servers.addresses.push_back(members.at(name).host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;
   servers.root_certificate = setup_.root_certificate();

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "node/options/flags.hpp"
+#include "node/options/volumes_dir.hpp"
 
 namespace shoal::node {
 namespace {
@@ -104,7 +105,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
       "resolv-conf", text(),
       "file with the name servers for names outside the cluster (default: /etc/resolv.conf; "
       "/dev/null: none)")("volumes-dir", text(),
-                          "folder for the data of local-path volumes (default: DATA/volumes)")(
+                          "folder for the data of local-path volumes (default: DATA-volumes)")(
       "listen-http", text(),
       "address:port at which this node serves Ingresses, such as 0.0.0.0:80 (default: none)")(
       "listen-https", text(), "the same with TLS, such as 0.0.0.0:443 (default: none)")(
@@ -142,6 +143,9 @@ void add_api_flags(po::options_description& flags) {
       "service-cluster-ip-range", text(),
       "range from which Services get their cluster IPs. A cluster keeps the range that it was "
       "created with. Give every node the same value (default: 10.96.0.0/16)")(
+      "enable-admission-plugins", po::value<std::vector<std::string>>()->composing(),
+      "admission plugins that run besides the default ones: DenyServiceExternalIPs. Give every "
+      "node the same value")(
       "disable-admission-plugins", po::value<std::vector<std::string>>()->composing(),
       "admission plugins that do not run, such as ServiceAccount,PodSecurity. Give every node the "
       "same value");
@@ -468,6 +472,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   set_number(given, "audit-log-maxbackup", o.audit_log_max_backups);
   set_number(given, "audit-log-maxsize", o.audit_log_max_size_mb);
   set_text(given, "log-level", o.log_level);
+  set_texts(given, "enable-admission-plugins", true, o.enabled_plugins);
   set_texts(given, "disable-admission-plugins", true, o.disabled_plugins);
   SHOAL_TRY(set_endpoint(given, "listen-api", o.listen_api));
   SHOAL_TRY(set_endpoint(given, "listen-peer", o.listen_peer));
@@ -500,6 +505,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   SHOAL_TRY(set_network_and_volumes(given, o));
   SHOAL_TRY(set_pod_options(given, o));
   fill_defaults(o);
+  if (has_volumes_in_data_dir(o)) return wrong("volumes-dir", "must be outside the data directory");
   SHOAL_TRY(set_kubelet_endpoint(given, o));
   SHOAL_TRY(check(o));
   return o;
@@ -552,6 +558,14 @@ Result<Invocation> parse(const std::vector<std::string>& arguments) {
   }
   SHOAL_ASSIGN(invocation.options, from_flags(given));
   return invocation;
+}
+
+std::vector<uint16_t> Options::own_ports() const {
+  std::vector<uint16_t> ports;
+  for (const auto& each : {listen_api, listen_peer, listen_kubelet, listen_http, listen_https})
+    if (each.port != 0) ports.push_back(each.port);
+  for (const auto& [port, with_tls] : gateway_ports) ports.push_back(port);
+  return ports;
 }
 
 }  // namespace shoal::node

@@ -38,6 +38,7 @@ struct Member {
   bool edge = false;          // has no replica and is not in the Raft group (edge_roles.hpp)
   bool edge_only = false;     // never gets a replica
   uint64_t role_changes = 0;  // how often the leader has changed `edge`
+  bool stalled = false;       // does not apply the log, so it gets no duties (stall.hpp)
   bool has_replica() const { return !witness && !edge; }
   PeerAddress address() const { return {name, host, port}; }
   // Records that were written before feature levels existed do not contain any.
@@ -68,8 +69,11 @@ struct MemberList {
 Bytes encode(const MemberList& told);
 [[nodiscard]] Result<MemberList> decode_member_list(const Bytes& bytes);
 
-// Returns the members in the replicated state. Records that cannot be decoded are ignored.
+// Returns the members in the replicated state whose records can be decoded.
 Members members_of(const store::Snapshot& snapshot);
+// Returns the names of the others. They are still members: nothing may be concluded from their
+// absence in members_of().
+std::vector<NodeName> unreadable_members(const store::Snapshot& snapshot);
 
 size_t count_replicas(const Members& members);
 

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/apiserver/rest/write_step.hpp"
+#include "actors/apiserver/request/errors.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
 #include "actors/controllers/pod_index.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/kinds/autoscaling.hpp"
 #include "schema/walk/access_path.hpp"
 
@@ -20,12 +22,23 @@ using Target = AutoscalerController::Target;
 constexpr Duration await_samples = 1s;
 constexpr std::string_view rescale_why = "New size: ";
 
+// Writes through the subresource scale, so that admission policies for the object do not apply.
+objects::Operation scale_to(const AnyObject& target, int32_t replicas) {
+  autoscaling::Scale scale = api::scale_of(*target.kind, *target.box)->as<autoscaling::Scale>();
+  scale.spec.replicas = replicas;
+  objects::Operation operation = objects::update_of(*target.kind, target.box->clone());
+  operation.object = schema::Box::of(std::move(scale));
+  return operation;
+}
+
 Result<Target> target_of(const objects::View& view, const Autoscaler& autoscaler) {
   const auto& wanted = autoscaler.spec.scaleTargetRef;
   meta::OwnerReference reference;
   reference.apiVersion = wanted.apiVersion;
   reference.kind = wanted.kind;
-  const auto kind = kind_of_owner(view, reference);
+  schema::KindPtr kind = kind_of_owner(view, reference);
+  if (kind)
+    kind = &objects::kind_to_change(view, *kind, autoscaler.metadata.namespace_, wanted.name);
   // An autoscaler must not change objects outside of its namespace.
   if (!kind || !kind->namespaced || kind->scale_spec.empty())
     return Status(Code::not_found, "kind \"" + wanted.kind + "\" in version \"" +
@@ -155,12 +168,7 @@ class Evaluation {
 
   void rescale(int32_t replicas, const std::string& reason) {
     const AnyObject& target = observed_.target->object;
-    schema::Box scaled = target.box->clone();
-    Status status = last_refusal();
-    if (status.ok())
-      status =
-          schema::set_at(*target.kind->structure, scaled.get(), target.kind->scale_spec, replicas);
-    if (!status.ok()) {
+    if (const Status status = last_refusal(); !status.ok()) {
       inputs_.times->seen("refused");
       return fail("AbleToScale", "FailedUpdateScale",
                   "the HPA controller was unable to update the target scale: ", status.message());
@@ -176,7 +184,7 @@ class Evaluation {
     next_.status.desiredReplicas = replicas;
     next_.status.lastScaleTime = now();
     unit_.why = std::string(rescale_why) + size + "; reason: " + reason;
-    unit_.operations.push_back(objects::update_of(*target.kind, std::move(scaled)));
+    unit_.operations.push_back(scale_to(target, replicas));
     unit_.reports.push_back({false, "SuccessfulRescale", unit_.why});
   }
 
