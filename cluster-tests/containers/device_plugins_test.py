@@ -5,7 +5,6 @@ from pathlib import Path
 
 from suite import ContainerTest, main
 from containers import IDLE, PODS, pod, until
-from pod_cluster import KEEP_PODS
 
 GPU = "fake.test/gpu"
 
@@ -73,4 +72,4 @@ class DevicePlugins(ContainerTest):
 
 
 if __name__ == "__main__":
-    main("devices", KEEP_PODS)
+    main("devices")

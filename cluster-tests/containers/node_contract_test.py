@@ -5,7 +5,6 @@ import signal
 
 from suite import ContainerTest, main
 from containers import DEFAULT, IDLE, pod, until
-from pod_cluster import KEEP_PODS
 
 POLICIES = "/apis/networking.k8s.io/v1/namespaces/{}/networkpolicies"
 
@@ -67,4 +66,4 @@ class NodeContract(ContainerTest):
 
 
 if __name__ == "__main__":
-    main("contract", KEEP_PODS, nodes=3)
+    main("contract", nodes=3)
