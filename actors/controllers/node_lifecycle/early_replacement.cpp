@@ -145,6 +145,10 @@ ReplaceablePods replaceable_pods(const objects::View& view,
                                  const std::vector<objects::Typed<core::Pod>>& pods) {
   ReplaceablePods found;
   FreeRoom room(view);
+  // The replacements of these pods may not have a node yet.
+  for (const auto& pod : pods)
+    if (is_active(*pod) && objects::move_of(*pod) == objects::Move::node_lost)
+      room.take(scheduler::class_of(*pod), {});
   for (const auto& pod : pods) {
     if (!is_active(*pod) || objects::move_of(*pod) != objects::Move::none ||
         core::is_lease_bound(*pod) || opts_out(pod->metadata))
