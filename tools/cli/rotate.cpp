@@ -66,6 +66,12 @@ Status run_rotate(const Arguments& arguments) {
   SHOAL_ASSIGN(const int timeout_s, arguments.number("timeout"));
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(timeout_s);
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
+  const bool on_node = !cluster.is_remote() && (cluster.local_record() || !arguments.has("node") ||
+                                                arguments.get("node") == cluster.own_node());
+  if (step == "all" && !on_node)
+    return {Code::conflict,
+            "`shoal rotate all` ends every kubeconfig, including the one in use; run it as root on "
+            "a node, without KUBECONFIG and --node"};
   SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
   SHOAL_ASSIGN(auto status, ask_rotation(*link, reads ? "status" : step));
   const auto pending = [&] { return !reads && rotation_field(status, "phase") != "Complete"; };
