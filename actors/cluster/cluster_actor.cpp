@@ -10,6 +10,7 @@
 #include "actors/cluster/removal.hpp"
 #include "actors/cluster/retention_actor.hpp"
 #include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/tokens.hpp"
 #include "actors/cluster/transport.hpp"
@@ -73,6 +74,7 @@ class RealCluster final : public Cluster {
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
+    core_->notified = core_->setup.disk->store().applied().value;
     if (const auto meta = core_->setup.disk->log().snapshot())
       edges_->advance({meta->index, meta->term});
     core_->refresh();
@@ -100,7 +102,7 @@ class RealCluster final : public Cluster {
   bool hosts(std::string_view shard) const override {
     const auto members = core_->directory.members();
     if (!members->contains(core_->name())) return false;
-    return host_of(shard, live_members(*members)) == core_->name();
+    return host_of(shard, shard_hosts(*members)) == core_->name();
   }
   std::string full_disks() const override { return core_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
@@ -146,9 +148,11 @@ struct Inbox {
   void take(const NodeName& from, const Frame& frame) const {
     auto type = peer_frame(frame.type);
     if (!type) return;
+    if (const auto sender = core->directory.find(from); !sender || !role_allows(*sender, *type))
+      return core->refuse(from, frame);
     switch (*type) {
       case PeerFrame::raft:
-        return transport->take_raft(from, frame.payload);
+        return transport->take_raft(from, frame);
       case PeerFrame::submit:
         return transport->take_submit(frame.payload);
       case PeerFrame::observation:
@@ -195,7 +199,7 @@ struct Inbox {
       case PeerFrame::kubeconfig:
       case PeerFrame::kill_process:
       case PeerFrame::remove_member:
-        return;  // only programs of this node send these
+        return;  // role_allows() has refused them
     }
   }
   void answer(const NodeName& from, const Frame& frame, LinkClass lane, Status status) const {
@@ -277,6 +281,7 @@ LinkCallbacks RealCluster::callbacks() {
 
 Status RealCluster::open() {
   const auto& setup = core_->setup;
+  core_->notified = setup.disk->store().applied().value;
   if (setup.make_links) {
     SHOAL_ASSIGN(auto links, setup.make_links(callbacks()));
     core_->open(std::move(links));
@@ -305,6 +310,7 @@ Status RealCluster::open() {
 }
 
 void RealCluster::applied(const store::Applied& applied) {
+  core_->notified = applied.index.value;
   // Several entries may become visible together. Edge nodes get them with the last one.
   if (applied.index == core_->setup.disk->store().applied())
     edges_->advance({applied.index, applied.term});

@@ -7,6 +7,7 @@ import sys
 import tempfile
 import unittest
 
+import api
 from pod_cluster import CORE, PodCluster, until
 
 CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
@@ -32,7 +33,7 @@ class Volumes(unittest.TestCase):
 
     def folder_of(self, claim):
         name = self.api.get(f"{CLAIMS}/{claim}")["spec"]["volumeName"]
-        folder, = pathlib.Path(self.cluster.folder).glob(f"nodes/*/data/volumes/{name}")
+        folder, = pathlib.Path(self.cluster.folder).glob(f"nodes/*/data-volumes/{name}")
         return folder
 
     def delete(self, *paths):
@@ -57,6 +58,22 @@ class Volumes(unittest.TestCase):
         self.delete("persistentvolumeclaims/data", "pods/reader", "pods/misplaced")
         self.wait_until_gone(folder.name)
         self.assertFalse(folder.exists())
+
+    def test_a_volume_whose_folder_has_vanished_is_not_mounted(self):
+        volume = {"persistentVolumeClaim": {"claimName": "lost"}}
+        self.cluster.create(CLAIMS, "lost", CLAIM)
+        self.create_pod("before", volume, "echo kept > /data/file")
+        self.assertEqual(self.output_of("before"), "")
+        folder = self.folder_of("lost")
+        until("the folder is recorded", lambda: "folder-created" in str(self.api.get(f"{VOLUMES}/{folder.name}")))
+        elsewhere = folder.rename(folder.with_name("elsewhere"))
+        self.create_pod("after", volume, "cat /data/file")
+        until("the mount fails", lambda: any(
+            event["reason"] == "FailedMount" and f"{folder.name} does not exist" in event["message"]
+            for event in self.api.get(f"{CORE}/events")["items"]))
+        self.assertFalse(folder.exists())
+        elsewhere.rename(folder)
+        self.assertEqual(self.output_of("after"), "kept\n")
 
     def test_an_ephemeral_volume_ends_with_its_pod_unless_it_is_retained(self):
         template = {"spec": CLAIM}
@@ -86,6 +103,28 @@ class Volumes(unittest.TestCase):
                         securityContext={"runAsUser": 1000, "fsGroup": 2000})
         self.assertEqual(self.output_of("member"), "")
         self.assertEqual([(disk / "file").read_text(), outside.stat().st_gid], ["hello\n", 0])
+
+
+class TokenVolumes(unittest.TestCase):
+    def test_a_running_pod_gets_a_new_token_after_a_rotation(self):
+        cluster = PodCluster(SHOAL, "tok", 1)
+        self.addCleanup(cluster.down)
+        cluster.create(f"{CORE}/pods", "reader", {
+            "automountServiceAccountToken": False,
+            "volumes": [{"name": "token", "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}],
+            "containers": [{"name": "main", "image": "none", "volumeMounts": [{"name": "token", "mountPath": "/data"}],
+                            "command": ["sh", "-c", "while cat /data/token; do echo; sleep 0.2; done"]}]})
+        until("the pod runs", lambda: cluster.api.get(f"{CORE}/pods/reader")["status"]["phase"] == "Running")
+
+        def valid_token(link):
+            token = link.get(f"{CORE}/pods/reader/log?tailLines=1").strip()
+            review = token and link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
+            return review and review["status"].get("authenticated") and token
+        before = until("the pod has a token", lambda: valid_token(cluster.api))
+        cluster.shoal("rotate", "all")
+        link = api.Api(cluster.nodes["n1"]["api"], api.tls_of(f"{cluster.folder}/kubeconfig"), timeout_s=60)
+        self.addCleanup(link.close)
+        self.assertNotEqual(until("the pod has a new token", lambda: valid_token(link)), before)
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/join_token.hpp"
 #include "actors/objects/key.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
@@ -38,11 +39,14 @@ store::Resources watched_resources() {
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   watched.add(store::Resources::of(trust_bundles_prefix));
+  watched.add(store::Resources::of(cluster::keys_record_key));
   return watched;
 }
 
 AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {}
+    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {
+  admission_.reserve_ports(setup().own_ports);
+}
 
 Status AgentActor::start() {
   // Asks for the timers again that an earlier incarnation had requested.
@@ -214,6 +218,11 @@ void AgentActor::relist() {
   MonoTime asked = context().now();
   using All = std::vector<runtime::SandboxStatus>;
   auto answer = reply_here<All>(runtime_timeout, [this, asked](Result<All> all) {
+    if (const auto& measures = setup().measures; measures && setup().hosted_by.empty()) {
+      measures->relist_duration.observe(context().now() - asked);
+      if (relisted_) measures->relist_interval.observe(asked - *relisted_);
+    }
+    relisted_ = asked;
     if (!all.ok()) return;
     std::map<Uid, Shown> shown;
     for (auto& each : *all) {
@@ -289,7 +298,7 @@ void AgentActor::see_own_node(const objects::View& view) {
   if (object && object->revision == node_seen_) return;
   auto stored = view.get<core::Node>("", setup().node);
   core::Node node = stored ? *stored : new_node(setup());
-  set_resources(setup().facts, node.status);
+  set_resources(setup(), node.status);
   admission_.see_node(node);
 }
 
@@ -355,9 +364,13 @@ bool AgentActor::may_be_static(const Uid& uid) const {
 }
 
 void AgentActor::see_references(const store::Snapshot& snapshot) {
+  // After a rotation of the cluster's keys, pods need new service account tokens.
+  const auto record = snapshot.get(cluster::keys_record_key);
+  const Revision keys_now = record ? record->revision : Revision();
+  const bool rotated = std::exchange(keys_seen_, keys_now) != keys_now;
   std::map<std::string, Revision> now;
   for (const auto& [id, seen] : seen_) {
-    bool changed = false;
+    bool changed = rotated;
     for (const auto& key : seen.references) {
       const auto [at, first] = now.try_emplace(key);
       Revision& revision = at->second;

@@ -83,10 +83,12 @@ class AgentActor final
   // The pods of this node in the state with which the agent started, until the first adoption.
   std::map<Uid, store::ObjectPtr> before_start_;
   bool look_due_ = false;
+  std::optional<MonoTime> relisted_;
   MonoTime looked_{};
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.
   std::map<std::string, Revision> references_;
+  Revision keys_seen_;
   Revision node_seen_;
   Admission admission_;
   std::set<std::string> mirrors_;   // mirror pods, which have no actors

@@ -6,10 +6,12 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/pod_move.hpp"
+#include "actors/objects/read_check.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "node/agent/pod_measures.hpp"
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
@@ -154,6 +156,7 @@ Sources PodActor::sources(const objects::View& view) const {
     return all;
   };
   const auto& facts = setup().facts;
+  s.routes_services = setup().routes_services;
   s.node_ip = facts.internal_ip;
   s.pod_ip = shown_ ? shown_->ip : "";
   s.node_cpu = facts.cpu - facts.reserved_cpu;
@@ -224,11 +227,18 @@ bool PodActor::stop_removed_pod(const objects::View& view) {
 
 void PodActor::look() {
   if (!known_) return;
+  const MonoTime began = context().now();
   const objects::View view = setup().view();
+  const objects::ReadCheck reads;
   const PodPtr pod = own_pod(view);
+  if (!reads.ok()) {  // the pod is not deleted, so its containers and files stay
+    record_problem("StorageReadError", reads.status().message());
+    return look_in(5s);
+  }
   if (pod && !remembered_) {
     memory_ = remember(*pod, shown(), context().wall(), context().now());
     remembered_ = true;
+    if (pod->status.startTime.is_zero()) starting_since_ = began;
   }
   note_deletion(pod.value.get(), view);
   if (!pod && stop_removed_pod(view)) return;
@@ -247,6 +257,7 @@ void PodActor::look() {
   Duration again = actions.look_again.value_or(Duration::max());
   if (!config_errors_.empty() || !volumes_error_.empty()) again = std::min<Duration>(again, 5s);
   if (again < Duration::max()) look_in(again);
+  if (setup().measures) setup().measures->pod_sync.observe(context().now() - began);
 }
 
 // Volumes are written before the sandbox is created, again when their sources have changed, and
@@ -278,7 +289,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
+  const objects::ReadCheck reads;  // an optional source that cannot be read is not missing
   auto plans = plan_volumes(pod, given);
+  if (!reads.ok()) plans = reads.status();
   if (!plans.ok()) {
     volumes_error_ = plans.status().message();
     return;
@@ -298,7 +311,9 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
 
 void PodActor::send_volumes(std::vector<VolumePlan> plans) {
   auto done = here<Status>(
-      [this](Status status) {
+      [this, began = context().now()](Status status) {
+        if (setup().measures)
+          setup().measures->volumes_written(context().now() - began, status.ok());
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
         if (status.ok()) volumes_backoff_ = {};
         if (status.ok() || !wants_volumes_) return look();
@@ -325,6 +340,7 @@ Result<std::string> PodActor::token(const core::Pod& pod, const objects::View& v
                                     const core::ServiceAccountTokenProjection& wanted) {
   const WallTime now = context().wall();
   const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
+  if (setup().tokens) tokens_.see_signing_key(setup().tokens->signing_key_id());
   return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
     if (!setup().tokens) return Status(Code::unavailable, "this node issues no tokens");
     SHOAL_ASSIGN(auto issued, api::issue_pod_token(*setup().tokens, view, pod, wanted.audience,
@@ -365,11 +381,14 @@ void PodActor::report(const PodInput& in, const core::Pod& pod) {
   if (in.rejection && !is_terminal(pod.status.phase))
     record_problem(in.rejection->reason.c_str(), in.rejection->message);
   report_problems(pod, status);
+  if (starting_since_ && status.phase == "Running" && setup().measures)
+    setup().measures->pod_start.observe(context().now() - *std::exchange(starting_since_, {}));
   if (status == pod.status) return;
   bool starting =
       pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
   bool often = reported_ && !is_terminal(status.phase);
-  if ((starting || often) && context().now() < report_after_)
+  const bool urgent = waits_for_policies_ && status.podIP != pod.status.podIP;
+  if ((starting || often) && !urgent && context().now() < report_after_)
     return look_in(report_after_ - context().now());
   send_report(false, std::move(status), pod.metadata.resourceVersion);
 }

@@ -7,6 +7,7 @@
 #include "actors/apiserver/auth/external_tokens.hpp"
 #include "actors/apiserver/http/tls_channel.hpp"
 #include "actors/apiserver/registry/admission/admission.hpp"
+#include "actors/apiserver/registry/service_ranges.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/cluster/cluster_epoch.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
@@ -48,6 +49,8 @@ Node::Node(const Options& options)
 
 Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   std::unique_ptr<Node> node(new Node(options));
+  SHOAL_ASSIGN(node->disabled_plugins_,
+               api::choose_plugins(options.enabled_plugins, options.disabled_plugins));
   stop_pod_that_fills_disk(options);
   SHOAL_TRY(node->open_state());
   SHOAL_TRY(cluster::check_cluster_epoch(
@@ -57,8 +60,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   measure_process(node->metrics_);
   measure_replica(node->metrics_, *node->state_);
   measure_disk(node->metrics_, options.data_dir);
-  const auto& secrets = node->identity_.secrets;
-  SHOAL_ASSIGN(const auto tokens, open_tokens(options, secrets.service_account_key_pem));
+  SHOAL_ASSIGN(const auto tokens, open_tokens(options, node->keys_));
   node->tokens_ = with_authority(*tokens, [self = node.get()] { return self->authority(); });
   for (const auto& name : options.disabled_plugins)
     if (!api::has_plugin(name))
@@ -206,11 +208,19 @@ Status Node::make_agents() {
   return {};
 }
 
+// A node that has just joined learns the range from its replica, not from its flags.
+Ipv4Range Node::service_range() const {
+  return api::cluster_service_range(state_->view(),
+                                    options_.service_range.value_or(api::default_service_range));
+}
+
 // Open connections keep the certificate they began with.
 Status Node::renew_certificates() {
   std::lock_guard lock(certificates_mutex_);
   Status failed;
+  const bool outdated = certified_range_ != service_range();
   for (auto& certificate : certificates_) {
+    if (outdated) certificate.expire();
     Status status = certificate.renew(clock_.wall());
     if (failed.ok()) failed = std::move(status);
   }
@@ -248,7 +258,9 @@ Renewed Node::api_certificate(Renewed::Source source) {
             if (!issued)
               return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
             SHOAL_ASSIGN(const auto signer, authority());
-            return server_certificate(signer, options_, now);
+            Options named = options_;
+            named.service_range = certified_range_ = service_range();
+            return server_certificate(signer, named, now);
           },
           [this, source](const tls::KeyPair& pair) { return install_certificate(pair, source); },
           source};

@@ -8,6 +8,7 @@
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/disabled_fields.hpp"
 #include "schema/kinds/pod.hpp"
@@ -174,9 +175,10 @@ void add_write(const objects::View& view, const schema::Kind& kind, const schema
                main_part_changed ? FreeCapacity::reduced : FreeCapacity::unchanged,
                planned.transaction);
     const auto& write = planned.transaction.writes.front();
-    planned.unchanged = write.body == store::body_of(*stored) &&
-                        write.encoding == store::encoding_of(*stored) &&
-                        planned.transaction.records.empty();
+    planned.unchanged =
+        write.body == store::body_of(*stored) && write.encoding == store::encoding_of(*stored) &&
+        objects::stored_version(write.indexes) == objects::stored_version(stored->indexes) &&
+        planned.transaction.records.empty();
   }
 }
 
