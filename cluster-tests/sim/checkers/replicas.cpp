@@ -126,13 +126,14 @@ void Replicas::log(const std::string& node, const std::vector<raft::Entry>& entr
 }
 
 void Replicas::no_acknowledged_write_lost(const std::vector<Operation>& history) {
-  std::map<uint64_t, uint64_t> made;  // version -> how often
+  // By key too, because the stored bytes of an API object may happen to begin with a digit.
+  std::map<std::pair<std::string, uint64_t>, uint64_t> made;  // how often a version was made
   for (const auto& [revision, change] : history_)
-    if (change.version) ++made[change.version];
+    if (change.version) ++made[{change.key, change.version}];
   for (const auto& op : history) {
     if (op.action == Action::read) continue;
     auto name = op.key + " operation " + std::to_string(op.id);
-    auto there = made.contains(op.id) ? made[op.id] : 0;
+    auto there = made[{op.key, op.id}];
     if (there > 1) violations_.add("no_write_twice", name + " was made twice");
     if (there && (op.answer == Answer::failed || op.answer == Answer::refused))
       violations_.add("no_acknowledged_write_lost", name + " was refused, and happened");
