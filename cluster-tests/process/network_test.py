@@ -21,6 +21,7 @@ from name_server_checks import DNS, DOMAIN, NameServerChecks
 from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
 
 UPSTREAM = "127.0.0.53"  # in the namespace of n1
+PEER_PORT = 6444
 REFUSED, DROPPED = ("refused", ""), ("dropped", "")
 PORTS = [{"name": "tcp", "port": 80, "targetPort": 8080},
          {"name": "udp", "port": 80, "targetPort": 8080, "protocol": "UDP"}]
@@ -217,12 +218,12 @@ class Network(WithPods, NameServerChecks):
 
     def test_a_host_port_cannot_capture_the_name_server_or_the_api(self):
         self.cluster.run("n1", "/usr/sbin/nft", """table ip portmap { chain c { type nat hook prerouting priority -100;
-            fib daddr type local meta l4proto { tcp, udp } th dport { 53, 6443 } dnat to %s:8080; }; }""" % self.ips["c"])
+            fib daddr type local meta l4proto { tcp, udp } th dport { 53, 6443 } dnat to %s:8080; }; }""" % self.ips["a"])
         self.addCleanup(self.cluster.run, "n1", "/usr/sbin/nft", "delete table ip portmap")
-        self.resolves(f"kubernetes.default.svc.{DOMAIN}", "10.96.0.1")
+        self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1")
         self.cluster.api.close()
         self.assertEqual(self.cluster.api.get("/version")["major"], "1")
-        self.expect("switch", "n1", 53, ("c", "switch"))
+        self.expect("switch", "n1", 53, ("a", "switch"))
         self.cluster.create(f"{CORE}/pods", "on-api-port", {"nodeName": "n1", "containers": [
             {"name": "main", "image": "none", "ports": [{"containerPort": 80, "hostPort": 6443}]}]})
         until("the pod is rejected", lambda: "shoald uses the host port 6443" in self.cluster.api.get(
@@ -232,10 +233,10 @@ class Network(WithPods, NameServerChecks):
         for node in ("n1", "n2"):
             with self.open("switch") as link:
                 link.settimeout(30)
-                link.connect((self.ips[node], 7443))
+                link.connect((self.ips[node], PEER_PORT))
             with self.open("a") as link, self.assertRaises(TimeoutError):
                 link.settimeout(0.5)
-                link.connect((self.ips[node], 7443))
+                link.connect((self.ips[node], PEER_PORT))
 
     def test_session_affinity_lasts_as_long_as_the_endpoint(self):
         ip = self.service("sticky", {"app": "web"})["clusterIP"]

@@ -29,6 +29,12 @@ class RotationTest(group.Group):
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
+    def join(self, name):
+        token = pathlib.Path(self.folder, "new-token")  # the rotation has ended the first one
+        token.touch(0o600)
+        token.write_text(shoal("token", "create", *self.asked_at("n1")).stdout)
+        self.start(name, "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
+
     def create_secrets(self, count):
         for i in range(count):
             self.client.call("POST", SECRETS, {"metadata": {"name": f"s{i}"}, "stringData": {"value": str(i)}})
@@ -53,10 +59,7 @@ class RotationTest(group.Group):
         self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
         self.start(leader)
         self.assertEqual(self.secrets(leader), expected)
-        token = pathlib.Path(self.folder, "new-token")  # the rotation has ended the first one
-        token.touch(0o600)
-        token.write_text(shoal("token", "create", *self.asked_at("n1")).stdout)
-        self.start("n4", "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
+        self.join("n4")
         for name in self.nodes:
             self.assertEqual(self.secrets(name), expected, name)
             self.assertEqual(self.rotate(name, "status"), last, name)
@@ -70,8 +73,7 @@ class RotationTest(group.Group):
             shutil.copytree(node.data / "identity", folder / age)
         for snapshot, identity in (("old", "new"), ("new", "old")):
             node.end()
-            for part in ("log", "state", "identity"):
-                shutil.rmtree(node.data / part)
+            shutil.rmtree(node.data)
             shutil.copytree(folder / identity, node.data / "identity")
             restored = shoal("snapshot", "restore", folder / f"{snapshot}.shoal", "--data-dir", node.data)
             self.assertEqual(restored.returncode, 0, restored.stderr)
@@ -114,7 +116,7 @@ class RotationTest(group.Group):
         with self.assertRaisesRegex(api.Refused, "401"):
             self.connect("n1", trusts_both).get(MAPS)
         self.start("n3")
-        self.start("n4", *self.flags["n2"])
+        self.join("n4")
         for name in self.nodes:
             link = self.connect(name, final)
             self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
@@ -149,7 +151,7 @@ class RotationTest(group.Group):
         def legacy_token(link):
             return base64.b64decode(link.get(f"{SECRETS}/legacy").get("data", {}).get("token", "")).decode()
         stolen_tls = self.client.tls
-        stolen_tokens = [self.new_token(self.client), self.await_true("a token", lambda: legacy_token(self.client))]
+        stolen_tokens = [self.new_token(self.client), group.await_true("a token", lambda: legacy_token(self.client))]
         stolen_tls.check_hostname, stolen_tls.verify_mode = False, ssl.CERT_NONE
         spy = http.client.HTTPSConnection(self.link("n2").host, context=stolen_tls, timeout=group.PATIENCE_S)
         self.addCleanup(spy.close)
@@ -158,13 +160,13 @@ class RotationTest(group.Group):
         self.nodes["n3"].end(signal.SIGKILL)
 
         self.await_true("n3 is removed", lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0)
-        self.rotate("n1", "all")
+        bundle = self.rotate("n1", "all")["caBundle"]
 
         with contextlib.suppress(http.client.IncompleteRead, ConnectionError, ssl.SSLError):
             watch.read()  # fails with a timeout if the watch goes on
         for name in ("n1", "n2"):
+            self.await_true(f"{name} has the new keys", lambda: self.rotate(name, "status")["caBundle"] == bundle)
             link = self.connect(name, api.tls_of(self.nodes["n1"].data / "admin.kubeconfig"))
-            self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
             with self.assertRaisesRegex(api.Refused, "401"):
                 self.connect(name, stolen_tls).get(MAPS)
             self.assertEqual([self.accepts(link, token) for token in stolen_tokens], [False, False])
