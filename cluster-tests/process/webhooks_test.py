@@ -216,6 +216,25 @@ class WebhookTest(unittest.TestCase):
         self.client.call("PATCH", path, {"spec": {"versions": versions, "conversion": None}},
                          "application/merge-patch+json")
 
+    def test_a_watch_reads_objects_that_are_stored_in_a_newer_version(self):
+        definition = widgets({})
+        definition["metadata"]["name"], definition["spec"]["group"] = "widgets.example.org", "example.org"
+        del definition["spec"]["conversion"]
+        both = definition["spec"]["versions"]
+        definition["spec"]["versions"] = both[:1]
+        self.client.call("POST", DEFINITIONS, definition)
+        v1 = "/apis/example.org/v1/namespaces/default/widgets"
+        widget = {"apiVersion": "example.org/v1", "kind": "Widget", "metadata": {"name": "a"}}
+        self.node.until(lambda: self.client.call("POST", v1, widget))
+        watch = self.events(f"{v1}?watch=true&resourceVersion=0&timeoutSeconds=60")
+        self.assertEqual("ADDED", next(watch)["type"])
+        for version in both:
+            version["storage"] = not version["storage"]
+        self.client.call("PATCH", f"{DEFINITIONS}/widgets.example.org", {"spec": {"versions": both}},
+                         "application/merge-patch+json")
+        self.client.call("PATCH", f"{v1}/a", {}, "application/merge-patch+json")
+        self.assertEqual("MODIFIED", next(watch)["type"])
+
 
 if __name__ == "__main__":
     shoald_node.main()

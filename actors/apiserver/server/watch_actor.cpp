@@ -12,6 +12,15 @@ namespace {
 
 constexpr Duration look_every = std::chrono::milliseconds(500);
 
+// A watch outlives changes of its CustomResourceDefinition. With the old kind, it could not read
+// objects that are stored in a new version.
+void follow_definition(WatchSession& session, const ApiSetup& setup) {
+  const schema::Kind& kind = *session.call().kind;
+  if (!custom::as_custom(kind)) return;
+  if (auto current = setup.view().find_kind(kind.group, kind.version, kind.plural))
+    session.set_kind(std::move(current));
+}
+
 }  // namespace
 
 WatchActor::WatchActor(Context& context, std::shared_ptr<const ApiSetup> setup)
@@ -148,6 +157,7 @@ void WatchActor::pump(uint64_t id, Watch& watch) {
 
 // Returns false if there is nothing to send.
 bool WatchActor::prepare_chunk(uint64_t id, Watch& watch) {
+  follow_definition(watch.session, *setup_);
   const auto before = watch.session.events();
   auto chunk =
       needs_conversion(*setup_, watch.session.call()) ? next_converted(id, watch) : next(watch);

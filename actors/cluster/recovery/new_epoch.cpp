@@ -129,6 +129,7 @@ Result<Recovered> begin_cluster_epoch(std::unique_ptr<engine::Engine> state_engi
     self->id = member;
     ++self->generation;
     self->dead = false;
+    self->stalled = false;
     self->edge = false;
   }
   SHOAL_TRY(start.commit(end_membership(start.snapshot(), self)));

@@ -38,11 +38,10 @@ Status check_target(const std::string& data_dir, const std::string& cluster) {
                                         "restore into an empty folder",
                                         data_dir, version->cluster, cluster)};
   // What else a node has left stays, because its pods may still run.
-  const bool was_node = version && is_there(data_dir + "/pods");
+  if (version) return {};
   for (fs::directory_iterator at(data_dir, error), end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
-    if (!was_node && name != "identity" && name != "VERSION" && name != "lost+found" &&
-        name != staging_folder)
+    if (name != "identity" && name != "lost+found" && name != staging_folder)
       return {Code::conflict, data_dir + " contains " + name + ": restore into an empty folder"};
   }
   return error ? Status(Code::conflict, data_dir + ": " + error.message()) : Status();
