@@ -3,6 +3,7 @@
 #include <set>
 
 #include "schema/cel/check.hpp"
+#include "schema/cel/result_type.hpp"
 #include "schema/walk/names.hpp"
 #include "schema/walk/validate.hpp"
 
@@ -20,7 +21,8 @@ std::string condition_fault(const std::string& text) {
       parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
   if (!wrong.empty()) return "compilation failed: " + wrong;
   const bool is_boolean = cel::check(*parsed, variables, cel::Wanted::boolean).empty();
-  return is_boolean ? "" : "must evaluate to bool";
+  return is_boolean ? ""
+                    : "must evaluate to bool but got " + cel::type_of_result(*parsed, variables);
 }
 
 }  // namespace

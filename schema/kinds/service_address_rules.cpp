@@ -29,6 +29,9 @@ void validate_first(const core::ServiceSpec& spec, const std::string& path, Faul
 }
 
 void validate_families(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+  if (spec.ipFamilyPolicy)
+    add_unless_one_of(faults, path + ".ipFamilyPolicy", *spec.ipFamilyPolicy,
+                      {"PreferDualStack", "RequireDualStack", "SingleStack"});
   std::set<std::string_view> seen;
   for (size_t i = 0; i < spec.ipFamilies.size(); ++i) {
     const std::string& family = spec.ipFamilies[i];
@@ -62,6 +65,16 @@ bool validate_each(const core::ServiceSpec& spec, const std::string& path, Fault
 }
 
 }  // namespace
+
+void validate_balancer_address(const std::string& ip, const std::string& hostname,
+                               const std::string& path, Faults& faults) {
+  if (!ip.empty()) add_invalid(faults, path + ".ip", ip, schema::check_ip(ip));
+  if (hostname.empty()) return;
+  add_invalid(faults, path + ".hostname", hostname, schema::check_dns1123_subdomain(hostname));
+  if (schema::check_ip(hostname).empty())
+    faults.push_back(schema::invalid(path + ".hostname", schema::quoted(hostname),
+                                     "must be a DNS name, not an IP address"));
+}
 
 void validate_service_addresses(const core::ServiceSpec& spec, const std::string& path,
                                 Faults& faults) {

@@ -18,7 +18,7 @@ namespace {
 
 Status check_preconditions(const schema::Kind& kind, const RemoveOptions& options,
                            const meta::ObjectMeta& metadata) {
-  ResourceName by_kind{"", std::string(kind.kind), std::string(kind.kind)};
+  ResourceName by_kind{std::string(kind.group), std::string(kind.kind), std::string(kind.kind)};
   if (options.uid && *options.uid != metadata.uid)
     return conflict(by_kind, metadata.name,
                     "the UID in the precondition (" + *options.uid +
@@ -72,6 +72,10 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
   schema::Box object = existing->clone();
   auto& metadata = objects::metadata_of(kind, object);
   SHOAL_TRY(check_preconditions(kind, options, metadata));
+  if (kind.group == "scheduling.k8s.io" && kind.kind == "PriorityClass" &&
+      name.starts_with("system-"))
+    return forbidden(resource_name(kind), name,
+                     "this is a system priority class and cannot be deleted");
   PlannedWrite planned;
   if (!options.admitted) {
     const ResourceAction action{Action::remove, kind, "", namespace_, name};
@@ -79,7 +83,8 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
     SHOAL_TRY(admit(request));
   }
 
-  int64_t grace_s = behaviour.grace ? behaviour.grace(object, options.grace_s.value_or(-1)) : 0;
+  const int64_t asked_s = !options.grace_s ? -1 : *options.grace_s < 0 ? 1 : *options.grace_s;
+  int64_t grace_s = behaviour.grace ? behaviour.grace(object, asked_s) : 0;
   set_propagation(metadata, options);
   for (const auto& finalizer : options.dropped_finalizers)
     set_finalizer(metadata, finalizer, false);

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/objects/codec.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/descriptor/equal.hpp"
 #include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
@@ -144,7 +146,7 @@ Status prune(const Expected& expected, FieldValidation validation, Body& body) {
   if (validation != FieldValidation::strict || body.warnings.empty()) return {};
   std::string all;
   for (const auto& fault : body.warnings) all += (all.empty() ? "" : ", ") + fault;
-  return bad_request("strict decoding error: " + all);
+  return decode_failed(expected, bad_request("strict decoding error: " + all));
 }
 
 // A strict check of a custom resource must also cover the fields that prune() finds.
@@ -186,7 +188,10 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   }
   auto type = document->type();
   if (!type.ok()) return invalid_json(expected, type.status().message(), text);
-  SHOAL_TRY(check_type(expected, type->api_version, type->kind, &*document));
+  // The kind of a custom resource is a field that validation checks.
+  const bool is_custom = expected.served && custom::as_custom(*expected.served);
+  SHOAL_TRY(check_type(expected, type->api_version,
+                       is_custom ? expected.kind : std::string_view(type->kind), &*document));
   Body body{schema::Box(*expected.structure), {}, {}};
   schema::FieldReport report;
   auto status = document->decode(*expected.structure, body.value.get(),
@@ -196,6 +201,11 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   body.warnings = std::move(report.faults);
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));
+  if (is_custom && !type->kind.empty() && type->kind != expected.kind)
+    return invalid({std::string(expected.served->group), "", std::string(type->kind)},
+                   objects::metadata_of(*expected.served, body.value).name,
+                   {field_invalid("kind", json::print(json::Value(type->kind)),
+                                  "must be " + std::string(expected.kind))});
   if (has_empty_list(text, "\"managedFields\"")) {
     if (const auto tree = json::parse(text)) keep_reset(*tree, body.value);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/authorization/authorizer.hpp"
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/admission_options.hpp"
@@ -60,13 +61,23 @@ bool is_bindings(const Call& call) {
   return call.kind->group.empty() && call.kind->plural == "bindings";
 }
 
-// A different uid in a patch is an invalid change of the field, not a failed precondition.
-Status check_uid(const schema::Kind& kind, const schema::Box& next, const schema::Box& old) {
-  const auto& asked = objects::metadata_of(kind, next).uid;
-  const auto& has = objects::metadata_of(kind, old);
-  if (asked.empty() || asked == has.uid) return {};
-  return invalid(resource_name(kind), has.name,
-                 {field_invalid("metadata.uid", "\"" + asked + "\"", "field is immutable")});
+// A patch cannot change the type of an object.
+Status check_patched_type(const Expected& expected, const json::Value& patched,
+                          const std::string& name) {
+  for (const auto& [field, wanted] :
+       {std::pair<const char*, std::string_view>("kind", expected.kind),
+        {"apiVersion", expected.api_version}}) {
+    const json::Value* found = patched.find(field);
+    if (!found || found->text_or_empty() == wanted) continue;
+    const json::Value* member_kind = patched.find("kind");
+    const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
+    if (expected.served && custom::as_custom(*expected.served))
+      return invalid({std::string(expected.served->group), "",
+                      std::string(member_kind ? member_kind->text_or_empty() : expected.kind)},
+                     name, {field_invalid(field, shown, why)});
+    return invalid({}, "", {field_invalid("patch", shown, std::string(field) + " " + why)});
+  }
+  return {};
 }
 
 bool is_waiting(const WriteContext& context) {
@@ -100,7 +111,7 @@ Result<PlannedWrite> create_by_update(const WriteContext& context, const objects
   if (!metadata.uid.empty())
     return conflict(
         resource_name(*call.kind), call.target.name,
-        "Precondition failed: UID in precondition: " + metadata.uid + ", UID in object meta: ");
+        wrong_uid(*call.kind, metadata.uid, call.target.namespace_, call.target.name, ""));
   metadata.resourceVersion.clear();
   SHOAL_ASSIGN(auto planned,
                plan_create(context, view, *call.kind, call.target.namespace_, std::move(object)));
@@ -377,7 +388,11 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   SHOAL_ASSIGN(auto document, json::parse(text));
   SHOAL_TRY(json::check_values(call_.body.view()));
   auto patch = json::parse(call_.body.view());
-  if (!patch.ok()) return bad_request(patch.status().message());
+  if (!patch.ok())
+    return patch.status().code() == Code::too_large ? patch.status()
+                                                    : bad_request("invalid JSON patch");
+  if (patch_type_ == PatchType::merge && !patch->is_object())
+    return bad_request("error decoding patch: the patch is not an object");
   switch (patch_type_) {
     case PatchType::json: {
       SHOAL_ASSIGN(document, patch::apply_json_patch(std::move(document), *patch));
@@ -394,6 +409,7 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
     case PatchType::apply:
       return method_not_allowed();
   }
+  SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
   SHOAL_ASSIGN(auto body,
                read_patched(expected, patch_type_, *patch, document, options_.field_validation));
   if (part) SHOAL_TRY(check_uid(*call_.kind, body.value, *existing));

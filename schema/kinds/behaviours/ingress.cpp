@@ -5,6 +5,7 @@
 
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/networking.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/kinds/rules_of.hpp"
 
 namespace shoal {
@@ -43,13 +44,42 @@ void write_class_parameters(const schema::Box& object, const Ages& ages, json::W
   out.text(parameters->kind + (group.empty() ? "" : "." + group) + "/" + parameters->name);
 }
 
-void write_address_parent(const schema::Box& object, const Ages& ages, json::Writer& out) {
-  const auto& parent = object.as<networking::IPAddress>().spec.parentRef;
-  if (!parent) return out.text("");
-  std::string text = parent->resource;
-  if (!parent->group.empty()) text += "." + parent->group;
-  if (!parent->namespace_.empty()) text += "/" + parent->namespace_;
-  out.text(text + "/" + parent->name);
+// Like Kubernetes, this writes the age too, although no column is defined for it.
+void write_address_row(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& address = object.as<networking::IPAddress>();
+  std::string text(cell_none);
+  if (const auto& parent = address.spec.parentRef) {
+    text =
+        lowered(parent->group.empty() ? parent->resource : parent->resource + "." + parent->group);
+    if (!parent->namespace_.empty()) text += "/" + parent->namespace_;
+    text += "/" + parent->name;
+  }
+  out.text(address.metadata.name);
+  out.text(text);
+  out.text(ages(address.metadata.creationTimestamp));
+}
+
+void write_class_name(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& metadata = object.as<networking::IngressClass>().metadata;
+  const auto* marked = metadata.annotations.get("ingressclass.kubernetes.io/is-default-class");
+  out.text(metadata.name + (marked && *marked == "true" ? " (default)" : ""));
+}
+
+void validate_ingress_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+  const auto& ingress = next.as<networking::Ingress>().status.loadBalancer.ingress;
+  for (size_t i = 0; i < ingress.size(); ++i)
+    validate_balancer_address(ingress[i].ip, ingress[i].hostname,
+                              item_path("status.loadBalancer", "ingress", i), faults);
+}
+
+void validate_policy_types(const networking::NetworkPolicySpec& spec, const std::string& path,
+                           Faults& faults) {
+  if (spec.policyTypes.size() > 2)
+    faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
+                                     "may not specify more than two policyTypes"));
+  for (size_t i = 0; i < spec.policyTypes.size(); ++i)
+    add_unless_one_of(faults, item_path(path, "policyTypes", i), spec.policyTypes[i],
+                      {"Ingress", "Egress"});
 }
 
 void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnings) {
@@ -61,20 +91,21 @@ void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnin
 }
 
 const schema::Rules network_policy_rules[] = {
-    rules_of<networking::NetworkPolicySpec, default_policy_types, nullptr>()};
+    rules_of<networking::NetworkPolicySpec, default_policy_types, validate_policy_types>()};
 const Cell ingress_cells[] = {{"Hosts", write_ingress_hosts},
                               {"Address", write_ingress_address},
                               {"Ports", write_ingress_ports}};
-const Cell ingress_class_cells[] = {{"Parameters", write_class_parameters}};
-const Cell ip_address_cells[] = {{"ParentRef", write_address_parent}};
+const Cell ingress_class_cells[] = {{"Name", write_class_name},
+                                    {"Parameters", write_class_parameters}};
 
 }  // namespace
 
 const Behaviour networking::NetworkPolicy::behaviour{.rules = network_policy_rules};
-const Behaviour networking::Ingress::behaviour{.warn = warn_of_ingress,
+const Behaviour networking::Ingress::behaviour{.validate_status = validate_ingress_status,
+                                               .warn = warn_of_ingress,
                                                .warned_updates = Behaviour::WarnedUpdates::none,
                                                .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};
-const Behaviour networking::IPAddress::behaviour{.cells = ip_address_cells};
+const Behaviour networking::IPAddress::behaviour{.write_row = write_address_row};
 
 }  // namespace shoal
