@@ -13,6 +13,7 @@ constexpr Duration member_ask_deadline = std::chrono::seconds(2);
 // The leader's verdict about itself must reach the log before its term ends.
 constexpr Duration hand_over_delay = std::chrono::milliseconds(100);
 constexpr Duration hand_over_gap = std::chrono::seconds(1);
+constexpr Duration disk_probe_gap = std::chrono::seconds(2);
 constexpr Duration write_backoff_first = std::chrono::milliseconds(50);
 constexpr Duration write_backoff_max = std::chrono::seconds(1);
 constexpr Duration write_backoff_reset = std::chrono::seconds(2);  // without a write
@@ -106,7 +107,9 @@ void WatchActor::judge() {
   if (deaths.disputed || !deaths.suspected.empty())
     for (const auto& [name, member] : members)
       if (!member.dead && !member.edge) ask(name);
-  if (deaths.ask_again) rounds_.look_at(*deaths.ask_again);
+  if (!deaths.ask_again) return;
+  probe_disks();
+  rounds_.look_at(*deaths.ask_again);
 }
 
 // Asks a member for its position in the log, and for the members that it does not hear.
@@ -124,6 +127,14 @@ void WatchActor::ask(const NodeName& name) {
                        },
                        "position");
                  });
+}
+
+// In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace
+// period of a suspected node, so that working controllers take over its pods when it is dead.
+void WatchActor::probe_disks() {
+  if (context().now() - tenure_->probed < disk_probe_gap) return;
+  tenure_->probed = context().now();
+  core_->propose({}, write_timeout, [](const auto&) {});
 }
 
 // A leader that does not apply the log decides about an old state.

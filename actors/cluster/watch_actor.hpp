@@ -41,12 +41,14 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
     std::map<NodeName, Writes> writes = {};
     std::map<NodeName, MonoTime> asked = {};
     MonoTime handed_over{};
+    MonoTime probed{};
   };
 
   void look();
   void take_status(const raft::RaftStatus& status);
   void judge();
   void ask(const NodeName& name);
+  void probe_disks();
   void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
   void reconcile(const objects::View& view, const Members& stored, const Members& wanted);
   void write(const objects::View& view, const NodeName& host, const Member* stored,

@@ -1,3 +1,5 @@
+#include "actors/cluster/rules/member.hpp"
+#include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "node/network/testing/check_story.hpp"
@@ -63,6 +65,35 @@ TEST_F(NetworkRules, notice_a_deletion_that_is_no_longer_in_the_history) {
   services_.update(view, compacted);
   EXPECT_EQ(services_.table().take_script(),
             "delete element ip shoal cluster-services { 10.96.0.5 . tcp . 1 }\n");
+}
+
+TEST_F(NetworkRules, move_an_address_off_a_stalled_node_unless_all_are_stalled) {
+  ASSERT_EQ(stage_.run("given\nkind: Service\nmetadata: {name: a}\n"
+                       "spec: {type: LoadBalancer, clusterIP: 10.96.0.5, ports: [{port: 1}]}\n---\n"
+                       "kind: IPAddress\nmetadata: {name: 192.0.2.1, labels: "
+                       "{ipaddress.kubernetes.io/managed-by: load-balancer.shoal.dev}}\n"
+                       "spec: {parentRef: {resource: services, namespace: default, name: a}}"),
+            "");
+  auto& model = stage_.world().model();
+  const auto owners = [&](const std::set<NodeName>& stalled) {
+    log::Transaction transaction;
+    for (const NodeName name : {"n1", "n2"}) {
+      cluster::Member member{name, {1}, std::string(cluster::pin_bytes, 'p')};
+      member.stalled = stalled.contains(name);
+      transaction.writes.push_back(
+          {.key = cluster::member_key(name), .uid = name, .body = encode(member)});
+    }
+    EXPECT_TRUE(model.commit(std::move(transaction)).committed());
+    ServiceIndex index;
+    index.update(model.view(), model.store().window());
+    std::string names;
+    for (const NodeName name : {"n1", "n2"})
+      if (!announced_by(name, model.view(), index).own.empty()) names += name;
+    return names;
+  };
+  EXPECT_EQ(owners({"n1"}), "n2");
+  EXPECT_EQ(owners({"n2"}), "n1");
+  EXPECT_EQ(owners({"n1", "n2"}).size(), 2u);
 }
 
 TEST_F(NetworkRules, limit_the_size_of_a_policy) {
