@@ -5,6 +5,13 @@
 namespace shoal::cluster {
 namespace {
 
+// The keys are read after the state, so they can decrypt all of it.
+Bytes current_secrets(const Core& core) {
+  Secrets secrets = core.setup.identity.secrets;
+  if (core.setup.rotated_keys) secrets.rotated_keys = core.setup.rotated_keys();
+  return encode(secrets);
+}
+
 // Runs on the thread that reads snapshots.
 Result<Bytes> read_part(Core& core, const NodeName& client, uint64_t id, uint64_t number) {
   auto source = core.exports.find(id, client, core.setup.clock->mono());
@@ -14,7 +21,8 @@ Result<Bytes> read_part(Core& core, const NodeName& client, uint64_t id, uint64_
   if (!part.ok() || part->empty()) core.exports.close(id);
   if (!part.ok()) return part.status();
   const auto& head = source->head();
-  return encode(SnapshotPart{id, head.applied, head.term, std::move(*part)});
+  const Bytes secrets = part->empty() ? current_secrets(core) : Bytes();
+  return encode(SnapshotPart{id, head.applied, head.term, std::move(*part), secrets});
 }
 
 void begin(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
@@ -77,6 +85,8 @@ void LiveExports::expire(MonoTime now) {
 
 void read_snapshot(const CorePtr& core, const NodeName& client, const Bytes& request,
                    Reply<Bytes> reply) {
+  if (core->witness())
+    return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
   if (core->edge()) return reply.answer(no_replica_here());
   auto ask = decode_snapshot_request(request);
   if (!ask.ok()) return reply.answer(ask.status());

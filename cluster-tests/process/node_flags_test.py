@@ -3,6 +3,8 @@
     node_flags_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
 import os
+import socket
+import ssl
 import subprocess
 
 import api
@@ -22,6 +24,22 @@ class NodeFlagsTest(group.Group):
         self.assertIn("or pass --runtime process", done.stderr)
         self.assertFalse(os.path.exists(new))
 
+    def test_external_ips_can_be_denied(self):
+        services, node = "/api/v1/namespaces/default/services", self.nodes["n1"]
+        spec = {"ports": [{"port": 80}], "externalIPs": ["192.0.2.1", "192.0.2.2"]}
+        self.client.call("POST", services, {"metadata": {"name": "old"}, "spec": spec})
+        node.end()
+        self.assertIn("no admission plugin DenyAll", node.refused("--enable-admission-plugins=DenyAll")[1])
+        client = self.start("n1", "--enable-admission-plugins=DenyServiceExternalIPs").ready()
+
+        def change(*ips):
+            client.call("PATCH", f"{services}/old", {"spec": {"externalIPs": ips}}, "application/merge-patch+json")
+        change("192.0.2.2")
+        with self.assertRaisesRegex(api.Refused, "Use of external IPs is denied"):
+            change("192.0.2.1", "192.0.2.2")
+        with self.assertRaisesRegex(api.Refused, "Use of external IPs is denied"):
+            client.call("POST", services, {"metadata": {"name": "new"}, "spec": spec})
+
     def test_a_node_keeps_its_runtime(self):
         node = self.nodes["n1"]
         node.end()
@@ -33,6 +51,29 @@ class NodeFlagsTest(group.Group):
         self.assertIn("pods of its previous runtime", said)
         client = node.start().ready()
         node.until(lambda: "process://" in str(client.get("/api/v1/nodes/n1")))
+
+    def test_a_node_registers_with_its_labels_taints_and_maximum_of_pods(self):
+        self.grow(2, "--node-labels=disk=ssd", "--register-with-taints=gpu=a100:NoSchedule", "--provider-id=metal://7", "--max-pods=42")
+        node = group.await_true("n2 has a status", lambda: (found := self.client.get("/api/v1/nodes/n2"))["status"].get("allocatable") and found)
+        self.assertEqual([node["metadata"]["labels"]["disk"], node["spec"]["providerID"], node["status"]["allocatable"]["pods"]],
+                         ["ssd", "metal://7", "42"])
+        self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
+
+    def test_a_node_that_joins_has_a_certificate_for_the_cluster_ip_of_the_api(self):
+        founder = self.start("founder", "--init", "--service-cluster-ip-range=10.50.0.0/16")
+        founder.ready()
+        joined = self.start("joined", "--join", f"{founder.host}:{founder.peer_port}", "--token-file", str(founder.data / "join-token"))
+        tls = api.tls_of(founder.data / "admin.kubeconfig")
+        tls.check_hostname = True
+
+        def verifies():
+            try:
+                with socket.create_connection((joined.host, joined.api_port)) as link, tls.wrap_socket(link, server_hostname="10.50.0.1"):
+                    return True
+            except (ConnectionError, ssl.SSLCertVerificationError):
+                return False
+
+        self.await_true("the certificate names 10.50.0.1", verifies)
 
     def test_logs_and_the_kubeconfig_work_with_a_certificate_of_another_ca(self):
         certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"

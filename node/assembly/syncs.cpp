@@ -2,18 +2,18 @@
 
 #include <unistd.h>
 
-#include <filesystem>
 #include <future>
 
 #include "actors/apiserver/server/catch_up.hpp"
 #include "node/agent/node_writes.hpp"
+#include "node/agent/policy_gate.hpp"
 #include "node/assembly/node.hpp"
 #include "node/network/acme/issuer.hpp"
 #include "node/network/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
 #include "node/plugins/driver_sync.hpp"
-#include "node/volumes/volume_deletion.hpp"
+#include "node/volumes/volume_folders.hpp"
 #include "schema/vocab/random.hpp"
 
 namespace shoal::node {
@@ -46,12 +46,14 @@ Result<network::LocalNode> local_node(const Options& options, const std::string&
     return Status(
         Code::invalid,
         "--manage-network needs a --pod-cidr without addresses of this machine, not " + pod_cidr);
-  std::vector own_ports{options.listen_api.port, options.listen_peer.port};
-  if (options.listen_kubelet.port != 0) own_ports.push_back(options.listen_kubelet.port);
-  for (const auto& [port, address] : ingress_addresses(options)) own_ports.push_back(address.port);
-  return network::LocalNode{
-      options.name, options.zone, *ip, *pods, parse_ipv4(options.cluster_dns).value(),
-      own_ports,    options.vxlan};
+  return network::LocalNode{options.name,
+                            options.zone,
+                            *ip,
+                            *pods,
+                            parse_ipv4(options.cluster_dns).value(),
+                            options.own_ports(),
+                            options.vxlan,
+                            options.listen_peer.port};
 }
 
 std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
@@ -87,18 +89,14 @@ std::optional<objects::View> current_view(const SyncSetup& setup) {
   return setup.view();
 }
 
-Result<SyncSpec> drivers_of(const agent::AgentSetup& agent, const Options& options,
-                            const Clock& clock) {
+SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
-  // The agent deletes the folders of pods, and must never reach into a volume of a driver.
-  if (std::error_code error; std::filesystem::equivalent(folder, options.data_dir, error))
-    return Status(Code::invalid, "--kubelet-dir and --data-dir must be different folders");
   const auto plan = [&agent, &clock](const objects::View& view, const objects::Operation& write) {
     const NodeEpoch epoch = view.snapshot().node_epoch(agent.node);
     return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
   };
-  return plugins::driver_sync({agent.node, folder, agent.pods_dir, agent.drivers, plan,
-                               agent.propose, agent.tokens, &clock, agent.runtime.get()});
+  return plugins::driver_sync({agent.node, folder, agent.drivers, plan, agent.propose, agent.tokens,
+                               &clock, agent.runtime.get()});
 }
 
 }  // namespace
@@ -118,28 +116,27 @@ Status Node::make_syncs() {
       if (!runtime) return done(std::vector<network::Sandbox>());
       runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
     };
+    const auto enforced = [gate = agents_->own_setup().policy_gate](bool policies, auto pods) {
+      if (gate) gate->update(policies, std::move(pods));
+    };
     specs = network::network_syncs({node, &state_->store().window(), options_.resolv_conf, writer,
-                                    sandboxes, [setup] { return current_view(setup); }, sockets});
+                                    sandboxes, [setup] { return current_view(setup); }, sockets,
+                                    enforced});
   }
   if (!options_.api_only) specs.push_back(acme::issuer_sync(writer));
   if (options_.serves_ingress()) {
-    const auto issue = [this](const std::string& host) -> Result<tls::KeyPair> {
-      SHOAL_ASSIGN(const auto signer, authority());
-      return signer.issue_server("shoal ingress", {.dns = {host}}, clock_.wall());
-    };
     specs.push_back(network::ingress_sync({ingress_addresses(options_),
                                            {options_.name, options_.zone},
-                                           issue,
+                                           writer,
                                            &state_->store().window(),
                                            &clock_,
                                            sockets}));
   }
   const auto is_here = [this](const std::string& node) { return agents_->find(node) != nullptr; };
   if (!options_.api_only)
-    specs.push_back(volume_deletion({options_.volumes_path(), is_here, propose(), &clock_}));
-  if (!options_.api_only && agents_->own_setup().drivers) {
-    SHOAL_ASSIGN(specs.emplace_back(), drivers_of(agents_->own_setup(), options_, clock_));
-  }
+    specs.push_back(volume_folders({options_.volumes_path(), is_here, propose(), &clock_}));
+  if (!options_.api_only && agents_->own_setup().drivers)
+    specs.push_back(drivers_of(agents_->own_setup(), options_, clock_));
   syncs_ = std::make_unique<Syncs>(setup, std::move(specs));
   return {};
 }

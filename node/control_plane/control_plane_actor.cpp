@@ -43,8 +43,14 @@ ActorSpec ControlPlane::bootstrap() const {
 
 controllers::ApiServers ControlPlane::api_servers() const {
   controllers::ApiServers servers;
-  const auto members = setup_.members();
-  for (const auto& name : cluster::prefer_unstalled(cluster::live_nodes(members), members))
+  // The Service has one port for all endpoints. Port 0 stands for one that the kernel has chosen.
+  const auto uses_port = [&](const std::string& address) {
+    return address.empty() || address.ends_with(":0") ||
+           address.ends_with(":" + std::to_string(setup_.api_port));
+  };
+  auto members = setup_.members();
+  std::erase_if(members, [&](const auto& each) { return !uses_port(each.second.api); });
+  for (const auto& name : cluster::prefer_unstalled(cluster::live_members(members), members))
     servers.addresses.push_back(members.at(name).host);
   servers.port = setup_.api_port;
   servers.serves_dns = setup_.serves_dns;

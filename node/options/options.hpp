@@ -33,10 +33,22 @@ struct ContainerOptions {
   std::string socket = "/run/containerd/containerd.sock";
   std::string cni_config_dir = "/etc/cni/net.d";
   std::string kubelet_dir = "/var/lib/kubelet";
+  std::string pod_logs_dir = "/var/log/pods";
   Duration pull_timeout = std::chrono::minutes(10);
   uint32_t image_gc_threshold_percent = 85;
   Duration image_gc_age = std::chrono::minutes(2);
   runtime::CgroupDriver cgroup_driver = runtime::CgroupDriver::cgroupfs;
+};
+
+// What the Node object says about this node, with the flags of the kubelet.
+struct Registration {
+  struct Taint {
+    std::string key, value, effect;
+  };
+  std::map<std::string, std::string> labels;
+  std::vector<Taint> taints;  // only for a new Node object
+  std::string provider_id;
+  int64_t pods_max = 110;
 };
 
 // A front proxy authenticates users, and names them in headers (--requestheader-*).
@@ -63,6 +75,7 @@ struct Options {
   RuntimeChoice runtime = RuntimeChoice::cri;
   bool runtime_given = false;  // by --runtime
   ContainerOptions containers;
+  Registration registration;
   agent::ResourcePolicy resources;
   std::string pod_manifest_path;           // folder of static pods; empty: none
   std::string pod_cidr;                    // this node's range of pod addresses
@@ -87,7 +100,8 @@ struct Options {
   disk_pressure::DiskLimit log_kept = disk_pressure::log_kept_default;
   // For tests: DATA/log-fault and DATA/apply-fault define the faults to inject.
   bool disk_faults = false;
-  std::vector<std::string> disabled_plugins;  // of admission, by their names in Kubernetes
+  // Admission plugins, by their names in Kubernetes.
+  std::vector<std::string> enabled_plugins, disabled_plugins;
   std::string token_auth_file;  // static bearer tokens in the format of kube-apiserver; empty: none
   // Service account tokens. The first issuer is that of new tokens. Empty: see shoald --help.
   std::vector<std::string> service_account_issuers;
@@ -113,10 +127,9 @@ struct Options {
   Endpoint listen_http, listen_https;            // for Ingresses; port 0: none
   std::map<uint16_t, bool> gateway_ports;        // further ports for Gateways; true: with TLS
   bool serves_ingress() const { return listen_http.port != 0 || listen_https.port != 0; }
-  std::string volumes_dir;  // of local-path volumes; empty: DATA/volumes
-  std::string volumes_path() const {
-    return volumes_dir.empty() ? data_dir + "/volumes" : volumes_dir;
-  }
+  std::vector<uint16_t> own_ports() const;  // the TCP ports that shoald listens on
+  std::string volumes_dir;  // of local-path volumes; empty: DATA-volumes, beside the data directory
+  std::string volumes_path() const;
   // As for kube-apiserver, their sum is the number of seats that the priority levels share.
   uint32_t max_requests_inflight = 400;
   uint32_t max_mutating_requests_inflight = 200;

@@ -10,6 +10,7 @@
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/hosts_file.hpp"
+#include "node/runtime/logs/pod_logs.hpp"
 #include "node/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
@@ -111,8 +112,9 @@ Result<std::string> Pods::store_config(const SandboxSpec& spec) {
     lock.lock();
     SHOAL_ASSIGN(first_id, free_ids());
   }
-  auto config = sandbox_config(spec, options_.node, options_.pods_dir + "/" + spec.uid,
-                               options_.cgroup_driver, first_id);
+  const auto log_folder =
+      log_folder_of(options_.logs_dir, {spec.pod_namespace, spec.name, spec.uid});
+  auto config = sandbox_config(spec, options_.node, log_folder, options_.cgroup_driver, first_id);
   SHOAL_TRY(write_driver_file(folder(spec.uid), "config", config, 0600));
   if (!spec.handler.empty())
     SHOAL_TRY(write_driver_file(folder(spec.uid), "handler", spec.handler, 0600));
