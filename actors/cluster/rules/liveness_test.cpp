@@ -183,11 +183,11 @@ TEST(Stall, a_replica_that_stands_still_is_stalled_and_waits_longer_after_a_rela
   Rounds rounds("1 2 3");
   rounds.run(2000, false);
   rounds.hanging = {"n2"};
-  EXPECT_EQ(rounds.run(3000), "n2 stalls at 1800;");
+  EXPECT_EQ(rounds.run(3000), "n2 stalls at 1400;");
   rounds.hanging = {};
   EXPECT_EQ(rounds.run(5000, false), "n2 recovers at 3400;");
   rounds.hanging = {"n2"};
-  EXPECT_EQ(rounds.run(3000), "n2 stalls at 1800;");
+  EXPECT_EQ(rounds.run(3000), "n2 stalls at 1400;");
   rounds.hanging = {};
   EXPECT_EQ(rounds.run(9000, false), "n2 recovers at 6400;");
 }

@@ -20,7 +20,7 @@ namespace shoal::cluster {
 
 struct StallRules {
   // A replica is stalled if it has applied nothing for this time although entries were waiting.
-  Duration standstill = std::chrono::milliseconds(1500);
+  Duration standstill = std::chrono::milliseconds(1200);
   // Any member is stalled with this lag. It is the only limit for edge nodes, which stand still
   // while they change their upstream.
   Duration lag_max = std::chrono::seconds(5);
