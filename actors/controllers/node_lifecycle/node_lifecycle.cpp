@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/lease_expiry.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
@@ -18,7 +19,20 @@ namespace {
 // What pods tolerated before the defaults became those of Kubernetes.
 constexpr Duration planted_toleration = std::chrono::seconds(3);
 
+bool is_stalled(const core::Node& node) {
+  return std::ranges::any_of(node.status.conditions, [](const auto& condition) {
+    return condition.type == cluster::stalled_condition && condition.status == "True";
+  });
+}
+
+// Returns the pods that their node has not reported yet.
+auto unreported(std::vector<objects::Typed<core::Pod>> pods) {
+  std::erase_if(pods, [](const auto& pod) { return condition_of(*pod, "Ready") != nullptr; });
+  return pods;
+}
+
 bool concerns_pods(const core::Node& node) {
+  if (is_stalled(node)) return true;
   auto readiness = readiness_of(node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost) return true;
   return std::any_of(node.spec.taints.begin(), node.spec.taints.end(),
@@ -147,6 +161,8 @@ struct Look {
         tolerates_longer(pod.spec.tolerations, inputs.failover.default_toleration) ||
         planted::on(planted::Bug::pods_evicted_at_once))
       return {};
+    // The pod was bound before the stall was noticed. It has not started, so nothing is lost.
+    if (readiness != Readiness::lost) return now;
     return after_outage(times.seen("loss of " + pod.metadata.uid)) +
            inputs.failover.early_replacement;
   }
@@ -170,11 +186,11 @@ struct Look {
     set_node_not_ready(pod, now);
     objects::set_move(pod, objects::Move::node_lost, now);
     auto unit = objects::unit_of(objects::update_status_of(std::move(pod)), why);
-    unit.reports.push_back(
-        {false, "Replacing",
-         "Node " + node.metadata.name +
-             " does not answer. The pod stays until its replacement is available",
-         about_target});
+    unit.reports.push_back({false, "Replacing",
+                            "Node " + node.metadata.name +
+                                (is_stalled(node) ? " is stalled" : " does not answer") +
+                                ". The pod stays until its replacement is available",
+                            about_target});
     plan.units.push_back(std::move(unit));
   }
 
@@ -239,7 +255,10 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
   const Readiness readiness = readiness_of(*observed.node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost)
     observed.census = view.derived<NodeCensus>();
-  if (readiness == Readiness::lost) observed.replaceable = replaceable_pods(view, observed.pods);
+  if (readiness == Readiness::lost)
+    observed.replaceable = replaceable_pods(view, observed.pods);
+  else if (is_stalled(*observed.node))
+    observed.replaceable = replaceable_pods(view, unreported(observed.pods));
   return observed;
 }
 

@@ -4,7 +4,8 @@
 // - While a node is not ready, its pods are not ready, either. Their Ready condition is set to
 //   False at once, so Services stop using them within milliseconds.
 // - Shortly after a node was declared dead, pods that can run next to their replacements get them
-//   (early_replacement.hpp). Their ReplicaSets carry this out.
+//   (early_replacement.hpp). Their ReplicaSets carry this out. On a stalled node, pods that it has
+//   not started get replacements at once.
 // - A pod that does not tolerate a NoExecute taint, or whose toleration has expired, is deleted.
 //   The toleration counts from the taint or from the pod's arrival, whichever is later. If the node
 //   is alive, it stops the pod gracefully. If the node was declared dead, the pod object is deleted
@@ -39,7 +40,7 @@ struct NodeLifecycleController {
     // The node's pods, sorted. Empty if nothing about the node can affect them.
     std::vector<objects::Typed<core::Pod>> pods;
     std::shared_ptr<const NodeCensus> census;  // set if the node is not ready and has pods
-    ReplaceablePods replaceable;               // empty unless the node is dead
+    ReplaceablePods replaceable;               // empty unless the node is dead or stalled
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
