@@ -1,7 +1,7 @@
 """rsyslog collects the logs of all pods, asks the API about each pod, and ships the lines over TCP."""
 from containers import pod, until
 
-MODULES = "imfile", "lmnet", "lmnetstrms", "lmnsd_ptcp", "lmtcpclt", "mmkubernetes"
+MODULES = "imfile", "lmnet", "lmnetstrms", "lmnsd_ptcp", "lmregexp", "lmtcpclt", "mmkubernetes"
 IMAGE = {"packages": ["rsyslog", "rsyslog-kubernetes", "libestr0", "libfastjson4", "liblognorm5"], "folders": ["modules"],
          "programs": {"bin/rsyslogd": "usr/sbin/rsyslogd", **{f"modules/{name}.so": f"usr/lib/*/rsyslog/{name}.so" for name in MODULES}}}
 
@@ -27,7 +27,7 @@ kind: ConfigMap
 metadata: {name: rsyslog, namespace: logging}
 data:
   rsyslog.conf: |
-    global(workDirectory="/tmp")
+    global(workDirectory="/tmp" abortOnUncleanConfig="on")
     module(load="imfile")
     module(load="mmkubernetes" tls.cacert="/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
            tokenfile="/var/run/secrets/kubernetes.io/serviceaccount/token")
