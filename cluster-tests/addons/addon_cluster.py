@@ -38,6 +38,8 @@ class AddonCluster(ContainerCluster):
         os.umask(0o022)
         with tempfile.TemporaryDirectory() as root:
             images.fill(Path(root), recipe or {})
+            if programs:  # some need the dynamic loader although ldd calls them static
+                images.install("/usr/bin/true", "bin/with-loader", Path(root))
             for program in programs:
                 images.install(program, f"bin/{program.name}", Path(root))
             images.Layout(self.folder / "images").add(f"{name}:1", root, {})
