@@ -24,8 +24,9 @@ class PodLogs : public testing::Test {
     const std::string file = folder + "/app/" + std::to_string(attempt) + ".log";
     fs::create_directories(dir_ + "/" + pod.uid);
     EXPECT_EQ(create_log_folder(folder, dir_ + "/" + pod.uid), Status());
-    EXPECT_EQ(link_container_log(folder, pod, "app", id, file), Status());
     fs::create_directories(folder + "/app");
+    EXPECT_EQ(link_container_log(folder, pod, "app", id, file), Status());
+    EXPECT_TRUE(fs::exists(file)) << "the link must lead to a file from the start";
     std::ofstream(file) << "line\n";
     return file;
   }
