@@ -204,7 +204,7 @@ void ControllerActor::passivate() {
 
 // Sets the timer only if there are Events to write.
 void ControllerActor::write_events_later() {
-  if (writing_events_ || phase_ != Phase::hosting || events_.empty()) return;
+  if (writing_events_ || events_.empty()) return;
   writing_events_ = true;
   context().later(
       world_.setup->bounds.write_events_every,
@@ -215,8 +215,8 @@ void ControllerActor::write_events_later() {
       "events");
 }
 
+// Also after the shard has moved, because its next host does not know these Events.
 void ControllerActor::write_events() {
-  if (phase_ != Phase::hosting) return;
   objects::View view = world_.setup->view();
   api::WriteContext write;
   write.caller = caller_of(*world_.row);
