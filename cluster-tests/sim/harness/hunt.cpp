@@ -1,5 +1,6 @@
 #include "cluster-tests/sim/harness/hunt.hpp"
 
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,7 +17,7 @@ namespace shoal::sim {
 
 namespace {
 
-constexpr unsigned seed_seconds_max = 20;
+constexpr time_t seed_cpu_seconds_max = 60;  // real time would depend on the load of the machine
 constexpr size_t told_bytes_max = 400;
 
 struct Found {
@@ -31,7 +32,8 @@ std::string seen_by(const RunOptions& run) {
   const pid_t child = fork();
   if (child == 0) {
     close(ends[0]);
-    alarm(seed_seconds_max);
+    const itimerval limit{{}, {seed_cpu_seconds_max, 0}};
+    setitimer(ITIMER_VIRTUAL, &limit, nullptr);
     const auto report = run_seed(run);
     std::string text;
     if (!report.violations.empty())
@@ -48,8 +50,8 @@ std::string seen_by(const RunOptions& run) {
   int status = 0;
   waitpid(child, &status, 0);
   if (!WIFSIGNALED(status)) return text;
-  return WTERMSIG(status) == SIGALRM ? "never_ends: the seed did not come to an end"
-                                     : "checks_hold: a broken invariant ended the process";
+  return WTERMSIG(status) == SIGVTALRM ? "never_ends: the seed did not come to an end"
+                                       : "checks_hold: a broken invariant ended the process";
 }
 
 Found hunt_one(const planted::Named& bug, const HuntOptions& options) {

@@ -118,6 +118,9 @@ void Process::open_cluster() {
   setup.identity.known = node.known_;
   setup.identity.key.pin = node.self().pin;
   setup.identity.secrets.data_key = cluster_data_key;
+  // A sole founder writes its own record, as in shoald. The administrator registers several.
+  if (node.founder_ && node.parts_.first.size() == 1)
+    setup.identity.first_membership.voters = {node.id()};
   setup.self = node.self();
   setup.clock = &node.clock_;
   setup.disk = disk.get();
@@ -293,8 +296,8 @@ void SimNode::lose_state() {
 }
 
 void SimNode::found_from_disks() {
-  joined_ = wanted_ = true;
-  founder_ = false;
+  founder_ = joined_ = wanted_ = true;
+  parts_.first = {{name(), self()}};
   known_.clear();
 }
 
