@@ -8,6 +8,7 @@ They are pods in the files test/testdata/LEVEL/VERSION/{pass,fail}/NAME.yaml.
 import http.client
 import json
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -48,8 +49,9 @@ class PodSecurityTest(unittest.TestCase):
 
     def create(self, namespace, file):
         """Returns the status code, the message of a refusal, and the warnings."""
+        body = re.sub(r"(?m)^  name: .*", "  name: test", file.read_text())  # some names are not valid
         self.link.request("POST", f"/api/v1/namespaces/{namespace}/pods?dryRun=All&fieldValidation=Strict",
-                          file.read_bytes(), {"Content-Type": "application/yaml"})
+                          body, {"Content-Type": "application/yaml"})
         answer = self.link.getresponse()
         return answer.status, json.load(answer).get("message", ""), answer.getheader("Warning", "")
 
@@ -63,10 +65,10 @@ class PodSecurityTest(unittest.TestCase):
                 status, message, _ = self.create(enforcing, file)
                 warned_status, _, warnings = self.create(warning, file)
                 fails = file.parent.name == "fail"
+                if fails and file.name.startswith("procmount") and "`hostUsers` must be false" in message:
+                    continue  # validation refuses it first, as in Kubernetes
                 self.assertEqual((status, violates in message), (403, True) if fails else (201, False), message)
-                # Some pods that fail are also invalid. Pod Security comes before validation.
-                self.assertIn(warned_status, (201, 422) if fails else (201,))
-                self.assertEqual(violates in warnings.replace("\\", ""), fails, warnings)
+                self.assertEqual((warned_status, violates in warnings.replace("\\", "")), (201, fails), warnings)
         return len(files)
 
     def test_every_level_and_version(self):

@@ -245,7 +245,7 @@ struct ScaleIOVolumeSource {
   system @1 :Text $Api.proto(2) $Api.always $Api.required;
   # Name of the ScaleIO storage system.
   secretRef @2 :Reference.LocalObjectReference $Api.proto(3) $Api.optional $Api.always
-      $Api.required $Api.atomic;
+      $Api.atomic;
   # Secret with the credentials for ScaleIO.
   sslEnabled @3 :Bool $Api.proto(4);
   # Whether the gateway is reached over TLS. Defaults to false.
