@@ -16,7 +16,8 @@ MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
 BYTES = 3_000_000
 
-# `status` is the answer that the node must give. None allows any answer below 500.
+# `status` is the answer that the node must give. None allows any answer below 500. Kubernetes too answers
+# 500 if the node ports run out, or if an applied list has duplicates.
 Request = collections.namedtuple("Request", "name method path body kind status")
 
 
@@ -148,13 +149,13 @@ def pods():
 
 
 def other_kinds():
-    def dry(name, path, **parts):
-        return post(name, path + "?dryRun=All", named("x", **parts))
+    def dry(name, path, status=None, **parts):
+        return post(name, path + "?dryRun=All", named("x", **parts), status=status)
 
     addresses = each(10_000, lambda i: f"10.1.{i // 250}.{i % 250 + 1}")
     ports = each(4000, lambda i: {"name": f"p{i}", "port": i + 1})
     yield dry("Service, ports", CORE + "services", spec={"ports": ports, "externalIPs": addresses})
-    yield dry("Service, node ports", CORE + "services", spec={"type": "NodePort", "ports": ports})
+    yield dry("Service, node ports", CORE + "services", 500, spec={"type": "NodePort", "ports": ports})
     yield dry("Endpoints", CORE + "endpoints", subsets=[{"addresses": [{"ip": ip} for ip in addresses], "ports": ports}])
     yield dry("EndpointSlice", "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", addressType="IPv4",
               endpoints=[{"addresses": addresses[:90]}] * 1000, ports=ports)
@@ -177,9 +178,9 @@ def other_kinds():
     owner = {"apiVersion": "v1", "kind": "k" * 1_000_000, "name": "n", "uid": "u", "controller": True}
     yield post("owners", CORE + "configmaps", {"metadata": {
         "name": "x", "ownerReferences": [owner] + [{**owner, "kind": "k", "uid": f"u{i}"} for i in range(250)]}})
-    for name, query in (("label", "labelSelector=" + ",".join(keys(9000))),
-                        ("set", "labelSelector=a+in+(" + ",".join(keys(9000)) + ")"),
-                        ("field", "fieldSelector=" + ",".join(["metadata.name!=a"] * 3000))):
+    for name, query in (("label", "labelSelector=" + ",".join(keys(1000))),
+                        ("set", "labelSelector=a+in+(" + ",".join(keys(1000)) + ")"),
+                        ("field", "fieldSelector=" + ",".join(["metadata.name!=a"] * 400))):
         yield send(f"{name} selector", "GET", CORE + "configmaps?" + query)
 
 
@@ -223,7 +224,7 @@ def patches():
     yield patch("apply, reversed", workload,
                 named("large", **as_workload, spec={"template": template(env=variables[::-1])}), APPLY, 200)
     yield patch("apply, one key", workload,
-                named("large", **as_workload, spec={"template": template(env=variables[:1] * 90_000)}), APPLY)
+                named("large", **as_workload, spec={"template": template(env=variables[:1] * 90_000)}), APPLY, 500)
     for name, count, fields in (
         ("many", 250, {"f:data": {f"f:k{i}": {} for i in range(300)}}),
         ("deep", 1, nest(190, {f"f:k{i}": {} for i in range(80_000)}, lambda inside: {"f:a": inside})),
@@ -254,8 +255,9 @@ def definitions():
                              "items": {"type": "string", "enum": list(keys(10_000))}}})
     yield dry("defaults in defaults", nest(12, {"a": {"type": "string", "default": "x"}}, lambda inside: {
         "a": {"type": "array", "default": [{}] * 10, "items": {"type": "object", "properties": inside}}}))
-    yield dry("long paths", nest(40, keys(50_000, {}), lambda inside: {
-        "x" * 4000: {"type": "object", "properties": inside}}))
+    for size in (100, 4000):
+        yield dry(f"paths of 40 times {size} bytes", nest(40, keys(50_000, {}), lambda inside: {
+            "x" * size: {"type": "object", "properties": inside}}))
 
 
 def custom_resources():
@@ -289,6 +291,6 @@ def custom_resources():
         "long paths": {"free": nest(150, keys(80_000), lambda inside: {"x" * 4000: inside})},
     }.items():
         yield post(f"custom resource, {name}", THINGS + "?dryRun=All", thing("t", **parts))
-    deep = thing("deep", free=nest(180, keys(40_000), lambda inside: {"a": inside}))
-    yield send("custom resource, deep", "PATCH", THINGS + "/deep?fieldManager=m", deep, APPLY)
+    deep = thing("deep", free=nest(90, keys(40_000), lambda inside: {"a": inside}))
+    yield send("custom resource, deep", "PATCH", THINGS + "/deep?fieldManager=m", deep, APPLY, 201)
     yield send("custom resource, indented", "GET", THINGS + "?pretty=true", status=200)

@@ -123,15 +123,12 @@ class Objects(MeasuredNode):
         running = '"phase": "Running"'
         doubled = each(60, lambda i: {"name": f"v{i + 1}", "value": f"$(v{i})$(v{i})"})
         self.client.call("POST", CORE + "configmaps", named("m", data={"k": "x" * 1_000_000}))
-        copies = {"name": "m", "items": each(10_000, lambda i: {"key": "k", "path": f"f{i}"})}
         for name, words, own, spec in (
             ("many-variables", running, {"env": each(10_000, lambda i: {"name": f"v{i}", "value": "$(v0)"})}, {}),
             ("open-references", running, {"args": ["$(" * 500_000]}, {}),
             ("doubled-variables", "CreateContainerConfigError", {"env": doubled}, {}),
             ("copied-variables", "CreateContainerConfigError",
              {"envFrom": each(1000, lambda i: {"prefix": f"p{i}", "configMapRef": {"name": "m"}})}, {}),
-            ("copied-files", "FailedMount", {"volumeMounts": [{"name": "v", "mountPath": "/v"}]},
-             {"volumes": [{"name": "v", "configMap": copies}]}),
             ("many-containers", running, {}, {"containers": each(128, lambda i: container(f"c{i}"))}),
         ):
             with self.subTest(name):

@@ -31,17 +31,27 @@ bool has_unsupported(const Value& schema) {
                              [](const json::Member& p) { return has_unsupported(p.value); });
 }
 
-// Subtracts the cost of compiling all patterns from `left`, and stops when nothing is left.
-void charge_patterns(const Value& schema, int64_t& left) {
-  if (const std::string_view pattern = text_of(schema, "pattern"); left >= 0 && !pattern.empty())
-    left -= cel::Regex(pattern).cost();
-  for (const char* key : {"items", "additionalProperties", "not"})
-    if (const Value* nested = schema_of(schema, key)) charge_patterns(*nested, left);
-  for (const char* key : {"allOf", "anyOf", "oneOf"})
-    for (const Value& nested : list_of(schema, key)) charge_patterns(nested, left);
-  for (const json::Member& property : members_of(schema, "properties"))
-    charge_patterns(property.value, left);
-}
+// What makes the other checks of a schema expensive. Each of their errors repeats its path.
+struct SchemaCost {
+  static constexpr int64_t patterns_max = 2'000'000;
+  static constexpr size_t path_max_bytes = 4096;
+
+  int64_t patterns = 0;  // the sum of cel::Regex::cost()
+  size_t longest_path_bytes = 0;
+
+  void add(const Value& schema, size_t path_bytes) {
+    longest_path_bytes = std::max(longest_path_bytes, path_bytes);
+    if (const std::string_view pattern = text_of(schema, "pattern");
+        patterns <= patterns_max && !pattern.empty())
+      patterns += cel::Regex(pattern).cost();
+    for (const char* key : {"items", "additionalProperties", "not"})
+      if (const Value* nested = schema_of(schema, key)) add(*nested, path_bytes);
+    for (const char* key : {"allOf", "anyOf", "oneOf"})
+      for (const Value& nested : list_of(schema, key)) add(nested, path_bytes);
+    for (const json::Member& property : members_of(schema, "properties"))
+      add(property.value, path_bytes + property.key.size());
+  }
+};
 
 // The schema of the status is taken out of the root's properties, so that the root may only have
 // keywords that do not concern the status.
@@ -86,9 +96,12 @@ void check_root_with_status(const Value& schema, const Path& path, Outcome& outc
 }  // namespace
 
 std::vector<Cause> validate_schema(const Value& schema, const std::string& path, bool has_status) {
-  int64_t cost_left = 2'000'000;
-  charge_patterns(schema, cost_left);
-  if (cost_left < 0)
+  SchemaCost cost;
+  cost.add(schema, 0);
+  if (cost.longest_path_bytes > SchemaCost::path_max_bytes)
+    return {schema::forbidden(
+        path, "the names on the path to a property may have at most 4096 bytes together")};
+  if (cost.patterns > SchemaCost::patterns_max)
     return {schema::forbidden(path,
                               "the patterns of the schema are too large together; use maxLength in "
                               "place of large repeat counts")};
