@@ -97,15 +97,18 @@ class Tokens(Access):
     def test_roles_are_bounded(self):
         (_, for_witness), (_, for_edge) = self.token("n1", "--role", "witness"), self.token("n1", "--role", "edge")
         self.check_refused(self.through("n1", for_witness), "admits only a witness")
+        members = self.nodes["n1"].data / "identity/members"
+        await_true("n1 has saved the members", members.exists)
+        only_n1 = members.read_bytes()
         witness = self.start("w", "--witness", *self.through("n1", for_witness))
         self.await_true("the witness answers", lambda: "w" in self.statuses())
         self.start("e", *self.through("w", for_edge)).ready()  # without --edge, and through a witness
         self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
         witness.end()
-        members = witness.data / "identity/members"  # a thief makes the node forget what it is
-        members.write_bytes(members.read_bytes().replace(b"w\0\0\0\0\0\0\0", b"x\0\0\0\0\0\0\0"))
-        self.start("w", "--edge")
-        self.await_true("it is refused", lambda: "w is a witness; to change that" in self.nodes["n1"].log.read_text())
+        (witness.data / "identity/members").write_bytes(only_n1)  # a thief makes it forget its role
+        code, said = witness.refused("--edge")
+        self.assertEqual(USAGE, code, said)
+        self.assertIn("no member lets it come back: w is a witness", said)
         self.assertFalse((witness.data / "identity/data.key").exists())
 
 
