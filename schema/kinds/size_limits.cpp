@@ -29,7 +29,7 @@ constexpr FieldLimit limits_of_fields[] = {
     {"EphemeralContainer", "ports", 256},
     {"EphemeralContainer", "volumeDevices", 256},
     {"EphemeralContainer", "volumeMounts", 2048},
-    {"HorizontalPodAutoscalerSpec", "metrics", 128},
+    {"HorizontalPodAutoscalerSpec", "metrics", 1024},
     {"JSONSchemaProps", "x-kubernetes-list-map-keys", 4096},
     {"LabelSelector", "matchExpressions", 4096},
     {"LimitRangeItem", "default", 128},
