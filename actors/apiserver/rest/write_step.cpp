@@ -388,9 +388,12 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   SHOAL_ASSIGN(auto document, json::parse(text));
   SHOAL_TRY(json::check_values(call_.body.view()));
   auto patch = json::parse(call_.body.view());
-  if (!patch.ok())
-    return patch.status().code() == Code::too_large ? patch.status()
-                                                    : bad_request("invalid JSON patch");
+  if (!patch.ok()) {
+    const Status& fault = patch.status();
+    const bool exceeds_limit =
+        fault.code() == Code::too_large || fault.message().ends_with("exceeded max depth");
+    return exceeds_limit ? fault : bad_request("invalid JSON patch");
+  }
   if (patch_type_ == PatchType::merge && !patch->is_object())
     return bad_request("error decoding patch: the patch is not an object");
   switch (patch_type_) {
