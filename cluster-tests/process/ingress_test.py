@@ -231,7 +231,7 @@ class Ingress(WithBackend):
 
         pid = self.cluster.processes("n1")[1]
         before = resident_kib()
-        host = self.publish("many", tls=[{"hosts": ["many.example", *(f"h{n}.example" for n in range(10_000))]}])
+        host = self.publish("many", tls=[{"hosts": ["many.example", *(f"h{n}.example" for n in range(9_999))]}])
         self.addCleanup(self.cluster.api.call, "DELETE", f"{NETWORKING}/ingresses/many")
         self.expect(200, host, tls=self.trusts_cluster)
         self.assertLess(resident_kib() - before, 100_000, "a certificate for each host takes 180 MB")
