@@ -132,6 +132,8 @@ http::Request to_http(const ApiRequest& request, uint64_t id) {
                         std::move(path));
   if (request.dry_run) out.query.add("dryRun", "All");
   if (request.at_least) out.query.add("resourceVersion", std::to_string(request.at_least->value));
+  // Without this option, a list with a limit returns exactly the requested version.
+  if (request.at_least && request.limit) out.query.add("resourceVersionMatch", "NotOlderThan");
   if (!request.token.empty()) {
     out.query.add("continue", request.token);
   } else if (request.exactly) {
