@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -35,6 +36,11 @@ bool StablePods::contain(const core::Pod& pod) {
   if (left <= Duration::zero()) return true;
   plan_.look_again = std::min(plan_.look_again.value_or(left), left);
   return false;
+}
+
+bool awaits_its_node(const core::Pod& pod) {
+  const auto* ready = condition_of(pod, "Ready");
+  return ready && ready->status != "True" && ready->reason == objects::node_not_ready_reason;
 }
 
 }  // namespace shoal::controllers

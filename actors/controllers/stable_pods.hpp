@@ -27,4 +27,8 @@ class StablePods {
   bool followed_before_;
 };
 
+// Whether the pod is not ready only because its node does not answer. It may still work, so a
+// rollout must not take it down as a pod that is unavailable anyway.
+bool awaits_its_node(const core::Pod& pod);
+
 }  // namespace shoal::controllers

@@ -5,6 +5,7 @@
 #include "actors/controllers/daemonset/daemon_round.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -58,7 +59,8 @@ void replace(DaemonRound& round, int64_t unavailable_max) {
     const auto* only = pods.updated ? pods.updated : pods.old;
     if (pods.too_many || !only || (pods.updated && pods.old) || !round.is_available(*only)) {
       ++unavailable;
-      if (!pods.too_many && only == pods.old && only) round.remove.push_back({only, {}});
+      if (!pods.too_many && only == pods.old && only && !awaits_its_node(*only))
+        round.remove.push_back({only, {}});
     } else if (!round.is_proven(*only)) {
       ++unavailable;
       if (only == pods.old && restarts_of(*only) > 0) round.remove.push_back({only, {}});

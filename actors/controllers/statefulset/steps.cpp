@@ -182,7 +182,8 @@ void update_pods(Round& round) {
   int64_t left = unavailable_max(round.set) - round.unavailable - unstable;
   // Pods that are unavailable anyway go first, because this costs no availability.
   for (auto& member : std::views::reverse(round.wanted))
-    if (needs_update(round, member) && !member.available) remove(round, member);
+    if (needs_update(round, member) && !member.available && !awaits_its_node(*member.pod))
+      remove(round, member);
   for (auto& member : std::views::reverse(round.wanted)) {
     if (!needs_update(round, member) || !member.available) continue;
     left -= member.stable;  // an unstable pod was subtracted above
