@@ -54,11 +54,14 @@ std::shared_ptr<const core::PodSpec> replacement_of(const objects::View& view,
 std::optional<std::vector<core::NodeSelector>> shared_volumes(const objects::View& view,
                                                               const core::Pod& pod) {
   std::vector<core::NodeSelector> affinities;
+  const auto is_exclusive = [](const auto& mode) { return mode.starts_with("ReadWriteOnce"); };
   for (const auto& volume : pod.spec.volumes) {
+    if (volume.ephemeral && volume.ephemeral->volumeClaimTemplate &&
+        std::ranges::any_of(volume.ephemeral->volumeClaimTemplate->spec.accessModes, is_exclusive))
+      return std::nullopt;
     if (!volume.persistentVolumeClaim) continue;
     const auto claim = view.get<core::PersistentVolumeClaim>(
         pod.metadata.namespace_, volume.persistentVolumeClaim->claimName);
-    const auto is_exclusive = [](const auto& mode) { return mode.starts_with("ReadWriteOnce"); };
     if (!claim || std::ranges::any_of(claim->spec.accessModes, is_exclusive)) return std::nullopt;
     const auto bound = view.get<core::PersistentVolume>("", claim->spec.volumeName);
     if (bound && bound->spec.nodeAffinity && bound->spec.nodeAffinity->required)
