@@ -1,10 +1,14 @@
 #pragma once
 // NodeCensus counts the nodes that are not ready, and derives the limits for evictions from them.
 // They follow those of Kubernetes' node lifecycle controller. Get it with View::derived(). Pure.
+//
+// The Nodes of former members do not count. They never return, and after a restore they are usually
+// the majority, which would stop all evictions for good.
 
 #include <string>
 #include <vector>
 
+#include "actors/cluster/rules/member.hpp"
 #include "actors/objects/view.hpp"
 #include "schema/vocab/time.hpp"
 
@@ -19,7 +23,7 @@ inline constexpr Duration node_eviction_gap = std::chrono::seconds(10);
 inline constexpr Duration check_other_nodes_every = std::chrono::seconds(5);
 
 struct NodeCensus {
-  static constexpr std::string_view sources[] = {"/nodes/"};
+  static constexpr std::string_view sources[] = {"/nodes/", cluster::members_prefix};
   static NodeCensus derive(const objects::View& view);
 
   struct Unhealthy {

@@ -153,6 +153,21 @@ class Recover(group.Group):
     def test_two_of_three_are_lost_for_good(self):
         self.again(3, 2)
 
+    def test_pods_leave_lost_nodes_although_these_are_the_majority(self):
+        self.grow(3)
+        pods = "/api/v1/namespaces/default/pods"
+        await_true("the pod is created", lambda: self.client.call("POST", pods, {"metadata": {"name": "a"}, "spec": {
+            "nodeName": "n3", "containers": [{"name": "main", "image": "none"}],
+            "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 1}]}}))
+        await_true("it runs", lambda: self.client.get(f"{pods}/a")["status"]["phase"] == "Running")
+        for node in self.nodes.values():
+            node.process.kill()
+        for node in self.nodes.values():
+            node.end()
+        self.recover(["n1"])
+        link = self.start("n1").ready()
+        await_true("the pod is evicted", lambda: not link.get(pods)["items"])
+
     def test_three_of_five_are_lost_for_good(self):
         self.again(5, 3)
 
