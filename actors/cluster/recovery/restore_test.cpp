@@ -54,7 +54,8 @@ class Restore : public testing::Test {
   Secrets rotate() {
     const keys::KeySet set{.generation = 1,
                            .data_keys = {std::string(32, 'n'), secrets_.data_key},
-                           .authorities = {{"ca", "ca key"}}};
+                           .authorities = {{"ca", "ca key"}},
+                           .token_keys = {"token key"}};
     const Bytes sealed = set.keyring(0)->seal(keys::record_key, encode(set));
     put({.key = std::string(keys::record_key),
          .body = encode(keys::KeyRecord{1, std::string(sealed.view())})});

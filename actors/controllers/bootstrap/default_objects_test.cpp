@@ -45,7 +45,7 @@ class DefaultObjectsTest : public ::testing::Test {
 
 TEST_F(DefaultObjectsTest, a_new_cluster_needs_one_transaction_for_each_kind) {
   EXPECT_EQ(complete(), 11u);
-  EXPECT_EQ(complete(), 3u);  // status
+  EXPECT_EQ(complete(), 2u);  // status; an APIService gets its own when it is created
   EXPECT_EQ(complete(), 0u);
   const auto view = model_.view();
   EXPECT_EQ(view.list<rbac::ClusterRole>("").size(), 73u);

@@ -68,7 +68,8 @@ std::shared_ptr<const api::Tokens> World::make_tokens() {
     std::string text = "certificate of " + order.wanted.common_name;
     for (const auto& usage : order.usages) text += ", " + usage;
     const auto life = std::chrono::floor<std::chrono::minutes>(order.not_after - order.not_before);
-    return text + ", " + std::to_string(life.count()) + " minutes";
+    return text + ", " + std::to_string(life.count()) + " minutes" +
+           "\n-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n";  // for validation
   };
   return made;
 }
