@@ -65,6 +65,11 @@ TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
     EXPECT_GE(count(listed.body.view(), R"("nodeName":")" + std::string(name)), 1u) << name;
   // A watch returns the existing objects and is counted in the metrics.
   (void)node.get(std::string(pods) + "?watch=1&timeoutSeconds=1");
+  // The ReplicaSet is requeued until its pods are stable.
+  EXPECT_TRUE(node.until("/metrics", [](const http::Response& response) {
+    return value_of(response, "workqueue_depth", {{"name", "replicaset"}}) == 0 &&
+           value_of(response, "shoal_controller_units_in_flight", {{"name", "replicaset"}}) == 0;
+  }));
   const auto told = node.get("/metrics");
   auto value = [&](const std::string& name, const Labels& labels) {
     return value_of(told, name, labels);
@@ -77,8 +82,6 @@ TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
   EXPECT_EQ(value("scheduler_scheduling_attempt_duration_seconds_count", scheduled), 12);
   EXPECT_EQ(value("scheduler_pending_pods", {{"queue", "active"}}), 0);
   EXPECT_GT(value("workqueue_work_duration_seconds_count", {{"name", "replicaset"}}), 1);
-  EXPECT_EQ(value("workqueue_depth", {{"name", "replicaset"}}), 0);
-  EXPECT_EQ(value("shoal_controller_units_in_flight", {{"name", "replicaset"}}), 0);
   EXPECT_EQ(value("kubelet_started_containers_total", {{"container_type", "container"}}), 12);
   EXPECT_EQ(value("kubelet_started_pods_total", {}), 12);
   EXPECT_EQ(value("shoal_agent_status_writes_in_flight", {}), 0);
