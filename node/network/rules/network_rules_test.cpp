@@ -80,8 +80,8 @@ TEST_F(NetworkRules, ignore_external_ips_that_belong_to_the_cluster) {
       "given\nkind: Service\nmetadata: {name: a}\nspec: {clusterIP: 10.96.0.5, ports: [{port: 22}],"
       " externalIPs: [10.0.0.1, 10.0.0.2, 10.244.1.7, 10.244.2.7, 10.96.0.9, 10.244.3.7]}");
   EXPECT_EQ(script(),
-            "add element ip shoal cluster-services { 10.244.3.7 . tcp . 22 : goto refuse, "
-            "10.96.0.5 . tcp . 22 : goto refuse }\n"
+            "add element ip shoal cluster-services { 10.244.3.7 . tcp . 22 : goto refuse }\n"
+            "add element ip shoal cluster-services { 10.96.0.5 . tcp . 22 : goto refuse }\n"
             "add element ip shoal firewalls { 10.244.3.7 . tcp . 22 : jump external-ip }\n");
   services_.set_ranges({{second, third}, {services}});
   EXPECT_NE(script().find("delete element ip shoal cluster-services { 10.244.3.7 . tcp . 22 }"),
