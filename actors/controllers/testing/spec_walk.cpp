@@ -44,10 +44,13 @@ void find_scalars(json::Value& value, const std::string& path, Scalars& out) {
 
 // Replaces an object without a resource version. Returns false if the API refuses it.
 bool replace_object(Model& model, const ObjectName& name, const json::Value& tree) {
-  schema::Box next(*name.kind->structure);
-  return schema::decode_json_tree(tree, *name.kind->structure, next.get()).ok() &&
+  // A controller may name custom resources by a placeholder for their kind, which has no version.
+  const auto defined = model.view().find_stored_kind(name.kind->group, name.kind->plural);
+  const schema::Kind& kind = defined ? *defined : *name.kind;
+  schema::Box next(*kind.structure);
+  return schema::decode_json_tree(tree, *kind.structure, next.get()).ok() &&
          model
-             .commit(api::plan_update(model.context(), model.view(), *name.kind, name.namespace_,
+             .commit(api::plan_update(model.context(), model.view(), kind, name.namespace_,
                                       name.name, std::move(next), api::Part::main))
              .ok();
 }
