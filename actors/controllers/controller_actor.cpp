@@ -24,7 +24,11 @@ ControllerActor::ControllerActor(Context& context, World world)
 ControllerActor::~ControllerActor() = default;
 
 void ControllerActor::measure() {
-  if (measures_) measures_->show(queue_.waiting(), queue_.added(), in_flight_);
+  if (!measures_) return;
+  // Objects that only wait for a timer are no backlog.
+  const auto due = queue_.next_due();
+  const bool only_timers = due && *due > context().now();
+  measures_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
 }
 
 // Starts as many looks as allowed, and sets a timer for the next one that becomes due.

@@ -65,7 +65,7 @@ TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
     EXPECT_GE(count(listed.body.view(), R"("nodeName":")" + std::string(name)), 1u) << name;
   // A watch returns the existing objects and is counted in the metrics.
   (void)node.get(std::string(pods) + "?watch=1&timeoutSeconds=1");
-  // The ReplicaSet is requeued until its pods are stable.
+  // The ReplicaSet still has a timer for its young pods, which is no backlog.
   EXPECT_TRUE(node.until("/metrics", [](const http::Response& response) {
     return value_of(response, "workqueue_depth", {{"name", "replicaset"}}) == 0 &&
            value_of(response, "shoal_controller_units_in_flight", {{"name", "replicaset"}}) == 0;
