@@ -70,6 +70,8 @@ foreach(story adapter_metrics proxy metrics_api raft_status recover snapshot har
            WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(${story} PROPERTIES TIMEOUT 600)
 endforeach()
+# Compactions that get no processor fall behind the writes, and fill the small disks of this test.
+set_tests_properties(disk_space PROPERTIES RUN_SERIAL TRUE)
 add_test(NAME access COMMAND ${Python3_EXECUTABLE} -B access_test.py $<TARGET_FILE:shoald> $<TARGET_FILE:shoal>
          WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
 set_tests_properties(access PROPERTIES TIMEOUT 600)
