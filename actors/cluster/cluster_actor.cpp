@@ -230,7 +230,7 @@ struct Inbox {
     if (member && member->edge) return;
     for (const auto& [of, observers] : core->peer_observations.seen()) {
       auto mine = observers.find(core->name());
-      if (mine != observers.end() && of != peer)
+      if (mine != observers.end())
         (void)core->send(peer, PeerFrame::observation, encode(Observation{of, mine->second.health}),
                          LinkClass::control);
     }

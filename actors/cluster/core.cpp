@@ -164,8 +164,9 @@ void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (edge() || !peer_observations.note(name(), peer, health, since)) return;
   const Bytes observation = encode(Observation{peer, health});
   const auto members = directory.members();
+  // The peer is told too. If it becomes leader, it must know since when this node hears a majority.
   for (const auto& [other, member] : *members)
-    if (other != name() && other != peer && !member.edge)
+    if (other != name() && !member.edge)
       (void)send(other, PeerFrame::observation, observation, LinkClass::control);
   if (notify_actors) notify_actors();
 }

@@ -38,5 +38,21 @@ TEST(Survives, a_recovery_from_one_node) {
   expect_survived(FaultKind::recover, 0s);
 }
 
+// No survivor was paused or cut off, so their observations count at once.
+TEST(Verdict, about_a_killed_leader_takes_less_than_a_second) {
+  for (const size_t nodes : {3, 5}) {
+    SimCluster sim(1, nodes);
+    Administrator administrator(sim);
+    sim.start();
+    administrator.register_members();
+    sim.run_for(5s);
+    SimNode& killed = *sim.leader();
+    killed.end();
+    EXPECT_TRUE(sim.run_until(1s, [&] {
+      return sim.leader() && sim.leader()->cluster().members().at(killed.name()).dead;
+    })) << sim.describe();
+  }
+}
+
 }  // namespace
 }  // namespace shoal::sim
