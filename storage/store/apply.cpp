@@ -117,10 +117,13 @@ TransactionOutcome Store::Machine::apply_transaction(const Bytes& bytes, Applied
   const auto& transaction = *decoded;
   TransactionOutcome out{transaction.origin, transaction.sequence, {}, false};
   const auto* origin = find_record(state.records, record_key::origin, transaction.origin.name);
-  const bool opening = opens_itself(transaction, origin ? origin->number : 0);
+  const uint64_t instance = origin ? origin->number : 0;
+  const bool opening = opens_itself(transaction, instance);
   if (!opening && !planted::on(planted::Bug::write_repeated_after_retry)) {
     if (const auto known = origins.known(transaction.origin, transaction.sequence)) {
       out.outcome = *known;
+      // After a restore no instance is open, but the next one must still exceed the last one.
+      if (known->refusal == Refusal::origin) out.outcome.have = instance;
       out.repeated = known->refusal != Refusal::origin && known->refusal != Refusal::below_window;
       return out;
     }
