@@ -192,13 +192,13 @@ TEST(Stall, a_replica_that_stands_still_is_stalled_and_waits_longer_after_a_rela
   EXPECT_EQ(rounds.run(9000, false), "n2 recovers at 6400;");
 }
 
-TEST(Stall, a_slow_replica_and_an_edge_node_are_stalled_only_when_they_are_far_behind) {
+TEST(Stall, an_edge_node_gets_time_to_change_its_upstream_and_a_slow_replica_to_catch_up) {
   Rounds rounds("1 2 3 4e");
   rounds.run(2000, false);
   rounds.slow = {"n2"};
   rounds.hanging = {"n4"};
   rounds.committed += 1000;
-  EXPECT_EQ(rounds.run(9000), "n2 stalls at 5200;n4 stalls at 5200;");
+  EXPECT_EQ(rounds.run(9000), "n4 stalls at 2600;n2 stalls at 5200;");
 }
 
 TEST(Stall, nobody_is_stalled_if_no_replica_does_better) {

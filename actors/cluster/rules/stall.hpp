@@ -19,11 +19,11 @@
 namespace shoal::cluster {
 
 struct StallRules {
-  // A replica is stalled if it has applied nothing for this time although entries were waiting.
+  // A member is stalled if it has applied nothing for this time although entries were waiting.
   Duration standstill = std::chrono::milliseconds(1200);
-  // Any member is stalled with this lag. It is the only limit for edge nodes, which stand still
-  // while they change their upstream.
-  Duration lag_max = std::chrono::seconds(5);
+  // An edge node must also have this lag, because it stands still while it changes its upstream.
+  Duration edge_lag = std::chrono::milliseconds(2400);
+  Duration lag_max = std::chrono::seconds(5);        // any member is stalled with this lag
   Duration keeps_up_lag = std::chrono::seconds(1);  // a member with less lag keeps up
   // The lag from which the leader asks a member for its position.
   Duration ask_lag = std::chrono::milliseconds(300);

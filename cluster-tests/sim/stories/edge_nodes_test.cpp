@@ -81,5 +81,19 @@ TEST(EdgeNodes, leave_a_replica_whose_disk_hangs) {
   }
 }
 
+TEST(EdgeNodes, do_not_blame_their_upstream_for_their_own_pause) {
+  std::string blamed;
+  EdgeStory story(0, 1);
+  ASSERT_TRUE(story.settles()) << story.sim.describe();
+  story.sim.run_for(2s);
+  story.sim.on_logged([&](const std::string&, const std::string& line) {
+    if (line.find("stopped following") != line.npos) blamed += line;
+  });
+  story.sim.node(3).pause(2s);
+  story.sim.run_for(6s);
+  EXPECT_EQ(blamed, "");
+  EXPECT_FALSE(story.sim.leader()->cluster().members().at("n4").dead);
+}
+
 }  // namespace
 }  // namespace shoal::sim
