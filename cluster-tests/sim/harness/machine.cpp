@@ -1,6 +1,7 @@
 #include "cluster-tests/sim/harness/machine.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace shoal::sim {
 
@@ -34,17 +35,26 @@ Duration SimClock::simulated(MonoTime t) const {
 
 void SimExecutor::post(std::function<void()> job) {
   if (!*alive_) return;
+  waiting_.push_back(std::move(job));
+  start_next();
+}
+
+// The speed at the start of a job counts, so a backlog is worked off fast once the disk is healthy.
+void SimExecutor::start_next() {
+  if (waiting_.empty() || std::exchange(busy_, true)) return;
   auto typical = static_cast<uint64_t>(speed_.typical.count()) * speed_.slowness;
   Duration delay(static_cast<int64_t>(typical / 2 + random_.below(typical + 1)));
-  busy_until_ = std::max({busy_until_, loop_.now(), speed_.hung_until}) + delay;
-  waiting_.push_back(std::move(job));
-  finish_at(busy_until_);
+  finish_at(std::max(loop_.now(), speed_.hung_until) + delay);
 }
 
 void SimExecutor::finish_at(Duration when) {
   loop_.at(when, [alive = alive_, this] {
     if (!*alive) return;
-    loop_.now() < speed_.paused_until ? finish_at(speed_.paused_until) : run_front();
+    if (loop_.now() < speed_.paused_until) return finish_at(speed_.paused_until);
+    run_front();
+    if (!*alive) return;
+    busy_ = false;
+    start_next();
   });
 }
 

@@ -39,7 +39,7 @@ class SimClock final : public Clock {
 struct DiskSpeed {
   Duration typical = 200us;  // of one job; drawn from half of it to one and a half
   uint64_t slowness = 1;
-  Duration hung_until{0};    // for jobs that are posted from now on
+  Duration hung_until{0};    // for jobs that start from now on
   Duration paused_until{0};  // for all jobs
 };
 
@@ -54,12 +54,13 @@ class SimExecutor final : public Executor {
   void run_front();
 
  private:
+  void start_next();
   void finish_at(Duration when);
 
   EventLoop& loop_;
   Random& random_;
   const DiskSpeed& speed_;
-  Duration busy_until_{0};
+  bool busy_ = false;  // the first waiting job is under way
   std::deque<std::function<void()>> waiting_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
