@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "actors/cluster/snapshot_feeds.hpp"
+
 namespace shoal::sim {
 namespace {
 
@@ -183,13 +185,17 @@ Duration Network::delay() {
   return quality_.delay_min + Duration(static_cast<int64_t>(random_.below(span + 1)));
 }
 
-void Network::send(size_t from, size_t to, const Frame& frame) {
+void Network::send(size_t from, size_t to, const Frame& frame, LinkClass link) {
   if (!connected(from, to)) return;
   const auto arrive = [this, from, to, frame, life = hosts_[to].life] {
     deliver(from, to, frame, life);
   };
   Duration& last_delivery = path(from, to).last_delivery;
-  if (random_.below(1000) < quality_.loss_permille) return;
+  if (random_.below(1000) < quality_.loss_permille) {
+    // TCP loses no frame of a connection that stays open, so only the deadline reveals this loss.
+    if (link == LinkClass::bulk) bulk_loss_noticed_ = loop_.now() + cluster::chunk_deadline;
+    return;
+  }
   uint64_t copies = random_.below(1000) < quality_.twice_permille ? 2 : 1;
   for (uint64_t i = 0; i < copies; ++i) {
     Duration at = loop_.now() + delay();
@@ -268,7 +274,7 @@ bool SimLinks::is_up(const NodeName& peer, LinkClass) const {
 
 Sent SimLinks::send(const NodeName& peer, Frame frame, LinkClass link) {
   if (!is_up(peer, link)) return Sent::refused_down;
-  network_.send(place_, network_.place_of(peer), frame);
+  network_.send(place_, network_.place_of(peer), frame, link);
   return Sent::queued;
 }
 

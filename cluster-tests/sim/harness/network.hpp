@@ -49,7 +49,8 @@ class Network {
   void set_quality(PathQuality quality) { quality_ = quality; }
   void heal();  // no path is blocked, all are good
   bool blocked(const NodeName& from, const NodeName& to) const;
-  bool good() const { return quality_ == PathQuality{}; }
+  // No path is impaired, and no node still waits for a bulk frame that was lost.
+  bool good() const { return quality_ == PathQuality{} && loop_.now() >= bulk_loss_noticed_; }
   // The machine is paused or without power: it sends and receives nothing, and closes nothing. This
   // ends with resume() or with its next process.
   void silence(const NodeName& node);
@@ -87,7 +88,7 @@ class Network {
   bool connected(size_t a, size_t b) const;  // both ends are open
   bool may_connect(size_t a, size_t b) const;
 
-  void send(size_t from, size_t to, const Frame& frame);
+  void send(size_t from, size_t to, const Frame& frame, LinkClass link);
   void deliver(size_t from, size_t to, const Frame& frame, uint64_t life);
   void closed(size_t node);
   // These schedule what follows from a change of paths, machines or processes.
@@ -107,6 +108,7 @@ class Network {
   std::vector<Host> hosts_;
   std::vector<Path> paths_;
   PathQuality quality_;
+  Duration bulk_loss_noticed_{0};
   uint64_t connections_ = 0;
   uint64_t delivered_ = 0;
   Duration second_began_{0};
