@@ -36,6 +36,12 @@ Decision wait_for_volumes(const NodeName& node, const std::string& claims) {
   return decision;
 }
 
+// Returns why the pod may not preempt, or nothing if it may.
+std::string_view preemption_ban(const PendingPod& pod) {
+  if (pod.never_preempts) return "not eligible due to preemptionPolicy=Never.";
+  return pod.replaces_early ? "not eligible while the pod that it replaces may return." : "";
+}
+
 class Round {
  public:
   Round(Cluster& cluster, const Inputs& inputs)
@@ -52,7 +58,7 @@ class Round {
     if (nodes.empty()) return unschedulable("no nodes available to schedule pods");
     if (const auto* node = fitting_named_node(*pod.cls)) return place(pod, *node);
     auto& kept = choice_for(pod);
-    if (kept.diagnosis && kept.never_preempts == pod.never_preempts) return {{}, kept.diagnosis};
+    if (kept.diagnosis && kept.ban == preemption_ban(pod)) return {{}, kept.diagnosis};
     if (const auto* node = fitting_nominated_node(pod, *kept.choice)) return place(pod, *node);
     const size_t enough = nodes_to_find(nodes.size(), profile_of(*pod.cls).nodes_to_score_percent);
     size_t looked_at = 0;
@@ -61,7 +67,7 @@ class Round {
     if (!feasible.empty()) return place(pod, *nodes[kept.choice->best(random_.next())]);
     auto decision = refuse(pod, *kept.choice);
     kept.diagnosis = decision.nomination.node.empty() ? decision.diagnosis : nullptr;
-    kept.never_preempts = pod.never_preempts;
+    kept.ban = preemption_ban(pod);
     return decision;
   }
 
@@ -73,7 +79,7 @@ class Round {
     // During a batch, resources only become scarcer. If no node fits a pod, no node will fit the
     // next one of its class.
     std::shared_ptr<const Diagnosis> diagnosis;
-    bool never_preempts = false;
+    std::string_view ban;
     uint64_t last_use = 0;
   };
 
@@ -157,9 +163,8 @@ class Round {
     Preemption::Outcome preempted;
     // Victims of a member of a group would die in vain if another member did not fit.
     if (profile_of(*pod.cls).preempts && pod.cls->group.empty()) {
-      if (pod.never_preempts)
-        preempted.message = "not eligible due to preemptionPolicy=Never.";
-      else
+      preempted.message = preemption_ban(pod);
+      if (preempted.message.empty())
         preempted = preemption_.run(choice, refused, pod.nomination.node,
                                     inputs_.seed + uses_ * preemption_candidates_max);
       message += " preemption: " + preempted.message;

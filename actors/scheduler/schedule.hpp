@@ -35,6 +35,7 @@ struct PendingPod {
   int64_t created_unix_s = 0;
   bool never_preempts = false;
   Nomination nomination{};
+  bool replaces_early = false;  // see early_replacements.hpp
 };
 
 struct Inputs {

@@ -194,7 +194,7 @@ void SchedulerActor::run_round(const objects::View& view) {
   const size_t normal = s.setup->bounds.round_pods_max;
   const bool went_well = round.bound > 0 && round.bound == round.batch.size();
   round = {};
-  round.batch = s.scheduler_state.queue.take(context().now(),
+  round.batch = s.scheduler_state.take(context().now(),
                                              went_well ? normal * large_round_factor : normal);
   if (round.batch.empty()) return;
   round.began = context().now();

@@ -158,6 +158,7 @@ void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, Mo
 void SchedulerState::see_pod(const core::Pod& pod, MonoTime now) {
   auto key = pod_key(pod.metadata.namespace_, pod.metadata.name);
   if (has_ended(pod)) return pod_gone(key, now);
+  if (replacements_.see(key, &pod)) queue.wake(now);
   bool bound = !pod.spec.nodeName.empty();
   if (!bound && !waits_for_us(pod, profiles)) return pod_gone(key, now);
   auto cls = cluster.classes().of(pod);
@@ -199,6 +200,7 @@ void SchedulerState::keep_room(const PendingPod& pod) {
 }
 
 void SchedulerState::pod_gone(const std::string& key, MonoTime now) {
+  if (replacements_.see(key, nullptr)) queue.wake(now);
   const auto* waited = queue.waiting_pod(key);
   // The other members of a group may have waited because of this pod.
   const bool held_others =
@@ -206,6 +208,12 @@ void SchedulerState::pod_gone(const std::string& key, MonoTime now) {
   queue.drop(key);
   const bool was_nominated = cluster.nominate(key, nullptr, {});
   if (cluster.remove_pod(key) || was_nominated || held_others) queue.wake(now);
+}
+
+std::vector<PendingPod> SchedulerState::take(MonoTime now, size_t max) {
+  auto batch = queue.take(now, max);
+  replacements_.mark(batch, queue);
+  return batch;
 }
 
 void SchedulerState::settle() {

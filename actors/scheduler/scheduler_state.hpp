@@ -8,6 +8,7 @@
 
 #include "actors/objects/view.hpp"
 #include "actors/scheduler/cluster.hpp"
+#include "actors/scheduler/early_replacements.hpp"
 #include "actors/scheduler/plugins/plugin.hpp"
 #include "actors/scheduler/queue.hpp"
 #include "storage/store/resources.hpp"
@@ -25,6 +26,9 @@ class SchedulerState {
   // then stays.
   void see(std::string_view key, const objects::BoxPtr& now_is, MonoTime now);
 
+  // Takes the next batch from the queue.
+  std::vector<PendingPod> take(MonoTime now, size_t max);
+
   // Call this between two rounds, when all bindings of the last round have an outcome and the
   // resulting changes have been passed to see(). Pods that were not bound become ready again, and
   // nominations that were not written are forgotten.
@@ -38,6 +42,8 @@ class SchedulerState {
   void see_pod(const core::Pod& pod, MonoTime now);
   void keep_room(const PendingPod& pod);
   void pod_gone(const std::string& key, MonoTime now);
+
+  EarlyReplacements replacements_;
 };
 
 // Returns the kind of the object with this key if the scheduler uses that kind, otherwise null.

@@ -78,7 +78,7 @@ class Story {
 
   // `schedule why` also prints the reasons for each node.
   std::string schedule_all(const std::string& options) {
-    auto batch = scheduler_state_.queue.take(now_, 1000);
+    auto batch = scheduler_state_.take(now_, 1000);
     auto decisions = schedule(scheduler_state_.cluster, batch,
                               {.seed = 1, .profiles = &scheduler_state_.profiles});
     std::ostringstream out;

@@ -1,9 +1,10 @@
 #pragma once
-// Decides which pods of a dead node may get a replacement while they still exist. The replacement
+// Decides which pods of a failed node may get a replacement while they still exist. The replacement
 // can be undone if the node returns, so it need not wait for their toleration. Pure.
 //
 // Such a pod belongs to a ReplicaSet or a ReplicationController, may run next to its replacement,
-// and fits on another node without preempting anything.
+// and seems to fit on another node. If it does not, its replacement stays Pending: the scheduler
+// preempts nothing for it (actors/scheduler/early_replacements.hpp).
 
 #include <map>
 #include <vector>
@@ -19,7 +20,7 @@ inline constexpr std::string_view early_replacement_annotation = "shoal.dev/earl
 // By the uid of a pod: the tolerations of its template, which lack those that admission has added.
 using ReplaceablePods = std::map<Uid, std::vector<core::Toleration>>;
 
-// `pods` are those of one dead node. The result omits pods that are being replaced already.
+// `pods` are those of one node. The result omits pods that are being replaced already.
 ReplaceablePods replaceable_pods(const objects::View& view,
                                  const std::vector<objects::Typed<core::Pod>>& pods);
 

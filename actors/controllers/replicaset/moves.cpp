@@ -43,9 +43,8 @@ void finish_move(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan
   plan.units.push_back(std::move(unit));
 }
 
-bool node_has_reported(const core::Pod& pod) {
-  const auto* ready = condition_of(pod, "Ready");
-  return ready && (ready->status == "True" || ready->reason != objects::node_not_ready_reason);
+bool is_unbound(const objects::Typed<core::Pod>& pod) {
+  return pod->spec.nodeName.empty();
 }
 
 void cancel_move(core::Pod pod, const Inputs& inputs, objects::Plan& plan) {
@@ -56,24 +55,39 @@ void cancel_move(core::Pod pod, const Inputs& inputs, objects::Plan& plan) {
 
 void remove_superseded(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan) {
   constexpr Disruption superseded{"ReplacedOnAnotherNode",
-                                  "The pod was replaced while its node did not answer"};
+                                  "The pod was replaced while its node was unavailable"};
   auto unit = objects::unit_of(remove_disrupted(pod, superseded, inputs.now),
                                "remove superseded pod " + pod.metadata.name);
   unit.reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + pod.metadata.name});
   unit.reports.push_back(
-      eviction_report(pod, "Superseded", "it was replaced while its node did not answer"));
+      eviction_report(pod, "Superseded", "it was replaced while its node was unavailable"));
   plan.units.push_back(std::move(unit));
 }
 
-// The order for scaling down could choose a pod that has just returned, because it has been ready
-// for the shortest time.
-void remove_replacements(ReplicaSetController::Pods unproven, int64_t count,
-                         ReplicaSetController::Pods& active, objects::Plan& plan) {
+// Returns the replacements that are not needed because lost pods have returned. The order for
+// scaling down could choose a returned pod, because it has been ready for the shortest time. A
+// returned pod that is not ready displaces only a replacement that has no node.
+ReplicaSetController::Pods needless_replacements(ReplicaSetController::Pods unproven,
+                                                 const ReplicaSetController::Pods& lost,
+                                                 int32_t lacking) {
+  const auto displaced_by = [&](const auto& test) {
+    const int64_t pods = std::ranges::count_if(lost, test);
+    return std::clamp<int64_t>(std::ssize(unproven) + pods - lacking, 0, pods);
+  };
+  const int64_t unbound = std::ranges::count_if(unproven, is_unbound);
+  const int64_t by_ready = displaced_by([](const auto& pod) { return is_ready(*pod); });
+  const int64_t by_any = displaced_by([](const auto& pod) { return !awaits_its_node(*pod); });
+  const int64_t count = std::max(by_ready, std::min(by_any, unbound));
   std::ranges::stable_sort(unproven, {}, [](const auto& pod) {
-    return std::pair(is_ready(*pod), -pod->metadata.creationTimestamp.unix_s());
+    return std::tuple(!is_unbound(pod), is_ready(*pod), -pod->metadata.creationTimestamp.unix_s());
   });
-  unproven.resize(std::clamp<int64_t>(count, 0, std::ssize(unproven)));
-  for (const auto& pod : unproven) {
+  unproven.resize(std::min<int64_t>(count, std::ssize(unproven)));
+  return unproven;
+}
+
+void remove_replacements(const ReplicaSetController::Pods& needless,
+                         ReplicaSetController::Pods& active, objects::Plan& plan) {
+  for (const auto& pod : needless) {
     const auto& name = pod->metadata.name;
     plan.units.push_back(objects::unit_of(objects::remove_of(*pod), "remove replacement " + name));
     plan.units.back().reports.push_back({false, "SuccessfulDelete", "Deleted pod: " + name});
@@ -102,19 +116,19 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
     else
       unproven.push_back(pod);
   }
-  const auto serving = std::ranges::count_if(lost, [](const auto& pod) { return is_ready(*pod); });
-  const int64_t surplus = std::ssize(unproven) + serving - lacking;
-  remove_replacements(std::move(unproven), std::min(surplus, serving), active, plan);
+  const auto needless = needless_replacements(std::move(unproven), lost, lacking);
+  remove_replacements(needless, active, plan);
   std::ranges::stable_partition(lost, [](const auto& pod) { return is_ready(*pod); });
   LostPods counts;
   for (const auto& pod : lost) {
     const bool needed = counts.kept + counts.returned < lacking;
-    if (needed && node_has_reported(*pod)) {
-      cancel_move(*pod, inputs, plan);
+    if (needed && !awaits_its_node(*pod)) {
+      // Only the move keeps the scheduler from preempting pods for a replacement.
+      if (std::ranges::none_of(needless, is_unbound)) cancel_move(*pod, inputs, plan);
       ++counts.returned;
     } else if (needed) {
       ++counts.kept;
-    } else if (observed.most_nodes_are_unhealthy && !node_has_reported(*pod)) {
+    } else if (observed.most_nodes_are_unhealthy && awaits_its_node(*pod)) {
       plan.look_again =
           std::min(plan.look_again.value_or(check_other_nodes_every), check_other_nodes_every);
     } else {

@@ -6,6 +6,7 @@
 
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
+#include "actors/objects/pod_move.hpp"
 #include "actors/scheduler/pod_class.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/walk/defaults.hpp"
@@ -122,6 +123,7 @@ Result<core::Pod> pod_of(std::string_view line) {
       {{"cpu", amount("cpu")},
        {"memory", amount("memory")},
        {"storage", amount("ephemeral-storage")},
+       {"lost", [&](const std::string&) { objects::set_move(pod, objects::Move::node_lost, {}); }},
        {"gpu", amount("example.com/gpu")},
        {"ns", [&](const std::string& text) { meta.namespace_ = text; }},
        {"on", [&](const std::string& text) { pod.spec.nodeName = text; }},

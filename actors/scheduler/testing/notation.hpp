@@ -20,7 +20,7 @@ namespace shoal::scheduler::testing {
 Result<core::Node> node_of(std::string_view words);
 // The namespace is `default` unless ns= is given. Other words: memory=, storage=, port= (a host
 // port), priority=, claim=, group=NAME/MIN_COUNT, started= and created= (in seconds),
-// phase=, owner= (uid of the controller), leaving (being deleted).
+// phase=, owner= (uid of the controller), leaving (being deleted), lost (it is replaced early).
 Result<core::Pod> pod_of(std::string_view words);
 
 // Any other object, as its plural, its name and YAML: `storageclasses fast {provisioner: x}`.
