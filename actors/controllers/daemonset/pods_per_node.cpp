@@ -6,6 +6,7 @@
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/replacement_delay.hpp"
+#include "actors/controllers/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -50,7 +51,8 @@ void remove_surplus_of_surge(DaemonRound& round, const Running& running) {
     else
       first = pod;
   }
-  if (updated && old && (!is_ready(*old) || round.is_proven(*updated)))
+  if (!updated || !old) return;
+  if ((!is_ready(*old) && !awaits_its_node(*old)) || round.is_proven(*updated))
     round.remove.push_back({old, {}});
 }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/daemonset/daemon_round.hpp"
+#include "actors/controllers/node_census.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/stable_pods.hpp"
@@ -49,6 +51,15 @@ bool takes_part(const NodePods& at) {
   return at.eligible.should_run || !at.pods.empty();
 }
 
+// Whether the node takes no new pods because of a fault that may end at any moment.
+bool is_away(const NodePods& at) {
+  return at.node && !at.eligible.should_run &&
+         std::ranges::any_of(at.node->spec.taints, [](const core::Taint& taint) {
+           return taint.key == unreachable_taint || taint.key == not_ready_taint ||
+                  taint.key == cluster::stalled_taint;
+         });
+}
+
 // The old pod stops first. Pods that are unavailable anyway do not count against the limit.
 void replace(DaemonRound& round, int64_t unavailable_max) {
   int64_t unavailable = 0;
@@ -86,6 +97,8 @@ void surge(DaemonRound& round, int64_t surge_max) {
     }
     const auto* serving = pods.old ? pods.old : pods.updated;
     const bool serves = serving && round.is_available(*serving);
+    // The old pod may still work, and gets its turn when its node is back.
+    if (pods.old && (is_away(at) || awaits_its_node(*pods.old))) continue;
     available += serves && (pods.old || round.is_proven(*serving));
     if (!pods.old) continue;
     if (pods.updated) {

@@ -127,8 +127,8 @@ bool tend(Round& round, Member& member) {
     return true;
   }
   const auto& wanted = round.revision_for(member.ordinal).metadata.name;
-  if (!member.terminating && !member.ready && member.revision() != wanted &&
-      replaces_unready(round.set))
+  if (!member.terminating && !member.ready && !awaits_its_node(*member.pod) &&
+      member.revision() != wanted && replaces_unready(round.set))
     remove(round, member);
   return false;
 }
