@@ -3,21 +3,14 @@
 #include <algorithm>
 
 #include "actors/controllers/pod_removal.hpp"
+#include "actors/controllers/stable_pods.hpp"
 #include "actors/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {
 
 objects::Unit suspend_lease(core::Pod pod, WallTime now) {
-  auto& all = pod.status.conditions;
-  auto ready =
-      std::find_if(all.begin(), all.end(), [](const auto& c) { return c.type == "Ready"; });
-  if (ready == all.end()) ready = all.emplace(all.end());
-  if (ready->status != "False")
-    ready->lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
-  ready->type = "Ready";
-  ready->status = "False";
-  ready->reason = core::lease_suspended_reason;
+  set_not_ready(pod, core::lease_suspended_reason, now);
   const std::string why = "suspend the lease of " + pod.metadata.name;
   return objects::unit_of(objects::update_status_of(std::move(pod)), why);
 }

@@ -8,22 +8,19 @@
 #include "storage/log/transaction.hpp"
 
 namespace shoal::controllers {
-namespace {
 
 // The record of a member's origin outlives its membership.
-bool is_former_member(const store::Snapshot& state, const std::string& node) {
-  return !state.get(std::string(cluster::members_prefix) + node) &&
-         state.origin_instance(log::node_origin(node)) > 0;
+Membership membership_of(const store::Snapshot& state, const std::string& node) {
+  if (state.get(std::string(cluster::members_prefix) + node)) return Membership::current;
+  return state.origin_instance(log::node_origin(node)) > 0 ? Membership::former : Membership::none;
 }
-
-}  // namespace
 
 NodeCensus NodeCensus::derive(const objects::View& view) {
   NodeCensus census;
   const auto& state = view.snapshot();
   const bool has_members = state.count(cluster::members_prefix) > 0;
   objects::each_node_outline(view, [&](const core::Node& node) {
-    if (has_members && is_former_member(state, node.metadata.name)) return true;
+    if (has_members && membership_of(state, node.metadata.name) == Membership::former) return true;
     ++census.nodes;
     const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
     if (std::ranges::none_of(node.status.conditions, fails)) return true;

@@ -22,6 +22,10 @@ inline constexpr Duration node_eviction_gap = std::chrono::seconds(10);
 // A change of one node does not cause a reconcile of the others, so they check this often.
 inline constexpr Duration check_other_nodes_every = std::chrono::seconds(5);
 
+// Whether a machine with the name of a Node belongs to the cluster.
+enum class Membership : uint8_t { none, current, former };
+Membership membership_of(const store::Snapshot& state, const std::string& node);
+
 struct NodeCensus {
   static constexpr std::string_view sources[] = {"/nodes/", cluster::members_prefix};
   static NodeCensus derive(const objects::View& view);

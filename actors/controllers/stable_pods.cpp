@@ -43,4 +43,15 @@ bool awaits_its_node(const core::Pod& pod) {
   return ready && ready->status != "True" && ready->reason == objects::node_not_ready_reason;
 }
 
+void set_not_ready(core::Pod& pod, std::string_view reason, WallTime now) {
+  auto& all = pod.status.conditions;
+  auto ready = std::ranges::find(all, "Ready", &core::PodCondition::type);
+  if (ready == all.end()) ready = all.emplace(all.end());
+  if (ready->status != "False")
+    ready->lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
+  ready->type = "Ready";
+  ready->status = "False";
+  ready->reason = reason;
+}
+
 }  // namespace shoal::controllers

@@ -30,5 +30,7 @@ class StablePods {
 // Whether the pod is not ready only because its node does not answer. It may still work, so a
 // rollout must not take it down as a pod that is unavailable anyway.
 bool awaits_its_node(const core::Pod& pod);
+// Sets the pod's Ready condition to False in place of its node, which overwrites it on its return.
+void set_not_ready(core::Pod& pod, std::string_view reason, WallTime now);
 
 }  // namespace shoal::controllers

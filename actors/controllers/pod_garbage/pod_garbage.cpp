@@ -5,13 +5,17 @@
 #include "actors/controllers/lease_expiry.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_removal.hpp"
+#include "actors/controllers/stable_pods.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/outline.hpp"
+#include "actors/objects/pod_move.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::controllers {
 namespace {
+
+const std::string absence_prefix = "absence of ";
 
 void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out) {
   out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
@@ -65,10 +69,38 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
 
 void wake_for_node(const ObjectChange& seen, const objects::View& view,
                    std::vector<ObjectName>& out) {
-  if (seen.after) return;
-  const auto& node = seen.before->as<core::Node>();
-  for (const auto& pod : view.by_index<core::Pod>("node", node.metadata.name))
+  if (seen.before && seen.after) return;
+  for (const auto& pod : view.by_index<core::Pod>("node", seen.metadata().name))
     push_namespace(pod->metadata.namespace_, out);
+}
+
+void plan_without_node(core::Pod pod, Membership membership, const Inputs& inputs,
+                       objects::Plan& plan) {
+  const auto has_come = [&](WallTime when) {
+    const Duration left = when - inputs.now;
+    if (left > Duration(0)) plan.look_again = std::min(plan.look_again.value_or(left), left);
+    return left <= Duration(0);
+  };
+  const std::string name = pod.metadata.name, node = pod.spec.nodeName;
+  const WallTime absent = inputs.times->seen(absence_prefix + node);
+  WallTime since = inputs.times->stamped("creation of " + pod.metadata.uid,
+                                         wall_of(pod.metadata.creationTimestamp));
+  if (membership != Membership::former && !core::is_lease_bound(pod))
+    since = std::max(since, absent);
+  if (!has_come(since + absent_node_grace)) {
+    if (membership == Membership::none || !is_ready(pod) ||
+        !has_come(absent + absent_member_ready_max))
+      return;
+    set_not_ready(pod, objects::node_not_ready_reason, inputs.now);
+    return plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(pod)),
+                                                 name + " is not ready: its node does not exist"));
+  }
+  if (core::is_lease_bound(pod)) return remove_after_lease(pod, inputs.now, inputs, plan);
+  constexpr Disruption node_is_absent{"DeletionByPodGC", "The node of the pod does not exist"};
+  plan.units.push_back(objects::unit_of(remove_abandoned(pod, node_is_absent, inputs.now),
+                                        name + " is of node " + node + ", which does not exist"));
+  plan.units.back().reports.push_back(
+      eviction_report(pod, "NodeDeleted", "node " + node + " does not exist"));
 }
 
 }  // namespace
@@ -94,35 +126,24 @@ PodGarbageController::Observed PodGarbageController::observe(const objects::View
         if (!observed.more) observed.lost.push_back({{box, &pod}, {}});
         return !observed.more;
       });
+  for (const auto& pod : observed.lost)
+    if (const auto& node = pod->spec.nodeName; !node.empty())
+      observed.absent_nodes[node] = membership_of(view.snapshot(), node);
   find_surplus(view, object.name, observed);
   return observed;
 }
 
 objects::Plan PodGarbageController::reconcile(const Observed& observed, const Inputs& inputs) {
   objects::Plan plan;
+  for (const auto& fact : inputs.times->starting_with(absence_prefix))
+    if (!observed.absent_nodes.contains(fact.substr(absence_prefix.size())))
+      inputs.times->forget(fact);
   for (const auto& pod : observed.lost) {
-    if (pod->spec.nodeName.empty()) {
+    if (pod->spec.nodeName.empty())
       plan.units.push_back(objects::unit_of(remove_abandoned(*pod, {}, inputs.now),
                                             pod->metadata.name + " will never have a node"));
-      continue;
-    }
-    const WallTime since = inputs.times->stamped("creation of " + pod->metadata.uid,
-                                                 wall_of(pod->metadata.creationTimestamp));
-    Duration left = since + absent_node_grace - inputs.now;
-    if (left > Duration(0)) {
-      plan.look_again = std::min(plan.look_again.value_or(left), left);
-      continue;
-    }
-    if (core::is_lease_bound(*pod)) {
-      remove_after_lease(*pod, inputs.now, inputs, plan);
-      continue;
-    }
-    plan.units.push_back(objects::unit_of(
-        remove_abandoned(*pod, {"DeletionByPodGC", "The node of the pod does not exist"},
-                         inputs.now),
-        pod->metadata.name + " is of node " + pod->spec.nodeName + ", which does not exist"));
-    plan.units.back().reports.push_back(
-        eviction_report(*pod, "NodeDeleted", "node " + pod->spec.nodeName + " does not exist"));
+    else
+      plan_without_node(*pod, observed.absent_nodes.at(pod->spec.nodeName), inputs, plan);
   }
   for (const auto& pod : observed.surplus)
     plan.units.push_back(

@@ -4,16 +4,21 @@
 // the controller. It also ends pods that were deleted before they got a node, and that finalizers
 // keep. If a namespace has too many pods that have ended, it deletes the oldest ones. Pure.
 
+#include <map>
 #include <vector>
 
 #include "actors/controllers/controller.hpp"
+#include "actors/controllers/node_census.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/pod.hpp"
 
 namespace shoal::controllers {
 
-// Minimum age of a deleted pod: a younger one may have been created before its node registered.
+// A node gets this time to register, as in Kubernetes. It counts from the creation of the pod, and
+// from the deletion of the Node unless its machine has left the cluster or the pod is lease-bound.
 inline constexpr Duration absent_node_grace = std::chrono::seconds(40);
+// A member that has not registered again by then is probably dead, so its pods become unready.
+inline constexpr Duration absent_member_ready_max = std::chrono::seconds(2);
 inline constexpr size_t garbage_pods_at_once_max = 256;
 // For each namespace. Kubernetes has this limit for the whole cluster, where the pods of one tenant
 // displace those of another (--terminated-pod-gc-threshold).
@@ -28,6 +33,7 @@ struct PodGarbageController {
     // Outlines of the ended pods beyond ended_pods_max, at most as many as one plan deletes.
     std::vector<objects::Typed<core::Pod>> surplus = {};
     bool more = false;
+    std::map<NodeName, Membership> absent_nodes = {};  // those of `lost`
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

@@ -34,6 +34,32 @@ TEST(PodGarbage, deletes_the_oldest_ended_pods_beyond_the_limit) {
   EXPECT_EQ(stage.world().model().view().list<core::Pod>("default").size(), ended_pods_max + 1);
 }
 
+// Returns the first operation for a ready pod whose Node was deleted this long ago.
+std::optional<objects::Operation::Verb> verb_after(Duration absence, Membership membership) {
+  auto pod = std::make_shared<core::Pod>();
+  pod->spec.nodeName = "n1";
+  pod->metadata.creationTimestamp = api::Time::from_unix_s(1);
+  auto& ready = pod->status.conditions.emplace_back();
+  ready.type = "Ready", ready.status = "True";
+  FactTimes times;
+  objects::Plan plan;
+  for (const Duration passed : {Duration(), absence}) {
+    const Inputs inputs{.now = WallTime(std::chrono::hours(1) + passed), .times = &times};
+    times.begin_look(inputs.now, MonoTime(passed), false);
+    plan = PodGarbageController::reconcile(
+        {.lost = {{pod, {}}}, .absent_nodes = {{"n1", membership}}}, inputs);
+  }
+  return plan.units.empty() ? std::nullopt : std::optional(plan.units[0].operations[0].verb);
+}
+
+TEST(PodGarbage, waits_only_for_a_node_that_can_register_again) {
+  using enum objects::Operation::Verb;
+  EXPECT_EQ(verb_after({}, Membership::former), remove);
+  EXPECT_EQ(verb_after({}, Membership::current), std::nullopt);
+  EXPECT_EQ(verb_after(absent_member_ready_max, Membership::current), update_status);
+  EXPECT_EQ(verb_after(absent_node_grace, Membership::current), remove);
+}
+
 TEST(PodGarbage, waits_while_all_pods_that_fit_into_a_plan_are_young) {
   FactTimes times;
   Inputs inputs;
@@ -41,7 +67,8 @@ TEST(PodGarbage, waits_while_all_pods_that_fit_into_a_plan_are_young) {
   auto pod = std::make_shared<core::Pod>();
   pod->spec.nodeName = "absent";
   pod->metadata.creationTimestamp = api::Time::from_unix_ns(to_unix_ns(inputs.now));
-  const auto plan = PodGarbageController::reconcile({.lost = {{pod, {}}}, .more = true}, inputs);
+  const auto plan = PodGarbageController::reconcile(
+      {.lost = {{pod, {}}}, .more = true, .absent_nodes = {{"absent", Membership::none}}}, inputs);
   EXPECT_TRUE(plan.units.empty());
   EXPECT_EQ(plan.look_again, absent_node_grace);
 }
