@@ -4,6 +4,7 @@
 
 #include "actors/controllers/testing/world.hpp"
 #include "actors/objects/outline.hpp"
+#include "actors/objects/read_check.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -83,6 +84,23 @@ TEST_F(IndexedPods, are_found_without_decoding_whole_pods) {
       select_pods(model_.view(), "default", *schema::LabelSelector::parse("app=1")).empty());
   model_.cache()->drop_unused();
   EXPECT_TRUE(other.expired());
+}
+
+TEST_F(IndexedPods, report_an_unreadable_pod_in_every_search) {
+  for (const char* name : {"a", "b", "c"}) put("default", name, 1, 1);
+  const auto search = [&] {
+    const objects::ReadCheck reads;
+    select_pods(model_.view(), "default", *schema::LabelSelector::parse("app=1"));
+    return reads.status();
+  };
+  ASSERT_TRUE(search().ok());
+  log::Transaction damage;
+  damage.writes.push_back({.key = "/pods/default/b", .uid = "b", .body = Bytes::copy("damaged")});
+  ASSERT_TRUE(model_.commit(std::move(damage)).committed());
+  // The first search updates the index, and the second one builds it again.
+  for (int i = 0; i < 3; ++i) EXPECT_EQ(search().code(), Code::internal) << i;
+  put("default", "b", 1, 1);
+  EXPECT_TRUE(search().ok());
 }
 
 TEST_F(IndexedPods, are_found_by_each_kind_of_claim) {

@@ -253,7 +253,10 @@ void AgentActor::bring_pods(const objects::View& view) {
     here.insert(here.end(), id);
     if (!is_seen(id, *object)) {
       const auto parts = objects::split_key(object->key);
-      if (auto pod = view.get<core::Pod>(parts.namespace_, parts.name)) changed.push_back(pod);
+      if (auto pod = view.get<core::Pod>(parts.namespace_, parts.name))
+        changed.push_back(pod);
+      else
+        see_unreadable(object);
     }
     return here.size() < pods_per_node_max;
   });
@@ -297,6 +300,7 @@ void AgentActor::see_own_node(const objects::View& view) {
       view.snapshot().get(objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node));
   if (object && object->revision == node_seen_) return;
   auto stored = view.get<core::Node>("", setup().node);
+  if (object && !stored) return;  // without its labels, the node would reject pods
   core::Node node = stored ? *stored : new_node(setup());
   set_resources(setup(), node.status);
   admission_.see_node(node);
@@ -341,6 +345,16 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
         objects::key_of(objects::View::kind_of<core::Secret>(), name.namespace_, each));
   if (uses_trust_bundles(pod.spec)) seen.references.emplace_back(trust_bundles_prefix);
   if (auto at = parts_->table->find(id)) (void)at->ref.send(PodLook{!first});
+}
+
+// A running pod whose object cannot be read still gets an actor, which reports the problem and
+// continues with the existing containers when the object has been repaired.
+void AgentActor::see_unreadable(const store::ObjectPtr& stored) {
+  const auto parts = objects::split_key(stored->key);
+  const PodName name{std::string(parts.namespace_), std::string(parts.name), stored->uid};
+  if (const auto shown = found_.find(name.uid);
+      shown != found_.end() && !parts_->table->find(name.id()))
+    start_pod_actor(parts_, name, shown->second, std::nullopt, {stored, epoch_});
 }
 
 // A mirror pod only reserves the resources of its static pod.

@@ -56,6 +56,7 @@ class AgentActor final
   void bring_pods(const objects::View& view);
   bool is_seen(std::string_view id, const store::Object& object) const;
   void see_pod(const core::Pod& pod, const store::ObjectPtr& stored);
+  void see_unreadable(const store::ObjectPtr& stored);
   void see_mirror(const core::Pod& pod, const std::string& id);
   bool may_be_static(const Uid& uid) const;
   void see_own_node(const objects::View& view);

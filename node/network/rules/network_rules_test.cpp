@@ -1,4 +1,5 @@
 #include "actors/cluster/rules/member.hpp"
+#include "actors/objects/read_check.hpp"
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
@@ -56,6 +57,26 @@ TEST_F(NetworkRules, send_pods_to_their_own_api_server_only_if_there_is_no_other
   };
   EXPECT_FALSE(uses_own("[{addresses: [10.0.0.1]}, {addresses: [10.0.0.2]}]"));
   EXPECT_TRUE(uses_own("[{addresses: [10.0.0.1]}]"));
+}
+
+TEST_F(NetworkRules, keep_what_they_know_of_unreadable_objects_and_report_them_every_time) {
+  stage_.run("given\nkind: Service\nmetadata: {name: a}\n"
+             "spec: {clusterIP: 10.96.0.5, ports: [{port: 80}]}");
+  stage_.run("given\nkind: EndpointSlice\naddressType: IPv4\nports: [{port: 8080}]\n"
+             "metadata: {name: a, labels: {kubernetes.io/service-name: a}}\n"
+             "endpoints: [{addresses: [10.244.1.2]}]");
+  ASSERT_NE(script(), "");
+  for (const auto prefix : {slices_prefix, services_prefix}) {
+    log::Transaction damage;
+    damage.writes.push_back(
+        {.key = std::string(prefix) + "default/a", .uid = "a", .body = Bytes::copy("damaged")});
+    ASSERT_TRUE(stage_.world().model().commit(std::move(damage)).committed());
+    for (int i = 0; i < 2; ++i) {
+      const objects::ReadCheck reads;
+      EXPECT_EQ(script(), "");
+      EXPECT_FALSE(reads.ok());
+    }
+  }
 }
 
 TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {

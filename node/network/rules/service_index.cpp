@@ -27,12 +27,26 @@ Slice compact(const discovery::EndpointSlice& from) {
   return slice;
 }
 
+bool is_unreadable(const objects::View& view, const std::string& key) {
+  const bool is_service = key.starts_with(services_prefix);
+  if ((!is_service && !key.starts_with(slices_prefix)) || !view.snapshot().get(key)) return false;
+  const auto parts = objects::split_key(key);
+  return is_service ? !view.get<core::Service>(parts.namespace_, parts.name)
+                    : !view.get<discovery::EndpointSlice>(parts.namespace_, parts.name);
+}
+
 }  // namespace
 
 std::set<std::string> ServiceIndex::update(const objects::View& view,
                                            const store::WatchWindow& window) {
   std::set<std::string> changed;
-  for (const auto& key : changed_keys(view, window)) {
+  auto keys = changed_keys(view, window);
+  keys.merge(std::exchange(unreadable_, {}));
+  for (const auto& key : keys) {
+    if (is_unreadable(view, key)) {
+      unreadable_.insert(key);
+      continue;
+    }
     if (key.starts_with(slices_prefix)) read_slice(view, key, changed);
     if (!key.starts_with(services_prefix)) continue;
     const auto parts = objects::split_key(key);

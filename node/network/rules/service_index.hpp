@@ -41,7 +41,8 @@ struct IndexedService {
 class ServiceIndex {
  public:
   // Returns the Services that may have changed, as "namespace/name". `window` must belong to the
-  // store that `view` is from.
+  // store that `view` is from. An object that cannot be read keeps its last state, and every update
+  // tries again, so that the caller's ReadCheck sees the error.
   std::set<std::string> update(const objects::View& view, const store::WatchWindow& window);
 
   // Returns null if the Service does not exist. The result is valid until the next update.
@@ -59,6 +60,7 @@ class ServiceIndex {
   std::optional<Revision> read_through_;
   std::map<std::string, IndexedService> services_;
   std::map<std::string, std::string> service_of_slice_;
+  std::set<std::string> unreadable_;  // keys
 };
 
 }  // namespace shoal::network
