@@ -102,8 +102,9 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
   // Counts periods of hosting; answers to requests of an earlier one are ignored.
   uint64_t round_ = 0;
   ShardEpoch epoch_;
-  MonoTime leader_seen_ = context().now();   // the last check that found a leader
-  MonoTime leader_since_ = MonoTime::min();  // the end of the last outage
+  MonoTime leader_seen_ = context().now();  // the last check that found a leader
+  // The end of the last outage. The start of the process may be the end of a power cut.
+  MonoTime leader_since_ = context().generation() == 1 ? leader_seen_ : MonoTime::min();
   Revision seen_;                            // all changes up to here have been read
   Revision committed_;                       // the newest revision committed by this actor
   // Objects whose last look included changes after seen_, and up to which revision. Under load,

@@ -2,83 +2,11 @@
 // events for each seed.
 
 #include "actors/objects/operation.hpp"
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
-#include "node/agent/agent_fixture.hpp"
+#include "node/agent/agent_world.hpp"
 #include "node/agent/log_reader.hpp"
-#include "node/runtime/simulated/simulated_runtime.hpp"
 
 namespace shoal::agent {
 namespace {
-
-struct World {
-  explicit World(uint64_t seed, std::vector<std::string> nodes = {"sim-1"}) {
-    SystemOptions options;
-    options.clock = &clock;
-    options.seed = seed;
-    options.deterministic = true;
-    options.on_crash = [this](const CrashReport& report) {
-      if (report.reason != "killed") crashes.push_back(report.path + ": " + report.reason);
-    };
-    system = System::create(std::move(options));
-    replica.make_namespaces(clock.wall());
-    AgentSetup host;
-    host.write_permits = permits;
-    host.view = [this] { return replica.view(); };
-    host.propose = [this](log::Transaction t, Reply<store::Outcome> r) {
-      if (node_writes_fail && t.writes.at(0).key.starts_with("/nodes/"))
-        return r.answer(Status(Code::unavailable, "no leader"));
-      replica.propose(std::move(t), r);
-    };
-    host.record_event = [this](const std::string& namespace_, const std::string& pod, const Uid&,
-                               objects::Report r) {
-      if (namespace_.empty()) return;  // about the Node
-      told.push_back((r.warning ? "! " : "") + pod + " " + r.reason + " " + r.field + " " +
-                     r.message);
-    };
-    host.facts.internal_ip = "127.0.0.1";
-    std::vector<ActorSpec> children;
-    int number = 0;
-    for (const auto& node : nodes) {
-      auto made =
-          make_simulated_node(host, node, "10.1." + std::to_string(++number) + ".0/24", clock);
-      runtimes.push_back(made.setup->runtime);
-      replica.agents.push_back(made.agent);
-      children.push_back(simulated_node(made.setup, made.agent));
-    }
-    system->run({}, {supervisor("simulated", {}, std::move(children))});
-  }
-  ~World() {
-    system->stop();
-    EXPECT_EQ(crashes, std::vector<std::string>());
-  }
-  void pass(Duration d) { run_for(*system, clock, d); }
-  void create(const std::string& name, const std::string& more = "",
-              const std::string& annotations = "", const std::string& node = "sim-1") {
-    std::string yaml =
-        "metadata: {name: " + name + ", annotations: {" + annotations +
-        "}}\nspec:\n  nodeName: " + node +
-        "\n  terminationGracePeriodSeconds: 5\n  containers:\n  - name: app\n    image: any\n" +
-        more;
-    Status status = replica.create<core::Pod>("default", yaml, clock.wall());
-    ASSERT_TRUE(status.ok()) << status.to_string();
-  }
-  std::vector<runtime::SandboxStatus> list(size_t node = 0) {
-    std::vector<runtime::SandboxStatus> all;
-    runtimes[node]->list([&](Result<std::vector<runtime::SandboxStatus>> r) { all = *r; });
-    static_cast<runtime::SimulatedRuntime&>(*runtimes[node]).advance();
-    return all;
-  }
-
-  std::shared_ptr<WritePermits> permits = std::make_shared<WritePermits>(1);
-  bool node_writes_fail = false;
-  ManualClock clock;
-  Replica replica;
-  std::vector<std::shared_ptr<runtime::Runtime>> runtimes;
-  std::vector<std::string> crashes;
-  std::vector<std::string> told;  // Events, in order
-  std::unique_ptr<System> system;
-};
 
 class Shuffled : public testing::TestWithParam<uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, Shuffled, testing::Range<uint64_t>(1, 11));
@@ -107,6 +35,7 @@ TEST_P(Shuffled, a_report_keeps_conditions_that_others_have_written_meanwhile) {
 TEST_P(Shuffled, a_pod_that_was_marked_for_its_node_stays_unready_until_the_node_is_ready) {
   World w(GetParam());
   w.create("web");
+  w.create("unready", "  readinessGates: [{conditionType: example.com/never}]\n");
   w.pass(2s);
   const auto write_status = [&](auto object, const char* reason) {
     for (auto& condition : object.status.conditions)
@@ -116,8 +45,12 @@ TEST_P(Shuffled, a_pod_that_was_marked_for_its_node_stays_unready_until_the_node
   w.node_writes_fail = true;
   write_status(*w.replica.view().get<core::Node>("", "sim-1"), "KubeletNotReady");
   write_status(*w.replica.pod("web"), "NodeNotReady");
+  write_status(*w.replica.pod("unready"), "NodeNotReady");
   w.pass(10s);
   EXPECT_FALSE(w.replica.is_ready("web"));
+  EXPECT_EQ(std::ranges::count(w.replica.pod("unready")->status.conditions, "NodeNotReady",
+                               &core::PodCondition::reason),
+            1);
   w.node_writes_fail = false;
   w.pass(10s);
   EXPECT_TRUE(w.replica.is_ready("web"));

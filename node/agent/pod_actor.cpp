@@ -181,8 +181,8 @@ PodInput PodActor::input(const core::Pod* pod) const {
   return in;
 }
 
-// Returns what to stop in order, if the object was removed while the node was away. Returns null if
-// a user removed it by force, or if it is lease-bound, because its replacement may run already.
+// Returns the pod to stop in order, if the object was removed while the node was away. Returns null
+// if a user removed it by force, or if it is lease-bound, because its replacement may run already.
 std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::View& view) const {
   const auto entry = parts_->table->find(name_->id());
   if (!shown_ || is_static_uid(name_->uid) || !entry || entry->uid != name_->uid) return nullptr;
@@ -360,13 +360,13 @@ void PodActor::keep_host_ports(const core::Pod* pod) {
 }
 
 // A controller marks the pods of a node that is not ready. Overwriting that would make their
-// endpoints flap.
+// endpoints flap, and would cancel their early replacement.
 void PodActor::wait_for_ready_node(const core::Pod& pod, core::PodStatus& status) {
   const auto stored = std::ranges::find(pod.status.conditions, "Ready", &core::PodCondition::type);
   if (stored == pod.status.conditions.end() || stored->reason != objects::node_not_ready_reason)
     return;
   const auto next = std::ranges::find(status.conditions, "Ready", &core::PodCondition::type);
-  if (next == status.conditions.end() || next->status != "True") return;
+  if (next == status.conditions.end() || is_terminal(status.phase)) return;
   const auto node = setup().view().get<core::Node>("", setup().node);
   const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
   if (!node || std::ranges::none_of(node->status.conditions, fails)) return;

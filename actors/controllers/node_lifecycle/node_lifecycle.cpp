@@ -4,11 +4,13 @@
 
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/lease_expiry.hpp"
+#include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
 #include "actors/controllers/ownership.hpp"
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_removal.hpp"
+#include "actors/controllers/stable_pods.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "storage/planted/planted.hpp"
@@ -16,23 +18,24 @@
 namespace shoal::controllers {
 namespace {
 
-// What pods tolerated before the defaults became those of Kubernetes.
+// The default toleration before it became that of Kubernetes.
 constexpr Duration planted_toleration = std::chrono::seconds(3);
 
-bool is_stalled(const core::Node& node) {
-  return std::ranges::any_of(node.status.conditions, [](const auto& condition) {
-    return condition.type == cluster::stalled_condition && condition.status == "True";
-  });
+// Returns null if the node is not stalled.
+const core::NodeCondition* stall_of(const core::Node& node) {
+  for (const auto& condition : node.status.conditions)
+    if (condition.type == cluster::stalled_condition && condition.status == "True")
+      return &condition;
+  return nullptr;
 }
 
-// Returns the pods that their node has not reported yet.
-auto unreported(std::vector<objects::Typed<core::Pod>> pods) {
-  std::erase_if(pods, [](const auto& pod) { return condition_of(*pod, "Ready") != nullptr; });
-  return pods;
+// The pod has probably not started. A stalled node may still start it at any time.
+bool is_unreported(const core::Pod& pod) {
+  return !condition_of(pod, "Ready") || (awaits_its_node(pod) && pod.status.phase == "Pending");
 }
 
 bool concerns_pods(const core::Node& node) {
-  if (is_stalled(node)) return true;
+  if (stall_of(node)) return true;
   auto readiness = readiness_of(node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost) return true;
   return std::any_of(node.spec.taints.begin(), node.spec.taints.end(),
@@ -47,27 +50,30 @@ void wake_node(const ObjectChange& seen, const objects::View& view, std::vector<
     out.push_back({&objects::View::kind_of<core::Node>(), "", pod.spec.nodeName});
 }
 
-void set_node_not_ready(core::Pod& pod, WallTime now) {
-  auto& all = pod.status.conditions;
-  auto ready = std::ranges::find(all, "Ready", &core::PodCondition::type);
-  if (ready == all.end()) ready = all.emplace(all.end());
-  if (ready->status != "False")
-    ready->lastTransitionTime = api::Time::from_unix_ns(to_unix_ns(now));
-  ready->type = "Ready";
-  ready->status = "False";
-  ready->reason = objects::node_not_ready_reason;
-}
-
 bool follows_readiness(const core::Taint& taint) {
   return taint.key == not_ready_taint || taint.key == unreachable_taint;
 }
 
-// Whether there is a toleration of dead nodes that lasts longer than `limit`.
-bool tolerates_longer(const std::vector<core::Toleration>& tolerations, Duration limit) {
-  TimedTaint dead;
-  dead.taint.key = unreachable_taint;
-  dead.taint.effect = "NoExecute";
-  return must_leave_at(tolerations, {dead}).value_or(WallTime::max()) > dead.since + limit;
+TimedTaint no_execute_taint(std::string_view key, WallTime since) {
+  TimedTaint timed{{}, since};
+  timed.taint.key = key;
+  timed.taint.effect = "NoExecute";
+  return timed;
+}
+
+// Whether there is a toleration of the taint that lasts longer than `limit`.
+bool tolerates_longer(const std::vector<core::Toleration>& tolerations, std::string_view taint,
+                      Duration limit) {
+  return must_leave_at(tolerations, {no_execute_taint(taint, {})}).value_or(WallTime::max()) >
+         WallTime() + limit;
+}
+
+// Only a new host of the controller believes this time. Timestamps are rounded down to seconds.
+WallTime stamped_arrival(const core::Pod& pod) {
+  const auto* bound = condition_of(pod, "PodScheduled");
+  const api::Time created = pod.metadata.creationTimestamp;
+  return wall_of(bound ? std::max(created, bound->lastTransitionTime) : created) +
+         std::chrono::seconds(1);
 }
 
 // The state of a node, and the changes that follow from it for each of its pods.
@@ -82,6 +88,9 @@ struct Look {
   std::vector<TimedTaint> timed = {};  // the NoExecute taints
   // The same without the limits for mass evictions, which cannot save a pod whose lease has ended.
   std::vector<TimedTaint> timed_for_leases = {};
+  EvictionTimers timers{node, inputs};
+  std::optional<WallTime> stalled_since = {};
+  bool pods_wait = false;  // for one of the timers
   objects::Plan plan = {};
 
   bool full() const { return plan.units.size() >= node_pods_at_once_max; }
@@ -98,27 +107,37 @@ struct Look {
                                                   : std::max(since, inputs.leader_since);
   }
 
+  WallTime paused_without_leader(WallTime since) const {
+    return inputs.leader_since == WallTime::max() ? not_yet() : since;
+  }
+
   void start_timers() {
+    using enum EvictionTimers::AfterOutage;
+    if (const auto* stall = stall_of(node))
+      stalled_since = paused_without_leader(
+          timers.since("stalled@" + stall->lastTransitionTime.to_string(), restarts));
     for (const auto& taint : taints) {
       if (taint.effect != "NoExecute") continue;
-      const std::string fact = "taint " + taint.key + taint.value + taint.timeAdded.to_string();
-      const bool limited = observed.census && follows_readiness(taint);
-      const WallTime since = limited ? after_outage(times.seen(fact)) : times.seen(fact);
-      timed_for_leases.push_back({taint, since});
-      timed.push_back({taint, limited ? within_limits("limits of " + fact) : since});
+      const std::string name = taint.key + "=" + taint.value + "@" + taint.timeAdded.to_string();
+      if (!observed.census || !follows_readiness(taint)) {
+        timed.push_back({taint, timers.since(name, continues)});
+        timed_for_leases.push_back(timed.back());
+        continue;
+      }
+      const bool held = observed.census->most_are_unhealthy();
+      const WallTime since = held ? not_yet() : paused_without_leader(timers.since(name, restarts));
+      timed_for_leases.push_back({taint, std::min(since, after_outage(times.seen(name)))});
+      timed.push_back({taint, since + observed.census->eviction_delay(node.metadata.name, since)});
     }
   }
 
-  // Returns from when a taint counts, given the state of the other nodes.
-  WallTime within_limits(const std::string& fact) const {
-    if (observed.census->most_are_unhealthy()) return times.forget(fact), not_yet();
-    const WallTime since = after_outage(times.seen(fact));
-    return since + observed.census->eviction_delay(node.metadata.name, since);
+  WallTime arrival_of(const core::Pod& pod) const {
+    return times.began("arrival of " + pod.metadata.uid, stamped_arrival(pod));
   }
 
   // Returns when the pod's toleration of the node's taints ends. Nothing: never.
   std::optional<WallTime> tolerated_until(const core::Pod& pod) const {
-    const WallTime arrival = times.seen("arrival of " + pod.metadata.uid);
+    const WallTime arrival = arrival_of(pod);
     const bool fenced = readiness == Readiness::lost && core::is_lease_bound(pod);
     auto own = fenced ? timed_for_leases : timed;
     for (auto& one : own) one.since = std::max(one.since, arrival);
@@ -153,18 +172,62 @@ struct Look {
     return may_run_twice ? graced : std::max(graced, tolerated.value_or(graced));
   }
 
+  // Whether the user has asked to wait for the node, in the template or later in the pod.
+  bool is_patient(const core::Pod& pod, const std::vector<core::Toleration>& of_template) const {
+    const auto& [usual, delay] = inputs.failover;
+    if (tolerates_longer(of_template, unreachable_taint, delay) ||
+        tolerates_longer(pod.spec.tolerations, unreachable_taint, usual))
+      return true;
+    return readiness == Readiness::not_ready &&
+           tolerates_longer(of_template, not_ready_taint, delay);
+  }
+
   // Returns when the pod gets a replacement although it stays. Nothing: never.
   std::optional<WallTime> replaced_at(const core::Pod& pod) const {
     const auto found = observed.replaceable.find(pod.metadata.uid);
-    if (found == observed.replaceable.end() ||
-        tolerates_longer(found->second, inputs.failover.early_replacement) ||
-        tolerates_longer(pod.spec.tolerations, inputs.failover.default_toleration) ||
+    if (found == observed.replaceable.end() || is_patient(pod, found->second) ||
         planted::on(planted::Bug::pods_evicted_at_once))
       return {};
     // The pod was bound before the stall was noticed. It has not started, so nothing is lost.
-    if (readiness != Readiness::lost) return now;
+    if (stalled_since && is_unreported(pod)) return now;
     return after_outage(times.seen("loss of " + pod.metadata.uid)) +
            inputs.failover.early_replacement;
+  }
+
+  // Returns when a pod that the stalled node has not started is deleted. It may start after all, so
+  // it waits like the pod of a dead node. Without an owner that replaces a terminating pod, the
+  // deletion would gain nothing.
+  std::optional<WallTime> given_up_at(const core::Pod& pod) const {
+    const auto* owner = controller_of(pod.metadata);
+    const Duration usual = inputs.failover.default_toleration;
+    if (!stalled_since || !is_active(pod) || !is_unreported(pod) || !owner ||
+        owner->kind == "StatefulSet")
+      return {};
+    const WallTime since = std::max(*stalled_since, arrival_of(pod));
+    const auto until =
+        must_leave_at(pod.spec.tolerations, {no_execute_taint(unreachable_taint, since)});
+    return until ? std::optional(std::max(*until, since + usual)) : std::nullopt;
+  }
+
+  void give_up(const core::Pod& pod) {
+    constexpr Disruption stalled{"NodeStalled", "The node is stalled and has not started the pod"};
+    auto unit = objects::unit_of(remove_disrupted(pod, stalled, now),
+                                 "evict " + pod.metadata.name + " from " + node.metadata.name);
+    unit.reports.push_back(eviction_report(
+        pod, "NodeStalled", "node " + node.metadata.name + " is stalled and has not started it"));
+    plan.units.push_back(std::move(unit));
+  }
+
+  // A stalled node cannot renew leases. If it has recovered, it ends the suspension at once.
+  void fence_on_stalled_node(const core::Pod& pod) {
+    const auto& metadata = pod.metadata;
+    const WallTime expired =
+        times.seen("stall of " + metadata.uid + " " + metadata.resourceVersion) +
+        core::pod_lease_duration;
+    const WallTime since = std::max(*stalled_since, arrival_of(pod));
+    const auto dead = no_execute_taint(unreachable_taint, since);
+    if (!core::is_lease_suspended(pod) && expired > now) return look_again_at(expired);
+    remove_after_lease(pod, must_leave_at(pod.spec.tolerations, {dead}), inputs, plan);
   }
 
   void evict(const core::Pod& pod) {
@@ -183,12 +246,14 @@ struct Look {
 
   void replace(core::Pod pod) {
     const std::string why = "replace " + pod.metadata.name + " on another node";
-    set_node_not_ready(pod, now);
+    set_not_ready(pod, objects::node_not_ready_reason, now);
     objects::set_move(pod, objects::Move::node_lost, now);
     auto unit = objects::unit_of(objects::update_status_of(std::move(pod)), why);
+    const char* state = stalled_since                  ? " is stalled"
+                        : readiness == Readiness::lost ? " does not answer"
+                                                       : " is not ready";
     unit.reports.push_back({false, "Replacing",
-                            "Node " + node.metadata.name +
-                                (is_stalled(node) ? " is stalled" : " does not answer") +
+                            "Node " + node.metadata.name + state +
                                 ". The pod stays until its replacement is available",
                             about_target});
     plan.units.push_back(std::move(unit));
@@ -198,22 +263,27 @@ struct Look {
     if (readiness != Readiness::not_ready && readiness != Readiness::lost) return;
     if (!is_ready(pod)) return;
     core::Pod next = pod;
-    set_node_not_ready(next, now);
+    set_not_ready(next, objects::node_not_ready_reason, now);
     plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(next)),
                                           pod.metadata.name + " is not ready: its node is not"));
   }
 
   // The timers of a pod run also if the plan has no room for it.
   void pod(const core::Pod& pod) {
-    const auto leaves = leaves_at(pod), replaced = replaced_at(pod);
+    const auto leaves = leaves_at(pod), replaced = replaced_at(pod), given_up = given_up_at(pod);
+    pods_wait |= leaves || given_up;
     if (full()) return look_again_at(now);
     if (readiness == Readiness::lost && core::is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
+    if (leaves) look_again_at(*leaves);
+    if (stalled_since && core::is_lease_bound(pod) && !is_finished(pod))
+      return fence_on_stalled_node(pod);
+    if (given_up && *given_up <= now) return give_up(pod);
     if (replaced && *replaced <= now) return replace(pod);
     mark_not_ready(pod);
-    if (leaves) look_again_at(*leaves);
-    if (replaced) look_again_at(*replaced);
+    for (const auto& when : {replaced, given_up})
+      if (when) look_again_at(*when);
   }
 
   // Something about the node now drives pods away that did not before.
@@ -226,16 +296,18 @@ struct Look {
     });
   }
 
-  void taint() {
-    if (taints == node.spec.taints) return;
+  void update_node() {
     core::Node next = node;
     next.spec.taints = taints;
-    auto unit =
-        objects::unit_of(objects::update_of(std::move(next)), "taints of " + node.metadata.name);
+    if (const auto due = timers.save(pods_wait, next.metadata)) look_again_at(*due);
+    const bool retaints = taints != node.spec.taints;
+    if (!retaints && next.metadata.annotations == node.metadata.annotations) return;
+    auto unit = objects::unit_of(objects::update_of(std::move(next)),
+                                 (retaints ? "taints of " : "timers of ") + node.metadata.name);
     if (begins_to_evict() && !is_new(node))
       unit.reports.push_back(
           {false, "NodeNotReady", "Node " + node.metadata.name + " status is now: NodeNotReady"});
-    plan.units.push_back(std::move(unit));
+    plan.units.insert(plan.units.begin(), std::move(unit));
   }
 };
 
@@ -253,12 +325,14 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
     observed.pods = view.by_index<core::Pod>("node", object.name);
   if (observed.pods.empty()) return observed;
   const Readiness readiness = readiness_of(*observed.node);
-  if (readiness == Readiness::not_ready || readiness == Readiness::lost)
+  if (readiness == Readiness::not_ready || readiness == Readiness::lost) {
     observed.census = view.derived<NodeCensus>();
-  if (readiness == Readiness::lost)
     observed.replaceable = replaceable_pods(view, observed.pods);
-  else if (is_stalled(*observed.node))
-    observed.replaceable = replaceable_pods(view, unreported(observed.pods));
+  } else if (stall_of(*observed.node)) {
+    auto unreported = observed.pods;
+    std::erase_if(unreported, [](const auto& pod) { return !is_unreported(*pod); });
+    observed.replaceable = replaceable_pods(view, unreported);
+  }
   return observed;
 }
 
@@ -266,10 +340,10 @@ objects::Plan NodeLifecycleController::reconcile(const Observed& observed, const
   if (!observed.node) return {};
   Look look{observed, inputs};
   look.start_timers();
-  if (look.timed.empty())
+  if (look.timed.empty() && !look.stalled_since)
     for (const auto& fact : inputs.times->starting_with("")) inputs.times->forget(fact);
-  look.taint();
   for (const auto& pod : observed.pods) look.pod(*pod);
+  look.update_node();
   return std::move(look.plan);
 }
 

@@ -3,18 +3,19 @@
 // pods that must leave the node.
 // - While a node is not ready, its pods are not ready, either. Their Ready condition is set to
 //   False at once, so Services stop using them within milliseconds.
-// - Shortly after a node was declared dead, pods that can run next to their replacements get them
-//   (early_replacement.hpp). Their ReplicaSets carry this out. On a stalled node, pods that it has
-//   not started get replacements at once.
+// - Shortly after a node was declared dead or has become not ready, pods that can run next to their
+//   replacements get them (early_replacement.hpp). Their ReplicaSets carry this out.
+// - On a stalled node, such pods get replacements at once if it has not started them. Other pods
+//   that it has not started are deleted after their toleration, if their owner then replaces them.
 // - A pod that does not tolerate a NoExecute taint, or whose toleration has expired, is deleted.
 //   The toleration counts from the taint or from the pod's arrival, whichever is later. If the node
 //   is alive, it stops the pod gracefully. If the node was declared dead, the pod object is deleted
 //   at once, because the node's reports are refused anyway; its controller can then replace it.
 // - The taints not-ready and unreachable delete no pods while there is no leader or most nodes are
 //   not ready, and their timers start again afterwards. Nodes that fail together take turns
-//   (node_census.hpp).
-// - A lease-bound pod on a dead node is deleted only after its lease has expired. It does not wait
-//   for other nodes, because it has been killed by then.
+//   (node_census.hpp). Timers outlast a move of the controller (eviction_timers.hpp).
+// - A lease-bound pod on a dead or stalled node is deleted after its lease has expired. It does not
+//   wait for other nodes, because it has been killed by then.
 // - Any other pod of a StatefulSet may still be running there. It stays terminating until the node
 //   returns or gets the taint node.kubernetes.io/out-of-service.
 //
@@ -40,7 +41,7 @@ struct NodeLifecycleController {
     // The node's pods, sorted. Empty if nothing about the node can affect them.
     std::vector<objects::Typed<core::Pod>> pods;
     std::shared_ptr<const NodeCensus> census;  // set if the node is not ready and has pods
-    ReplaceablePods replaceable;               // empty unless the node is dead or stalled
+    ReplaceablePods replaceable;               // empty if the node is ready and not stalled
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
