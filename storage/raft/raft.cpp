@@ -10,6 +10,14 @@ namespace shoal::raft {
 
 namespace {
 
+// One reply raises the term by at most this much. A witness may send replies, and could otherwise
+// use up all terms with one message. A member that really is so far behind needs several replies.
+constexpr uint64_t term_step_max = 1 << 20;
+
+bool is_reply(MessageType type) {
+  return type == MessageType::append_reply || type == MessageType::heartbeat_reply ||
+         type == MessageType::vote_reply || type == MessageType::pre_vote_reply;
+}
 bool from_leader(MessageType type) {
   return type == MessageType::append || type == MessageType::heartbeat ||
          type == MessageType::snapshot;
@@ -39,6 +47,10 @@ bool settle_term(Core& core, const Message& message) {
     return false;
   }
   if (message.term == core.term) return true;
+  if (is_reply(message.type) && message.term.value - core.term.value > term_step_max) {
+    become_follower(core, Term{core.term.value + term_step_max}, {});
+    return false;
+  }
   const bool waits = message.type == MessageType::pre_vote && defends_candidate(core, message.from);
   if (asks_for_vote(message.type) && !message.force && (waits || defends_leader(core))) {
     hold(core, message);

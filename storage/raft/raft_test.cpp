@@ -60,6 +60,21 @@ Raft held_member(const MemoryDisk& disk, uint64_t at) {
   return Raft(config, Start{{}, {}, three_voters, {}, {}, {at}}, disk);
 }
 
+TEST(Raft, a_reply_cannot_use_up_the_terms) {
+  for (const auto type : {MessageType::append_reply, MessageType::heartbeat_reply,
+                          MessageType::pre_vote_reply, MessageType::vote_reply}) {
+    MemoryDisk disk;
+    Raft raft = member(disk);
+    Message reply = from_peer(type, std::numeric_limits<uint64_t>::max());
+    reply.reject = true;
+    raft.step(reply);
+    EXPECT_LT(raft.term(), Term{1u << 30});
+    reply.term = {3'000'000};
+    for (int i = 0; i < 3; ++i) raft.step(reply);
+    EXPECT_EQ(raft.term(), reply.term) << "a member that is far behind still learns the term";
+  }
+}
+
 TEST(Raft, a_held_member_keeps_what_it_cannot_apply_and_goes_on_when_released) {
   MemoryDisk disk;
   Raft raft = held_member(disk, 3);
