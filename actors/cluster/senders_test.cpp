@@ -61,6 +61,18 @@ TEST_F(HostileWitness, cannot_give_itself_another_role) {
   EXPECT_TRUE(node().cluster->members().at("w").witness);
 }
 
+TEST_F(HostileWitness, cannot_hand_over_entries_of_its_own) {
+  raft::Message reply{raft::MessageType::vote_reply, witness_.id, node().id(), Term{1000}};
+  reply.reject = true;
+  reply.entries = {{Term{1000}, LogIndex{1}, raft::EntryKind::normal, Bytes::copy("forged")}};
+  Frame frame;
+  frame.type = static_cast<uint32_t>(PeerFrame::raft);
+  frame.payload = raft::encode(reply);
+  ASSERT_EQ(links_->send("n1", frame, LinkClass::control), Sent::queued);
+  EXPECT_TRUE(eventually([&] { return three_.m1.said("that no leader has authenticated"); }));
+  EXPECT_LT(node().status().term, Term{1000});
+}
+
 TEST_F(HostileWitness, cannot_act_as_the_leader) {
   for (const auto type : {raft::MessageType::append, raft::MessageType::heartbeat,
                           raft::MessageType::vote, raft::MessageType::timeout_now}) {

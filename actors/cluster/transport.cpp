@@ -1,10 +1,19 @@
 #include "actors/cluster/transport.hpp"
 
+#include "actors/cluster/entry_tags.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "storage/raft/codec.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::cluster {
+namespace {
+
+// Every node but a witness gets the cluster's first data key when it joins, also after rotations.
+EntryTags entry_tags(const Core& core) {
+  return {core.setup.identity.secrets.data_key, core.snapshot().cluster_epoch()};
+}
+
+}  // namespace
 
 Transport::Transport(CorePtr core)
     : core_(std::move(core)),
@@ -29,8 +38,10 @@ void Transport::send(const raft::Message& message) {
   auto to = core_->directory.find(message.to);
   if (!to) return;
   if (message.type == raft::MessageType::snapshot) return send_snapshot(message, *to);
-  Sent sent = core_->send(to->name, PeerFrame::raft, raft::encode(message), LinkClass::control);
-  bool entries = message.type == raft::MessageType::append && !message.entries.empty();
+  const bool entries = message.type == raft::MessageType::append && !message.entries.empty();
+  Bytes payload = entries && to->witness ? raft::encode(entry_tags(*core_).add(message))
+                                         : raft::encode(message);
+  Sent sent = core_->send(to->name, PeerFrame::raft, std::move(payload), LinkClass::control);
   if (sent != Sent::queued && entries) {
     (void)core_->setup.raft.send(replica::PeerUnreachable{message.to});
   }
@@ -76,6 +87,11 @@ void Transport::take_raft(const NodeName& from, const Frame& frame) {
       message->to != core_->setup.self.id)
     return;
   if (!role_allows(*sender, message->type)) return core_->refuse(from, frame);
+  if (sender->witness && !message->entries.empty()) {
+    auto genuine = entry_tags(*core_).remove(std::move(*message));
+    if (!genuine) return refuse_entries(from);
+    *message = std::move(*genuine);
+  }
   const auto beat = repeated_heartbeats_.take(*message, core_->setup.clock->mono());
   if (beat.answer) send(*beat.answer);
   if (beat.taken) return;
@@ -85,6 +101,13 @@ void Transport::take_raft(const NodeName& from, const Frame& frame) {
     return;
   // If the mailbox is full, Raft sends the message again.
   (void)core_->setup.raft.send(replica::PeerMessage{std::move(*message)});
+}
+
+void Transport::refuse_entries(const NodeName& witness) {
+  if (!forgery_logged_.exchange(true))
+    core_->setup.log("cluster: the witness " + witness +
+                     " sent log entries that no leader has authenticated; start the other node, "
+                     "and replace the witness");
 }
 
 void Transport::take_submit(const Bytes& payload) {

@@ -3,6 +3,7 @@
 // what arrives. It accepts Raft messages only from the member whose key was verified for the link.
 // Thread safe. For this folder only.
 
+#include <atomic>
 #include <mutex>
 
 #include "actors/cluster/rules/snapshot_backoff.hpp"
@@ -46,6 +47,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
 
  private:
   void send_snapshot(raft::Message message, const Member& to);
+  void refuse_entries(const NodeName& witness);
   Status stage(const NodeName& from, const Bytes& payload);
   Status may_begin(MemberId source, MonoTime now);
 
@@ -57,6 +59,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   std::mutex mutex_;  // guards reader_
   std::shared_ptr<SnapshotFeeds> feeds_;
   std::shared_ptr<SnapshotSender> sender_;
+  std::atomic<bool> forgery_logged_{false};
 };
 
 }  // namespace shoal::cluster

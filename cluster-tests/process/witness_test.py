@@ -80,6 +80,15 @@ class Witness(unittest.TestCase):
         self.assertLessEqual({"kept", "without-n1", "without-n2", "without-w"},
                              self.names(links["n1"]))
 
+    def test_a_node_gets_what_it_missed_from_the_witness_also_after_a_rotation(self):
+        n1, link = self.nodes["n1"], self.link("n2")
+        n1.until(lambda: self.voters(link) == ["n1", "n2", "w"])
+        self.nodes["n2"].end(signal.SIGKILL)
+        n1.until(lambda: self.shoal("rotate", "data-key", "--data-dir", str(n1.data)).returncode == 0)
+        self.write(self.client, "missed")
+        n1.end(signal.SIGKILL)
+        self.start("n2").until(lambda: "missed" in self.names(link))
+
     def own_status(self, words):
         said = self.shoal(*words)
         self.assertIn(said.returncode, (0, 1), said.stderr)  # it hears a leader, or none

@@ -3,11 +3,11 @@
 #include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <openssl/pem.h>
 
 #include <array>
 
+#include "actors/apiserver/tls/hmac.hpp"
 #include "actors/apiserver/tls/openssl_types.hpp"
 #include "actors/apiserver/tls/token.hpp"
 
@@ -94,17 +94,12 @@ Result<PrivateKey> PrivateKey::generate() {
 }
 
 Result<PrivateKey> PrivateKey::derive(std::string_view secret, std::string_view purpose) {
-  unsigned char scalar[32];
-  if (secret.size() < sizeof scalar)
-    return Status(Code::internal, "the secret of a key is too short");
-  if (!HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()),
-            reinterpret_cast<const unsigned char*>(purpose.data()), purpose.size(), scalar,
-            nullptr))
-    return openssl_error(Code::internal, "deriving a key");
+  if (secret.size() < hmac_bytes) return Status(Code::internal, "the secret of a key is too short");
+  std::string scalar = hmac_sha256(secret, purpose);
   scalar[0] &= 0x7f;  // keeps the number below the order of the curve
   // An ECPrivateKey (RFC 5915): version 1, the scalar, and the identifier of P-256.
-  const std::string der = "\x30\x31\x02\x01\x01\x04\x20" + std::string(scalar, std::end(scalar)) +
-                          "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+  const std::string der =
+      "\x30\x31\x02\x01\x01\x04\x20" + scalar + "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
   const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
   KeyPtr key(d2i_PrivateKey(EVP_PKEY_EC, nullptr, &bytes, static_cast<long>(der.size())));
   if (!key) return openssl_error(Code::internal, "deriving a key");
