@@ -8,10 +8,9 @@ namespace {
 bool matches_namespace(const AffinityTerm& term, const std::string& namespace_,
                        const Cluster& cluster) {
   if (term.all_namespaces) return true;
-  if (std::find(term.namespaces.begin(), term.namespaces.end(), namespace_) !=
-      term.namespaces.end())
-    return true;
+  if (std::ranges::binary_search(term.namespaces, namespace_)) return true;
   if (!term.by_namespace_selector) return false;
+  cluster.work.add(lookup_steps + steps_to_match(term.namespace_selector));
   const auto* labels = cluster.namespace_labels(namespace_);
   return labels && term.namespace_selector.matches(*labels);
 }
@@ -19,7 +18,10 @@ bool matches_namespace(const AffinityTerm& term, const std::string& namespace_,
 }  // namespace
 
 bool selects(const AffinityTerm& term, const PodClass& other, const Cluster& cluster) {
-  return matches_namespace(term, other.namespace_, cluster) && term.pods.matches(other.labels);
+  cluster.work.add(2);
+  if (!matches_namespace(term, other.namespace_, cluster)) return false;
+  cluster.work.add(steps_to_match(term.pods));
+  return term.pods.matches(other.labels);
 }
 
 }  // namespace shoal::scheduler

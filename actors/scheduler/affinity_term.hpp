@@ -39,8 +39,5 @@ class PlaceCounts {
 
 // One PlaceCounts for each topology key in use.
 using CountsByKey = std::map<std::string, PlaceCounts>;
-inline PlaceCounts& counts_of(CountsByKey& counts, const std::string& key, const Cluster& cluster) {
-  return counts.try_emplace(key, cluster.topology(key)).first->second;
-}
 
 }  // namespace shoal::scheduler

@@ -26,16 +26,51 @@ int64_t scaled(Scale scale, int64_t raw, int64_t least, int64_t most) {
   return 0;
 }
 
+// Reasons can quote names of any length, and are kept for each node.
+std::string shortened(std::string text) {
+  constexpr size_t reason_max_bytes = 1024;
+  if (text.size() <= reason_max_bytes) return text;
+  size_t end = reason_max_bytes;
+  while (end > 0 && (text[end] & 0xc0) == 0x80) --end;  // inside a UTF-8 character
+  return text.substr(0, end) + "...";
+}
+
+int64_t steps_of_relations(const PodClass& pod) {
+  const size_t terms = pod.near.size() + pod.apart.size() + pod.spread.size() + pod.images.size();
+  const size_t claims = pod.claims.size() + pod.resource_claims.size();
+  return static_cast<int64_t>(1 + terms / 2 + lookup_steps * (claims + pod.disks.size()));
+}
+
 }  // namespace
 
+NodeState copy_of(const NodeState& node, Work& work) {
+  const size_t entries = node.nominees.size() + node.labels.size() + node.ports.size() +
+                         node.disks.size() + node.claims.size();
+  work.add(lookup_steps * static_cast<int64_t>(entries));
+  return node;
+}
+
 Choice::Choice(const Cluster& cluster, ClassPtr pod, const Profile& profile)
-    : cluster_(cluster), profile_(profile), pod_(std::move(pod)) {
-  for (const auto& precondition : profile.preconditions)
-    if ((obstacle_ = precondition.check(cluster, *pod_))) return;
+    : cluster_(cluster),
+      profile_(profile),
+      pod_(std::move(pod)),
+      local_steps_(lookup_steps + steps_to_match_node(*pod_) + steps_to_count(*pod_)),
+      relation_steps_(steps_of_relations(*pod_)) {
+  cluster.work.add(local_steps_ + 8 * lookup_steps * std::ssize(pod_->labels));
+  for (const auto& precondition : profile.preconditions) {
+    if (auto obstacle = precondition.check(cluster, *pod_)) {
+      obstacle_ = shortened(*std::move(obstacle));
+      return;
+    }
+  }
   known_.resize(cluster.nodes().size());
   for (const auto& row : profile.relations)
     if (auto relation = row.prepare(cluster, *pod_))
       relations_.push_back({&row, std::move(relation)});
+}
+
+int64_t Choice::local_steps(const NodeState& node) const {
+  return local_steps_ + std::ssize(node.taints) * std::ssize(pod_->tolerations);
 }
 
 const Choice::Known& Choice::local(const NodeState& node) {
@@ -43,6 +78,7 @@ const Choice::Known& Choice::local(const NodeState& node) {
   if (known.generation == node.generation) return known;
   known.generation = node.generation;
   known.fits = false;
+  cluster_.work.add(local_steps(node));
   for (const auto& filter : profile_.filters)
     if (filter.check(*pod_, node)) return known;
   known.fits = true;
@@ -53,26 +89,28 @@ const Choice::Known& Choice::local(const NodeState& node) {
 }
 
 bool Choice::fits(const NodeState& node) {
+  if (!cluster_.work.add(relation_steps_)) return false;
   for (const auto& [row, relation] : relations_)
     if (row->filters && !relation->fits(node)) return false;
   return local(node).fits && (node.nominees.empty() || !check(node));
 }
 
 Verdict Choice::run_filters(const NodeState& node) const {
+  if (!cluster_.work.add(local_steps(node) + relation_steps_)) return Refusal{};
   for (const auto& filter : profile_.filters)
     if (auto verdict = filter.check(*pod_, node)) return verdict;
   for (const auto& [row, relation] : relations_)
     if (auto verdict = row->filters ? relation->check(node) : Verdict()) return verdict;
-  return {};
+  return cluster_.work.is_exhausted() ? Refusal{} : Verdict();
 }
 
 Verdict Choice::check(const NodeState& node) {
   if (obstacle_) return Refusal{{*obstacle_}, false, ""};
   if (auto verdict = run_filters(node); verdict || node.nominees.empty()) return verdict;
-  NodeState fuller = node;
+  NodeState fuller = copy_of(node, cluster_.work);
   const auto count_nominees = [&](PodCount pods) {
     for (const auto& [key, nominee] : node.nominees) {
-      if (nominee->priority < pod_->priority) continue;
+      if (nominee->priority < pod_->priority || cluster_.work.is_exhausted()) continue;
       fuller.count(*nominee, pods.all);
       count(*nominee, node.position, pods);
     }
@@ -93,6 +131,7 @@ const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_
     if (at >= nodes.size()) at = 0;
     if (fits(*nodes[at])) feasible_.push_back(static_cast<uint32_t>(at));
   }
+  if (cluster_.work.is_exhausted()) feasible_.clear();
   return feasible_;
 }
 
@@ -131,6 +170,7 @@ size_t Choice::best(uint64_t seed) {
 }
 
 void Choice::count(const PodClass& pod, size_t node, PodCount pods) {
+  cluster_.work.add(steps_to_count(pod));
   for (auto& [row, relation] : relations_) relation->count(pod, node, pods);
 }
 
@@ -138,10 +178,17 @@ std::vector<RefusedNode> Choice::refusals() {
   std::vector<RefusedNode> out;
   for (size_t node = 0; node < cluster_.nodes().size(); ++node) {
     auto verdict = check(*cluster_.nodes()[node]);
+    if (cluster_.work.is_exhausted()) break;
     if (!verdict) continue;
-    out.push_back(
-        {{cluster_.nodes()[node]->name, std::move(verdict->reasons), std::move(verdict->detail)},
-         verdict->resolvable});
+    int64_t bytes = std::ssize(verdict->detail);
+    for (auto& reason : verdict->reasons) {
+      bytes += std::ssize(reason);
+      reason = shortened(std::move(reason));
+    }
+    cluster_.work.add(bytes / 4);
+    out.push_back({{cluster_.nodes()[node]->name, std::move(verdict->reasons),
+                    shortened(std::move(verdict->detail))},
+                   verdict->resolvable});
   }
   return out;
 }

@@ -2,7 +2,8 @@
 // Choice holds everything that is known about nodes for one class of pods, while a batch of pods is
 // scheduled. Results of local filters and scores are kept until the node changes. Relations are
 // updated with each pod that is placed. The next pod of the same class therefore needs one
-// evaluation and a pass over integers. Pure; not thread safe.
+// evaluation and a pass over integers. When Cluster::work is exhausted, no node fits, and the
+// choice must be discarded. Pure; not thread safe.
 
 #include <array>
 #include <memory>
@@ -14,6 +15,9 @@
 #include "actors/scheduler/plugins/plugin.hpp"
 
 namespace shoal::scheduler {
+
+// Returns a copy of the node in which other pods can be counted.
+NodeState copy_of(const NodeState& node, Work& work);
 
 class Choice {
  public:
@@ -52,6 +56,7 @@ class Choice {
     std::unique_ptr<Relation> relation;
   };
   const Known& local(const NodeState& node);
+  int64_t local_steps(const NodeState& node) const;
   bool fits(const NodeState& node);
   Verdict run_filters(const NodeState& node) const;
   template <class Raw>
@@ -61,6 +66,8 @@ class Choice {
   const Profile& profile_;
   ClassPtr pod_;
   std::optional<std::string> obstacle_;
+  const int64_t local_steps_;     // to run the local filters and scores on a node without taints
+  const int64_t relation_steps_;  // to check a node with the relations
   std::vector<Known> known_;
   std::vector<Prepared> relations_;
   std::vector<uint32_t> feasible_;

@@ -8,34 +8,59 @@ namespace {
 using Requirement = schema::LabelRequirement;
 
 // The first characters of the keys of the index.
-constexpr char has_label = 'l', selects_label = 's', refuses_label = 'r', has_owner = 'o';
+constexpr std::string_view has_label = "l", prefers = "p", refuses = "r";
+constexpr char has_owner = 'o';
 
-std::string label_key(char relation, const std::string& label, const std::string& value) {
-  return relation + label + '=' + value;
+constexpr size_t keys_of_term_max = 16;
+
+std::string label_key(std::string_view prefix, const std::string& label, const std::string& value) {
+  return std::string(prefix) + label + '=' + value;
 }
 
-// A term is listed under the values of one label that it requires, or else under the relation
-// alone.
-void add_term_keys(char relation, const AffinityTerm& term, std::vector<std::string>& keys) {
+// An empty namespace stands for all of them.
+std::string term_prefix(std::string_view relation, const std::string& namespace_) {
+  return std::string(relation) + namespace_ + ' ';
+}
+
+// A term is listed under each of its namespaces and each value of one label that it requires. If
+// that makes too many keys, it is listed without the label, or also without the namespaces.
+void add_term_keys(std::string_view relation, const AffinityTerm& term,
+                   std::vector<std::string>& keys) {
+  const std::vector<std::string> any{""};
+  const bool confined = !term.all_namespaces && !term.by_namespace_selector &&
+                        term.namespaces.size() <= keys_of_term_max;
+  const auto& namespaces = confined ? term.namespaces : any;
   const auto& all = term.pods.requirements();
-  const auto required = std::ranges::find(all, Requirement::Operator::in, &Requirement::op);
-  if (required == all.end()) return keys.push_back({relation});
-  for (const auto& value : required->values)
-    keys.push_back(label_key(relation, required->key, value));
+  const auto required = std::ranges::find_if(all, [&](const Requirement& each) {
+    return each.op == Requirement::Operator::in &&
+           each.values.size() * namespaces.size() <= keys_of_term_max;
+  });
+  for (const auto& namespace_ : namespaces) {
+    const std::string prefix = term_prefix(relation, namespace_);
+    if (required == all.end()) {
+      keys.push_back(prefix);
+      continue;
+    }
+    for (const auto& value : required->values)
+      keys.push_back(label_key(prefix, required->key, value));
+  }
 }
 
 std::vector<std::string> keys_of(const PodClass& pod) {
   std::vector<std::string> keys{has_owner + pod.owner};
   for (const auto& [label, value] : pod.labels) keys.push_back(label_key(has_label, label, value));
-  for (const auto* terms : {&pod.near, &pod.apart, &pod.prefer})
-    for (const auto& term : *terms) add_term_keys(selects_label, term, keys);
-  for (const auto& term : pod.apart) add_term_keys(refuses_label, term, keys);
+  for (const auto* terms : {&pod.near, &pod.prefer})
+    for (const auto& term : *terms) add_term_keys(prefers, term, keys);
+  for (const auto& term : pod.apart) add_term_keys(refuses, term, keys);
   return keys;
 }
 
-std::vector<std::string> term_keys_for(char relation, const Labels& labels) {
-  std::vector keys{std::string{relation}};
-  for (const auto& [label, value] : labels) keys.push_back(label_key(relation, label, value));
+std::vector<std::string> term_keys_for(std::string_view relation, const PodClass& pod) {
+  std::vector<std::string> keys;
+  for (const auto& prefix : {term_prefix(relation, pod.namespace_), term_prefix(relation, "")}) {
+    keys.push_back(prefix);
+    for (const auto& [label, value] : pod.labels) keys.push_back(label_key(prefix, label, value));
+  }
   return keys;
 }
 
@@ -71,11 +96,12 @@ ClassIndex::Found ClassIndex::find(const std::vector<std::string>& keys) const {
 }
 
 // Uses the required label that the fewest classes have.
-ClassIndex::Found ClassIndex::selected_by(const schema::LabelSelector& selector) const {
+ClassIndex::Found ClassIndex::selected_by(const schema::LabelSelector& selector, Work& work) const {
   std::vector<std::string> best;
   size_t fewest = SIZE_MAX;
   for (const auto& required : selector.requirements()) {
     if (required.op != Requirement::Operator::in) continue;
+    work.add(2 * lookup_steps * std::ssize(required.values));
     std::vector<std::string> keys;
     size_t classes = 0;
     for (const auto& value : required.values) {
@@ -87,6 +113,7 @@ ClassIndex::Found ClassIndex::selected_by(const schema::LabelSelector& selector)
     fewest = classes;
     best = std::move(keys);
   }
+  work.add(lookup_steps * static_cast<int64_t>(std::min(fewest, classes_.size())));
   if (!best.empty()) return find(best);
   Found all;
   for (const auto& [id, placed] : classes_) all.push_back(&placed);
@@ -97,12 +124,12 @@ ClassIndex::Found ClassIndex::owned_by(const Uid& owner) const {
   return find({has_owner + owner});
 }
 
-ClassIndex::Found ClassIndex::selecting(const Labels& labels) const {
-  return find(term_keys_for(selects_label, labels));
+ClassIndex::Found ClassIndex::preferring(const PodClass& pod) const {
+  return find(term_keys_for(prefers, pod));
 }
 
-ClassIndex::Found ClassIndex::refusing(const Labels& labels) const {
-  return find(term_keys_for(refuses_label, labels));
+ClassIndex::Found ClassIndex::refusing(const PodClass& pod) const {
+  return find(term_keys_for(refuses, pod));
 }
 
 }  // namespace shoal::scheduler

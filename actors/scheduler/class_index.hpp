@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/scheduler/node_state.hpp"
+#include "actors/scheduler/work.hpp"
 
 namespace shoal::scheduler {
 
@@ -29,11 +30,12 @@ class ClassIndex {
 
   // The results are valid until the next call of count(), and contain each class once.
   using Found = std::vector<const PlacedClass*>;
-  Found selected_by(const schema::LabelSelector& selector) const;
+  Found selected_by(const schema::LabelSelector& selector, Work& work) const;
   Found owned_by(const Uid& owner) const;
-  // Classes with a term of affinity or anti-affinity that may select a pod with these labels.
-  Found selecting(const Labels& labels) const;
-  Found refusing(const Labels& labels) const;  // the same, for required anti-affinity only
+  // Classes with a term that may select this pod. A term that is confined to a few other
+  // namespaces is never looked at, so the pods of one tenant do not slow down those of another.
+  Found refusing(const PodClass& pod) const;    // required anti-affinity
+  Found preferring(const PodClass& pod) const;  // all other terms; they only affect scores
 
  private:
   Found find(const std::vector<std::string>& keys) const;

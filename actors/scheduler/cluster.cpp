@@ -58,7 +58,13 @@ bool Cluster::put_node(const core::Node& object) {
   set_images(node, images_of(object));
   if (!node.state.present) in_order_ = false;
   if (!node.state.present || node.state.labels != object.metadata.labels) topologies_.clear();
+  // The sums contain only the extended resources that the node offers.
+  const bool recount = resources_of(object.status.allocatable) != node.state.allocatable;
+  if (recount)
+    for (const auto& [key, pod] : node.pods) node.state.count(*pod->cls, -1);
   if (!node.state.describe(object)) return false;
+  if (recount)
+    for (const auto& [key, pod] : node.pods) node.state.count(*pod->cls, 1);
   node.state.generation = ++generation_;
   return true;
 }
@@ -187,10 +193,18 @@ const NodeState* Cluster::find(std::string_view name) const {
   return found == nodes_.end() || !found->second->state.present ? nullptr : &found->second->state;
 }
 
+void Cluster::find_topologies() const {
+  topologies_.try_emplace("");
+  for (const auto* node : nodes())
+    for (const auto& [key, value] : node->labels) topologies_.try_emplace(key);
+}
+
 const Topology& Cluster::topology(const std::string& key) const {
-  auto [found, added] = topologies_.try_emplace(key);
-  if (!added) return found->second;
-  auto& topology = found->second;
+  if (topologies_.empty()) find_topologies();
+  const auto found = topologies_.find(key);
+  if (found == topologies_.end()) return topology("");
+  if (found->second) return *found->second;
+  auto& topology = found->second.emplace();
   std::map<std::string, int32_t> numbers;
   for (const auto* node : nodes()) {
     const auto* value = node->labels.get(key);

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -15,6 +16,7 @@
 #include "actors/scheduler/devices/inventory.hpp"
 #include "actors/scheduler/node_state.hpp"
 #include "actors/scheduler/storage.hpp"
+#include "actors/scheduler/work.hpp"
 
 namespace shoal::scheduler {
 
@@ -71,7 +73,8 @@ class Cluster {
     return ordered_;
   }
   const NodeState* find(std::string_view name) const;
-  // Computed once for each label key after the nodes have changed.
+  // Computed once for each label key after the nodes have changed. Keys that no node has share one
+  // topology without domains.
   const Topology& topology(const std::string& key) const;
   const Labels* namespace_labels(std::string_view name) const;
   const ClassIndex& placed() const { return placed_; }
@@ -90,6 +93,7 @@ class Cluster {
   ClassTable& classes() { return classes_; }
   // The position at which the next search for nodes begins, so that all nodes are used in turn.
   size_t next_start = 0;
+  mutable Work work;  // of all who read this model
 
  private:
   struct Node {
@@ -102,6 +106,7 @@ class Cluster {
   void set_images(Node& node, api::StringMap<int64_t> images);
   void count(std::string_view key, const PlacedPod& pod, PodCount pods);
   void reorder() const;
+  void find_topologies() const;
 
   std::map<NodeName, std::unique_ptr<Node>, std::less<>> nodes_;
   mutable std::vector<const NodeState*> ordered_;
@@ -115,7 +120,8 @@ class Cluster {
   std::map<std::string, int32_t> claim_users_, group_members_;
   std::map<std::string, std::map<NodeName, int64_t>> images_;
   std::map<std::string, Labels, std::less<>> namespaces_;
-  mutable std::map<std::string, Topology> topologies_;
+  // For each label key of a node, and for the empty key. Empty: the nodes have changed.
+  mutable std::map<std::string, std::optional<Topology>> topologies_;
   ClassTable classes_;
   uint64_t generation_ = 0;
 };

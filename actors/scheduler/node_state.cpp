@@ -23,7 +23,13 @@ bool NodeState::describe(const core::Node& node) {
 }
 
 void NodeState::count(const PodClass& pod, int32_t sign) {
-  sign > 0 ? used += pod.requests : used -= pod.requests;
+  // A pod can name thousands of resources. Those that the node does not offer are left out, so the
+  // owner must count its pods again when `allocatable` changes.
+  const Resources& all = pod.requests;
+  Resources offered{all.cpu_milli, all.memory_bytes, all.ephemeral_bytes};
+  for (const auto& [name, amount] : all.others)
+    if (allocatable.others.contains(name)) offered.others[name] = amount;
+  sign > 0 ? used += offered : used -= offered;
   assumed.cpu_milli += sign * pod.assumed.cpu_milli;
   assumed.memory_bytes += sign * pod.assumed.memory_bytes;
   pods += sign;

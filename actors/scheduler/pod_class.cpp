@@ -29,6 +29,9 @@ constexpr int64_t default_zone_skew = 5;
 constexpr const char* host_key = "kubernetes.io/hostname";
 constexpr const char* zone_key = "topology.kubernetes.io/zone";
 
+// The name of an RBD image is repeated for each monitor. Longer names count as equal.
+constexpr size_t rbd_image_bytes_max = 512;
+
 Uid controller_of(const core::Pod& pod) {
   for (const auto& owner : pod.metadata.ownerReferences)
     if (owner.controller.value_or(false)) return owner.uid;
@@ -97,6 +100,7 @@ AffinityTerm affinity_term(const core::PodAffinityTerm& term, const PodClass& se
   out.pods =
       selector_of(term.labelSelector, term.matchLabelKeys, term.mismatchLabelKeys, self.labels);
   out.namespaces = term.namespaces;
+  std::ranges::sort(out.namespaces);  // for a binary search
   if (term.namespaceSelector) {
     out.namespace_selector = selector_of(term.namespaceSelector, {}, {}, {});
     out.all_namespaces = out.namespace_selector.empty();
@@ -169,10 +173,11 @@ void add_volume(const core::Volume& volume, const meta::ObjectMeta& pod, PodClas
   if (const auto& disk = volume.awsElasticBlockStore)
     self.disks.push_back({"ebs/" + disk->volumeID, false});
   if (const auto& disk = volume.iscsi) self.disks.push_back({"iscsi/" + disk->iqn, disk->readOnly});
-  if (const auto& disk = volume.rbd)
+  if (const auto& disk = volume.rbd) {
+    const std::string image = (disk->pool + "/" + disk->image).substr(0, rbd_image_bytes_max);
     for (const auto& monitor : disk->monitors)
-      self.disks.push_back(
-          {"rbd/" + monitor + "/" + disk->pool + "/" + disk->image, disk->readOnly});
+      self.disks.push_back({"rbd/" + monitor + "/" + image, disk->readOnly});
+  }
 }
 
 void add_group(const meta::ObjectMeta& pod, PodClass& self) {

@@ -4,6 +4,13 @@
 #include <tuple>
 
 namespace shoal::scheduler {
+namespace {
+
+// The budgets of a namespace count until they have taken this many steps in one batch. A tenant
+// can therefore not escape preemption by making it too expensive.
+constexpr int64_t budget_steps_max = 2'000'000;
+
+}  // namespace
 
 struct Preemption::Victim {
   std::string_view key;
@@ -38,18 +45,35 @@ struct Preemption::Candidate {
   }
 };
 
-// Adds the victims to `disruptions`, and marks those for which a budget does not suffice.
+const Preemption::Budgets& Preemption::budgets_of(const PodClass& pod) const {
+  static const Budgets none;
+  int64_t& spent = budget_steps_[pod.namespace_];
+  if (spent > budget_steps_max) return none;
+  const auto [found, added] = budgets_.try_emplace(pod.id);
+  const std::string prefix = pod.namespace_ + "/";
+  int64_t steps = 0;
+  for (auto at = cluster_.budgets.lower_bound(prefix);
+       added && at != cluster_.budgets.end() && at->first.starts_with(prefix); ++at) {
+    steps += steps_to_match(at->second.pods);
+    if (at->second.pods.matches(pod.labels)) found->second.push_back(&*at);
+  }
+  steps += lookup_steps * std::ssize(found->second);
+  spent += steps;
+  cluster_.work.add(steps);
+  return found->second;
+}
+
+// Adds the victims to `disruptions`, and marks those for which a budget does not suffice. A budget
+// that is not in `disruptions` yet begins with the disruptions of earlier pods.
 void Preemption::mark_violations(std::vector<Victim>& victims, Disruptions& disruptions) const {
-  const auto& budgets = cluster_.budgets;
   for (auto& victim : victims) {
     victim.violates_budget = false;
     if (victim.leaving) continue;
-    const std::string prefix = victim.pod->cls->namespace_ + "/";
-    for (auto at = budgets.lower_bound(prefix);
-         at != budgets.end() && at->first.starts_with(prefix); ++at) {
-      const auto& [key, budget] = *at;
-      if (budget.pods.matches(victim.pod->cls->labels))
-        victim.violates_budget |= ++disruptions[key] > budget.disruptions_allowed;
+    for (const auto* budget : budgets_of(*victim.pod->cls)) {
+      const auto before = disruptions_.find(budget->first);
+      const int32_t known = before == disruptions_.end() ? 0 : before->second;
+      int32_t& count = disruptions.try_emplace(budget->first, known).first->second;
+      victim.violates_budget |= ++count > budget->second.disruptions_allowed;
     }
   }
 }
@@ -58,12 +82,13 @@ std::vector<Preemption::Victim> Preemption::possible_victims(const NodeState& no
                                                              int32_t priority) const {
   std::vector<Victim> victims;
   if (!cluster_.has_pods_below(priority)) return victims;
+  cluster_.work.add(2 * lookup_steps * std::ssize(cluster_.pods_on(node)));
   for (const auto& [key, pod] : cluster_.pods_on(node))
     if (pod->cls->priority < priority && !pod->assumed)
       victims.push_back({key, pod, pod->leaving || preempted_.contains(key)});
   // The least important pods get the disruptions that a budget allows.
   std::ranges::sort(victims, std::greater(), &Victim::rank);
-  auto disruptions = disruptions_;
+  Disruptions disruptions;
   mark_violations(victims, disruptions);
   std::ranges::sort(victims, {}, &Victim::rank);
   return victims;
@@ -77,8 +102,9 @@ std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const 
     ++reasons["No preemption victims found for incoming pod"];
     return {};
   }
-  NodeState trial = node;
+  NodeState trial = copy_of(node, cluster_.work);
   const auto count = [&](const Victim& victim, int32_t sign) {
+    if (cluster_.work.is_exhausted()) return;
     const auto& pod = *victim.pod;
     trial.count(*pod.cls, sign);
     choice.count(*pod.cls, node.position, sign > 0 ? pod.count() : -pod.count());
@@ -97,8 +123,9 @@ std::optional<Preemption::Candidate> Preemption::try_node(Choice& choice, const 
     candidate.victims.push_back(victim);
   }
   for (const auto& victim : candidate.victims) count(victim, 1);
+  if (cluster_.work.is_exhausted()) return {};
   std::erase_if(candidate.victims, [](const Victim& victim) { return victim.leaving; });
-  auto disruptions = disruptions_;
+  Disruptions disruptions;
   mark_violations(candidate.victims, disruptions);
   return candidate;
 }
@@ -124,7 +151,7 @@ Preemption::Outcome Preemption::run(Choice& choice, const std::vector<RefusedNod
   const auto& nodes = cluster_.nodes();
   Histogram reasons;
   std::optional<Candidate> best;
-  for (size_t i = 0, found = 0; i < nodes.size(); ++i) {
+  for (size_t i = 0, found = 0; i < nodes.size() && !cluster_.work.is_exhausted(); ++i) {
     const size_t at = (seed % nodes.size() + i) % nodes.size();
     if (!refused[at].resolvable) {
       ++reasons[preemption_not_helpful];
@@ -133,6 +160,7 @@ Preemption::Outcome Preemption::run(Choice& choice, const std::vector<RefusedNod
       if (++found >= preemption_candidates_max && best->violations() == 0) break;
     }
   }
+  if (!best && cluster_.work.is_exhausted()) return {"the search takes too much work.", {}, {}};
   if (!best) return {fit_error(nodes.size(), reasons), {}, {}};
   return accept(std::move(*best));
 }

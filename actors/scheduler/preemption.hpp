@@ -26,7 +26,7 @@ class Preemption {
     std::vector<std::string> victims;
   };
   // `refused` has an entry for each node. `nominated` is the node of the pod's last preemption, or
-  // empty. `seed` decides where the search begins.
+  // empty. `seed` decides where the search begins. It ends early if Cluster::work is exhausted.
   Outcome run(Choice& choice, const std::vector<RefusedNode>& refused, const NodeName& nominated,
               uint64_t seed);
 
@@ -39,10 +39,14 @@ class Preemption {
                                     Histogram& reasons) const;
   void mark_violations(std::vector<Victim>& victims, Disruptions& disruptions) const;
   Outcome accept(Candidate candidate);
+  using Budgets = std::vector<const std::pair<const std::string, Budget>*>;
+  const Budgets& budgets_of(const PodClass& pod) const;
 
   const Cluster& cluster_;
   std::set<std::string, std::less<>> preempted_;
   Disruptions disruptions_;
+  mutable std::map<uint64_t, Budgets> budgets_;          // by PodClass::id
+  mutable std::map<std::string, int64_t> budget_steps_;  // by namespace
 };
 
 }  // namespace shoal::scheduler

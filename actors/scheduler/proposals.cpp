@@ -7,6 +7,7 @@
 #include "actors/scheduler/devices/reservations.hpp"
 #include "schema/kinds/persistent_volume.hpp"
 #include "schema/kinds/pod.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -83,6 +84,7 @@ class Planner {
     for (size_t at = 0; at < batch.size(); ++at) {
       if (decisions[at].diagnosis) continue;
       proposal.pods.push_back(at);
+      if (proposal.bytes > group_bytes_max) continue;
       guard_node(proposal, decisions[at].node);
       auto planned =
           api::plan_bind(context_, view_, batch[at].namespace_, batch[at].name, decisions[at].node);
@@ -100,6 +102,9 @@ class Planner {
   }
 
   void postpone(size_t at, const PendingPod& pod, const Decision& decision) {
+    // A group is never split, so it can be larger than any other batch.
+    if (postponed_bytes_ > 2 * group_bytes_max && decision.nomination.node.empty()) return;
+    postponed_bytes_ += stored_size(view_, pod);
     auto proposal = fenced(context_, fence_);
     if (auto status = add_writes(proposal, pod, decision); !status.ok())
       return out_.impossible.emplace_back(at, std::move(status)), void();
@@ -217,10 +222,17 @@ class Planner {
   const log::guard::AtShardEpoch& fence_;
   std::map<NodeName, size_t> of_node_;
   Reservations reservations_;
+  size_t postponed_bytes_ = 0;
   Proposals out_;
 };
 
 }  // namespace
+
+size_t stored_size(const objects::View& view, const PendingPod& pod) {
+  const auto key = objects::key_of(View::kind_of<core::Pod>(), pod.namespace_, pod.name);
+  const auto stored = view.snapshot().get(key);
+  return stored ? store::body_size(*stored) : 0;
+}
 
 api::Caller scheduler_caller() {
   api::Caller caller;

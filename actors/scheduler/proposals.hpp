@@ -51,4 +51,7 @@ void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max);
 // "Successfully assigned default/web-1 to n1"
 std::string assigned_message(const PendingPod& pod, const NodeName& node);
 
+// The size of the pod's stored body, which decides how much work its transaction takes to plan.
+size_t stored_size(const objects::View& view, const PendingPod& pod);
+
 }  // namespace shoal::scheduler

@@ -98,15 +98,27 @@ std::vector<PendingPod> Queue::take(MonoTime now, size_t max) {
     move(key, entries_.at(key), Where::ready);
   }
   std::vector<PendingPod> out;
-  while (!ready_.empty() && out.size() < max) {
-    const auto& key = ready_.begin()->second;
-    if (const auto& group = entries_.at(key).pod.cls->group; !group.empty()) {
-      if (out.empty()) take_group(group, out);
-      break;
-    }
-    take_one(key, out);
-  }
+  take_ready(max, out);
+  if (!out.empty()) return out;
+  end_turns();
+  take_ready(max, out);
   return out;
+}
+
+void Queue::take_ready(size_t max, std::vector<PendingPod>& out) {
+  std::optional<int64_t> skipped_priority;
+  for (auto at = ready_.begin(); at != ready_.end() && out.size() < max;) {
+    const auto& [rank, key] = *at++;
+    if (skipped_priority && std::get<0>(rank) != *skipped_priority) return;
+    if (yielding_.contains(std::string_view(key).substr(0, key.find('/')))) {
+      skipped_priority = std::get<0>(rank);
+    } else if (const auto& group = entries_.at(key).pod.cls->group; !group.empty()) {
+      if (out.empty()) take_group(group, out);
+      return;
+    } else {
+      take_one(key, out);
+    }
+  }
 }
 
 void Queue::park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now) {

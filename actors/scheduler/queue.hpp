@@ -39,6 +39,10 @@ class Queue {
   // back. Pods of a group are returned without other pods, but with the members that are not ready,
   // up to group_pods_max.
   std::vector<PendingPod> take(MonoTime now, size_t max);
+  // Call this if the pods of a namespace have used up a round. take() then prefers the pods of
+  // other namespaces that have the same priority, until there are none or end_turns() is called.
+  void let_others_go_first(const std::string& namespace_) { yielding_.insert(namespace_); }
+  void end_turns() { yielding_.clear(); }
   // Call this if no node fits the pod.
   void park(const std::string& key, std::shared_ptr<const Diagnosis> diagnosis, MonoTime now);
   // Makes all pods in hand ready again, because their bindings were refused.
@@ -78,6 +82,7 @@ class Queue {
     Parked parked;
   };
   void move(const std::string& key, Entry& entry, Where to, MonoTime wakes = {});
+  void take_ready(size_t max, std::vector<PendingPod>& out);
   void take_group(const std::string& group, std::vector<PendingPod>& out);
   void take_one(std::string key, std::vector<PendingPod>& out);
 
@@ -88,6 +93,7 @@ class Queue {
   std::set<std::string> parked_, in_hand_;
   std::set<std::string> parked_dependent_, parked_with_claims_;  // subsets of parked_
   std::set<std::pair<std::string, std::string>> members_;        // group, key
+  std::set<std::string, std::less<>> yielding_;                  // namespaces
   std::vector<std::string> tried_;
   uint64_t next_arrival_ = 1;
 };

@@ -9,7 +9,8 @@ namespace {
 
 using Amounts = api::StringMap<api::Quantity>;
 
-// Larger amounts count as this one (8 PiB), which no node offers. Sums then do not overflow.
+// Larger amounts count as this one (8 PiB), which no node offers. The sum of all containers
+// of a pod then does not overflow.
 constexpr int64_t amount_max = int64_t{1} << 53;
 
 Resources bounded(Resources amounts) {
@@ -35,19 +36,22 @@ bool stays(const core::Container& init) {
 template <class Measure>
 Resources sum(const core::PodSpec& spec, Measure measure) {
   Resources total, sidecars, starting;
-  for (const auto& container : spec.containers) total = bounded(total += measure(container));
+  for (const auto& container : spec.containers) total += measure(container);
   for (const auto& init : spec.initContainers) {
     Resources needed = measure(init);
     if (stays(init)) {
-      total = bounded(total += needed);
-      sidecars = bounded(sidecars += needed);
-      starting.raise_to(sidecars);
-    } else {
-      needed += sidecars;
-      starting.raise_to(needed);
+      total += needed;
+      sidecars += needed;
+      continue;
     }
+    // The total already covers the extended resources that only sidecars need.
+    needed += {sidecars.cpu_milli, sidecars.memory_bytes, sidecars.ephemeral_bytes};
+    for (auto& [name, amount] : needed.others)
+      if (const auto* held = sidecars.others.get(name)) amount += *held;
+    starting.raise_to(needed);
   }
   total.raise_to(starting);
+  total = bounded(std::move(total));
   if (spec.resources) {
     Amounts whole = asked(*spec.resources);
     Resources amounts = resources_of(whole);
@@ -110,6 +114,7 @@ Assumed assumed_requests_of(const core::PodSpec& spec) {
   Resources total = sum(spec, [](const core::Container& container) {
     Amounts amounts = asked(container.resources);
     Resources measured = resources_of(amounts);
+    measured.others.clear();
     if (!amounts.contains("cpu")) measured.cpu_milli = assumed_cpu_milli;
     if (!amounts.contains("memory")) measured.memory_bytes = assumed_memory_bytes;
     return measured;

@@ -21,12 +21,21 @@ constexpr size_t nodes_per_percent = 125;
 // computed again from the cluster.
 constexpr size_t choices_max = 32;
 
+// A pod that exhausts its work leaves incomplete choices behind, so it must end its batch.
+static_assert(batch_steps_max < pod_steps_max);
+
 std::string key_of(const PendingPod& pod) {
   return pod_key(pod.namespace_, pod.name);
 }
 
 Decision unschedulable(std::string message, std::vector<NodeReasons> nodes = {}) {
   return {{}, std::make_shared<Diagnosis>(Diagnosis{std::move(message), std::move(nodes)})};
+}
+
+Decision too_expensive() {
+  return unschedulable(
+      "choosing a node takes too much work; use fewer or simpler affinity terms, topology spread "
+      "constraints, ports, volumes or claims, or a smaller pod group");
 }
 
 Decision wait_for_volumes(const NodeName& node, const std::string& claims) {
@@ -45,7 +54,9 @@ std::string_view preemption_ban(const PendingPod& pod) {
 class Round {
  public:
   Round(Cluster& cluster, const Inputs& inputs)
-      : cluster_(cluster), inputs_(inputs), random_(inputs.seed), preemption_(cluster) {}
+      : cluster_(cluster), inputs_(inputs), random_(inputs.seed), preemption_(cluster) {
+    cluster.work = {};
+  }
 
   // Gives up the room that is kept for the pod, so that it does not compete with itself.
   void release(const PendingPod& pod) {
@@ -56,6 +67,7 @@ class Round {
   Decision decide(const PendingPod& pod) {
     const auto& nodes = cluster_.nodes();
     if (nodes.empty()) return unschedulable("no nodes available to schedule pods");
+    if (cluster_.work.is_exhausted()) return too_expensive();
     if (const auto* node = fitting_named_node(*pod.cls)) return place(pod, *node);
     auto& kept = choice_for(pod);
     if (kept.diagnosis && kept.ban == preemption_ban(pod)) return {{}, kept.diagnosis};
@@ -71,7 +83,9 @@ class Round {
     return decision;
   }
 
-  bool is_exhausted() const { return refusals_ >= inputs_.refusals_max; }
+  bool is_exhausted() const {
+    return refusals_ >= inputs_.refusals_max || cluster_.work.steps() > batch_steps_max;
+  }
 
  private:
   struct Kept {
@@ -118,9 +132,9 @@ class Round {
     if (pod.depends_on_other_pods() || !pod.claims.empty() || !pod.disks.empty() ||
         !pod.resource_claims.empty())
       return false;
-    for (const auto* placed : cluster_.placed().refusing(pod.labels))
+    for (const auto* placed : cluster_.placed().refusing(pod))
       for (const auto& term : placed->cls->apart)
-        if (selects(term, pod, cluster_)) return false;
+        if (selects(term, pod, cluster_) || cluster_.work.is_exhausted()) return false;
     return true;
   }
 
@@ -130,6 +144,7 @@ class Round {
     const auto* name = pod.required_nodes ? named_node(*pod.required_nodes) : nullptr;
     const auto* node = name ? cluster_.find(*name) : nullptr;
     if (!node || !node->nominees.empty() || !needs_only_local_filters(pod)) return nullptr;
+    cluster_.work.add(steps_to_match_node(pod) + steps_to_count(pod));
     for (const auto& filter : profile_of(pod).filters)
       if (filter.check(pod, *node)) return nullptr;
     return node;
@@ -157,6 +172,7 @@ class Round {
 
   Decision refuse(const PendingPod& pod, Choice& choice) {
     auto refused = choice.refusals();
+    if (cluster_.work.is_exhausted()) return too_expensive();
     refusals_ += refused.size();
     auto message =
         choice.obstacle() ? obstacle_error(refused.size(), *choice.obstacle()) : fit_error(refused);
@@ -209,6 +225,7 @@ std::vector<Decision> schedule_group(Round& round, Cluster& cluster,
   for (const auto& pod : members) round.release(pod);
   if (auto obstacle = group_obstacle(cluster, members))
     return std::vector(members.size(), unschedulable(std::move(*obstacle)));
+  cluster.work.allow(group_steps_max);
   std::vector<Decision> decisions;
   std::shared_ptr<const Diagnosis> failure;
   bool waits = false;
@@ -250,6 +267,7 @@ std::vector<Decision> schedule(Cluster& cluster, const std::vector<PendingPod>& 
   decisions.reserve(batch.size());
   for (const auto& pod : batch) {
     round.release(pod);
+    cluster.work.allow(pod_steps_max);
     decisions.push_back(round.decide(pod));
     if (round.is_exhausted()) break;
   }

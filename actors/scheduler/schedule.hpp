@@ -61,8 +61,8 @@ struct Decision {
   std::vector<ClaimPtr> claims{};  // the pod's ResourceClaims, with their allocations
 };
 
-// Returns one decision for each pod, in the same order; fewer if Inputs::refusals_max is reached.
-// If a pod belongs to a group, the batch must contain only pods of that group.
+// Returns one decision for each pod, in the same order; fewer if Inputs::refusals_max or
+// batch_steps_max is reached. A batch with a pod of a group must contain only pods of that group.
 std::vector<Decision> schedule(Cluster& cluster, const std::vector<PendingPod>& batch,
                                const Inputs& inputs);
 

@@ -1,10 +1,12 @@
 #include "actors/scheduler/scheduler_actor.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/scheduler/proposals.hpp"
 #include "actors/scheduler/scheduler_measures.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -19,6 +21,21 @@ constexpr Duration after_trouble = std::chrono::milliseconds(50);
 // transactions, because a process can have only a limited number of them in flight. A refusal then
 // delays the pods of other nodes too, but only until the next round, which is a normal one.
 constexpr size_t large_round_factor = 4, large_round_nodes_per_transaction = 16;
+
+// Pods can be large. The actor reads objects of about this size in one step, and schedules pods of
+// twice this size in one round. It lets other actors run in between.
+constexpr size_t step_bytes_max = 2u << 20;
+// If a round binds fewer pods while others wait, its namespace must let the others go first.
+constexpr size_t productive_round_pods_min = 100;
+
+// Returns how many pods at the beginning of the batch fit into one round.
+size_t pods_of_round(const objects::View& view, const std::vector<PendingPod>& batch) {
+  if (!batch.front().cls->group.empty()) return batch.size();
+  size_t pods = 0;
+  for (size_t bytes = 0; pods < batch.size() && bytes < 2 * step_bytes_max; ++pods)
+    bytes += stored_size(view, batch[pods]);
+  return pods;
+}
 
 }  // namespace
 
@@ -39,7 +56,12 @@ struct SchedulerActor::State {
   SchedulerState scheduler_state;
   bool drawn = false;  // the state corresponds to the revision `seen`
   Revision seen;
-  std::optional<ShardEpoch> epoch;  // set while this node hosts the shard
+  // The view that the state is catching up with. It does not change until it is reached, so that
+  // a stream of changes cannot postpone the next round forever.
+  std::optional<objects::View> target;
+  std::optional<SchedulerState::LoadPosition> loading;  // set while the state is built anew
+  std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
+  bool missed_change = false;  // a notification arrived after `target` was chosen
   bool raising = false;
   Round round;
   std::optional<TimerId> timer;
@@ -51,40 +73,63 @@ struct SchedulerActor::State {
 
   bool hosts() const { return !setup->hosts || setup->hosts(setup->shard); }
 
-  void redraw(const objects::View& view) {
-    scheduler_state = SchedulerState::of(view, setup->profiles ? *setup->profiles : Profiles());
-    seen = view.revision();
+  void begin_redraw() {
+    scheduler_state = {};
+    scheduler_state.profiles = setup->profiles ? *setup->profiles : Profiles();
+    loading.emplace();
+    seen = target->revision();
     drawn = true;
   }
 
-  // Updates the state to exactly this view. Returns false if the watch window does not reach that
-  // far yet.
-  bool catch_up(const objects::View& view, MonoTime now) {
-    if (!drawn) return redraw(view), true;
-    const Revision target = view.revision();
-    while (seen < target) {
+  // Updates the state towards `target`. Returns how long to wait before the next step, or nothing
+  // if the state has reached it.
+  std::optional<Duration> catch_up(MonoTime now) {
+    if (!drawn) begin_redraw();
+    if (loading && !scheduler_state.load(*target, *loading, step_bytes_max)) return Duration{};
+    loading.reset();
+    for (size_t bytes = 0; seen < target->revision();) {
+      if (bytes > step_bytes_max) return Duration{};
       auto got = setup->changes(watched_resources(), seen, setup->bounds.changes_max);
-      if (!got.ok()) return redraw(view), true;
-      if (got->through <= seen) return false;
-      see(got->changes, target, now);
-      seen = std::min(got->through, target);
+      if (!got.ok()) return begin_redraw(), Duration{};
+      if (got->through <= seen) return window_lag;
+      Revision end = std::min(got->through, target->revision());
+      for (const auto& change : got->changes) {
+        if (change.revision > end) break;
+        if (change.after) bytes += store::body_size(*change.after);
+        if (bytes > step_bytes_max) end = change.revision;
+      }
+      see(got->changes, end, now);
+      seen = end;
     }
-    return true;
+    return {};
   }
 
   // Only the last state of each object matters, so only that is decoded. An object that cannot be
   // decoded is skipped; what was known about it stays.
-  void see(const std::vector<store::Change>& changes, Revision target, MonoTime now) {
+  void see(const std::vector<store::Change>& changes, Revision end, MonoTime now) {
     std::map<std::string_view, const store::Change*> last;
     for (const auto& change : changes) {
       const auto& object = change.after ? change.after : change.before;
-      if (change.revision <= target && watched_kind(object->key)) last[object->key] = &change;
+      if (change.revision <= end && watched_kind(object->key)) last[object->key] = &change;
     }
     for (const auto& [key, change] : last) {
       objects::BoxPtr box;
       if (change->after) box = setup->cache->get(*watched_kind(key), change->after);
       if (box || !change->after) scheduler_state.see(key, box, now);
     }
+  }
+
+  // Keeps one namespace with expensive or unschedulable pods from using up all rounds. The last pod
+  // of a round is the one that has ended it.
+  void share_rounds(size_t taken) {
+    auto& queue = scheduler_state.queue;
+    const bool others_wait = round.batch.size() < taken || queue.has_ready();
+    const auto placed =
+        std::ranges::count_if(round.decisions, [](const auto& each) { return !each.diagnosis; });
+    if (others_wait && std::cmp_less(placed, productive_round_pods_min))
+      queue.let_others_go_first(round.batch.back().namespace_);
+    else
+      queue.end_turns();
   }
 
   template <class Pod>
@@ -125,6 +170,7 @@ Status SchedulerActor::start() {
 }
 
 void SchedulerActor::on(const Changed&) {
+  state_->missed_change |= state_->target.has_value();
   look();
 }
 
@@ -139,18 +185,25 @@ void SchedulerActor::look() {
     if (s.measures && s.drawn) s.measures->show({});
     if (s.drawn) s.scheduler_state = {};
     s.epoch.reset();
+    s.target.reset();
     s.drawn = false;
     return;
   }
-  auto view = s.setup->view();
-  if (!s.epoch) return raise_epoch(view);
-  if (s.drawn && view.revision() < s.seen) return;
-  if (!s.catch_up(view, context().now())) return look_later(window_lag);
+  if (!s.epoch) return raise_epoch(s.setup->view());
+  if (!s.target) {
+    auto newest = s.setup->view();
+    if (s.drawn && newest.revision() < s.seen) return;
+    s.target = std::move(newest);
+  }
+  if (const auto wait = s.catch_up(context().now())) return look_later(*wait);
+  const objects::View view = *std::exchange(s.target, std::nullopt);
   s.scheduler_state.settle();
   run_round(view);
   if (s.measures) s.measures->show(s.scheduler_state.queue.sizes());
   if (s.round.in_flight) return;
-  if (s.scheduler_state.queue.sizes().active > 0) return look_later({});
+  // Notifications that arrived while the state was catching up had no effect.
+  const bool behind = std::exchange(s.missed_change, false);
+  if (behind || s.scheduler_state.queue.sizes().active > 0) return look_later({});
   if (auto due = s.scheduler_state.queue.next_due())
     look_later(std::clamp(*due - context().now(), Duration{}, s.setup->bounds.poll));
 }
@@ -197,6 +250,8 @@ void SchedulerActor::run_round(const objects::View& view) {
   round.batch = s.scheduler_state.take(context().now(),
                                              went_well ? normal * large_round_factor : normal);
   if (round.batch.empty()) return;
+  const size_t taken = round.batch.size();
+  round.batch.resize(pods_of_round(view, round.batch));
   round.began = context().now();
   const auto& bounds = s.setup->bounds;
   round.decisions = schedule(s.scheduler_state.cluster, round.batch,
@@ -207,6 +262,7 @@ void SchedulerActor::run_round(const objects::View& view) {
   for (size_t at = normal; large && at < round.decisions.size(); ++at)
     if (round.decisions[at].diagnosis) round.decisions.resize(at);
   round.batch.resize(round.decisions.size());  // settle() makes the other pods ready again
+  s.share_rounds(taken);
   if (s.measures) {
     s.measures->algorithm.observe(context().now() - round.began);
     s.measures->round_pods.observe(static_cast<double>(round.batch.size()));

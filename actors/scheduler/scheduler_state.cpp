@@ -9,6 +9,7 @@
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/resource.hpp"
 #include "schema/kinds/storage.hpp"
+#include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {
 namespace {
@@ -117,15 +118,27 @@ store::Resources watched_resources() {
 SchedulerState SchedulerState::of(const objects::View& view, Profiles profiles) {
   SchedulerState state;
   state.profiles = std::move(profiles);
-  for (const auto* kind : watched_kinds()) {
-    // Bypasses the cache, from which so many objects would evict everything else.
-    view.snapshot().scan(objects::prefix_of(*kind, {}), {}, [&](const store::ObjectPtr& object) {
-      if (auto value = objects::decode(*kind, *object); value.ok())
-        state.see(object->key, std::make_shared<const schema::Box>(std::move(*value)), {});
-      return true;
-    });
-  }
+  LoadPosition start;
+  state.load(view, start, SIZE_MAX);
   return state;
+}
+
+bool SchedulerState::load(const objects::View& view, LoadPosition& position, size_t bytes_max) {
+  size_t bytes = 0;
+  for (; position.kind < watched_kinds().size(); ++position.kind) {
+    const auto& kind = *watched_kinds()[position.kind];
+    const std::string after = std::exchange(position.key, {});
+    // Bypasses the cache, from which so many objects would evict everything else.
+    view.snapshot().scan(objects::prefix_of(kind, {}), after, [&](const store::ObjectPtr& object) {
+      if (auto value = objects::decode(kind, *object); value.ok())
+        see(object->key, std::make_shared<const schema::Box>(std::move(*value)), {});
+      bytes += store::body_size(*object);
+      if (bytes > bytes_max) position.key = object->key;
+      return bytes <= bytes_max;
+    });
+    if (bytes > bytes_max) return false;
+  }
+  return true;
 }
 
 void SchedulerState::see(std::string_view key, const objects::BoxPtr& now_is, MonoTime now) {

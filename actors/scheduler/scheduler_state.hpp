@@ -20,6 +20,13 @@ class SchedulerState {
   // Builds the state from all objects of a view. There are no assumed pods, and every waiting pod
   // is ready to be tried.
   static SchedulerState of(const objects::View& view, Profiles profiles = {});
+  // Does the same in steps. Adds the objects after `position` until their bodies exceed
+  // `bytes_max`, and updates the position. Returns true when all objects were added.
+  struct LoadPosition {
+    size_t kind = 0;
+    std::string key;
+  };
+  bool load(const objects::View& view, LoadPosition& position, size_t bytes_max);
 
   // Updates one object. `now_is` is its current state, or null if it was deleted. Objects of other
   // kinds are ignored. If an object cannot be decoded, do not call this: what was known about it

@@ -64,6 +64,45 @@ struct World {
 class Scheduler : public ::testing::TestWithParam<uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, Scheduler, ::testing::Range<uint64_t>(1, seeds + 1));
 
+TEST(LargePods, are_read_in_steps_and_do_not_delay_another_namespace) {
+  World w(1);
+  const auto create = [&](const std::string& name) {
+    for (int i = 0; i < 6; ++i)
+      w.replica.pod(name + std::to_string(i) +
+                    " ns=other created=1 cpu=100 {hostname: " + std::string(1 << 20, 'x') + "}");
+  };
+  w.replica.node("n1");
+  create("before");
+  w.replica.pod("first created=2");
+  w.start();
+  EXPECT_EQ(w.replica.waiting(), 4u) << "a round plans 4 MiB of pods";
+  w.replica.let_all_in();
+  w.changed();
+  ASSERT_EQ(w.replica.waiting(), 1u);
+  w.replica.let_in();
+  EXPECT_EQ(w.replica.node_of("first"), "n1") << "before the older pods that are left";
+  w.run_dry();
+  create("later");
+  w.replica.pod("second created=2");
+  w.run_dry();
+  EXPECT_EQ(w.replica.node_of("second"), "n1");
+  const auto pods = w.replica.view().list<core::Pod>("other");
+  for (const auto& pod : pods) EXPECT_EQ(pod->status.conditions.size(), 1u) << pod->metadata.name;
+}
+
+TEST(LargePods, do_not_let_pods_of_a_lower_priority_go_first) {
+  World w(1);
+  w.replica.node("n1 pods=6");
+  for (int i = 0; i < 6; ++i)
+    w.replica.pod("p" + std::to_string(i) + " ns=other priority=1 {hostname: " +
+                  std::string(1 << 20, 'x') + ", preemptionPolicy: Never}");
+  w.replica.pod("low");
+  w.start();
+  w.run_dry();
+  EXPECT_EQ(w.pods_on("n1"), 6u);
+  EXPECT_EQ(w.replica.node_of("low"), "");
+}
+
 // One device that two nodes can reach, and the claims a and b.
 void offer_one_device(World& w) {
   w.replica.node("n1 side=left"), w.replica.node("n2 side=right");

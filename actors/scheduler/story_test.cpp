@@ -82,7 +82,7 @@ class Story {
     auto decisions = schedule(scheduler_state_.cluster, batch,
                               {.seed = 1, .profiles = &scheduler_state_.profiles});
     std::ostringstream out;
-    for (size_t i = 0; i < batch.size(); ++i) {
+    for (size_t i = 0; i < decisions.size(); ++i) {
       auto key = pod_key(batch[i].namespace_, batch[i].name);
       const auto& [node, diagnosis, nomination, victims, volumes, claims] = decisions[i];
       if (!diagnosis) {
@@ -103,6 +103,7 @@ class Story {
     }
     scheduler_state_.settle();
     if (batch.empty()) out << "nothing to do\n";
+    if (decisions.size() < batch.size()) out << schedule_all(options);  // it has ended early
     return out.str();
   }
 

@@ -91,7 +91,9 @@ void Admission::reserve_ports(const std::vector<uint16_t>& ports) {
 }
 
 void Admission::see_node(const core::Node& node) {
+  for (const auto& [id, taken] : taken_) count(taken, -1);
   node_.describe(node);
+  for (const auto& [id, taken] : taken_) count(taken, 1);
 }
 
 void Admission::see_report(const NodeReport& report) {

@@ -8,6 +8,8 @@
 namespace shoal::scheduler {
 namespace {
 
+constexpr int64_t comparisons_per_unit = 16;  // of the budget
+
 // Returns the field that keeps this scheduler from allocating the device, or null.
 const char* unsupported_field(const resource::Device& device) {
   if (device.allowMultipleAllocations == true) return "allowMultipleAllocations";
@@ -101,6 +103,7 @@ class DeviceSearch {
     for (; offers.size() >= missing && error_.empty() && --budget_ > 0;
          offers = offers.subspan(1)) {
       const Pick pick{&demands_[next], &alternative, offers.front()};
+      budget_ -= std::ssize(picks_) / comparisons_per_unit;
       if (is_taken(pick) || !meets_constraints(pick)) continue;
       picks_.push_back(pick);
       if (consume(pick, true) && choose(next, alternative, offers.subspan(1), missing - 1))
@@ -120,13 +123,15 @@ class DeviceSearch {
 
   bool meets_constraints(const Pick& pick) {
     for (const auto& [requests, match, distinct] : pick.demand->claim->spec.devices.constraints) {
+      const int64_t units = 1 + std::ssize(requests) / comparisons_per_unit;
+      budget_ -= units;
       if (!pick.alternative->is_among(requests)) continue;
       const std::string name = match.value_or(distinct.value_or(""));
       const auto* value = pick.offer->attribute(name);
       if (!value) return false;
       for (const Pick& other : picks_) {
         if (other.demand->claim != pick.demand->claim) continue;
-        --budget_;
+        budget_ -= units;
         if (!other.alternative->is_among(requests)) continue;
         if ((*value == *other.offer->attribute(name)) != match.has_value()) return false;
         if (match) break;  // the others have the same value

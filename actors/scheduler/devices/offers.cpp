@@ -139,6 +139,7 @@ Result<bool> Alternative::selects(const Offer& offer, int64_t& budget) const {
     SHOAL_ASSIGN(const bool selected, selector.selects(*offer.slice, offer.position, budget));
     if (!selected) return false;
   }
+  budget -= selectors.empty();
   if (!capacity) return true;
   for (const auto& [resource, amount] : capacity->requests) {
     const auto* has = find_qualified(offer.device().capacity, resource, offer.spec().driver);

@@ -12,21 +12,31 @@ namespace shoal::scheduler {
 namespace {
 
 constexpr size_t claim_consumers_max = 256;
+// The steps of Work for a unit of the allocator's budget, for a byte of the selectors that are
+// parsed, and for a device that is offered.
+constexpr int64_t budget_unit_steps = 10, demand_byte_steps = 8, offer_steps = 16;
 
 // Requires that unusable_resource_claim() has found no fault, except for missing classes.
-Result<std::vector<Demand>> demands_of(const Inventory& inventory, const PodClass& pod) {
+Result<std::vector<Demand>> demands_of(const Inventory& inventory, const PodClass& pod,
+                                       Work& work) {
   std::vector<Demand> demands;
   int64_t bytes = 0;
+  Status status;
   for (const auto& use : pod.resource_claims)
-    if (const auto* claim = inventory.claim(use.key); !claim->status.allocation)
-      SHOAL_TRY(add_demands(inventory, *claim, demands, bytes));
+    if (const auto* claim = inventory.claim(use.key); status.ok() && !claim->status.allocation)
+      status = add_demands(inventory, *claim, demands, bytes);
+  work.add(demand_byte_steps * bytes);
+  SHOAL_TRY(status);
   return demands;
 }
 
 class DynamicResources final : public Relation {
  public:
-  DynamicResources(const Inventory& inventory, const PodClass& pod)
-      : inventory_(inventory), pod_(pod), demands_(*demands_of(inventory, pod)) {}
+  DynamicResources(const Inventory& inventory, const PodClass& pod, Work& work)
+      : inventory_(inventory),
+        pod_(pod),
+        work_(work),
+        demands_(*demands_of(inventory, pod, work)) {}
 
   Verdict check(const NodeState& node) const override { return outcome_on(node).verdict; }
   int64_t score(const NodeState& node) const override { return outcome_on(node).score; }
@@ -52,8 +62,9 @@ class DynamicResources final : public Relation {
     if (demands_.empty()) return {};
     const Offers offers = offers_for(inventory_, node);
     std::vector<Pick> picks;
-    budget_ = std::max(budget_, allocation_budget_of_node);
+    const int64_t before = budget_ = std::max(budget_, allocation_budget_of_node);
     Outcome outcome{allocate(inventory_, demands_, offers, budget_, picks)};
+    work_.add(budget_unit_steps * (before - budget_) + offer_steps * std::ssize(offers.all));
     const Demand* previous = nullptr;
     for (const Pick& pick : picks)
       if (std::exchange(previous, pick.demand) != pick.demand)
@@ -63,6 +74,7 @@ class DynamicResources final : public Relation {
 
   const Inventory& inventory_;
   const PodClass& pod_;
+  Work& work_;
   const std::vector<Demand> demands_;
   mutable int64_t budget_ = allocation_budget_of_pod;
   mutable std::map<size_t, Outcome> outcomes_;  // by the position of the node
@@ -86,19 +98,20 @@ std::optional<std::string> unusable_resource_claim(const Cluster& cluster, const
     if (claim->status.reservedFor.size() >= claim_consumers_max)
       return named + " is in use by " + std::to_string(claim_consumers_max) + " pods";
   }
-  if (const auto demands = demands_of(cluster.devices, pod); !demands.ok())
+  if (const auto demands = demands_of(cluster.devices, pod, cluster.work); !demands.ok())
     return demands.status().message();
   return {};
 }
 
 std::unique_ptr<Relation> dynamic_resources(const Cluster& cluster, const PodClass& pod) {
   if (pod.resource_claims.empty()) return nullptr;
-  return std::make_unique<DynamicResources>(cluster.devices, pod);
+  return std::make_unique<DynamicResources>(cluster.devices, pod, cluster.work);
 }
 
 std::vector<ClaimPtr> assume_devices(Inventory& inventory, const PendingPod& pod,
                                      const NodeState& node) {
-  const auto demands = demands_of(inventory, *pod.cls);
+  Work repeated;
+  const auto demands = demands_of(inventory, *pod.cls, repeated);
   const Offers offers = offers_for(inventory, node);
   std::vector<Pick> picks;
   int64_t budget = INT32_MAX;  // this repeats a search that has succeeded within its budget

@@ -11,18 +11,19 @@ namespace {
 
 // Weight in the score if the new pod matches a required affinity of a placed pod.
 constexpr int64_t required_affinity_weight = 1;
+// The preferences of placed pods count until they have taken this many steps. The pods of one
+// tenant can therefore not make those of another one too expensive to schedule.
+constexpr int64_t preference_steps_max = 500'000;
 
 class InterPodAffinity final : public Relation {
  public:
   InterPodAffinity(const Cluster& cluster, const PodClass& pod) : cluster_(cluster), pod_(pod) {
     for (const auto& term : pod.near) near_.emplace_back(cluster.topology(term.topology_key));
     for (const auto& term : pod.apart) apart_.emplace_back(cluster.topology(term.topology_key));
+    cluster.work.add(std::ssize(cluster.nodes()) / 8 * (std::ssize(near_) + std::ssize(apart_)));
     is_its_own_neighbour_ = wants_near(pod);
-    for (const auto& [id, placed] : related_classes())
-      each_count(*placed->cls, [nodes = &placed->nodes](PlaceCounts& counts, int64_t weight) {
-        for (const auto& [name, on] : *nodes)
-          if (on.node->present) counts.add(on.node->position, on.pods.all * weight);
-      });
+    count_selected_pods();
+    count_selecting_pods();
   }
 
   bool fits(const NodeState& state) const override {
@@ -52,21 +53,60 @@ class InterPodAffinity final : public Relation {
   }
 
   void count(const PodClass& pod, size_t node, PodCount pods) override {
-    each_count(pod,
-               [&](PlaceCounts& counts, int64_t weight) { counts.add(node, pods.all * weight); });
+    const Add add = [&](PlaceCounts& counts, int64_t weight) {
+      counts.add(node, pods.all * weight);
+    };
+    count_neighbour(pod, add);
+    for (size_t i = 0; i < apart_.size(); ++i)
+      if (selects(pod_.apart[i], pod, cluster_)) add(apart_[i], 1);
+    for (const auto& term : pod_.prefer) count_term(term, pod, wishes_, term.weight, add);
+    count_refusals(pod, add);
+    count_preferences(pod, add);
   }
 
  private:
-  // The classes that the pod may select, and those that may select it.
-  std::map<uint64_t, const PlacedClass*> related_classes() const {
-    std::map<uint64_t, const PlacedClass*> related;
-    const auto include = [&](const ClassIndex::Found& found) {
-      for (const auto* placed : found) related[placed->cls->id] = placed;
+  // Adds the pods of one class to some counts, with a weight.
+  using Add = std::function<void(PlaceCounts& counts, int64_t weight)>;
+
+  Add all_pods_of(const PlacedClass* placed) const {
+    return [this, placed](PlaceCounts& counts, int64_t weight) {
+      cluster_.work.add(std::ssize(placed->nodes));
+      for (const auto& [name, on] : placed->nodes)
+        if (on.node->present) counts.add(on.node->position, on.pods.all * weight);
     };
-    include(cluster_.placed().selecting(pod_.labels));
-    for (const auto* terms : {&pod_.near, &pod_.apart, &pod_.prefer})
-      for (const auto& term : *terms) include(cluster_.placed().selected_by(term.pods));
-    return related;
+  }
+
+  // Calls `visit` for the placed classes that a term of the pod may select.
+  template <class Visit>
+  void each_candidate(const AffinityTerm& term, Visit visit) const {
+    if (cluster_.work.is_exhausted()) return;
+    for (const auto* placed : cluster_.placed().selected_by(term.pods, cluster_.work))
+      if (!cluster_.work.is_exhausted()) visit(*placed->cls, all_pods_of(placed));
+  }
+
+  void count_selected_pods() {
+    if (!near_.empty())
+      each_candidate(pod_.near.front(),
+                     [&](const PodClass& other, const Add& add) { count_neighbour(other, add); });
+    for (size_t i = 0; i < apart_.size(); ++i)
+      each_candidate(pod_.apart[i], [&](const PodClass& other, const Add& add) {
+        if (selects(pod_.apart[i], other, cluster_)) add(apart_[i], 1);
+      });
+    for (const auto& term : pod_.prefer)
+      each_candidate(term, [&](const PodClass& other, const Add& add) {
+        count_term(term, other, wishes_, term.weight, add);
+      });
+  }
+
+  void count_selecting_pods() {
+    for (const auto* placed : cluster_.placed().refusing(pod_))
+      if (!cluster_.work.is_exhausted()) count_refusals(*placed->cls, all_pods_of(placed));
+    auto preferring = cluster_.placed().preferring(pod_);
+    std::ranges::stable_partition(
+        preferring, [&](const auto* placed) { return placed->cls->namespace_ == pod_.namespace_; });
+    const int64_t end = cluster_.work.steps() + preference_steps_max;
+    for (const auto* placed : preferring)
+      if (cluster_.work.steps() < end) count_preferences(*placed->cls, all_pods_of(placed));
   }
 
   // A pod counts as a neighbour only if all terms select it.
@@ -87,25 +127,28 @@ class InterPodAffinity final : public Relation {
     return all || (!anybody && is_its_own_neighbour_);
   }
 
-  // Calls add(counts, weight) for all counts to which a pod of this class contributes.
-  template <class Add>
-  void each_count(const PodClass& other, Add add) {
+  void count_neighbour(const PodClass& other, const Add& add) {
     if (!near_.empty() && wants_near(other))
       for (auto& counts : near_) add(counts, 1);
-    for (size_t i = 0; i < apart_.size(); ++i)
-      if (selects(pod_.apart[i], other, cluster_)) add(apart_[i], 1);
-    for (const auto& term : other.apart)
-      if (selects(term, pod_, cluster_)) add(counts_of(refused_, term.topology_key, cluster_), 1);
-    for (const auto& term : pod_.prefer)
-      if (selects(term, other, cluster_)) add(wishes_of(term), term.weight);
-    for (const auto& term : other.prefer)
-      if (selects(term, pod_, cluster_)) add(wishes_of(term), term.weight);
-    for (const auto& term : other.near)
-      if (selects(term, pod_, cluster_)) add(wishes_of(term), required_affinity_weight);
   }
 
-  PlaceCounts& wishes_of(const AffinityTerm& term) {
-    return counts_of(wishes_, term.topology_key, cluster_);
+  void count_refusals(const PodClass& other, const Add& add) {
+    for (const auto& term : other.apart) count_term(term, pod_, refused_, 1, add);
+  }
+
+  void count_preferences(const PodClass& other, const Add& add) {
+    for (const auto& term : other.prefer) count_term(term, pod_, wishes_, term.weight, add);
+    for (const auto& term : other.near)
+      count_term(term, pod_, wishes_, required_affinity_weight, add);
+  }
+
+  // A topology key that no node has gets no counts, because each check of a node reads all counts.
+  void count_term(const AffinityTerm& term, const PodClass& selected, CountsByKey& counts,
+                  int64_t weight, const Add& add) {
+    if (!selects(term, selected, cluster_)) return;
+    cluster_.work.add(lookup_steps);
+    if (const auto& topology = cluster_.topology(term.topology_key); topology.domains > 0)
+      add(counts.try_emplace(term.topology_key, topology).first->second, weight);
   }
 
   const Cluster& cluster_;

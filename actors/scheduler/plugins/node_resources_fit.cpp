@@ -6,6 +6,8 @@
 namespace shoal::scheduler {
 namespace {
 
+constexpr size_t reasons_max = 8;  // for one node; a pod can name thousands of resources
+
 std::string amount_text(std::string_view resource, int64_t amount) {
   if (resource == "cpu") return std::to_string(amount) + "m";
   const bool is_count = resource.find('/') != resource.npos;
@@ -17,8 +19,9 @@ struct Fit {
   void ask(std::string_view name, int64_t wanted, int64_t used, int64_t allocatable) {
     // A request for nothing fits even if the node is full.
     if (wanted <= 0 || wanted <= allocatable - used) return;
-    refusal.reasons.push_back("Insufficient " + std::string(name));
     if (wanted > allocatable) refusal.resolvable = false;
+    if (refusal.reasons.size() == reasons_max) return;
+    refusal.reasons.push_back("Insufficient " + std::string(name));
     if (!refusal.detail.empty()) refusal.detail += "; ";
     refusal.detail += std::string(name) + ": wants " + amount_text(name, wanted) + ", " +
                       amount_text(name, used) + " of " + amount_text(name, allocatable) + " in use";

@@ -20,7 +20,8 @@ std::string_view driver_of(const Storage& storage, const std::string& key) {
 
 class NodeVolumeLimits final : public Relation {
  public:
-  NodeVolumeLimits(const Storage& storage, const PodClass& pod) : storage_(storage) {
+  NodeVolumeLimits(const Storage& storage, const PodClass& pod, Work& work)
+      : storage_(storage), work_(work) {
     for (const auto& use : pod.claims)
       if (const auto driver = driver_of(storage, use.key); !driver.empty())
         claims_[std::string(driver)].push_back(use.key);
@@ -33,6 +34,7 @@ class NodeVolumeLimits final : public Relation {
         return Refusal{{driver + " CSI driver is not installed on the node"}, false, ""};
       if (!installed || !installed->allocatable || !installed->allocatable->count) continue;
       const int32_t limit = *installed->allocatable->count;
+      work_.add(3 * lookup_steps * std::ssize(node.claims));
       int32_t added = 0, attached = 0;
       for (const auto& claim : claims) added += !node.claims.contains(claim);
       for (const auto& [claim, users] : node.claims)
@@ -61,6 +63,7 @@ class NodeVolumeLimits final : public Relation {
   }
 
   const Storage& storage_;
+  Work& work_;
   std::map<std::string, std::vector<std::string>> claims_;  // of the pod, by driver
 };
 
@@ -68,7 +71,7 @@ class NodeVolumeLimits final : public Relation {
 
 std::unique_ptr<Relation> node_volume_limits(const Cluster& cluster, const PodClass& pod) {
   if (pod.claims.empty()) return nullptr;
-  return std::make_unique<NodeVolumeLimits>(cluster.storage, pod);
+  return std::make_unique<NodeVolumeLimits>(cluster.storage, pod, cluster.work);
 }
 
 }  // namespace shoal::scheduler

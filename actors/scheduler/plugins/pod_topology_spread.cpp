@@ -49,20 +49,16 @@ struct Spread {
   }
 };
 
-bool is_counted(const SpreadTerm& term, const PodClass& pod, const PodClass& other) {
-  if (other.namespace_ != pod.namespace_) return false;
-  return term.by_owner ? other.owner == pod.owner : term.pods.matches(other.labels);
-}
-
 class PodTopologySpread final : public Relation {
  public:
-  PodTopologySpread(const Cluster& cluster, const PodClass& pod) : pod_(pod) {
+  PodTopologySpread(const Cluster& cluster, const PodClass& pod) : pod_(pod), work_(cluster.work) {
     for (const auto& term : pod.spread) {
       auto& spread = spreads_.emplace_back(term, cluster.topology(term.topology_key));
-      spread.counts_itself = is_counted(term, pod, pod);
+      spread.counts_itself = is_counted(term, pod);
       all_keys_ |= !term.by_owner;
     }
     for (auto& spread : spreads_) {
+      if (work_.is_exhausted()) return;
       choose_nodes(cluster, spread);
       spread.weight = std::log(static_cast<double>(spread.places + 2));
       count_placed(cluster.placed(), spread);
@@ -110,13 +106,21 @@ class PodTopologySpread final : public Relation {
 
   void count(const PodClass& other, size_t node, PodCount pods) override {
     for (auto& spread : spreads_) {
-      if (!is_counted(*spread.term, pod_, other)) continue;
+      if (!is_counted(*spread.term, other)) continue;
+      if (spread.term->required) work_.add(std::ssize(spread.place_counts) / 8);
       spread.add(node, pods);
       spread.find_fewest();
     }
   }
 
  private:
+  bool is_counted(const SpreadTerm& term, const PodClass& other) const {
+    work_.add(1);
+    if (other.namespace_ != pod_.namespace_) return false;
+    work_.add(steps_to_match(term.pods));
+    return term.by_owner ? other.owner == pod_.owner : term.pods.matches(other.labels);
+  }
+
   bool counts_all_nodes(const SpreadTerm& term) const {
     if (term.within_affinity && (pod_.required_nodes || !pod_.node_selector.empty())) return false;
     return !term.within_taints && (!term.required || spreads_.size() == 1);
@@ -128,8 +132,10 @@ class PodTopologySpread final : public Relation {
       spread.places = std::ssize(spread.place_counts);
       return;
     }
+    const int64_t steps = std::ssize(spreads_) / 4 + steps_to_match_node(pod_);
     for (size_t at = 0; at < cluster.nodes().size(); ++at) {
       const auto& node = *cluster.nodes()[at];
+      if (!work_.add(1 + steps + std::ssize(node.taints) * std::ssize(pod_.tolerations))) return;
       bool counts = spread.counts.has_place(at);
       for (const auto& other : spreads_)
         counts &= !other.term->required || !spread.term->required || other.counts.has_place(at);
@@ -146,14 +152,17 @@ class PodTopologySpread final : public Relation {
   void count_placed(const ClassIndex& index, Spread& spread) const {
     const auto& term = *spread.term;
     for (const auto* placed :
-         term.by_owner ? index.owned_by(pod_.owner) : index.selected_by(term.pods)) {
-      if (!is_counted(term, pod_, *placed->cls)) continue;
+         term.by_owner ? index.owned_by(pod_.owner) : index.selected_by(term.pods, work_)) {
+      if (work_.is_exhausted()) return;
+      if (!is_counted(term, *placed->cls)) continue;
+      work_.add(std::ssize(placed->nodes));
       for (const auto& [name, on] : placed->nodes)
         if (on.node->present) spread.add(on.node->position, on.pods);
     }
   }
 
   const PodClass& pod_;
+  Work& work_;
   std::vector<Spread> spreads_;
   bool all_keys_ = false;
 };

@@ -3,6 +3,7 @@
 // nodes whose storage would have the most room left.
 
 #include <algorithm>
+#include <set>
 
 #include "actors/scheduler/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
@@ -33,9 +34,13 @@ bool waits_for_consumer(const Storage& storage, const Claim& claim) {
          storage_class->volumeBindingMode == "WaitForFirstConsumer";
 }
 
-bool has_labels(const meta::LabelSelector& selector, const Labels& labels) {
-  const auto parsed = schema::label_selector_of(selector);
-  return parsed.ok() && parsed->matches(labels);
+schema::LabelSelector selector_of(const Claim& claim, Work& work) {
+  if (!claim.spec.selector) return {};
+  work.add(lookup_steps * std::ssize(claim.spec.selector->matchLabels));
+  for (const auto& expression : claim.spec.selector->matchExpressions)
+    work.add(2 * lookup_steps * (1 + std::ssize(expression.values)));
+  auto parsed = schema::label_selector_of(*claim.spec.selector);
+  return parsed.ok() ? std::move(*parsed) : schema::LabelSelector::nothing();
 }
 
 bool reaches(const NodeState& node, const Volume& volume) {
@@ -61,8 +66,7 @@ bool suits(const Volume& volume, const Claim& claim) {
     return std::ranges::count(volume.spec.accessModes, mode) > 0;
   };
   return volume.status.phase == "Available" && class_name(volume) == class_name(claim) &&
-         can_hold(volume, claim) && std::ranges::all_of(claim.spec.accessModes, offered) &&
-         (!claim.spec.selector || has_labels(*claim.spec.selector, volume.metadata.labels));
+         can_hold(volume, claim) && std::ranges::all_of(claim.spec.accessModes, offered);
 }
 
 bool provisions_for(const storage::StorageClass& storage_class, const NodeState& node) {
@@ -111,7 +115,7 @@ struct WaitingClaim {
   std::vector<const Volume*> candidates;  // the smallest first
   std::optional<std::vector<Capacity>> capacities;
 
-  WaitingClaim(const Storage& storage, const Claim& claim)
+  WaitingClaim(const Storage& storage, const Claim& claim, Work& work)
       : name(claim.metadata.name),
         bytes(bytes_of(claim.spec.resources.requests)),
         storage_class(storage.class_of(claim)),
@@ -119,8 +123,14 @@ struct WaitingClaim {
         reserved(storage.reserved_for(claim)) {
     if (reserved && !can_hold(*reserved, claim)) reserved = nullptr;
     if (reserved || selected_node) return;
+    const auto selector = selector_of(claim, work);
+    const int64_t steps =
+        4 * lookup_steps + steps_to_match(selector) + std::ssize(claim.spec.accessModes);
+    if (!work.add(steps * std::ssize(storage.unclaimed()) + std::ssize(storage.capacities.all)))
+      return;
     for (const auto& unclaimed : storage.unclaimed())
-      if (const auto* volume = storage.volume(unclaimed); suits(*volume, claim))
+      if (const auto* volume = storage.volume(unclaimed);
+          suits(*volume, claim) && selector.matches(volume->metadata.labels))
         candidates.push_back(volume);
     std::ranges::stable_sort(candidates, {},
                              [](const Volume* volume) { return bytes_of(volume->spec.capacity); });
@@ -133,8 +143,9 @@ struct Assignment {
   VolumePlan plan;
   Verdict verdict;
   double requested_bytes = 0, offered_bytes = 0;  // of the claims for which both are known
+  std::set<const Volume*> taken;                  // for lookups only
 
-  void add(const WaitingClaim& claim, const NodeState& node) {
+  void add(const WaitingClaim& claim, const NodeState& node, Work& work) {
     plan.unbound.push_back(claim.name);
     if (claim.selected_node || claim.reserved) {
       const bool here =
@@ -143,14 +154,16 @@ struct Assignment {
       return;
     }
     for (const auto* volume : claim.candidates) {
-      const auto& name = volume->metadata.name;
-      if (reaches(node, *volume) && !std::ranges::count(plan.choices, name, &VolumeChoice::volume))
-        return choose(claim, name, bytes_of(volume->spec.capacity));
+      work.add(2);
+      if (reaches(node, *volume) && taken.insert(volume).second)
+        return choose(claim, volume->metadata.name, bytes_of(volume->spec.capacity));
     }
     if (!provisions_for(*claim.storage_class, node)) return refuse(claim, no_volume);
     if (!claim.capacities) return choose(claim, "", 0);
-    for (const auto& capacity : *claim.capacities)
+    for (const auto& capacity : *claim.capacities) {
+      work.add(2);
       if (capacity.nodes.matches(node.labels)) return choose(claim, "", capacity.bytes);
+    }
     refuse(claim, "node(s) did not have enough free storage");
   }
 
@@ -168,13 +181,14 @@ struct Assignment {
 
 class VolumeBinding final : public Relation {
  public:
-  VolumeBinding(const Storage& storage, const PodClass& pod) {
+  VolumeBinding(const Storage& storage, const PodClass& pod, Work& work) : work_(work) {
     for (const auto& use : pod.claims) {
+      if (work.is_exhausted()) return;
       const auto* claim = storage.claims.find(use.key);
       if (claim && is_bound(*claim))
         bound_[claim->spec.volumeName] = storage.volume(claim->spec.volumeName);
       else if (claim && waits_for_consumer(storage, *claim))
-        waiting_.emplace_back(storage, *claim);
+        waiting_.emplace_back(storage, *claim, work);
     }
     std::ranges::stable_sort(waiting_, {}, &WaitingClaim::bytes);
   }
@@ -199,11 +213,13 @@ class VolumeBinding final : public Relation {
 
   Assignment assign(const NodeState& node) const {
     Assignment assignment;
-    for (const auto& claim : waiting_) assignment.add(claim, node);
+    for (const auto& claim : waiting_)
+      if (!work_.is_exhausted()) assignment.add(claim, node, work_);
     return assignment;
   }
 
  private:
+  Work& work_;
   std::map<std::string, const Volume*> bound_;  // null: the volume does not exist
   std::vector<WaitingClaim> waiting_;
 };
@@ -241,11 +257,14 @@ std::optional<std::string> unusable_claim(const Cluster& cluster, const PodClass
 
 std::unique_ptr<Relation> volume_binding(const Cluster& cluster, const PodClass& pod) {
   if (pod.claims.empty()) return nullptr;
-  return std::make_unique<VolumeBinding>(cluster.storage, pod);
+  return std::make_unique<VolumeBinding>(cluster.storage, pod, cluster.work);
 }
 
 VolumePlan plan_volumes(const Cluster& cluster, const PodClass& pod, const NodeState& node) {
-  return VolumeBinding(cluster.storage, pod).assign(node).plan;
+  Work unlimited;  // this repeats work that has stayed within the limit
+  auto plan = VolumeBinding(cluster.storage, pod, unlimited).assign(node).plan;
+  cluster.work.add(unlimited.steps());
+  return plan;
 }
 
 }  // namespace shoal::scheduler

@@ -14,7 +14,8 @@ class VolumeRestrictions final : public Relation {
   VolumeRestrictions(const Cluster& cluster, const PodClass& pod) : pod_(pod) {
     for (const auto& use : pod.claims) {
       const auto* claim = cluster.storage.claims.find(use.key);
-      if (claim && std::ranges::count(claim->spec.accessModes, "ReadWriteOncePod"))
+      if (claim && cluster.work.add(std::ssize(claim->spec.accessModes)) &&
+          std::ranges::count(claim->spec.accessModes, "ReadWriteOncePod"))
         users_[use.key] = cluster.users_of(use);
     }
   }
