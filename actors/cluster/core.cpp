@@ -2,6 +2,7 @@
 
 #include "actors/cluster/rules/edge_messages.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/senders.hpp"
 
 namespace shoal::cluster {
 
@@ -62,7 +63,7 @@ void Core::refresh() {
 }
 
 void Core::send_members(const Member& to) const {
-  if (witness() || to.name == name() || !is_up(to.name)) return;
+  if (!role_allows(setup.self, PeerFrame::members) || to.name == name() || !is_up(to.name)) return;
   const auto state = snapshot();
   if (!unreadable_members(state).empty()) return;  // the receiver would forget them
   (void)send(to.name, PeerFrame::members,

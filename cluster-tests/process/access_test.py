@@ -104,6 +104,7 @@ class Tokens(Access):
         self.await_true("the witness answers", lambda: "w" in self.statuses())
         self.start("e", *self.through("w", for_edge)).ready()  # without --edge, and through a witness
         self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
+        self.assertNotIn("refused a message", self.nodes["n1"].log.read_text())
         witness.end()
         (witness.data / "identity/members").write_bytes(only_n1)  # a thief makes it forget its role
         code, said = witness.refused("--edge")
