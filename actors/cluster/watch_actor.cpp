@@ -166,10 +166,7 @@ void WatchActor::reconcile(const objects::View& view, const Members& stored,
     write(view, name, &stored.at(name), &member,
           nodes.empty() ? OutdatedNodes{state_of(member), {}} : std::move(nodes.mapped()));
   }
-  // A record that cannot be decoded is missing in `stored`, but its member was not removed.
-  for (auto& [host, nodes] : outdated)
-    if (!view.snapshot().get(member_key(host)))
-      write(view, host, nullptr, nullptr, std::move(nodes));
+  for (auto& [host, nodes] : outdated) write(view, host, nullptr, nullptr, std::move(nodes));
 }
 
 // `stored` and `wanted` are null if the host is no longer a member.

@@ -2,17 +2,16 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/former_member.hpp"
 #include "actors/controllers/fact_times.hpp"
 #include "actors/objects/outline.hpp"
 #include "schema/kinds/node.hpp"
-#include "storage/log/transaction.hpp"
 
 namespace shoal::controllers {
 
-// The record of a member's origin outlives its membership.
 Membership membership_of(const store::Snapshot& state, const std::string& node) {
   if (state.get(std::string(cluster::members_prefix) + node)) return Membership::current;
-  return state.origin_instance(log::node_origin(node)) > 0 ? Membership::former : Membership::none;
+  return cluster::is_former_member(state, node) ? Membership::former : Membership::none;
 }
 
 NodeCensus NodeCensus::derive(const objects::View& view) {

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/document_writer.hpp"
+#include "actors/cluster/rules/former_member.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
 #include "schema/kinds/core.hpp"
@@ -106,12 +107,6 @@ log::Write write_of(T value) {
   return write;
 }
 
-// Every member opens an origin before it writes its Node. The record of that origin outlives the
-// member, also in a restored or recovered cluster.
-bool was_member(const store::Snapshot& state, const NodeName& name) {
-  return state.origin_instance(log::node_origin(name)) > 0;
-}
-
 }  // namespace
 
 HostState state_of(const Member& member) {
@@ -153,7 +148,8 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(const objects::View& vi
     const auto member = members.find(host);
     const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
     if (summary.agrees[static_cast<size_t>(state)]) continue;
-    if (member == members.end() && (host == leader || !was_member(view.snapshot(), host))) continue;
+    if (member == members.end() && (host == leader || !is_former_member(view.snapshot(), host)))
+      continue;
     auto& outdated = by_host[host];
     outdated.host = state;
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
