@@ -163,6 +163,8 @@ class FirstYear(unittest.TestCase):
             link = self.api_of(name)
             self.assertEqual(self.secrets, {one["metadata"]["name"]: one["data"]["key"] for one in link.get(SECRETS)["items"]})
             self.assertEqual(set(self.machines), self.ready_nodes(link))
+        ranges = [node["spec"]["podCIDR"] for node in link.get(NODES)["items"] if "podCIDR" in node["spec"]]
+        self.assertCountEqual(set(ranges), ranges)
 
 
 if __name__ == "__main__":

@@ -91,10 +91,6 @@ void set_resources(const AgentSetup& setup, core::NodeStatus& status) {
 core::Node new_node(const AgentSetup& setup) {
   core::Node node;
   node.metadata.name = setup.node;
-  if (setup.publish_pod_cidr && !setup.pod_cidr.empty()) {
-    node.spec.podCIDR = setup.pod_cidr;
-    node.spec.podCIDRs = {setup.pod_cidr};
-  }
   for (const auto& [key, value, effect] : setup.facts.taints)
     node.spec.taints.push_back({key, value, effect});
   correct_labels(setup, node);
@@ -104,6 +100,11 @@ core::Node new_node(const AgentSetup& setup) {
 bool correct_labels(const AgentSetup& setup, core::Node& node) {
   bool changed = node.spec.providerID.empty() && !setup.facts.provider_id.empty();
   if (changed) node.spec.providerID = setup.facts.provider_id;
+  if (node.spec.podCIDR.empty() && setup.publish_pod_cidr && !setup.pod_cidr.empty()) {
+    node.spec.podCIDR = setup.pod_cidr;
+    node.spec.podCIDRs = {setup.pod_cidr};
+    changed = true;
+  }
   std::vector<std::string> obsolete;
   for (const auto& [key, value] : node.metadata.labels)
     if (routing::is_ingress_label(key) &&

@@ -14,8 +14,9 @@ inline constexpr Duration lease_renewal = 40s;
 inline constexpr int32_t lease_duration_s = 160;  // clients wait for four renewals
 
 core::Node new_node(const AgentSetup& setup);
-// Updates the labels that this node manages, a missing provider ID, and the annotation with the
-// host of a simulated node. Others are not changed. Returns false if nothing has changed.
+// Updates the labels that this node manages, a missing provider ID or range of pod addresses, and
+// the annotation with the host of a simulated node. Others are not changed. Returns false if
+// nothing has changed.
 bool correct_labels(const AgentSetup& setup, core::Node& node);
 // Capacity, and what of it pods may use.
 void set_resources(const AgentSetup& setup, core::NodeStatus& status);

@@ -85,6 +85,15 @@ TEST(NodeObject, extended_resources_stay_and_become_allocatable) {
   EXPECT_EQ(status.allocatable["cpu"].value(), 1);
 }
 
+TEST(NodeObject, a_node_that_joins_again_shows_its_range) {
+  AgentSetup setup;
+  setup.node = "n1";
+  core::Node node = new_node(setup);
+  setup.pod_cidr = "10.244.3.0/24";
+  EXPECT_TRUE(correct_labels(setup, node));
+  EXPECT_EQ(node.spec.podCIDR, setup.pod_cidr);
+}
+
 TEST(NodeObject, taints_are_set_once_but_labels_are_kept) {
   AgentSetup setup;
   setup.node = "n1";

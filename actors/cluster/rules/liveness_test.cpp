@@ -240,11 +240,13 @@ struct NodeStore {
         store.apply(store.applied().next(), Term{1}, store::testing::entry_of({transaction}, 1));
     ASSERT_TRUE(applied.outcomes.at(0).outcome.committed());
   }
-  void put_ready(const std::string& name, const std::string& host = "") {
+  void put_ready(const std::string& name, const std::string& host = "",
+                 const std::string& range = "") {
     const auto stored = view().get<core::Node>("", name);
     core::Node node = stored ? *stored : core::Node();
     node.metadata.name = node.metadata.uid = name;
     if (!host.empty()) node.metadata.annotations[std::string(hosted_by_annotation)] = host;
+    if (!range.empty()) node.spec.podCIDRs = {node.spec.podCIDR = range};
     if (!stored) node.status.conditions.emplace_back().type = "Ready";
     node.status.conditions.front().status = "True";
     const auto& kind = objects::View::kind_of<core::Node>();
@@ -255,9 +257,10 @@ struct NodeStore {
     commit(transaction);
   }
   // Returns the number of transactions after which all Nodes agree.
-  int reconcile(const std::string& members) {
+  int reconcile(const std::string& members) { return reconcile(roster(members)); }
+  int reconcile(const Members& members) {
     for (int count = 0; count < 100; ++count) {
-      const auto outdated = liveness.outdated(view(), roster(members), "n1");
+      const auto outdated = liveness.outdated(view(), members, "n1");
       if (outdated.empty()) return count;
       const auto& [host, nodes] = *outdated.begin();
       commit(correct_nodes(view(), host, nodes, now += 1s, random));
@@ -270,6 +273,7 @@ struct NodeStore {
     for (const auto& each : node->status.conditions) out += each.type + "=" + each.status + " ";
     for (const auto& taint : node->spec.taints)
       out += taint.key.substr(taint.key.find('/') + 1) + " ";
+    for (const auto& range : node->spec.podCIDRs) out += range + " ";
     return out + "epoch " + std::to_string(store.snapshot().node_epoch(name).value);
   }
   objects::View view() const { return {store.snapshot(), cache}; }
@@ -306,6 +310,26 @@ TEST(NodeLiveness, nodes_of_a_former_member_are_lost_and_those_of_clients_are_le
   EXPECT_EQ(nodes.show("a-99"), "Ready=Unknown unreachable epoch 1");
   EXPECT_EQ(nodes.show("made-by-a-client"), "Ready=True epoch 0");
   EXPECT_EQ(nodes.show("n1"), "Ready=True epoch 0") << "it leads";
+}
+
+TEST(NodeLiveness, a_node_never_shows_the_range_of_another_member) {
+  NodeStore nodes;
+  nodes.put_ready("n2", "", "10.244.1.0/24");
+  nodes.put_ready("n3", "", "10.244.2.0/24");
+  nodes.put_ready("simulated", "n2", "10.9.0.0/24");
+  nodes.put_ready("made-by-a-client", "", "10.8.0.0/24");
+  Members members = roster("1 2 3!");
+  members.at("n2").pod_cidr = "10.244.1.0/24";
+  members.at("n3").pod_cidr = "10.244.2.0/24";
+  EXPECT_EQ(nodes.reconcile(members), 1);
+  EXPECT_EQ(nodes.show("n3"), "Ready=Unknown unreachable 10.244.2.0/24 epoch 1");
+  members.erase("n3");
+  members.at("n2").pod_cidr = "10.244.2.0/24";
+  EXPECT_EQ(nodes.reconcile(members), 2);
+  EXPECT_EQ(nodes.show("n2"), "Ready=True 10.244.2.0/24 epoch 0");
+  EXPECT_EQ(nodes.show("n3"), "Ready=Unknown unreachable epoch 2");
+  EXPECT_EQ(nodes.show("simulated"), "Ready=True 10.9.0.0/24 epoch 0");
+  EXPECT_EQ(nodes.show("made-by-a-client"), "Ready=True 10.8.0.0/24 epoch 0");
 }
 
 TEST(NodeLiveness, a_stall_shows_as_a_condition_a_taint_and_an_event) {

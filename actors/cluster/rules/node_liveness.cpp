@@ -72,6 +72,19 @@ core::Node corrected(core::Node node, HostState host, WallTime now) {
   return node;
 }
 
+// The agent fills in a missing range, unless it is a loopback range.
+bool is_other_range(std::string_view shown, std::string_view range) {
+  return !shown.empty() && shown != range;
+}
+
+// The API does not allow this change, so the agent cannot make it.
+void correct_range(core::NodeSpec& spec, const std::string& range) {
+  if (!is_other_range(spec.podCIDR, range)) return;
+  spec.podCIDR = range;
+  spec.podCIDRs.clear();
+  if (!range.empty()) spec.podCIDRs.push_back(range);
+}
+
 core::Event stall_event(const core::Node& node, bool stalled, WallTime now, Random& random) {
   const auto time = api::Time::from_unix_s(to_unix_ns(now) / 1'000'000'000);
   constexpr size_t name_prefix_max = 200;
@@ -130,7 +143,8 @@ void NodeLiveness::refresh(const objects::View& view) {
           object->revision,
           host ? *host : NodeName(),
           {agrees(*node, HostState::healthy), agrees(*node, HostState::stalled),
-           agrees(*node, HostState::lost)}};
+           agrees(*node, HostState::lost)},
+          node->spec.podCIDR};
     }
     return true;
   });
@@ -147,11 +161,15 @@ std::map<NodeName, OutdatedNodes> NodeLiveness::outdated(const objects::View& vi
     const NodeName& host = simulated ? summary.hosted_by : name;
     const auto member = members.find(host);
     const HostState state = member == members.end() ? HostState::lost : state_of(member->second);
-    if (summary.agrees[static_cast<size_t>(state)]) continue;
+    const auto range = member == members.end() ? std::string_view() : member->second.pod_cidr;
+    if (summary.agrees[static_cast<size_t>(state)] &&
+        (simulated || !is_other_range(summary.pod_cidr, range)))
+      continue;
     if (member == members.end() && (host == leader || !is_former_member(view.snapshot(), host)))
       continue;
     auto& outdated = by_host[host];
     outdated.host = state;
+    outdated.pod_cidr = range;
     outdated.nodes.insert(simulated ? outdated.nodes.end() : outdated.nodes.begin(), name);
   }
   return by_host;
@@ -165,7 +183,9 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
     if (transaction.guards.size() >= liveness_nodes_max || bytes >= liveness_bytes_max) break;
     const auto node = view.get<core::Node>("", name);
     if (!node) continue;
-    auto write = write_of(corrected(*node, outdated.host, now));
+    core::Node next = corrected(*node, outdated.host, now);
+    if (name == host) correct_range(next.spec, outdated.pod_cidr);
+    auto write = write_of(std::move(next));
     bytes += write.body->size();
     transaction.guards.push_back(log::guard::AtRevision{write.key, node.revision});
     transaction.writes.push_back(std::move(write));

@@ -9,6 +9,9 @@
 //
 // A host is lost if it is declared dead or is no longer a member. A Node that a client has created
 // and that never belonged to a member is left alone. Pure; it only caches what it has decoded.
+//
+// If a Node has a spec.podCIDR, it is the range of the member with that name. The Node of a former
+// member loses it, because the next member may get that range.
 
 #include <array>
 #include <map>
@@ -34,6 +37,7 @@ HostState state_of(const Member& member);
 struct OutdatedNodes {
   HostState host = HostState::healthy;
   std::vector<NodeName> nodes;  // the host's own Node comes first
+  std::string pod_cidr = {};    // the host's range; empty if it has none
 };
 
 class NodeLiveness {
@@ -47,6 +51,7 @@ class NodeLiveness {
     Revision revision;
     NodeName hosted_by;
     std::array<bool, 3> agrees{true, true, true};  // with each HostState
+    std::string pod_cidr;
   };
   void refresh(const objects::View& view);
 
