@@ -59,6 +59,7 @@ struct ClusterSetup {
   // Where some member may listen, besides the addresses in replicated state (--join); port 0: none.
   PeerAddress seed;
   std::string data_dir;  // join-token is written here by the founder ("": not written)
+  bool init = false;     // the node runs with --init, see keep_cluster_note()
   // DATA/identity, where the members are kept for a node that lost its log ("": not kept).
   std::string identity_dir;
   const Clock* clock = nullptr;

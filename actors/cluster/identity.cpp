@@ -13,6 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 constexpr size_t data_key_bytes = 32;
+constexpr size_t noted_members_max = 3;
 
 struct Files {
   std::string directory;
@@ -97,8 +98,31 @@ size_t others_in_group(const std::string& data_dir, const NodeName& self) {
   return count;
 }
 
+// Links are not followed, because they may lead to the disk that is lost.
+std::string cluster_note_of(const std::string& data_dir) {
+  std::error_code error;
+  std::string path = fs::absolute(data_dir, error).lexically_normal();
+  if (path.ends_with('/')) path.pop_back();
+  return path + "-cluster";
+}
+
+Status check_first_start(const EntryOptions& options) {
+  const std::string note = cluster_note_of(options.data_dir);
+  std::error_code error;
+  if (!fs::is_regular_file(note, error)) return {};
+  const auto text = tls::read_private_file(note, tls::Readers::everybody);
+  return {Code::conflict,
+          options.data_dir + " has no cluster, but this machine was in one with " +
+              (text.ok() ? text->substr(0, text->find('\n')) : "other nodes") +
+              ". --init would create a second cluster. If a disk is not mounted, mount it. To "
+              "return to the cluster, replace --init with --join and --token-file. To create a "
+              "new cluster, delete " +
+              note};
+}
+
 // VERSION is written last, so an interrupted start begins again.
 Status found(const EntryOptions& options, const Files& files, WallTime now) {
+  SHOAL_TRY(check_first_start(options));
   SHOAL_ASSIGN(auto secrets, make_secrets(now));
   SHOAL_TRY(write_secrets(files, secrets));
   SHOAL_TRY(tls::write_private_file(files.at("founder"), std::to_string(options.self.id.value)));
@@ -259,6 +283,26 @@ Status place_identity(const EntryOptions& options) {
 
 Status keep_members(const std::string& identity, const Members& members) {
   return tls::write_private_file(identity + "/members", std::string(encode(members).view()));
+}
+
+Status keep_cluster_note(const std::string& data_dir, const NodeName& self,
+                         const Members& members) {
+  std::string others;
+  size_t count = 0;
+  for (const auto& [name, member] : members)
+    if (name != self && count++ < noted_members_max)
+      others += (others.empty() ? "" : ", ") + name + " at " + member.host + ":" +
+                std::to_string(member.port);
+  const std::string note = cluster_note_of(data_dir);
+  if (others.empty()) {
+    std::error_code error;
+    if (fs::is_regular_file(note, error) && !fs::remove(note, error))
+      return {Code::internal, "cannot delete " + note + ": " + error.message()};
+    return {};
+  }
+  const auto before = tls::read_private_file(note);
+  return before.ok() && *before == others + "\n" ? Status()
+                                                 : tls::write_private_file(note, others + "\n");
 }
 
 Status keep_address(const std::string& identity, const PeerAddress& listening) {

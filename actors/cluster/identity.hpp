@@ -50,6 +50,12 @@ struct Identity {
 // Saves the addresses of the members, in case this node loses its log. `identity` is DATA/identity.
 [[nodiscard]] Status keep_members(const std::string& identity, const Members& members);
 
+// For a node that runs with --init. Names some of its other members in the file DATA-cluster, which
+// survives the loss of the data directory. While it exists, enter_cluster() creates no cluster.
+// Deletes the file if the node is alone, because nobody else would continue its cluster.
+[[nodiscard]] Status keep_cluster_note(const std::string& data_dir, const NodeName& self,
+                                       const Members& members);
+
 // Saves the node's name and the address of its peer port, where client_of() finds them.
 [[nodiscard]] Status keep_address(const std::string& identity, const PeerAddress& listening);
 
@@ -83,7 +89,7 @@ struct EntryOptions {
 
 // Returns forbidden if the directory belongs to another cluster or was written by a newer version,
 // or if the token was refused; invalid if the node is not a member and was not told how to become
-// one; unavailable if no member answered in time.
+// one; conflict if `init` would create a second cluster; unavailable if no member answered in time.
 [[nodiscard]] Result<Identity> enter_cluster(const EntryOptions& options, const Clock& clock);
 
 }  // namespace shoal::cluster

@@ -100,6 +100,10 @@ void MembersActor::keep_members_file() {
   // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
   for (auto& [name, member] : *now) member.dead = member.stalled = false;
   if (kept_ && *kept_ == *now) return;
+  if (core_->setup.init)
+    if (auto noted = keep_cluster_note(core_->setup.data_dir, core_->name(), *now); !noted.ok())
+      core_->setup.alarm("cluster: remove --init, because this machine would not notice the loss " +
+                         ("of its data directory: " + noted.message()));
   auto status = keep_members(directory, *now);
   if (status.ok())
     kept_ = std::move(now);

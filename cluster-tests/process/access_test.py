@@ -5,6 +5,7 @@
 import json
 import os
 import pathlib
+import shutil
 import signal
 import socket
 import subprocess
@@ -200,14 +201,25 @@ class Commands(Access):
         self.assertIn("tls-server-name", self.on("n1", "kubeconfig", "--server", "other.example.test"))
         self.assertEqual(2, shoal("kubeconfig", "--server", "a b", "--data-dir", node.data).returncode)
 
-    def test_a_node_warns_about_init_once_it_has_company(self):
+    def test_init_creates_no_second_cluster_when_the_data_directory_is_lost(self):
+        node, note = self.nodes["n1"], pathlib.Path(self.folder, "n1-cluster")
+        node.until((node.data / "identity/members").exists)
+        self.assertFalse(note.exists(), "a cluster of one node may begin anew")
         self.grow(2)
-        node = self.nodes["n1"]
         await_true("n1 has saved the members", lambda: b"n2" in (node.data / "identity/members").read_bytes())
         node.end()
         self.assertNotIn("event=init_flag_left", node.log.read_text())
         self.start("n1").ready()
         self.assertIn("event=init_flag_left", node.log.read_text())
+        node.end()
+        shutil.rmtree(node.data)
+        for _ in range(2):
+            code, said = node.refused(*self.common_flags("n1"), "--init")
+            self.assertEqual(USAGE, code, said)
+            self.assertRegex(said, f"n2 at 127.0.0.1:{self.nodes['n2'].peer_port}.*--join.*delete {note}")
+        note.unlink()
+        self.start("n1").ready()
+        self.await_true("n2 warns", lambda: "event=stranger_at_member_address" in self.nodes["n2"].log.read_text())
 
 
 if __name__ == "__main__":

@@ -117,7 +117,7 @@ Result<raft::Membership> Node::enter(MemberId member) {
   if (options_.init && cluster::knows_others(options_.data_dir, options_.name))
     log_event(Severity::warning,
               "event=init_flag_left remedy=" +
-                  quoted_text("remove --init: if this machine loses its data directory, it would "
+                  quoted_text("remove --init: if this machine is installed anew with it, it would "
                               "create a second cluster"));
   if (options_.edge && !self_.edge)
     return Status(Code::conflict, options_.name +
@@ -141,6 +141,7 @@ Status Node::join_links() {
   setup.listen_port = options_.listen_peer.port;
   setup.seed = {"", options_.join.host, options_.join.port};
   setup.data_dir = options_.data_dir;
+  setup.init = options_.init;
   setup.identity_dir = options_.data_dir + "/identity";
   setup.clock = &clock_;
   setup.disk = &state_->disk();

@@ -183,7 +183,8 @@ po::options_description described() {
       "advertise", text(),
       "address at which other nodes reach this node (default: that of --listen-peer)")(
       "init", po::bool_switch(),
-      "create a new cluster, unless the data directory already belongs to one")(
+      "create a new cluster, unless the data directory already belongs to one. Refused if the "
+      "machine has lost the data directory of a cluster with other nodes")(
       "join", text(),
       "peer address:port of any member of the cluster to join. A node that has already joined uses "
       "it to find members that have moved")("token-file", text(),
