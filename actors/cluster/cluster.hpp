@@ -85,6 +85,8 @@ struct ClusterSetup {
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
+  // Ends the process, because the cluster goes on without this node. Not set: nobody is asked.
+  std::function<void(const Status& why)> end_membership;
   // Called when this node has got or lost its replica, after the members were saved with its new
   // role. The process must restart. May be called repeatedly, from any thread.
   std::function<void(bool edge)> change_role = [](bool) {};

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "actors/cluster/ask_to_join.hpp"
+#include "actors/cluster/join_key.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::cluster {
@@ -20,10 +21,10 @@ struct Answers {
   size_t missing = 0;
   Status ended;
 
-  void take(const Result<Bytes>& answer) {
+  void take(const Status& answer) {
     std::lock_guard lock(mutex);
     --missing;
-    if (answer.status().code() == Code::gone) ended = answer.status();
+    if (answer.code() == Code::gone) ended = answer;
     changed.notify_all();
   }
   // Returns nothing if answers are still missing after `timeout`.
@@ -34,6 +35,28 @@ struct Answers {
     return ended;
   }
 };
+
+Bytes membership_request(const MembershipQuestion& question, bool wants_introduction) {
+  return encode(JoinRequest{{}, {}, question.self, question.epoch, wants_introduction, true});
+}
+
+// Nothing in the first answer is trusted, except a valid signature.
+void ask_unknown_key(const MembershipQuestion& question, const PeerAddress& at,
+                     std::function<void(Status)> done) {
+  if (question.issuer.empty()) return done({Code::unavailable, "a witness cannot check a key"});
+  question.send(at, "", membership_request(question, true), [=](const Result<Bytes>& answer) {
+    if (answer.status().code() == Code::unavailable) return done(answer.status());
+    const auto introduction =
+        answer.ok() ? decode_introduction(*answer) : Result<Introduction>(answer.status());
+    if (introduction.ok() && !introduction->others.empty())
+      return done({Code::unavailable, "the node there is a witness"});
+    if (!introduction.ok() ||
+        !is_certified(*introduction, {.cluster = question.cluster, .issuer = question.issuer}))
+      return done({Code::unauthorized, "the node there does not have the keys of this cluster"});
+    question.send(at, introduction->pin, membership_request(question, false),
+                  [done](const Result<Bytes>& verdict) { done(verdict.status()); });
+  });
+}
 
 }  // namespace
 
@@ -53,19 +76,36 @@ ClusterEpoch cluster_epoch_of(const log::LogStore& log, const store::Store& stor
   return epoch;
 }
 
-Status check_cluster_epoch(const Identity& identity, const Member& self, ClusterEpoch epoch,
+void ask_membership(const MembershipQuestion& question, const PeerAddress& at, const KeyPin& pin,
+                    std::function<void(Status)> done) {
+  if (pin.empty()) return ask_unknown_key(question, at, std::move(done));
+  question.send(at, pin, membership_request(question, false), [=](const Result<Bytes>& answer) {
+    if (answer.status().code() == Code::not_found) return ask_unknown_key(question, at, done);
+    done(answer.status());
+  });
+}
+
+Status check_cluster_epoch(const Identity& identity, std::string_view newest_data_key,
+                           const Member& self, ClusterEpoch epoch,
                            void (*ended_later)(const Status&)) {
-  auto answers = std::make_shared<Answers>();
+  std::vector<Member> others;
   for (const auto& [name, member] : identity.known)
-    if (name != self.name && !member.edge) ++answers->missing;
-  if (!epoch || answers->missing == 0) return {};
+    if (name != self.name && member.has_replica()) others.push_back(member);
+  // A replica without an epoch has just joined.
+  if ((!epoch && !self.edge) || others.empty()) return {};
+  SHOAL_ASSIGN(const auto key, JoinKey::of(newest_data_key));
   SHOAL_ASSIGN(auto links, asking_links(self.name, identity.secrets.cluster, identity.key));
-  JoinRequest question{{}, {}, self, epoch};
-  question.member.pin = identity.key.pin;
-  for (const auto& [name, member] : identity.known)
-    if (name != self.name && !member.edge)
-      links->join(member.address(), member.pin, encode(question), cluster_epoch_late_timeout,
-                  [answers](const Result<Bytes>& answer) { answers->take(answer); });
+  MembershipQuestion question{
+      self, epoch, identity.secrets.cluster, key.issuer(),
+      [links = links.get()](const auto& at, const auto& pin, Bytes request, auto done) {
+        links->join(at, pin, std::move(request), cluster_epoch_late_timeout, std::move(done));
+      }};
+  question.self.pin = identity.key.pin;
+  auto answers = std::make_shared<Answers>();
+  answers->missing = others.size();
+  for (const auto& member : others)
+    ask_membership(question, member.address(), member.pin,
+                   [answers](const Status& answer) { answers->take(answer); });
   if (auto status = answers->wait(cluster_epoch_timeout)) return *status;
   // An unreachable member must not delay the start, but the answer of a slow one still counts.
   std::thread([links = std::move(links), answers, ended_later] {

@@ -1,6 +1,7 @@
 // Members of an old cluster epoch are refused when they start.
 #include "actors/cluster/cluster_epoch.hpp"
 
+#include "actors/cluster/join_key.hpp"
 #include "actors/cluster/three_nodes.hpp"
 
 namespace shoal::cluster {
@@ -67,6 +68,30 @@ TEST(ClusterEpochCheck, of_a_disk_is_the_newest_in_its_state_and_log) {
   EXPECT_EQ(cluster_epoch_of(*log, store), ClusterEpoch{4});
 }
 
+// The node with the key `r` has taken the address of a member, and calls every membership ended.
+Code ask_successor(const Result<Bytes>& introduction) {
+  MembershipQuestion question{{}, {1}, "c1", JoinKey::of(std::string(32, 'k'))->issuer()};
+  question.send = [&](const PeerAddress&, const KeyPin& pin, const Bytes&, auto done) {
+    if (pin.empty()) return done(introduction);
+    done(Status(pin == KeyPin(pin_bytes, 'r') ? Code::gone : Code::not_found, ""));
+  };
+  Code code = Code::ok;
+  ask_membership(question, {}, KeyPin(pin_bytes, 'm'), [&](Status said) { code = said.code(); });
+  return code;
+}
+
+TEST(ClusterEpochCheck, an_unknown_key_ends_a_membership_only_with_the_newest_data_key) {
+  const auto introduce = [](char data_key, const char* cluster, char pin) {
+    const auto key = JoinKey::of(std::string(32, data_key));
+    return encode(*key->introduce(cluster, KeyPin(pin_bytes, pin)));
+  };
+  EXPECT_EQ(ask_successor(introduce('k', "c1", 'r')), Code::gone);
+  EXPECT_EQ(ask_successor(introduce('x', "c1", 'r')), Code::unauthorized);
+  EXPECT_EQ(ask_successor(introduce('k', "c2", 'r')), Code::unauthorized);
+  EXPECT_EQ(ask_successor(introduce('k', "c1", 'm')), Code::not_found) << "a replayed proof";
+  EXPECT_EQ(ask_successor(Status(Code::gone, "")), Code::unauthorized);
+}
+
 TEST(ClusterEpochCheck, unreachable_members_do_not_prevent_a_start) {
   Three three;
   three.three_voters();
@@ -80,7 +105,8 @@ TEST(ClusterEpochCheck, unreachable_members_do_not_prevent_a_start) {
   Member self;
   self.name = "n2";
   self.id = MemberId{5};
-  EXPECT_TRUE(check_cluster_epoch(identity, self, {1}, [](const Status&) {}).ok());
+  const std::string data_key(32, 'k');
+  EXPECT_TRUE(check_cluster_epoch(identity, data_key, self, {1}, [](const Status&) {}).ok());
 }
 
 }  // namespace

@@ -230,6 +230,15 @@ void Core::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass 
   done(Status(Code::unavailable, "this node is stopping"));
 }
 
+void Core::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
+                        std::function<void(Result<Bytes>)> done) const {
+  {
+    std::shared_lock lock(links_mutex_);
+    if (links_) return links_->join(at, pin, std::move(request), deadline, std::move(done));
+  }
+  done(Status(Code::unavailable, "this node is stopping"));
+}
+
 void Core::respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                    LinkClass lane) const {
   std::shared_lock lock(links_mutex_);

@@ -85,6 +85,9 @@ struct Core {
   Sent send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const;
   void request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane, Duration deadline,
                std::function<void(Result<Frame>)> done) const;
+  // Like Links::join(): for a node that may not know this one.
+  void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
+                    std::function<void(Result<Bytes>)> done) const;
   // Proposes a transaction through this node's proposer. `done` gets the outcome after this replica
   // has applied it.
   void propose(log::Transaction transaction, Duration timeout,

@@ -111,14 +111,32 @@ void drop_former_name(const CorePtr& core, const store::Snapshot& snapshot, cons
   core->propose(std::move(transaction), write_timeout, [](auto) {});
 }
 
-// Checks the token too, so that the new node learns why an old one does not work.
-Result<Bytes> introduce_self(const Core& core, const std::string& token_id) {
-  const auto snapshot = core.snapshot();
+Result<Bytes> introduce_self(const Core& core) {
   SHOAL_ASSIGN(const auto key, join_key_of(core));
-  SHOAL_TRY(valid_token(snapshot, token_id, {key.issuer(), core.setup.clock->wall()}));
   const Identity& identity = core.setup.identity;
   SHOAL_ASSIGN(const auto introduction, key.introduce(identity.secrets.cluster, identity.key.pin));
   return encode(introduction);
+}
+
+// Checks the token first, so that the new node learns why an old one does not work.
+Result<Bytes> introduce_to_new_node(const Core& core, const std::string& token_id) {
+  const auto snapshot = core.snapshot();
+  SHOAL_ASSIGN(const auto validity, token_validity(core));
+  SHOAL_TRY(valid_token(snapshot, token_id, validity));
+  return introduce_self(core);
+}
+
+void answer_membership(const CorePtr& core, const JoinRequest& request, JoinDone done) {
+  if (request.wants_introduction) return done(introduce_self(*core));
+  const auto snapshot = core->snapshot();
+  if (auto ended = judge_cluster_epoch(snapshot, request); !ended.ok()) return done(ended);
+  if (judge_removal(snapshot, request).ok()) return done(Bytes());
+  // The node may just have joined through another member.
+  core->setup.catch_up(Reply<Done>([core, request, done](const Result<Done>& current) {
+    if (!current.ok()) return done(Status(Code::unavailable, "no leader confirms the members"));
+    const Status removed = judge_removal(core->snapshot(), request);
+    done(removed.ok() ? Result<Bytes>(Bytes()) : removed);
+  }));
 }
 
 Result<Bytes> answer_as_witness(const Core& core, const JoinRequest& request) {
@@ -138,16 +156,13 @@ void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done) {
   auto request = decode_join_request(hello.token);
   if (!request.ok()) return done(request.status());
   if (core->witness()) return done(answer_as_witness(*core, *request));
-  if (request->epoch) {
-    auto status = judge_cluster_epoch(core->snapshot(), *request);
-    return done(status.ok() ? Result<Bytes>(Bytes()) : status);
-  }
+  if (request->asks_membership) return answer_membership(core, *request, std::move(done));
   // The token may just have been created or revoked through another node.
   core->setup.catch_up(Reply<Done>([core, request = std::move(*request), pin = hello.pin,
                                     done = std::move(done)](const Result<Done>& current) {
     if (!current.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
-    if (request.wants_introduction) return done(introduce_self(*core, request.token_id));
+    if (request.wants_introduction) return done(introduce_to_new_node(*core, request.token_id));
     write_record(core, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
   }));
 }

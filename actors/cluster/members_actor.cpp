@@ -21,7 +21,8 @@ MembersActor::MembersActor(Context& context, CorePtr core)
     : Actor(context),
       core_(std::move(core)),
       rounds_(context, members_look_soon, members_look_seldom, [this] { look(); }),
-      spread_(core_->setup.spread_after) {}
+      spread_(core_->setup.spread_after),
+      membership_(context, core_) {}
 
 Status MembersActor::start() {
   rounds_.begin();
@@ -33,6 +34,7 @@ void MembersActor::on(const LookAtMembers&) {
 }
 
 void MembersActor::look() {
+  membership_.look();
   if (asking_) {
     look_again_ = true;
     return;

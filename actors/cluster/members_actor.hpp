@@ -6,6 +6,7 @@
 
 #include "actors/cluster/core.hpp"
 #include "actors/cluster/look_rounds.hpp"
+#include "actors/cluster/membership_check.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "schema/actor/actor.hpp"
@@ -36,6 +37,7 @@ class MembersActor final : public Actor<MembersActor, LookAtMembers> {
   CorePtr core_;
   CheckTimer rounds_;
   SpreadDelay spread_;
+  MembershipCheck membership_;
   bool asking_ = false;  // waits for a status or for a change of the configuration
   bool look_again_ = false;
   bool raising_ = false;

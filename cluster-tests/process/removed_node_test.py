@@ -8,7 +8,7 @@ import signal
 
 import group
 from group import await_true, shoal
-from shoald_node import MAPS
+from shoald_node import MAPS, PATIENCE_S, USAGE
 
 
 class RemovedNode(group.Group):
@@ -40,12 +40,12 @@ class RemovedNode(group.Group):
 
         node = self.nodes["n3"]
         term = self.statuses()["n1"]["term"]
-        self.start("n3")  # with its own key and disk: nobody talks to it
-        await_true("it wants to lead", lambda: self.status_of("n3")[1].get("role") == "PreCandidate")
+        self.start("n3")  # with its own key and disk
+        self.assertEqual(USAGE, node.process.wait(PATIENCE_S))
+        self.assertIn("n3 is no longer a member", node.log.read_text())
         self.write("n1", "beside")
         self.assertEqual(sorted(self.ids()), ["n1", "n2"])
         self.assertEqual(self.statuses()["n1"]["term"], term)
-        node.end(signal.SIGKILL)
 
         shutil.rmtree(node.data)
         self.start("n3")
@@ -53,6 +53,21 @@ class RemovedNode(group.Group):
         await_true("it serves", lambda: self.link("n3").get(MAPS))
         self.assertNotEqual(self.ids()["n3"], before["n3"])
         self.assertLessEqual({"before", "without", "beside"}, self.names(self.link("n3")))
+
+    def test_members_of_every_role_end_when_they_return_after_their_removal(self):
+        self.grow(2)
+        self.start("e", "--edge", *self.flags["n2"]).ready()
+        self.start("w", "--witness", *self.flags["n2"])
+        await_true("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
+        for name in ("e", "w"):
+            self.send(name, signal.SIGSTOP)
+        for name in ("e", "w"):
+            await_true(f"{name} is removed", lambda: self.remove(name).returncode == 0)
+            self.send(name, signal.SIGCONT)
+        for name in ("e", "w"):
+            self.assertEqual(USAGE, self.nodes[name].process.wait(PATIENCE_S))
+            self.assertIn(f"{name} is no longer a member", self.nodes[name].log.read_text())
+        self.assertIn("e is no longer a member", self.nodes["e"].refused(*self.flags["e"])[1])
 
     def test_a_machine_that_was_installed_anew_says_what_to_run_and_then_joins(self):
         self.grow(3)

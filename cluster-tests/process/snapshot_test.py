@@ -13,7 +13,7 @@ import subprocess
 import group
 from group import await_true, shoal
 from privileges import needs_root
-from shoald_node import MAPS, PEERS, USAGE, Node
+from shoald_node import MAPS, PATIENCE_S, PEERS, USAGE, Node
 
 BEFORE = 60
 GONE = 410
@@ -99,6 +99,51 @@ class Snapshot(group.Group):
         last = link.call("POST", MAPS, {"metadata": {"name": "after"}})["metadata"]["resourceVersion"]
         node.end(signal.SIGKILL)
         return last
+
+    def restore(self, node):
+        """With the recovery key alone. Returns the process, which may not have ended yet."""
+        return subprocess.Popen([group.SHOAL, "snapshot", "restore", self.path("backup"), "--recovery-key",
+                                 self.path("backup.key"), "--data-dir", node.data, "-o", "json"],
+                                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+    def test_old_members_that_meet_the_restored_node_end_unless_they_have_a_leader(self):
+        self.grow(3)
+        self.save("n1", self.path("backup"))
+        n1, n2, n3 = self.nodes.values()
+        n1.end(signal.SIGKILL)
+        shutil.rmtree(n1.data)
+        self.assertRegex(self.restore(n1).communicate()[1], f"(?s)second cluster.*n3 at 127.0.0.1:{n3.peer_port}")
+        self.start("n1").ready()
+        self.await_true("n2 warns", lambda: "event=second_cluster" in n2.log.read_text())
+        self.await_true("the old cluster still works", lambda: self.write("n2", "newer"))
+        n3.end(signal.SIGKILL)
+        self.assertEqual(USAGE, n2.process.wait(PATIENCE_S))
+        self.assertIn("of the cluster has ended", n2.log.read_text())
+        code, said = n3.refused()
+        self.assertEqual(USAGE, code, said)
+        self.assertNotIn("event=serving", said)
+
+    def test_two_restores_at_once_become_clusters_that_do_not_mix(self):
+        self.save("n1", self.path("backup"))
+        self.nodes["n1"].end(signal.SIGKILL)
+        a, b = (self.nodes.setdefault(name, Node(self.folder, name)) for name in "ab")
+        attempts = [self.restore(node) for node in (a, b, b)]
+        for attempt in attempts:
+            attempt.communicate()
+        self.assertEqual([0, 0, 1], sorted(attempt.returncode for attempt in attempts), "one fills a directory")
+        for node in (a, b):
+            self.addCleanup(node.end, signal.SIGKILL)
+            self.start(node.name).until((node.data / "join-token").exists)
+        through_a, through_b = (("--join", f"{node.host}:{node.peer_port}") for node in (a, b))
+        code, said = Node(self.folder, "c").refused(*through_b, "--token-file", a.data / "join-token")
+        self.assertEqual(USAGE, code, said)
+        self.assertIn("the join token is wrong", said)
+        self.start("c", *through_a, "--token-file", a.data / "join-token").ready()
+        self.nodes["c"].end()
+        self.start("c", *through_b, "--token-file", b.data / "join-token").ready()
+        self.write("c", "of-a")
+        self.assertEqual([{"of-a"}, set()], [self.names(self.link(name), "of-") for name in "ab"])
+        self.assertEqual(["b"], list(self.ids("b")))
 
     def test_files_that_were_altered_or_cut_short_are_refused(self):
         for i in range(BEFORE):

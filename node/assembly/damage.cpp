@@ -121,7 +121,7 @@ Result<std::unique_ptr<State>> open_or_rejoin(StateOptions options, const NodeNa
 }
 
 void end_former_member(const Status& why) {
-  log_event(Severity::error, "event=cluster_epoch_ended reason=" + quoted_text(why.message()));
+  log_event(Severity::error, "event=membership_ended reason=" + quoted_text(why.message()));
   flush_log();
   std::_Exit(guard::do_not_restart);
 }

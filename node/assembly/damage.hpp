@@ -31,8 +31,8 @@ std::shared_ptr<replica::ScrubSetup> scrub_of(State& state, const Options& optio
 // is interrupted by a crash.
 [[noreturn]] void rebuild(const std::string& data_dir, const std::string& why);
 
-// Ends the process because the cluster was recovered without this node. The guard does not restart
-// it.
+// Ends the process because this node was removed, or the cluster was recovered without it. The
+// guard does not restart it.
 [[noreturn]] void end_former_member(const Status& why);
 
 }  // namespace shoal::node

@@ -54,7 +54,7 @@ Result<std::unique_ptr<Node>> Node::start(const Options& options) {
   stop_pod_that_fills_disk(options);
   SHOAL_TRY(node->open_state());
   SHOAL_TRY(cluster::check_cluster_epoch(
-      node->identity_, node->self_,
+      node->identity_, node->keys_->current()->data_keys.front(), node->self_,
       cluster::cluster_epoch_of(node->state_->disk().log(), node->state_->store()),
       end_former_member));
   measure_process(node->metrics_);
@@ -160,6 +160,7 @@ Status Node::join_links() {
   setup.rebuild = [data_dir = options_.data_dir](const std::string& why) {
     rebuild(data_dir, why);
   };
+  setup.end_membership = end_former_member;
   setup.change_role = restart_in_role;
   setup.alarm = [](const std::string& line) { log_event(Severity::error, line); };
   setup.log = log_line;

@@ -73,6 +73,7 @@ Status Witness::join_links() {
   setup.leadership = &state_->leadership();
   setup.tree = [this] { return system_->tree(); };
   setup.kill = [this](const std::string& path) { return system_->kill(path); };
+  setup.end_membership = end_former_member;
   setup.log = log_line;
   setup.disk_space = [this] { return disk_space_of(options_.data_dir); };
   setup.disk_limits = options_.disk_limits;

@@ -81,10 +81,11 @@ struct JoinRequest {
   member @1 :Member;
   # Without `generation` and `dead`. `podCidr` is the requested range or empty.
   life @2 :UInt64;
-  # If not 0, the sender does not want to join. It asks whether the cluster still has this cluster
-  # epoch, which it has found on its disk.
+  # With `asksMembership`: the cluster epoch of the sender's state, or 0 if it has no state.
   wantsIntroduction @3 :Bool;
   # The sender does not trust the receiver yet. `token` has no secret; the answer is an Introduction.
+  asksMembership @4 :Bool;
+  # The sender does not want to join. It asks whether it is still a member.
 }
 
 struct JoinAnswer {

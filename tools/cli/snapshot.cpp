@@ -78,6 +78,20 @@ Status run_verify(const Arguments& arguments, const std::string& file) {
   return {};
 }
 
+// The restored node cannot stop them, because a rehearsal must not stop the real cluster.
+void warn_about_old_nodes(const std::vector<PeerAddress>& nodes) {
+  constexpr size_t named_max = 20;
+  if (nodes.empty()) return;
+  std::string names;
+  for (size_t i = 0; i < std::min(nodes.size(), named_max); ++i)
+    names += fmt::format("\n  {} at {}:{}", nodes[i].name, nodes[i].host, nodes[i].port);
+  if (nodes.size() > named_max) names += fmt::format("\n  and {} more", nodes.size() - named_max);
+  say("warning: old nodes that still run, or start again, can continue as a second cluster. Unless "
+      "this is a rehearsal, stop shoald and its pods on these machines and on all that joined "
+      "after the backup, and move their data directories away:" +
+      names);
+}
+
 Status run_restore(const Arguments& arguments, const std::string& file) {
   const auto data_dir = arguments.get("data-dir");
   SHOAL_ASSIGN(const auto key, given_key(arguments));
@@ -94,6 +108,7 @@ Status run_restore(const Arguments& arguments, const std::string& file) {
                     "address.\nAll other nodes join with an empty data directory and a new "
                     "token.\n",
                     data_dir, restored.begun.epoch.value));
+  warn_about_old_nodes(restored.ended);
   return {};
 }
 

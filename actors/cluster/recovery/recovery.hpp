@@ -93,6 +93,7 @@ struct Restored {
   archive::Summary from;
   Recovered begun;
   uint64_t unreadable_secrets = 0;  // the cluster could not read them before the backup either
+  std::vector<PeerAddress> ended;   // the other members in the backup
 };
 // Creates a data directory from a backup, and ends the old Raft group like recover(). It checks the
 // file, the keys, the directory and the free space before it writes anything. The node may start

@@ -73,6 +73,7 @@ struct Checked {
   FolderKeys keys;
   uint64_t unreadable_secrets = 0;
   uint32_t feature_level = 0;
+  std::vector<PeerAddress> others = {};
 };
 
 Status without_keys(const archive::Summary& backup, const std::string& why) {
@@ -118,6 +119,8 @@ Result<Checked> check_restore(const RestoreRequest& request, const archive::Summ
   SHOAL_ASSIGN(const auto state, load_state(request.file, backup, store));
   SHOAL_ASSIGN(auto checked, choose_keys(request, backup, state));
   checked.feature_level = state.feature_level();
+  for (const auto& [name, member] : members_of(state))
+    if (member.pin != checked.keys.pin) checked.others.push_back(member.address());
   SHOAL_TRY(check_space(request.data_dir, backup));
   return checked;
 }
@@ -142,7 +145,7 @@ Result<Restored> restore_snapshot(const RestoreRequest& request) {
   SHOAL_TRY(log::write_version(data_dir,
                                {.cluster = backup.head.cluster, .level = checked.feature_level}));
   SHOAL_TRY(activate_new_epoch(data_dir, request.member));
-  return Restored{backup, begun, checked.unreadable_secrets};
+  return Restored{backup, begun, checked.unreadable_secrets, checked.others};
 }
 
 }  // namespace shoal::cluster

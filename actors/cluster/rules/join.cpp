@@ -15,6 +15,7 @@ Bytes encode(const JoinRequest& request) {
   put(out.initMember(), request.member);
   out.setLife(request.epoch.value);
   out.setWantsIntroduction(request.wants_introduction);
+  out.setAsksMembership(request.asks_membership);
   return io::flat(message);
 }
 
@@ -28,7 +29,8 @@ Result<JoinRequest> decode_join_request(const Bytes& bytes) {
                        token.substr(dot + 1),
                        std::move(member),
                        {in.getLife()},
-                       in.getWantsIntroduction()};
+                       in.getWantsIntroduction(),
+                       in.getAsksMembership()};
   });
 }
 
@@ -150,12 +152,25 @@ Status judge_cluster_epoch(const store::Snapshot& snapshot, const JoinRequest& r
     return {Code::gone, "the log of " + request.member.name +
                             " belongs to another restore of this cluster; to join, it needs an "
                             "empty data directory and a join token"};
-  if (request.epoch >= now) return {};
+  if (!request.epoch || request.epoch >= now) return {};
   return {Code::gone, "epoch " + std::to_string(request.epoch.value) +
                           " of the cluster has ended, and with it the membership of " +
                           request.member.name + ": epoch " + std::to_string(now.value) +
                           " goes on without it; to return, it needs an empty data directory and a "
                           "join token"};
+}
+
+Status judge_removal(const store::Snapshot& snapshot, const JoinRequest& request) {
+  // A node of an old cluster epoch knows nothing about the members of a newer one.
+  if (request.epoch > std::max(ClusterEpoch{1}, snapshot.cluster_epoch())) return {};
+  const Member& asking = request.member;
+  if (find_pin(members_of(snapshot), asking.pin) ||
+      std::ranges::count(unreadable_members(snapshot), asking.name) > 0)
+    return {};
+  return {Code::gone, asking.name +
+                          " is no longer a member: it was removed, or the cluster was restored "
+                          "without it; to return, it needs an empty data directory and a join "
+                          "token"};
 }
 
 Bytes encode(const JoinAnswer& answer) {

@@ -13,8 +13,9 @@ struct JoinRequest {
   std::string token_id;  // "": a member that lost its log rejoins and is identified by its key
   std::string secret;
   Member member;
-  ClusterEpoch epoch{};             // not 0: only a question, see judge_cluster_epoch
+  ClusterEpoch epoch{};             // for asks_membership; 0: the sender has no state
   bool wants_introduction = false;  // only a question, without the secret
+  bool asks_membership = false;     // only a question, see judge_cluster_epoch and judge_removal
 };
 Bytes encode(const JoinRequest& request);
 [[nodiscard]] Result<JoinRequest> decode_join_request(const Bytes& bytes);
@@ -46,6 +47,9 @@ Bytes encode(const Introduction& introduction);
 // was started without it. Nodes that belong to the new epoch know it from the state they received.
 [[nodiscard]] Status judge_cluster_epoch(const store::Snapshot& snapshot,
                                          const JoinRequest& request);
+
+// Returns gone if the node that asks is no member. This is final only if `snapshot` is current.
+[[nodiscard]] Status judge_removal(const store::Snapshot& snapshot, const JoinRequest& request);
 
 struct JoinAnswer {
   std::string cluster;

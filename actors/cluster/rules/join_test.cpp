@@ -69,6 +69,23 @@ TEST(Join, the_role_of_the_token_bounds_a_new_machine) {
   EXPECT_EQ(cluster.join_as_each("a", ""), "Unauthorized Unauthorized Unauthorized");
 }
 
+TEST(Join, only_a_key_that_no_member_has_counts_as_removed) {
+  JoinedCluster cluster;
+  cluster.write(member_key("damaged"), Bytes::copy("no member"));
+  const auto ask = [&](const Member& machine, ClusterEpoch epoch) {
+    return judge_removal(cluster.store.snapshot(), {.member = machine, .epoch = epoch}).code();
+  };
+  Member replaced = machine_as("node", JoinRole::node);
+  replaced.pin[0] ^= 1;
+  for (const ClusterEpoch epoch : {ClusterEpoch{}, ClusterEpoch{1}}) {
+    EXPECT_EQ(ask(machine_as("node", JoinRole::node), epoch), Code::ok);
+    EXPECT_EQ(ask(machine_as("damaged", JoinRole::node), epoch), Code::ok);
+    EXPECT_EQ(ask(machine_as("a", JoinRole::node), epoch), Code::gone);
+    EXPECT_EQ(ask(replaced, epoch), Code::gone);
+  }
+  EXPECT_EQ(ask(replaced, ClusterEpoch{2}), Code::ok);
+}
+
 TEST(Join, a_member_never_gets_a_greater_role) {
   JoinedCluster cluster;
   for (const std::string token : {"", "node", "edge", "witness"}) {
