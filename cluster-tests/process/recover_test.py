@@ -221,14 +221,17 @@ class Recover(group.Group):
             ballast.unlink(missing_ok=True)
             space = os.statvfs(node.data)
             ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - room))
-            said = shoal("recover", "--yes", node.data)
-            # Debian's RocksDB may fail an assertion of its own where a file finds no room.
-            self.assertIn(said.returncode, (1, -signal.SIGABRT), f"{room}: {said.stdout}")
-            if said.returncode == 1:
-                self.assertIn("o space left on device", said.stderr)
-        ballast.unlink()
+            before = bytes_of(node.data)
+            for words in (("recover", "--yes"), ("snapshot", "save", f"{self.folder}/backup", "--data-dir")):
+                said = shoal(*words, node.data)
+                self.assertEqual(1, said.returncode, f"{room}: {said.stdout}")
+                self.assertIn("MiB are needed", said.stderr)
+            self.assertEqual(before, bytes_of(node.data))
+        needed = int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1]) << 20
+        os.truncate(ballast, ballast.stat().st_size + ROOMS[-1] - needed)
         said = shoal("recover", "--yes", node.data)
         self.assertEqual(0, said.returncode, said.stderr)
+        ballast.unlink()
         client = node.start("--init").ready()
         self.assertLessEqual({f"w-{i}" for i in range(BEFORE)}, self.names(client))
 

@@ -70,6 +70,14 @@ Status replay(Opened& opened, LogIndex last) {
   return opened.disk->flush();
 }
 
+uint64_t bytes_in(const std::string& folder) {
+  uint64_t sum = 0;
+  std::error_code error, unknown;
+  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    if (const auto size = at->file_size(unknown); !unknown) sum += size;
+  return sum;
+}
+
 enum class Entries : uint8_t { committed, all };
 
 // Applies the log of a stopped node to its state, and returns the keys for that state.
@@ -119,6 +127,10 @@ Status set_aside(const std::string& data_dir, const std::string& kept_at) {
 }  // namespace
 
 Result<Recovered> recover(const std::string& data_dir, MemberId member, WallTime now) {
+  SHOAL_TRY(cluster_of(data_dir));
+  SHOAL_ASSIGN(const auto lock, lock_directory(data_dir));
+  // The state takes in the log, and is then copied.
+  SHOAL_TRY(check_space(data_dir, bytes_in(data_dir + "/state") + 2 * bytes_in(data_dir + "/log")));
   SHOAL_ASSIGN(const auto keys, catch_up(data_dir, Entries::all));
   const auto fill = [&](store::StateStore& state) { return copy_state(data_dir, state); };
   SHOAL_ASSIGN(auto begun, stage_new_epoch(data_dir, fill, keys.pin, member, now));
@@ -130,6 +142,8 @@ Result<Recovered> recover(const std::string& data_dir, MemberId member, WallTime
 
 Result<archive::Summary> save_snapshot(const std::string& data_dir, WallTime now,
                                        const BackupTarget& target) {
+  SHOAL_TRY(cluster_of(data_dir));
+  SHOAL_TRY(check_space(data_dir, bytes_in(data_dir + "/log")));
   SHOAL_ASSIGN(const auto keys, catch_up(data_dir, Entries::committed));
   SHOAL_ASSIGN(auto engine, engine::open_rocks(data_dir + "/state", engine::Durability::state));
   store::StateStore state(std::move(engine));

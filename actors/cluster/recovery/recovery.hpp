@@ -11,8 +11,8 @@
 // refused, too.
 //
 // The node must be stopped. Errors: unavailable if it is running, not_found if the directory does
-// not belong to a node, bad_request if its disk is damaged. All functions block on the disk. Not
-// thread safe.
+// not belong to a node, bad_request if its disk is damaged, too_many_requests if the disk has too
+// little free space. All functions block on the disk. Not thread safe.
 
 #include <optional>
 #include <string>

@@ -14,9 +14,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The state is written twice while it is imported, and two empty databases need space too.
+// The state is written twice while it is imported.
 constexpr uint64_t space_factor = 2;
-constexpr uint64_t space_bytes_min = 16u << 20;
 
 bool is_there(const fs::path& path) {
   std::error_code error;
@@ -45,19 +44,6 @@ Status check_target(const std::string& data_dir, const std::string& cluster) {
       return {Code::conflict, data_dir + " contains " + name + ": restore into an empty folder"};
   }
   return error ? Status(Code::conflict, data_dir + ": " + error.message()) : Status();
-}
-
-Status check_space(const std::string& data_dir, const archive::Summary& backup) {
-  std::error_code error;
-  auto existing = fs::absolute(data_dir, error);
-  while (existing.has_relative_path() && !is_there(existing)) existing = existing.parent_path();
-  const uint64_t available = fs::space(existing, error).available;
-  if (error) return {Code::internal, existing.string() + ": " + error.message()};
-  const uint64_t needed = space_factor * backup.bytes + space_bytes_min;
-  if (available >= needed) return {};
-  return {Code::too_many_requests,
-          fmt::format("the disk of {} has {} MiB free, but the restore needs {} MiB", data_dir,
-                      available >> 20, (needed >> 20) + 1)};
 }
 
 Result<store::Snapshot> load_state(const std::string& file, const archive::Summary& backup,
@@ -121,7 +107,7 @@ Result<Checked> check_restore(const RestoreRequest& request, const archive::Summ
   checked.feature_level = state.feature_level();
   for (const auto& [name, member] : members_of(state))
     if (member.pin != checked.keys.pin) checked.others.push_back(member.address());
-  SHOAL_TRY(check_space(request.data_dir, backup));
+  SHOAL_TRY(check_space(request.data_dir, space_factor * backup.bytes));
   return checked;
 }
 
@@ -136,6 +122,8 @@ Result<Restored> restore_snapshot(const RestoreRequest& request) {
   fs::create_directories(data_dir, error);
   if (!error) fs::permissions(data_dir, fs::perms::owner_all, error);
   if (error) return Status(Code::internal, data_dir + ": " + error.message());
+  SHOAL_ASSIGN(const auto lock, lock_directory(data_dir));
+  SHOAL_TRY(check_target(data_dir, backup.head.cluster));  // another restore may have been faster
   const auto fill = [&](store::StateStore& state) {
     return archive::import_file(request.file, backup, state).status();
   };

@@ -6,6 +6,7 @@
 
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
+#include "actors/cluster/recovery/stopped_disk.hpp"
 #include "actors/keys/key_set.hpp"
 #include "actors/objects/sealing/sealing.hpp"
 #include "storage/engine/memory_engine.hpp"
@@ -179,6 +180,23 @@ TEST_F(Restore, a_later_attempt_begins_above_every_revision_of_an_earlier_one) {
   const auto second = restore(key_, std::chrono::seconds(2))->begun;
   EXPECT_GT(first.revision, store_.snapshot().revision());
   EXPECT_GT(second.epoch.value, first.revision.value + 1'000'000);
+}
+
+TEST_F(Restore, attempts_at_the_same_moment_begin_at_different_epochs_and_revisions) {
+  save(secrets_);
+  const auto attempt = [&](const char* folder, uint64_t random) {
+    return restore_snapshot({file_, root_ + folder, key_, MemberId{random}, time_})->begun;
+  };
+  const auto one = attempt("/a", 0x123456789abcdef0), other = attempt("/b", 0x0fedcba987654321);
+  EXPECT_NE(one.epoch, other.epoch);
+  EXPECT_LT(std::min(one.revision, other.revision).value, std::max(one.epoch, other.epoch).value);
+}
+
+TEST_F(Restore, is_refused_while_another_one_writes_to_the_directory) {
+  save(secrets_);
+  fs::create_directories(target_ + "/" + staging_folder);
+  const auto other = lock_directory(target_);
+  EXPECT_TRUE(is_refused(key_, "another restore"));
 }
 
 TEST(ChooseClusterEpoch, is_unique_and_above_the_state_if_the_clock_is_wrong) {

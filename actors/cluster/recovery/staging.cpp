@@ -1,4 +1,9 @@
 // Puts a new cluster epoch into a data directory.
+#include <dirent.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+
+#include <cstring>
 #include <filesystem>
 
 #include "actors/apiserver/tls/pem_file.hpp"
@@ -11,6 +16,8 @@ namespace shoal::cluster {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr uint64_t empty_databases_bytes = 16u << 20;
 
 Result<Recovered> build_epoch(const std::string& folder,
                               const std::function<Status(store::StateStore&)>& fill,
@@ -30,6 +37,31 @@ Result<Recovered> build_epoch(const std::string& folder,
 }
 
 }  // namespace
+
+Status check_space(const std::string& data_dir, uint64_t bytes) {
+  std::error_code error;
+  auto existing = fs::absolute(data_dir, error);
+  while (existing.has_relative_path() && !fs::exists(existing, error))
+    existing = existing.parent_path();
+  const uint64_t available = fs::space(existing, error).available;
+  if (error) return {Code::internal, existing.string() + ": " + error.message()};
+  const uint64_t needed = bytes + empty_databases_bytes;
+  if (available >= needed) return {};
+  return {Code::too_many_requests,
+          fmt::format("the disk of {} has {} MiB free, but {} MiB are needed: free some space, or "
+                      "use a directory on a larger disk",
+                      data_dir, available >> 20, (needed >> 20) + 1)};
+}
+
+Result<std::shared_ptr<void>> lock_directory(const std::string& data_dir) {
+  DIR* opened = ::opendir(data_dir.c_str());
+  if (!opened) return Status(Code::not_found, data_dir + ": " + std::strerror(errno));
+  std::shared_ptr<void> lock(opened, [](DIR* directory) { ::closedir(directory); });
+  // Some network file systems have no such locks.
+  if (::flock(::dirfd(opened), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
+    return Status(Code::conflict, "another restore or recovery is writing to " + data_dir);
+  return lock;
+}
 
 Result<FolderKeys> read_folder_keys(const std::string& data_dir, const store::Snapshot& state) {
   const auto identity = data_dir + "/identity";

@@ -32,6 +32,13 @@ struct FolderKeys {
 [[nodiscard]] Result<FolderKeys> read_folder_keys(const std::string& data_dir,
                                                   const store::Snapshot& state);
 
+// RocksDB may fail an assertion on a full disk, so call this before anything is written. It adds
+// the space of empty databases to `bytes`. The directory need not exist.
+[[nodiscard]] Status check_space(const std::string& data_dir, uint64_t bytes);
+
+// Keeps other restores and recoveries out of the directory until the result is destroyed.
+[[nodiscard]] Result<std::shared_ptr<void>> lock_directory(const std::string& data_dir);
+
 // The new log and state are first created in this subfolder, so that an interrupted run leaves
 // nothing that looks complete.
 inline constexpr const char* staging_folder = "recovering";
