@@ -39,6 +39,14 @@ void begin(const CorePtr& core, const NodeName& client, const Reply<Bytes>& repl
   });
 }
 
+// A backup contains the writes that other nodes have acknowledged. If the node cannot catch up, its
+// state may still be the newest that is left.
+void begin_when_current(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
+  if (core->setup.leadership->leader() == MemberId{} || core->setup.disk->held_at())
+    return begin(core, client, reply);
+  core->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(core, client, reply); }));
+}
+
 }  // namespace
 
 Result<uint64_t> LiveExports::reserve(const NodeName& client, MonoTime now) {
@@ -90,7 +98,7 @@ void read_snapshot(const CorePtr& core, const NodeName& client, const Bytes& req
   if (core->edge()) return reply.answer(no_replica_here());
   auto ask = decode_snapshot_request(request);
   if (!ask.ok()) return reply.answer(ask.status());
-  if (!ask->export_id) return begin(core, client, reply);
+  if (!ask->export_id) return begin_when_current(core, client, reply);
   core->read_later([core, client, reply, ask = *ask] {
     reply.answer(read_part(*core, client, ask.export_id, ask.number));
   });

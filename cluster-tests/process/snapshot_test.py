@@ -57,7 +57,6 @@ class Snapshot(group.Group):
         await_true("enough is written", lambda: writer.acknowledged >= BEFORE)
         saved = {}
         for name in self.nodes:
-            self.link(name).get(MAPS)  # it has now what was acknowledged before
             began = writer.acknowledged
             file = self.path(name + ".shoal")
             saved[name] = (began, self.save(name, file))
@@ -193,6 +192,16 @@ class Snapshot(group.Group):
         code, said = first.refused()
         self.assertEqual(USAGE, code, said)
         self.assertIn("start it with --name n1", said)
+
+    def test_a_backup_of_a_node_without_a_leader_comes_with_a_warning(self):
+        self.grow(2)
+        self.assertNotIn("no leader", shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")).stderr)
+        self.nodes["n1"].end(signal.SIGKILL)
+        await_true("n2 has no leader", lambda: self.status_of("n2")[0] == 1)
+        said = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
+        self.assertEqual(0, said.returncode, said.stderr)
+        self.assertIn("may lack the newest writes", said.stderr)
+        self.assertRegex(said.stdout, r"saved +\d{4}-")
 
     def test_a_save_that_cannot_be_finished_leaves_no_file(self):
         self.grow(2)

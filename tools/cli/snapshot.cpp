@@ -9,19 +9,28 @@
 #include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
+#include "schema/values/time.hpp"
 #include "schema/vocab/random.hpp"
 #include "schema/vocab/time.hpp"
 #include "storage/archive/archive.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
+#include "tools/cli/raft_view.hpp"
 #include "tools/local_cluster/record.hpp"
 
 namespace shoal::cli {
 namespace {
 
+constexpr Duration leader_question_timeout = std::chrono::seconds(5);
+
+std::string time_of(const archive::Summary& backup) {
+  return api::Time::from_unix_ns(to_unix_ns(backup.head.taken)).to_string();
+}
+
 std::string summary_text(const archive::Summary& of) {
   return fmt::format(
       "cluster      {}\n"
+      "saved        {}\n"
       "epoch        {}\n"
       "index        {}\n"
       "revision     {}\n"
@@ -30,15 +39,15 @@ std::string summary_text(const archive::Summary& of) {
       "bytes        {}\n"
       "state hash   {:016x}\n"
       "recovery key {}\n",
-      of.head.cluster, of.cluster_epoch.value, of.head.state.applied.value, of.revision.value,
+      of.head.cluster, time_of(of), of.cluster_epoch.value, of.head.state.applied.value, of.revision.value,
       of.objects, of.versions, of.records, of.bytes, of.state_hash, cluster::recovery_key_id(of));
 }
 
 std::string summary_json(const archive::Summary& of) {
   return fmt::format(
-      R"({{"cluster":{},"epoch":{},"index":{},"revision":{},"objects":{},"versions":{},)"
-      R"("records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
-      local::json_quoted(of.head.cluster), of.cluster_epoch.value, of.head.state.applied.value,
+      R"({{"cluster":{},"saved":"{}","epoch":{},"index":{},"revision":{},"objects":{},)"
+      R"("versions":{},"records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
+      local::json_quoted(of.head.cluster), time_of(of), of.cluster_epoch.value, of.head.state.applied.value,
       of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
       cluster::recovery_key_id(of));
 }
@@ -130,6 +139,9 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
   if (is_stopped_node(arguments))
     return cluster::save_snapshot(arguments.get("data-dir"), now, file);
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
+  const auto status = link->ask(PeerFrame::raft_status, {}, leader_question_timeout);
+  if (status.ok() && !view_raft({{"", std::string(status->view()), ""}}).led)
+    say("warning: the node reaches no leader, so the backup may lack the newest writes");
   return cluster::save_live_snapshot(*link, now, file);
 }
 

@@ -76,7 +76,7 @@ struct BackupTarget {
 [[nodiscard]] Result<archive::Summary> save_snapshot(const std::string& data_dir, WallTime now,
                                                      const BackupTarget& target);
 
-// Saves the state of a running node, as of the index that it has applied when this is called.
+// Saves the state of a running node, with all acknowledged writes if the node has a leader.
 [[nodiscard]] Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
                                                           const BackupTarget& target);
 
