@@ -184,6 +184,18 @@ class Snapshot(group.Group):
         self.assertIn("has 4 MiB free", said.stderr)
         self.assertEqual([], list(disk.iterdir()))
 
+    def test_the_configuration_of_a_node_names_the_directory_to_save_and_to_restore(self):
+        node, config = self.nodes["n1"], self.path("shoald.conf")
+        config.write_text(f"data-dir = {node.data}\n")
+        self.write("n1", "kept")
+        node.end()
+        said = shoal("snapshot", "save", self.path("backup"), "--config", config)
+        self.assertIn("is stopped", said.stderr)
+        shutil.rmtree(node.data)
+        said = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"), "--config", config)
+        self.assertEqual(0, said.returncode, said.stderr)
+        self.assertIn("kept", self.names(self.start("n1").ready()))
+
     def test_only_a_restored_node_may_change_its_name(self):
         first = self.nodes["n1"]
         first.until((first.data / "identity" / "members").exists)

@@ -64,10 +64,8 @@ Result<ClusterAccess> ClusterAccess::find(const Arguments& arguments) {
   SHOAL_TRY(check_cluster_flags(arguments));
   const std::string context = arguments.get("context");
   if (arguments.has("kubeconfig")) return of_kubeconfig(arguments.get("kubeconfig"), context);
-  if (arguments.has("data-dir")) return of_node(arguments.get("data-dir"), arguments);
-  if (arguments.has("config")) {
-    SHOAL_ASSIGN(const auto data_dir,
-                 read_setting(arguments.get("config"), "data-dir", machine_data_dir));
+  if (arguments.has("data-dir") || arguments.has("config")) {
+    SHOAL_ASSIGN(const auto data_dir, data_dir_of(arguments));
     return of_node(data_dir, arguments);
   }
   if (arguments.has("name")) return of_local(arguments.get("name"), context);
@@ -190,16 +188,29 @@ Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments) {
   return cluster.link(arguments.get("node"));
 }
 
+Result<std::string> data_dir_of(const Arguments& arguments) {
+  SHOAL_TRY(check_cluster_flags(arguments));
+  if (arguments.has("data-dir")) return arguments.get("data-dir");
+  if (arguments.has("config"))
+    return read_setting(arguments.get("config"), "data-dir", machine_data_dir);
+  if (arguments.has("kubeconfig") || arguments.has("name") || access(machine_config, F_OK) != 0)
+    return Status(Code::bad_request, "name the data directory with --data-dir or --config");
+  return read_setting(machine_config, "data-dir", machine_data_dir);
+}
+
 // The database of the log holds this lock while it is open.
-bool is_stopped_node(const Arguments& arguments) {
-  if (!arguments.has("data-dir") || arguments.has("at")) return false;
-  const int fd = open((arguments.get("data-dir") + "/log/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return true;
+std::optional<std::string> stopped_node(const Arguments& arguments) {
+  if (arguments.has("at")) return std::nullopt;
+  const auto cluster = ClusterAccess::find(arguments);
+  const std::string data_dir = cluster.ok() ? cluster->data_dir() : arguments.get("data-dir");
+  if (data_dir.empty()) return std::nullopt;
+  const int fd = open((data_dir + "/log/LOCK").c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return data_dir;
   struct flock lock = {};
   lock.l_type = F_WRLCK;
   const bool locked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
   close(fd);
-  return !locked;
+  return locked ? std::nullopt : std::optional(data_dir);
 }
 
 }  // namespace shoal::cli

@@ -41,6 +41,7 @@ class ClusterAccess {
   Result<std::unique_ptr<ClientLink>> link(const std::string& node) const;
   // The name of the node whose data directory was found; may be empty.
   const std::string& own_node() const { return own_.node; }
+  const std::string& data_dir() const { return data_dir_; }  // of that node
 
  private:
   static Result<ClusterAccess> of_kubeconfig(const std::string& path, const std::string& context);
@@ -59,7 +60,10 @@ class ClusterAccess {
 
 // Finds the cluster and connects to the node --node, or to any node.
 Result<std::unique_ptr<ClientLink>> link_to_node(const Arguments& arguments);
-// Whether --data-dir names a directory that no process uses, and --at is not given.
-bool is_stopped_node(const Arguments& arguments);
+// Returns the data directory that --data-dir or --config names, or else that of this machine's
+// configuration, for a command that does not talk to a node.
+Result<std::string> data_dir_of(const Arguments& arguments);
+// Returns the data directory of the node that the command refers to, if no process uses it.
+std::optional<std::string> stopped_node(const Arguments& arguments);
 
 }  // namespace shoal::cli

@@ -39,17 +39,18 @@ std::string summary_text(const archive::Summary& of) {
       "bytes        {}\n"
       "state hash   {:016x}\n"
       "recovery key {}\n",
-      of.head.cluster, time_of(of), of.cluster_epoch.value, of.head.state.applied.value, of.revision.value,
-      of.objects, of.versions, of.records, of.bytes, of.state_hash, cluster::recovery_key_id(of));
+      of.head.cluster, time_of(of), of.cluster_epoch.value, of.head.state.applied.value,
+      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
+      cluster::recovery_key_id(of));
 }
 
 std::string summary_json(const archive::Summary& of) {
   return fmt::format(
       R"({{"cluster":{},"saved":"{}","epoch":{},"index":{},"revision":{},"objects":{},)"
       R"("versions":{},"records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
-      local::json_quoted(of.head.cluster), time_of(of), of.cluster_epoch.value, of.head.state.applied.value,
-      of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
-      cluster::recovery_key_id(of));
+      local::json_quoted(of.head.cluster), time_of(of), of.cluster_epoch.value,
+      of.head.state.applied.value, of.revision.value, of.objects, of.versions, of.records, of.bytes,
+      of.state_hash, cluster::recovery_key_id(of));
 }
 
 void show(const Arguments& arguments, const archive::Summary& summary) {
@@ -102,7 +103,7 @@ void warn_about_old_nodes(const std::vector<PeerAddress>& nodes) {
 }
 
 Status run_restore(const Arguments& arguments, const std::string& file) {
-  const auto data_dir = arguments.get("data-dir");
+  SHOAL_ASSIGN(const auto data_dir, data_dir_of(arguments));
   SHOAL_ASSIGN(const auto key, given_key(arguments));
   SHOAL_ASSIGN(
       const auto restored,
@@ -130,14 +131,17 @@ Status check_words(const Arguments& arguments) {
   if (words[0] != "restore")
     return {Code::bad_request,
             fmt::format("'{}' is not new-key, save, verify or restore", words[0])};
-  if (!arguments.has("data-dir")) return {Code::bad_request, words[0] + " takes --data-dir DIR"};
-  return {};
+  return data_dir_of(arguments).status();
 }
 
 Result<archive::Summary> run_save(const Arguments& arguments, const cluster::BackupTarget& file) {
   const auto now = system_clock().wall();
-  if (is_stopped_node(arguments))
-    return cluster::save_snapshot(arguments.get("data-dir"), now, file);
+  if (const auto data_dir = stopped_node(arguments)) {
+    SHOAL_ASSIGN(auto summary, cluster::save_snapshot(*data_dir, now, file));
+    say("warning: the node in " + *data_dir +
+        " is stopped, so the backup may lack the newest writes");
+    return summary;
+  }
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
   const auto status = link->ask(PeerFrame::raft_status, {}, leader_question_timeout);
   if (status.ok() && !view_raft({{"", std::string(status->view()), ""}}).led)
