@@ -64,6 +64,12 @@ cluster::EntryOptions entry_of(const Options& options, MemberId member) {
   entry.join = {"", options.join.host, options.join.port};
   entry.identity_dir = options.identity_dir;
   entry.log = log_line;
+  if (options.join.port && !options.join.host.starts_with("127.") &&
+      options.advertise.starts_with("127."))
+    log_event(Severity::warning,
+              "event=loopback_advertised remedy=" +
+                  quoted_text("set --advertise: other machines cannot reach this node at " +
+                              options.advertise));
   if (!options.token_file.empty()) {
     auto token = tls::read_private_file(options.token_file);
     if (token.ok()) entry.token = std::move(*token);

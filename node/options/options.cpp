@@ -20,11 +20,11 @@ constexpr std::string_view usage =
 answers the Kubernetes API, may hold the state, and may host any controller.
 
   shoald --dev                                     one node, in the foreground, to try things out
-  shoald --name n1 --data-dir /var/lib/shoal --init          the first node of a new cluster
-  shoald --name n2 --data-dir /var/lib/shoal --join 10.0.0.1:7443 --token-file token
-  shoald --name n2 --data-dir /var/lib/shoal                 a node that has been a member before
-  shoald --name n2 --data-dir /var/lib/shoal --join 10.0.0.7:7443     the same, after all have moved
-  shoald --name w --data-dir /var/lib/shoal --witness --join 10.0.0.1:7443 --token-file token
+  shoald --advertise 10.0.0.1 --init               the first node of a new cluster
+  shoald --advertise 10.0.0.2 --join 10.0.0.1:7443 --token-file token
+  shoald --advertise 10.0.0.2                      a node that has been a member before
+  shoald --advertise 10.0.0.8 --join 10.0.0.7:7443    the same, after all have moved
+  shoald --advertise 10.0.0.9 --witness --join 10.0.0.1:7443 --token-file token
 
 On any node, `shoal token create` prints a join token, and `shoal kubeconfig` a kubeconfig.
 
