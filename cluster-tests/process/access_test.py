@@ -148,6 +148,8 @@ class Commands(Access):
             self.must(*words, "--config", config, kubeconfig="/flags/come/first")
         for words in self.commands("laptop"):
             self.must(*words, kubeconfig=administrator)
+        self.must("status", kubeconfig=f":/missing:{administrator}")
+        self.assertIn("several files", shoal("status", kubeconfig=f"{config}:{administrator}").stderr)
         self.must("snapshot", "verify", f"{self.folder}/laptop.backup")
         self.on("n2", "snapshot", "save", f"{self.folder}/running.backup")
         self.assertIn("only nodes of a local cluster", shoal("kill", "--node", "n2", kubeconfig=administrator).stderr)
@@ -191,7 +193,7 @@ class Commands(Access):
 
     def test_certificates_have_the_further_names(self):
         node = self.nodes["n1"]
-        text = self.on("n1", "kubeconfig", "--server", "api.example.test:443")
+        text = self.on("n1", "kubeconfig", "--server", "https://api.example.test:443/")
         self.assertIn("server: https://api.example.test:443\n    certificate-authority-data", text)
         tls = api.tls_of(self.save("named", text))
         tls.check_hostname = True

@@ -122,6 +122,19 @@ class Snapshot(group.Group):
         self.assertEqual(USAGE, code, said)
         self.assertNotIn("event=serving", said)
 
+    def test_an_old_member_that_is_sent_to_the_restored_node_with_its_old_disk_ends(self):
+        self.grow(2)
+        self.save("n1", self.path("backup"))
+        for node in self.nodes.values():
+            node.end(signal.SIGKILL)
+        spare = Node(self.folder, "spare")
+        self.addCleanup(spare.end, signal.SIGKILL)
+        self.restore(spare).communicate()
+        spare.start().ready()
+        code, said = self.nodes["n2"].refused("--join", f"{spare.host}:{spare.peer_port}")
+        self.assertEqual(USAGE, code, said)
+        self.assertIn("it needs an empty data directory", said)
+
     def test_two_restores_at_once_become_clusters_that_do_not_mix(self):
         self.save("n1", self.path("backup"))
         self.nodes["n1"].end(signal.SIGKILL)
@@ -170,6 +183,7 @@ class Snapshot(group.Group):
         self.assertIn("already exists", shoal("snapshot", "save", good, *self.asked_at("n1")).stderr)
         self.assertIn("already exists", shoal("snapshot", "restore", good, "--data-dir",
                                                 self.nodes["n1"].data).stderr)
+        self.assertEqual(2, shoal("snapshot", "restore", good, "--data-dir", "").returncode)
         self.assertEqual(whole, good.read_bytes())
 
     @needs_root("mounts a small disk")
@@ -213,7 +227,7 @@ class Snapshot(group.Group):
         said = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
         self.assertEqual(0, said.returncode, said.stderr)
         self.assertIn("may lack the newest writes", said.stderr)
-        self.assertRegex(said.stdout, r"saved +\d{4}-")
+        self.assertRegex(said.stdout, r"saved +\d{4}-.*\nepoch +1\n")
 
     def test_a_save_that_cannot_be_finished_leaves_no_file(self):
         self.grow(2)

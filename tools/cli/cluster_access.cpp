@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <set>
+#include <sstream>
 
 #include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
@@ -28,6 +30,8 @@ Status check_cluster_flags(const Arguments& arguments) {
   const int of_node = arguments.has("data-dir") + arguments.has("config");
   if (of_node + arguments.has("kubeconfig") + arguments.has("name") > 1)
     return {Code::bad_request, "use only one of --kubeconfig, --data-dir, --config and --name"};
+  if (arguments.has("data-dir") && arguments.get("data-dir").empty())
+    return {Code::bad_request, "--data-dir is empty"};
   if (arguments.has("at") && !of_node)
     return {Code::bad_request, "--at needs --data-dir or --config"};
   return {};
@@ -41,6 +45,18 @@ bool is_kubeconfig_of(const local::ClusterRecord& record, const std::string& pat
   return std::filesystem::equivalent(path, record.kubeconfig(), error) &&
          access.host == "127.0.0.1" && access.port >= plan.forward_port &&
          access.port <= plan.nodes.back().forward_port;
+}
+
+// Like kubectl, this ignores the entries of a list that are empty, missing or repeated.
+Result<std::string> only_file_in(const std::string& list) {
+  std::set<std::string> files;
+  std::istringstream entries(list);
+  for (std::string path; std::getline(entries, path, ':');)
+    if (access(path.c_str(), F_OK) == 0) files.insert(path);
+  if (files.size() > 1)
+    return Status(Code::bad_request,
+                  "KUBECONFIG names several files; choose one with --kubeconfig");
+  return files.empty() ? list : *files.begin();
 }
 
 }  // namespace
@@ -71,10 +87,8 @@ Result<ClusterAccess> ClusterAccess::find(const Arguments& arguments) {
   if (arguments.has("name")) return of_local(arguments.get("name"), context);
   const char* variable = std::getenv("KUBECONFIG");
   if (!variable || !*variable) return of_this_machine(arguments);
-  if (std::string_view(variable).find(':') != std::string_view::npos)
-    return Status(Code::bad_request,
-                  "KUBECONFIG names several files; choose one with --kubeconfig");
-  return of_kubeconfig(variable, context);
+  SHOAL_ASSIGN(const auto path, only_file_in(variable));
+  return of_kubeconfig(path, context);
 }
 
 Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments) {

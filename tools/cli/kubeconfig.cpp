@@ -19,7 +19,8 @@ constexpr Duration kubeconfig_timeout = std::chrono::seconds(10);
 Result<std::string> server_to_write(ClusterAccess& cluster, const Arguments& arguments) {
   if (arguments.has("server")) {
     constexpr std::string_view scheme = "https://";
-    const std::string server = arguments.get("server");
+    std::string server = arguments.get("server");
+    if (server.ends_with('/')) server.pop_back();
     return server.substr(server.starts_with(scheme) ? scheme.size() : 0);
   }
   if (auto& record = cluster.local_record()) {

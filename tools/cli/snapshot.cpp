@@ -27,6 +27,11 @@ std::string time_of(const archive::Summary& backup) {
   return api::Time::from_unix_ns(to_unix_ns(backup.head.taken)).to_string();
 }
 
+// The state of the first cluster epoch contains no number.
+uint64_t epoch_of(const archive::Summary& backup) {
+  return std::max<uint64_t>(backup.cluster_epoch.value, 1);
+}
+
 std::string summary_text(const archive::Summary& of) {
   return fmt::format(
       "cluster      {}\n"
@@ -39,7 +44,7 @@ std::string summary_text(const archive::Summary& of) {
       "bytes        {}\n"
       "state hash   {:016x}\n"
       "recovery key {}\n",
-      of.head.cluster, time_of(of), of.cluster_epoch.value, of.head.state.applied.value,
+      of.head.cluster, time_of(of), epoch_of(of), of.head.state.applied.value,
       of.revision.value, of.objects, of.versions, of.records, of.bytes, of.state_hash,
       cluster::recovery_key_id(of));
 }
@@ -48,7 +53,7 @@ std::string summary_json(const archive::Summary& of) {
   return fmt::format(
       R"({{"cluster":{},"saved":"{}","epoch":{},"index":{},"revision":{},"objects":{},)"
       R"("versions":{},"records":{},"bytes":{},"state_hash":"{:016x}","recovery_key":"{}"}})",
-      local::json_quoted(of.head.cluster), time_of(of), of.cluster_epoch.value,
+      local::json_quoted(of.head.cluster), time_of(of), epoch_of(of),
       of.head.state.applied.value, of.revision.value, of.objects, of.versions, of.records, of.bytes,
       of.state_hash, cluster::recovery_key_id(of));
 }

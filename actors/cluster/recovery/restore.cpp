@@ -26,8 +26,9 @@ Status check_target(const std::string& data_dir, const std::string& cluster) {
   if (!is_there(data_dir)) return {};
   for (const char* part : {"/log", "/state"})
     if (is_there(data_dir + part))
-      return {Code::conflict,
-              data_dir + part + " already exists: move it away, then restore again"};
+      return {Code::conflict, data_dir + part +
+                                  " already exists: stop shoald, move log/ and state/ away, then "
+                                  "restore again"};
   std::error_code error;
   if (is_there(data_dir + "/identity") && !fs::is_directory(data_dir + "/identity", error))
     return {Code::conflict, data_dir + "/identity does not lead to a folder: remove it"};
