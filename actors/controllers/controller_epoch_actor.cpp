@@ -11,6 +11,9 @@ namespace {
 constexpr Duration raise_again = 50ms;  // after a failed attempt to raise the epoch
 // How often to check whether the local replica includes the new epoch.
 constexpr Duration include_again = 2ms;
+// A change may have to be compared with all selectors of its namespace. After this time, the
+// remaining changes wait for a pause, so that the guard does not take this for a hang.
+constexpr Duration read_step_max = 100ms, read_pause = 1ms;
 
 // Uses FNV-1a because every node and every version must compute the same shard.
 uint32_t shard_of(const ObjectName& name, uint32_t shards) {
@@ -151,12 +154,23 @@ void ControllerActor::read_changes() {
     look_at_everything(view);
     return pump();
   }
-  for (const auto& change : changes->changes) wake(change, view);
-  bool more = changes->through > seen_;
-  seen_ = std::max(seen_, changes->through);
+  const MonoTime end = context().now() + read_step_max;
+  Revision through = changes->through;
+  for (const auto& change : changes->changes) {
+    if (change.revision > through) break;
+    wake(change, view);
+    if (context().now() > end) through = change.revision;
+  }
+  bool more = through > seen_;
+  seen_ = std::max(seen_, through);
   std::erase_if(looked_ahead_, [&](const auto& look) { return look.second <= seen_; });
   pump();
-  if (more) context().reentry().post([this] { read_changes(); }, "read on");
+  const auto read_on = [this] { read_changes(); };
+  // Only a timer frees the thread; the actor would handle a message to itself at once.
+  if (through < changes->through)
+    context().later(read_pause, read_on, "read on");
+  else if (more)
+    context().reentry().post(read_on, "read on");
 }
 
 schema::KindPtr ControllerActor::watched_kind(std::string_view key, const objects::View& view) {
