@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/controllers/endpoint_slice/port_groups.hpp"
 #include "actors/controllers/endpoint_slice/slice_names.hpp"
 #include "actors/objects/operation.hpp"
 
@@ -11,20 +12,6 @@ namespace {
 constexpr std::string_view managed_by = "endpoints.kubernetes.io/managed-by";
 constexpr std::string_view manager = "endpoint-controller";
 constexpr std::string_view over_capacity = "endpoints.kubernetes.io/over-capacity";
-
-std::vector<core::EndpointPort> endpoint_ports(const core::Service& service, const core::Pod& pod) {
-  std::vector<core::EndpointPort> ports;
-  for (const auto& port : service.spec.ports) {
-    auto number = target_port(port, pod);
-    if (!number) continue;
-    auto& added = ports.emplace_back();
-    added.name = port.name;
-    added.port = *number;
-    added.protocol = port.protocol;
-    added.appProtocol = port.appProtocol;
-  }
-  return ports;
-}
 
 core::EndpointAddress address_of(const core::Service& service, const core::Pod& pod) {
   core::EndpointAddress address;
@@ -44,14 +31,16 @@ bool fill(const ServicePods& behind, std::vector<core::EndpointSubset>& subsets)
   const auto& service = *behind.service;
   bool published = service.spec.publishNotReadyAddresses;
   size_t count = 0;
+  PortGroups ports(service);
   for (const auto& pod : behind.pods) {
     if (pod.terminating && !published) continue;
     if (count++ == endpoints_addresses_max) return false;
-    auto ports = endpoint_ports(service, *pod.pod);
-    auto subset = std::find_if(subsets.begin(), subsets.end(),
-                               [&](const auto& s) { return s.ports == ports; });
-    if (subset == subsets.end()) subset = subsets.insert(subset, {{}, {}, std::move(ports)});
-    auto& list = pod.ready || published ? subset->addresses : subset->notReadyAddresses;
+    const auto group = ports.add(*pod.pod);
+    if (!group) return false;
+    if (*group == subsets.size())
+      subsets.push_back({{}, {}, ports.ports<core::EndpointPort>(*group)});
+    auto& subset = subsets[*group];
+    auto& list = pod.ready || published ? subset.addresses : subset.notReadyAddresses;
     list.push_back(address_of(service, *pod.pod));
   }
   return true;

@@ -6,7 +6,6 @@
 #include "actors/controllers/pod_index.hpp"
 #include "actors/objects/outline.hpp"
 #include "actors/objects/pod_move.hpp"
-#include "schema/kinds/container.hpp"
 #include "schema/kinds/node.hpp"
 
 namespace shoal::controllers {
@@ -111,25 +110,6 @@ ServicePods observe_service(const objects::View& view, const ObjectName& object)
     if (!pod->status.podIP.empty() && !has_ended(*pod))
       observed.pods.push_back(service_pod(view, pod));
   return observed;
-}
-
-std::optional<int32_t> target_port(const core::ServicePort& port, const core::Pod& pod) {
-  const auto& target = port.targetPort;
-  if (!target.is_text()) return target.number() != 0 ? target.number() : port.port;
-  auto wanted = [&](const core::ContainerPort& p) {
-    return p.name == target.text() && (p.protocol.empty() ? "TCP" : p.protocol) == port.protocol;
-  };
-  for (const auto& container : pod.spec.containers) {
-    auto found = std::find_if(container.ports.begin(), container.ports.end(), wanted);
-    if (found != container.ports.end()) return found->containerPort;
-  }
-  for (const auto& container : pod.spec.initContainers) {
-    // A sidecar keeps running next to the containers.
-    if (container.restartPolicy != "Always") continue;
-    auto found = std::find_if(container.ports.begin(), container.ports.end(), wanted);
-    if (found != container.ports.end()) return found->containerPort;
-  }
-  return {};
 }
 
 }  // namespace shoal::controllers

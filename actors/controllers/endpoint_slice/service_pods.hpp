@@ -1,7 +1,6 @@
 #pragma once
 // Finds the pods of a Service, for both kinds of endpoints. Pure.
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,10 +26,6 @@ struct ServicePods {
   bool ours() const;
 };
 ServicePods observe_service(const objects::View& view, const ObjectName& object);
-
-// Returns the pod's port that a service port refers to, or nothing if the pod has no port of that
-// name.
-std::optional<int32_t> target_port(const core::ServicePort& port, const core::Pod& pod);
 
 // Pods and nodes: their changes affect endpoints.
 std::vector<Watch> service_watches();

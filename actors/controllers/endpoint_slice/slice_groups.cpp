@@ -3,26 +3,13 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/controllers/endpoint_slice/port_groups.hpp"
+
 namespace shoal::controllers {
 namespace {
 
 using discovery::Endpoint;
 using discovery::EndpointSlice;
-
-std::vector<discovery::EndpointPort> slice_ports(const core::Service& service,
-                                                 const core::Pod& pod) {
-  std::vector<discovery::EndpointPort> ports;
-  for (const auto& port : service.spec.ports) {
-    auto number = target_port(port, pod);
-    if (!number) continue;
-    auto& added = ports.emplace_back();
-    added.name = port.name;
-    added.protocol = port.protocol;
-    added.port = *number;
-    added.appProtocol = port.appProtocol;
-  }
-  return ports;
-}
 
 Endpoint endpoint_of(const core::Service& service, const ServicePod& behind) {
   const auto& pod = *behind.pod;
@@ -139,12 +126,13 @@ class Group {
 std::vector<SliceContent> wanted_groups(const ServicePods& behind) {
   const auto& service = *behind.service;
   std::vector<SliceContent> groups;
+  PortGroups ports(service);
   for (const auto& pod : behind.pods) {
-    auto ports = slice_ports(service, *pod.pod);
-    auto group =
-        std::find_if(groups.begin(), groups.end(), [&](const auto& g) { return g.ports == ports; });
-    if (group == groups.end()) group = groups.insert(group, {std::move(ports), {}});
-    group->endpoints.push_back(endpoint_of(service, pod));
+    const auto group = ports.add(*pod.pod);
+    if (!group) continue;
+    if (*group == groups.size())
+      groups.push_back({ports.ports<discovery::EndpointPort>(*group), {}});
+    groups[*group].endpoints.push_back(endpoint_of(service, pod));
   }
   if (groups.empty()) groups.emplace_back();
   return groups;

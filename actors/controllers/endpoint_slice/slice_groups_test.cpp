@@ -70,6 +70,27 @@ TEST(Slices, an_endpoint_of_two_slices_stays_in_one) {
   EXPECT_EQ(count_of(arranged.kept[0]) + count_of(arranged.kept[1]), 3u);
 }
 
+TEST(Slices, pods_with_thousands_of_named_ports_form_a_limited_number_of_groups) {
+  core::Service service;
+  core::Pod pod;
+  auto& offered = pod.spec.containers.emplace_back().ports;
+  for (int i = 0; i < 4000; ++i) {
+    auto& port = service.spec.ports.emplace_back();
+    port.protocol = "TCP";
+    port.targetPort = api::IntOrString(offered.emplace_back().name = "p" + std::to_string(i));
+  }
+  ServicePods behind;
+  behind.service.value = std::make_shared<const core::Service>(service);
+  for (int i = 0; i < 60; ++i) {
+    offered.back().containerPort = i % 30;
+    behind.pods.emplace_back().pod.value = std::make_shared<const core::Pod>(pod);
+  }
+  const auto groups = wanted_groups(behind);
+  ASSERT_EQ(groups.size(), 25u);
+  EXPECT_EQ(groups[7].ports.back().port, 7);
+  EXPECT_EQ(groups[7].endpoints.size(), 2u);
+}
+
 TEST(Slices, an_empty_slice_is_deleted) {
   auto a = slice(0, 2), b = slice(5, 2);
   auto arranged = arrange(one_group(content(0, 2)), {&a, &b});
