@@ -39,11 +39,12 @@ struct CurrentRanges : ClusterRanges {
     return ranges;
   }
 
-  // A wrong ServiceCIDR must not make nodes or pods unreachable.
+  // A wrong ServiceCIDR must not make nodes or pods unreachable. A witness does not count, because
+  // it can report any address.
   bool is_in_use(const Ipv4Range& range) const {
     return std::ranges::any_of(nodes, [&](const Node& node) {
-      return contains(range, node.ip) ||
-             (node.pods && (contains(range, node.pods->base) || contains(*node.pods, range.base)));
+      return node.pods && (contains(range, node.ip) || contains(range, node.pods->base) ||
+                           contains(*node.pods, range.base));
     });
   }
 };

@@ -9,6 +9,10 @@ namespace {
 constexpr int32_t default_affinity_s = 3 * 60 * 60;
 // Each port, address and endpoint of a Service multiplies its rules.
 constexpr size_t combinations_max = 200'000;
+// With session affinity, each combination needs a set and two rules instead of an element of a map.
+constexpr size_t affinity_weight = 10;
+// Each port of a Service is compared with all ports of its slices.
+constexpr size_t slice_ports_per_combination = 100;
 
 // Older charts use the annotation instead of the field.
 std::vector<std::string> source_ranges_of(const core::Service& service) {
@@ -24,10 +28,15 @@ std::vector<std::string> source_ranges_of(const core::Service& service) {
 size_t combinations_of(const IndexedService& entry) {
   const auto& spec = entry.service->spec;
   size_t targets = 1 + source_ranges_of(*entry.service).size();
-  for (const auto& [key, slice] : entry.slices) targets += slice.endpoints.size();
+  size_t slice_ports = 0;
+  for (const auto& [key, slice] : entry.slices) {
+    targets += slice.endpoints.size();
+    slice_ports += 1 + slice.ports.size();
+  }
   const size_t addresses =
       2 + spec.externalIPs.size() + entry.service->status.loadBalancer.ingress.size();
-  return spec.ports.size() * addresses * targets;
+  if (spec.sessionAffinity == "ClientIP") targets *= affinity_weight;
+  return spec.ports.size() * (addresses * targets + slice_ports / slice_ports_per_combination);
 }
 
 // The endpoints of one port of a Service.

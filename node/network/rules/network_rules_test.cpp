@@ -91,6 +91,30 @@ TEST_F(NetworkRules, omit_a_service_with_too_many_ports_and_addresses) {
   EXPECT_EQ(script().size(), 0u);
 }
 
+TEST_F(NetworkRules, limit_session_affinity_and_the_ports_of_slices) {
+  IndexedService entry;
+  core::Service service;
+  service.spec.clusterIP = "10.96.0.5";
+  service.spec.ports.resize(20);
+  entry.service = std::make_shared<const core::Service>(service);
+  entry.slices["a"].endpoints.resize(1000);
+  EXPECT_FALSE(is_too_large(entry));
+  entry.slices["b"].ports.resize(1'000'000);
+  EXPECT_TRUE(is_too_large(entry));
+  entry.slices.erase("b");
+  service.spec.sessionAffinity = "ClientIP";
+  entry.service = std::make_shared<const core::Service>(service);
+  EXPECT_TRUE(is_too_large(entry));
+}
+
+TEST_F(NetworkRules, do_not_admit_a_witness_to_the_tunnel) {
+  services_.set_ranges({{{*parse_ipv4("10.0.0.2"), parse_ipv4_range("10.244.2.0/24"), 1},
+                         {*parse_ipv4("10.0.0.9"), std::nullopt, 1}}});
+  const std::string changes = script();
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "nodes { 10.0.0.2 }", changes);
+  EXPECT_PRED_FORMAT2(testing::IsNotSubstring, "nodes { 10.0.0.9 }", changes);
+}
+
 TEST_F(NetworkRules, ignore_external_ips_that_belong_to_the_cluster) {
   const ClusterRanges::Node second{*parse_ipv4("10.0.0.2"), parse_ipv4_range("10.244.2.0/24"), 1},
       third{*parse_ipv4("10.0.0.3"), parse_ipv4_range("10.244.3.0/24"), 1};
@@ -181,6 +205,11 @@ TEST_F(NetworkRules, limit_the_size_of_a_policy) {
   EXPECT_EQ(too_large("{from: [" + repeated(nobody, 1000) + "]}"), 0u);
   const std::string many = "{from: [" + repeated(nobody, 6000) + "]}";
   EXPECT_EQ(too_large(many + ", " + many), 1u) << "too many comparisons, although nothing matches";
+  for (const std::string name : {"b", "c", "d", "e", "f"})
+    stage_.run("given\nkind: NetworkPolicy\nmetadata: {name: " + name +
+               "}\nspec: {policyTypes: [Ingress], ingress: [{from: [" + repeated(nobody, 9000) +
+               "]}]}");
+  EXPECT_EQ(too_large("{}"), 1u) << "the policies of a namespace also share a limit";
 }
 
 TEST_F(NetworkRules, allow_an_address_only_at_the_sandbox_of_its_pod) {

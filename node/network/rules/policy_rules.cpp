@@ -15,6 +15,8 @@ namespace {
 constexpr size_t policy_rules_max = 1000, policy_bytes_max = 4 << 20;
 // The same applies when its selectors and port names have been compared with this many objects.
 constexpr size_t policy_comparisons_max = 5'000'000;
+// All policies of a namespace together get the bytes and comparisons of this many policies.
+constexpr size_t policies_of_namespace = 4;
 
 using Peers = std::vector<networking::NetworkPolicyPeer>;
 using Ports = std::vector<networking::NetworkPolicyPort>;
@@ -67,6 +69,11 @@ size_t port_count(const core::Pod& pod) {
   for (const auto* containers : {&pod.spec.containers, &pod.spec.initContainers})
     for (const auto& container : *containers) count += container.ports.size();
   return count;
+}
+
+// Returns how much of a policy's limit the earlier policies of its namespace have taken.
+size_t overdraft(size_t used_by_namespace, size_t policy_max) {
+  return used_by_namespace - std::min(used_by_namespace, (policies_of_namespace - 1) * policy_max);
 }
 
 void append(std::string& list, const std::string& element) {
@@ -174,8 +181,12 @@ class PolicyItems {
     std::string chain = direction.name + "-policy-";
     for (const unsigned char c : policy.metadata.uid) chain += std::isalnum(c) ? char(c) : '-';
     std::vector<std::string> rules;
-    size_t number = 0, bytes = 0;
-    comparisons_ = 0;
+    // When the namespace has little left, the policy begins with a part of its own limits used.
+    Used& earlier = used_[policy.metadata.namespace_];
+    const Used start{overdraft(earlier.bytes, policy_bytes_max),
+                     overdraft(earlier.comparisons, policy_comparisons_max)};
+    size_t number = 0, bytes = start.bytes;
+    comparisons_ = start.comparisons;
     auto add = [&](const Peers& peers, const Ports& ports) {
       if (++number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0)) return;
       const auto pods = peer_pods(policy.metadata.namespace_, peers);
@@ -195,7 +206,7 @@ class PolicyItems {
       if (!list.empty()) rules.push_back(direction.peer + " { " + list + " } " + verdict);
       for (const auto& peer : peers)
         if (auto match = peer.ipBlock ? match_block(*peer.ipBlock, direction.peer) : std::nullopt)
-          rules.push_back(*match + verdict);
+          bytes += rules.emplace_back(*match + verdict).size();
     };
     if (&direction == &ingress)
       for (const auto& rule : policy.spec.ingress) add(rule.from, rule.ports);
@@ -203,6 +214,8 @@ class PolicyItems {
       for (const auto& rule : policy.spec.egress) add(rule.to, rule.ports);
     if (number > policy_rules_max || bytes > policy_bytes_max || !may_compare(0))
       too_large_.emplace(policy.metadata.namespace_, policy.metadata.name);
+    earlier.bytes += bytes - start.bytes;
+    earlier.comparisons += comparisons_ - start.comparisons;
     items_.chain(chain, std::move(rules));
     return chain;
   }
@@ -261,6 +274,10 @@ class PolicyItems {
   const PodsByIp local_;
   std::map<std::string, PodsByIp> by_namespace_;
   size_t comparisons_ = 0;  // for the current policy
+  struct Used {
+    size_t bytes = 0, comparisons = 0;
+  };
+  std::map<std::string, Used> used_;  // by namespace
   Items items_;
   std::set<std::pair<std::string, std::string>> too_large_;
 };

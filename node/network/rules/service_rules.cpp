@@ -218,7 +218,8 @@ void ServiceRules::set_ranges(const ClusterRanges& ranges) {
   Items items;
   std::string pods = node_.pod_range.to_string();
   for (const auto& node : ranges.nodes) {
-    items.element("nodes", print_ipv4(node.ip));
+    // A witness has no pods. It must not use the tunnel, in which it could pose as any pod.
+    if (node.pods) items.element("nodes", print_ipv4(node.ip));
     items.element("peer-ports", fmt::format("{} . tcp . {}", print_ipv4(node.ip), node.peer_port));
     if (node.pods && node.pods != node_.pod_range) pods += ", " + node.pods->to_string();
   }
