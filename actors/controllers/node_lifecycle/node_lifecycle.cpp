@@ -11,6 +11,7 @@
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_removal.hpp"
 #include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/stale_address.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/pod_move.hpp"
 #include "storage/planted/planted.hpp"
@@ -273,6 +274,7 @@ struct Look {
     const auto leaves = leaves_at(pod), replaced = replaced_at(pod), given_up = given_up_at(pod);
     pods_wait |= leaves || given_up;
     if (full()) return look_again_at(now);
+    if (observed.has_left && drop_stale_address(pod, now, plan)) return;
     if (readiness == Readiness::lost && core::is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
@@ -327,6 +329,7 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
   const Readiness readiness = readiness_of(*observed.node);
   if (readiness == Readiness::not_ready || readiness == Readiness::lost) {
     observed.census = view.derived<NodeCensus>();
+    observed.has_left = membership_of(view.snapshot(), object.name) == Membership::former;
     observed.replaceable = replaceable_pods(view, observed.pods);
   } else if (stall_of(*observed.node)) {
     auto unreported = observed.pods;

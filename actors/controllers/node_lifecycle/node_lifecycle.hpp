@@ -42,6 +42,7 @@ struct NodeLifecycleController {
     std::vector<objects::Typed<core::Pod>> pods;
     std::shared_ptr<const NodeCensus> census;  // set if the node is not ready and has pods
     ReplaceablePods replaceable;               // empty if the node is ready and not stalled
+    bool has_left = false;                     // the node is a former member of the cluster
   };
   static Observed observe(const objects::View& view, const ObjectName& object);
   static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);

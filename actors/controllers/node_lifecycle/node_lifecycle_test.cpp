@@ -19,6 +19,27 @@ TEST(NodeLifecycle, does_what_the_stories_say) {
   EXPECT_EQ(testing::failed_stories("testdata", rows), "");
 }
 
+// Returns the address of a running pod after one reconcile of its lost node.
+std::string address_after_reconcile(bool has_left) {
+  auto node = std::make_shared<core::Node>();
+  auto& lost = node->status.conditions.emplace_back();
+  lost.type = "Ready", lost.status = "Unknown";
+  auto pod = std::make_shared<core::Pod>();
+  pod->status.podIP = "10.244.1.5";
+  FactTimes times;
+  const auto plan = NodeLifecycleController::reconcile(
+      {.node = {node, {}}, .pods = {{pod, {}}}, .has_left = has_left}, {.times = &times});
+  for (const auto& unit : plan.units)
+    if (unit.operations.at(0).verb == objects::Operation::Verb::update_status)
+      return unit.operations.at(0).object.as<core::Pod>().status.podIP;
+  return pod->status.podIP;
+}
+
+TEST(NodeLifecycle, takes_their_addresses_only_from_the_pods_of_a_node_that_has_left) {
+  EXPECT_EQ(address_after_reconcile(false), "10.244.1.5");
+  EXPECT_EQ(address_after_reconcile(true), "");
+}
+
 TEST(EvictionTimers, are_restarted_by_new_hosts_after_an_outage_but_not_for_ever) {
   core::Node node;
   // A new host, whose own outage has ended `ago`, counts for a minute.

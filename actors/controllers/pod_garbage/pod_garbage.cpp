@@ -6,6 +6,7 @@
 #include "actors/controllers/pod_facts.hpp"
 #include "actors/controllers/pod_removal.hpp"
 #include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/stale_address.hpp"
 #include "actors/objects/key.hpp"
 #include "actors/objects/operation.hpp"
 #include "actors/objects/outline.hpp"
@@ -88,6 +89,7 @@ void plan_without_node(core::Pod pod, Membership membership, const Inputs& input
   if (membership != Membership::former && !core::is_lease_bound(pod))
     since = std::max(since, absent);
   if (!has_come(since + absent_node_grace)) {
+    if (membership == Membership::former && drop_stale_address(pod, inputs.now, plan)) return;
     if (membership == Membership::none || !is_ready(pod) ||
         !has_come(absent + absent_member_ready_max))
       return;
