@@ -45,15 +45,13 @@ void UsageActor::on(const MeasureUsage&) {
 
 void UsageActor::update_queries(const usage::Namespaces& namespaces) {
   using controllers::AutoscalerController;
-  const auto needs_adapter = [](auto& metric) {
-    return metric.pods || metric.object || metric.external;
-  };
+  const auto view = setup_->view();
+  const auto needs_adapter = [&](auto& metric) { return controllers::needs_adapter(view, metric); };
   const MonoTime now = context().now();
   auto before = std::exchange(queries_, {});
   queue_.clear();
   for (const auto& namespace_ : namespaces) {
     size_t count = 0;
-    const auto view = setup_->view();
     for (const auto& autoscaler : view.list<AutoscalerController::Primary>(namespace_)) {
       if (std::ranges::none_of(autoscaler->spec.metrics, needs_adapter)) continue;
       const auto observed =

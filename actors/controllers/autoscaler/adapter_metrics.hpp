@@ -1,12 +1,16 @@
 #pragma once
 // Metrics of the types Pods, Object and External come from an adapter: an aggregated API server for
-// custom.metrics.k8s.io or external.metrics.k8s.io. These are its requests and responses. Pure.
+// custom.metrics.k8s.io or external.metrics.k8s.io. If an APIService names a server for
+// metrics.k8s.io, such as metrics-server, CPU and memory come from that server instead of from the
+// nodes. These are the requests and responses of both. Pure.
 
 #include "actors/objects/view.hpp"
 #include "actors/usage/usage.hpp"
 #include "schema/kinds/autoscaling_v2.hpp"
 
 namespace shoal::controllers {
+
+bool needs_adapter(const objects::View& view, const autoscaling_v2::MetricSpec& metric);
 
 // Returns the path and query of the request; empty for a metric that nodes measure. `pods` is the
 // selector of the autoscaler's target. The path never leaves the namespace.
@@ -15,5 +19,9 @@ Result<std::string> adapter_path(const objects::View& view, const std::string& n
 
 // Accepts any bytes. A list without values is an error.
 Result<usage::Readings> read_adapter_response(std::string_view body);
+
+// Returns the usage of a pod in a response of metrics.k8s.io. Its window reaches back as far as the
+// measurement may have begun, because the server and this node keep values for some time.
+std::optional<usage::PodUsage> usage_in(const usage::Readings& readings, const std::string& pod);
 
 }  // namespace shoal::controllers

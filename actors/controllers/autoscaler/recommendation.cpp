@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/pod_facts.hpp"
 
 namespace shoal::controllers {
@@ -18,10 +19,11 @@ struct Gauge {
   std::string resource;
   std::string container;  // empty: all containers
   autoscaling_v2::MetricTarget target;
-  const usage::Readings* readings = nullptr;  // for the type Pods
+  const usage::Readings* readings = nullptr;  // null: the nodes measure it
 
   bool is_cpu() const { return resource == "cpu"; }
-  bool in_thousandths() const { return is_cpu() || readings; }
+  bool is_custom() const { return readings && resource.empty(); }
+  bool in_thousandths() const { return is_cpu() || is_custom(); }
   bool is_relative() const { return !target.averageValue; }
   bool covers(const std::string& name) const { return container.empty() || container == name; }
   double amount(const api::Quantity& of) const {
@@ -47,6 +49,14 @@ Result<double> request_of(const core::Pod& pod, const Gauge& gauge) {
     }
   }
   return sum;
+}
+
+std::optional<usage::PodUsage> sample_of(const core::Pod& pod, const Gauge& gauge,
+                                         const Inputs& inputs) {
+  if (gauge.is_custom()) return std::nullopt;
+  if (gauge.readings) return usage_in(*gauge.readings, pod.metadata.name);
+  if (!inputs.usage || !inputs.usage->pods.contains(pod.metadata.uid)) return std::nullopt;
+  return inputs.usage->pods.at(pod.metadata.uid);
 }
 
 std::optional<double> used_by(const usage::PodUsage& pod, const Gauge& gauge) {
@@ -84,10 +94,9 @@ Result<PodGroups> group_pods(const std::vector<objects::Typed<core::Pod>>& pods,
   PodGroups groups;
   for (const auto& pod : pods) {
     if (!is_active(*pod)) continue;
-    const bool sampled = inputs.usage && inputs.usage->pods.contains(pod->metadata.uid);
-    const auto* sample = sampled ? &inputs.usage->pods.at(pod->metadata.uid) : nullptr;
+    const auto sample = sample_of(*pod, gauge, inputs);
     auto used = sample ? used_by(*sample, gauge) : std::nullopt;
-    if (gauge.readings && gauge.readings->contains(pod->metadata.name))
+    if (gauge.is_custom() && gauge.readings->contains(pod->metadata.name))
       used = gauge.readings->at(pod->metadata.name);
     const bool starting = pod->status.phase == "Pending" ||
                           (used && gauge.is_cpu() && is_starting(*pod, sample->window, inputs));
@@ -102,7 +111,7 @@ Result<PodGroups> group_pods(const std::vector<objects::Typed<core::Pod>>& pods,
       group.target += gauge.amount(*gauge.target.averageValue);
     }
   }
-  if (groups.measured.pods == 0 && (groups.starting.pods > 0 || gauge.readings))
+  if (groups.measured.pods == 0 && (groups.starting.pods > 0 || gauge.is_custom()))
     return Status(Code::unavailable,
                   "did not receive metrics for targeted pods (pods might be unready)");
   if (groups.measured.pods == 0)
@@ -184,20 +193,25 @@ Result<Recommendation> recommend_from_total(const autoscaling_v2::HorizontalPodA
   return result;
 }
 
-Result<Recommendation> recommend_from_adapter(
-    const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
-    const autoscaling_v2::MetricSpec& metric, const std::string& path, int32_t current,
-    const std::vector<objects::Typed<core::Pod>>& pods, const Inputs& inputs) {
+Result<const usage::Readings*> readings_of(const std::string& path, const Inputs& inputs) {
   if (!inputs.usage || !inputs.usage->readings.contains(path))
     return Status(Code::unavailable, "the metric has not been read");
   const auto& readings = inputs.usage->readings.at(path);
   SHOAL_TRY(readings);
+  return &*readings;
+}
+
+Result<Recommendation> recommend_from_adapter(
+    const autoscaling_v2::HorizontalPodAutoscalerSpec& spec,
+    const autoscaling_v2::MetricSpec& metric, const std::string& path, int32_t current,
+    const std::vector<objects::Typed<core::Pod>>& pods, const Inputs& inputs) {
+  SHOAL_ASSIGN(const usage::Readings* readings, readings_of(path, inputs));
   if (!metric.pods) {
     const auto ready =
         std::ranges::count_if(pods, [](auto& pod) { return is_active(*pod) && is_ready(*pod); });
     return recommend_from_total(spec, metric, readings->begin()->second, current, double(ready));
   }
-  const Gauge gauge{.target = metric.pods->target, .readings = &*readings};
+  const Gauge gauge{.target = metric.pods->target, .readings = readings};
   SHOAL_ASSIGN(const auto groups, group_pods(pods, gauge, inputs));
   Recommendation result{replicas_for(spec, groups, current),
                         "pods metric " + metric.pods->metric.name};
@@ -217,8 +231,11 @@ Result<Recommendation> recommend(const autoscaling_v2::HorizontalPodAutoscalerSp
   SHOAL_TRY(adapter_path);
   if (!metric.resource && !single)
     return recommend_from_adapter(spec, metric, *adapter_path, current, pods, inputs);
-  const Gauge gauge = single ? Gauge{single->name, single->container, single->target}
-                             : Gauge{metric.resource->name, "", metric.resource->target};
+  Gauge gauge = single ? Gauge{single->name, single->container, single->target}
+                       : Gauge{metric.resource->name, "", metric.resource->target};
+  if (!adapter_path->empty()) {
+    SHOAL_ASSIGN(gauge.readings, readings_of(*adapter_path, inputs));
+  }
   const auto groups = group_pods(pods, gauge, inputs);
   if (!groups.ok())
     return Status(groups.status().code(),
