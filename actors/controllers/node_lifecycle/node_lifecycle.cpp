@@ -22,6 +22,14 @@ namespace {
 // The default toleration before it became that of Kubernetes.
 constexpr Duration planted_toleration = std::chrono::seconds(3);
 
+// Operators of databases fail over when the primary's pod is unready, and that cannot be undone.
+constexpr Duration stateful_readiness_grace = std::chrono::seconds(15);
+
+bool has_claim(const core::Pod& pod) {
+  return std::ranges::any_of(pod.spec.volumes,
+                             [&](const auto& volume) { return !claim_of(pod, volume).empty(); });
+}
+
 // Returns null if the node is not stalled.
 const core::NodeCondition* stall_of(const core::Node& node) {
   for (const auto& condition : node.status.conditions)
@@ -183,6 +191,10 @@ struct Look {
            tolerates_longer(of_template, not_ready_taint, delay);
   }
 
+  WallTime lost_since(const core::Pod& pod) const {
+    return after_outage(times.seen("loss of " + pod.metadata.uid));
+  }
+
   // Returns when the pod gets a replacement although it stays. Nothing: never.
   std::optional<WallTime> replaced_at(const core::Pod& pod) const {
     const auto found = observed.replaceable.find(pod.metadata.uid);
@@ -191,8 +203,7 @@ struct Look {
       return {};
     // The pod was bound before the stall was noticed. It has not started, so nothing is lost.
     if (stalled_since && is_unreported(pod)) return now;
-    return after_outage(times.seen("loss of " + pod.metadata.uid)) +
-           inputs.failover.early_replacement;
+    return lost_since(pod) + inputs.failover.early_replacement;
   }
 
   // Returns when a pod that the stalled node has not started is deleted. It may start after all, so
@@ -263,6 +274,9 @@ struct Look {
   void mark_not_ready(const core::Pod& pod) {
     if (readiness != Readiness::not_ready && readiness != Readiness::lost) return;
     if (!is_ready(pod)) return;
+    if (readiness == Readiness::lost && has_claim(pod))
+      if (const WallTime due = lost_since(pod) + stateful_readiness_grace; due > now)
+        return look_again_at(due);
     core::Pod next = pod;
     set_not_ready(next, objects::node_not_ready_reason, now);
     plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(next)),
