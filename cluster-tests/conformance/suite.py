@@ -13,6 +13,8 @@ KUBECTL = HERE.parents[1] / "tools/kubectl"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or "~/.cache").expanduser() / "shoal/conformance"
 SUITE = "k8s.io/kubernetes/test/e2e"
 GINKGO = "github.com/onsi/ginkgo/v2/ginkgo"
+# Without optimization, a build takes about half as long.
+UNOPTIMIZED = "-gcflags=all=-N -l -dwarf=false"
 VERSION_PACKAGES = ("k8s.io/component-base/version", "k8s.io/client-go/pkg/version")
 
 
@@ -34,10 +36,10 @@ def linker_flags(version):
                                for name, value in values.items())
 
 
-def go(*arguments):
-    """Runs the Go tool in the module of the suite, and returns its output."""
+def go(*arguments, module=HERE):
+    """Runs the Go tool in the folder of a module, and returns its output."""
     environment = dict(os.environ, CGO_ENABLED="0", GOFLAGS="-mod=readonly -trimpath -buildvcs=false")
-    return subprocess.run(["go", *arguments], cwd=HERE, env=environment, check=True, text=True,
+    return subprocess.run(["go", *arguments], cwd=module, env=environment, check=True, text=True,
                           stdout=subprocess.PIPE).stdout
 
 
@@ -60,9 +62,9 @@ def compile_suite(folder, jobs):
         (folder / f"{name}.part").rename(folder / name)
 
 
-def cache_folder():
+def cache_folder(module=HERE):
     """The folder for the programs that are compiled from the present content of go.mod."""
-    folder = CACHE / hashlib.sha256((HERE / "go.mod").read_bytes()).hexdigest()[:12]
+    folder = CACHE.with_name(module.name) / hashlib.sha256((module / "go.mod").read_bytes()).hexdigest()[:12]
     folder.mkdir(parents=True, exist_ok=True)
     return folder
 

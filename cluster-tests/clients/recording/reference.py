@@ -11,8 +11,6 @@ from recording.node import free_port, wait_until_ready
 
 PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
             "etcd": "go.etcd.io/etcd/server/v3"}
-# Without optimization, the build takes about half as long.
-COMPILER_FLAGS = "-gcflags=all=-N -l -dwarf=false"
 
 
 def build():
@@ -24,7 +22,7 @@ def build():
                 continue
             print(f"building {name} into {folder}; this takes several minutes, once",
                   file=sys.stderr)
-            suite.go("build", COMPILER_FLAGS, "-o", folder / f"{name}.part",
+            suite.go("build", suite.UNOPTIMIZED, "-o", folder / f"{name}.part",
                      "-ldflags", suite.linker_flags(suite.kubernetes_version()), package)
             (folder / f"{name}.part").rename(folder / name)
     return folder
