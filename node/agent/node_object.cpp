@@ -63,6 +63,18 @@ void set_condition(core::NodeStatus& status, const std::string& type, bool value
   at->message = message;
 }
 
+void set_features(const runtime::Features& features, core::NodeStatus& status) {
+  status.runtimeHandlers.clear();
+  for (const auto& [name, recursive_read_only, user_namespaces] : features.handlers) {
+    auto& handler = status.runtimeHandlers.emplace_back();
+    handler.name = name;
+    auto& offered = handler.features.emplace();
+    offered.recursiveReadOnlyMounts = recursive_read_only;
+    offered.userNamespaces = user_namespaces;
+  }
+  status.features.emplace().supplementalGroupsPolicy = features.strict_groups;
+}
+
 }  // namespace
 
 void set_resources(const AgentSetup& setup, core::NodeStatus& status) {
@@ -147,6 +159,7 @@ core::NodeStatus node_status(const AgentSetup& setup, const runtime::Capabilitie
   status.addresses = {{"InternalIP", facts.internal_ip},
                       {"Hostname", facts.hostname.empty() ? setup.node : facts.hostname}};
   status.daemonEndpoints.kubeletEndpoint.Port = facts.kubelet_port;
+  if (runtime.features) set_features(*runtime.features, status);
   auto& info = status.nodeInfo;
   info.machineID = facts.machine_id;
   info.systemUUID = facts.system_uuid;

@@ -94,6 +94,17 @@ TEST(NodeObject, a_node_that_joins_again_shows_its_range) {
   EXPECT_EQ(node.spec.podCIDR, setup.pod_cidr);
 }
 
+TEST(NodeObject, reports_the_features_of_the_runtime_and_keeps_them_while_it_is_silent) {
+  const runtime::Features features{{{"", true, false}, {"kata", false, true}}, true};
+  const auto status = node_status({}, {.features = features}, {}, {}, true, {});
+  ASSERT_EQ(status.runtimeHandlers.size(), 2u);
+  EXPECT_EQ(status.runtimeHandlers[0].features->recursiveReadOnlyMounts, true);
+  EXPECT_EQ(status.runtimeHandlers[0].features->userNamespaces, false);
+  EXPECT_EQ(status.runtimeHandlers[1].name, "kata");
+  EXPECT_EQ(status.features->supplementalGroupsPolicy, true);
+  EXPECT_TRUE(node_status({}, {}, status, {}, true, {}) == status);
+}
+
 TEST(NodeObject, taints_are_set_once_but_labels_are_kept) {
   AgentSetup setup;
   setup.node = "n1";

@@ -59,6 +59,16 @@ struct ImageList {
 };
 
 // The features that this runtime supports on this machine.
+// The optional features that a runtime reports, for the status of the Node.
+struct Features {
+  struct Configuration {
+    std::string name;  // of the handler; empty: the default one
+    bool recursive_read_only = false, user_namespaces = false;
+  };
+  std::vector<Configuration> handlers;  // sorted by name
+  bool strict_groups = false;
+};
+
 struct Capabilities {
   std::string name;  // "process", "simulated", "containerd"
   std::string version;
@@ -69,6 +79,7 @@ struct Capabilities {
   // and supports stream_url and resize_container.
   bool images = false;
   std::string problem = {};  // why the runtime cannot run pods at present; empty if it can
+  std::optional<Features> features = {};  // nothing: not known yet
 };
 
 using Done = std::function<void(Status)>;

@@ -30,7 +30,8 @@ class CriRuntime final : public Runtime {
             .mounts = true,
             .resource_limits = true,
             .images = true,
-            .problem = monitor_.problem()};
+            .problem = monitor_.problem(),
+            .features = monitor_.features()};
   }
 
   // When many pods arrive, those that have a sandbox start their containers first.

@@ -106,6 +106,12 @@ void Monitor::check_health() {
   problem_ = status.ok() ? read_problem(*status)
                          : "container runtime is down: " + status.status().message();
   if (problem_.empty()) healthy_at_ = system_clock().mono();
+  if (status.ok()) features_ = read_features(*status);
+}
+
+std::optional<Features> Monitor::features() const {
+  std::lock_guard lock(mutex_);
+  return features_;
 }
 
 void Monitor::check_containers() {

@@ -25,6 +25,7 @@ class Monitor {
   void watch(const ContainerKey& key, const std::string& id);
   // Returns why the runtime has been unhealthy for more than runtime_outage_max, or nothing.
   std::string problem() const;
+  std::optional<Features> features() const;  // as of the runtime's last answer
 
  private:
   struct Watched {
@@ -53,6 +54,7 @@ class Monitor {
   mutable std::mutex mutex_;
   std::map<std::string, ContainerKey> added_;
   std::string problem_;
+  std::optional<Features> features_;
   MonoTime healthy_at_;
   std::atomic<bool> ending_ = false;
   std::thread thread_;

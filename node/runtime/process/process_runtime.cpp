@@ -35,7 +35,8 @@ class ProcessRuntime final : public Runtime {
             .version = "1",
             .pod_network = root,
             .mounts = isolation_ != "plain",
-            .resource_limits = cgroups};
+            .resource_limits = cgroups,
+            .features = Features{{{.recursive_read_only = isolation_ != "plain"}}, true}};
   }
 
   void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {

@@ -117,6 +117,8 @@ TEST(CriResponses, protections_that_a_runtime_does_not_report_are_missing) {
     EXPECT_TRUE(recent.contains(each));
   EXPECT_FALSE(recent.contains(selinux));
   EXPECT_FALSE(read_protections(status, "other", {}).contains(user_namespace));
+  const auto unsorted = Message().message(3, Message().text(1, "runc")).bytes() + status;
+  EXPECT_EQ(read_features(unsorted).handlers.back().name, "runc");
 }
 
 TEST(CriRequests, a_sandbox_keeps_the_ids_of_its_user_namespace) {

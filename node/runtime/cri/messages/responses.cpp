@@ -196,6 +196,16 @@ std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
   return systemd ? CgroupDriver::systemd : CgroupDriver::cgroupfs;
 }
 
+Features read_features(std::string_view status) {
+  Features features{.strict_groups = Fields(status).message(4).number(1) != 0};
+  for (const Fields& each : Fields(status).repeated(3))
+    features.handlers.push_back(
+        {each.text(1), each.message(2).number(1) != 0, each.message(2).number(2) != 0});
+  // containerd lists them in a random order, which would change the Node each time.
+  std::ranges::sort(features.handlers, {}, &Features::Configuration::name);
+  return features;
+}
+
 Protections read_protections(std::string_view verbose_status, std::string_view handler,
                              SecurityModules kernel) {
   using enum Protection;
@@ -207,12 +217,12 @@ Protections read_protections(std::string_view verbose_status, std::string_view h
   if (kernel.selinux &&
       verbose_value(verbose_status, "config", "enableSelinux") != json::Value(false))
     offered.insert(selinux);
-  const Fields status(verbose_status);
-  if (status.message(4).number(1) != 0) offered.insert(strict_groups);
-  for (const Fields& each : status.repeated(3)) {
-    if (each.text(1) != handler) continue;
-    if (each.message(2).number(1) != 0) offered.insert(recursive_read_only);
-    if (each.message(2).number(2) != 0) offered.insert(user_namespace);
+  const Features features = read_features(verbose_status);
+  if (features.strict_groups) offered.insert(strict_groups);
+  for (const auto& each : features.handlers) {
+    if (each.name != handler) continue;
+    if (each.recursive_read_only) offered.insert(recursive_read_only);
+    if (each.user_namespaces) offered.insert(user_namespace);
   }
   return offered;
 }

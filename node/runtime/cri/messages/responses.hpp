@@ -60,6 +60,8 @@ std::string read_sandbox_image(std::string_view verbose_status);  // empty if it
 std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
                                                std::string_view handler);
 
+Features read_features(std::string_view status);
+
 // The security modules that are enabled in the node's kernel.
 struct SecurityModules {
   bool apparmor = false, selinux = false;
