@@ -5,17 +5,19 @@ import random
 import tempfile
 import unittest
 
-from generation import examples, values
-from generation.findings import Judge, save
+from generation import schemas, values
+from generation.findings import Judge, known_symptoms, save
+from generation.probes import probe_scenarios
 from generation.resources import custom_resource, places_of
-from generation.scenarios import Sequence, probe_scenarios, step
+from generation.sequences import Sequence
+from generation.steps import step
 from recording.client import Answer
 from recording.record import recorded_step
 from recording.scenario import Scenario
 
 METADATA = {"io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta":
             {"properties": {"name": {"type": "string"}, "uid": {"type": "string"}}}}
-WIDGETS = custom_resource(examples.DEFINITIONS[0], METADATA)
+WIDGETS = custom_resource(schemas.DEFINITIONS[0], METADATA)
 PLACES = list(places_of(WIDGETS))
 
 
@@ -34,7 +36,7 @@ class Server:
 
 def scenario(*bodies, **more):
     return Scenario("differential/widgets", {}, [],
-                    [step(f"write {index}", "PUT", "/", body, **more)
+                    [step(f"write {index}" + " #" * (len(bodies) > 1), "PUT", "/", body, **more)
                      for index, body in enumerate(bodies)])
 
 
@@ -70,6 +72,19 @@ class Findings(unittest.TestCase):
         self.assertEqual("missing cause items.bad FieldValueInvalid", found.symptom)
         small = judge.shrunk(found, 50)
         self.assertEqual([{"x": {"bad": 1}}], [one["body"] for one in small.scenario.steps])
+
+    def test_a_difference_that_does_not_occur_again_is_not_shrunk(self):
+        judge = Judge(Server("bad"), Server())
+        found, = judge.findings(scenario({"bad": 1}))
+        judge.reference.refused = None
+        self.assertIsNone(judge.shrunk(found, 50))
+
+    def test_a_symptom_is_known_only_while_a_listed_step_shows_it(self):
+        found, = Judge(Server("bad"), Server()).findings(scenario({"bad": 1}))
+        listed = set(found.scenario.step_names())
+        self.assertEqual({found.symptom}, known_symptoms(Server(), [found.scenario], listed))
+        self.assertEqual(set(), known_symptoms(Server("bad"), [found.scenario], listed))
+        self.assertEqual(set(), known_symptoms(Server(), [found.scenario], set()))
 
     def test_the_probes_of_a_resource_are_saved_in_one_file(self):
         with tempfile.TemporaryDirectory() as name:

@@ -2,6 +2,7 @@
 import datetime
 import unittest
 
+from recording import protobuf
 from recording.client import Answer
 from recording.comparison import compare
 from recording.known import listed_steps, removable, unlisted, without_steps
@@ -145,6 +146,31 @@ class Requests(unittest.TestCase):
         self.assertTrue(is_reached(poll, Answer(200, {}, reached)))
         self.assertFalse(is_reached(poll, Answer(404, {}, reached)))
         self.assertFalse(is_reached(poll, Answer(200, {}, {"conditions": [{}]})))
+
+
+class Protobuf(unittest.TestCase):
+    POD = (b"k8s\0\n\t\n\x02v1\x12\x03Pod\x12\x15\n\x05\n\x03web\x10\xac\x02\x10\x01"
+           b"\x1a\x02\xff\x00\x22\x03\na\n")
+
+    def test_bytes_survive_decoding_and_encoding(self):
+        value = protobuf.decode(self.POD)
+        self.assertEqual({"1": {"1": "web"}, "2": [300, 1], "3": "\udcff\0", "4": "\na\n"},
+                         value["k8s"]["2"])
+        step = {"method": "PUT", "path": "/", "body_from": {"var": "pod"}}
+        self.assertEqual(self.POD, request(step, {"pod": value}).body)
+
+    def test_an_error_has_the_form_of_json(self):
+        status = {"2": "Failure", "3": "", "5": {"4": {"1": "Why", "3": "spec"}}, "6": 422}
+        data = protobuf.encode({"k8s": {"1": {"1": "v1", "2": "Status"}, "2": status}})
+        self.assertEqual({"kind": "Status", "metadata": {}, "status": "Failure", "code": 422,
+                          "details": {"causes": [{"reason": "Why", "field": "spec"}]}},
+                         protobuf.decode_answer(data))
+
+    def test_masks_find_metadata_by_its_numbers(self):
+        def pod(uid, version, seconds):
+            metadata = {"5": uid, "6": version, "8": {"1": seconds}}
+            return {"k8s": {"1": {"2": "Pod"}, "2": {"1": metadata, "2": {"6": "12"}}}}
+        self.assertEqual(pod("<uid>", "<rv>", "<time>"), masked(pod(UID, "12", int(NOW))))
 
 
 class KnownDifferences(unittest.TestCase):

@@ -3,7 +3,10 @@ enough. They only make valid objects likely. The reference decides what the righ
 import base64
 import pathlib
 
+from generation.schemas import definition
+
 PEM_FILES = pathlib.Path(__file__).resolve().parents[1] / "testdata/generation"
+REQUEST_PEM = (PEM_FILES / "request.pem").read_text()
 TIME = "2020-01-02T03:04:05Z"
 LABELS = {"app": "a"}
 SELECTOR = {"matchLabels": LABELS}
@@ -29,6 +32,7 @@ ACCESS = {"resourceAttributes": {"verb": "get", "resource": "pods", "namespace":
 CONDITION = {"type": "Ready", "status": "True", "reason": "Ok", "message": "",
              "lastTransitionTime": TIME}
 EXPRESSION = {"key": "a", "operator": "In", "values": ["b"]}
+ADDRESSES = {"${ns}": "192.0.2.7", "${ns}-b": "192.0.2.9", "${ns}-c": "192.0.2.10"}
 INVOLVED = {"kind": "Pod", "name": "p", "namespace": "${ns}"}
 
 # Patterns for the names of text fields, and their values.
@@ -56,6 +60,7 @@ UNIONS = {
                              "volumeAttributesClassName"]}
 
 TYPES = {
+    "OwnerReference": {"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "u"},
     "Container": {"name": "d", "image": "img:1"}, "EphemeralContainer": {"name": "e", "image": "i"},
     "Volume": {"name": "abc", "emptyDir": {}}, "Probe": {"exec": {"command": ["a"]}},
     "ExecAction": {"command": ["a"]}, "LifecycleHandler": {"exec": {"command": ["a"]}},
@@ -157,21 +162,16 @@ KINDS = {
     "StorageVersionMigration": {"spec": {"resource": {"group": "", "resource": "configmaps"}}},
     "ClusterTrustBundle": {"spec": {"trustBundle": (PEM_FILES / "authority.pem").read_text()}},
     "CertificateSigningRequest": {"spec": {
-        "request": base64.b64encode((PEM_FILES / "request.pem").read_bytes()).decode(),
+        "request": base64.b64encode(REQUEST_PEM.encode()).decode(),
         "signerName": "example.com/signer", "usages": ["client auth"]}},
+    "PodCertificateRequest": {"spec": {
+        "stubPKCS10Request": "".join(REQUEST_PEM.splitlines()[1:-1]), "signerName": "example.com/s",
+        **{f"{owner}{field}": "abc" for owner in ("pod", "serviceAccount", "node")
+           for field in ("Name", "UID")}}},
     "TokenReview": {"spec": {"token": "LIMITED_TOKEN"}},
     "SubjectAccessReview": {"metadata": {}, "spec": {**ACCESS, "user": "u"}},
     "LocalSubjectAccessReview": {"metadata": {}, "spec": {**ACCESS, "user": "u"}},
     "SelfSubjectAccessReview": {"metadata": {}, "spec": ACCESS}}
-
-
-def definition(name, plural, scope, schema, **more):
-    group = f"{name}.example.com"
-    version = {"name": "v1", "served": True, "storage": True,
-               "schema": {"openAPIV3Schema": schema}, **more}
-    return {"metadata": {"name": f"{plural}.{group}"},
-            "spec": {"group": group, "scope": scope, "versions": [version],
-                     "names": {"plural": plural, "kind": plural[:-1].title()}}}
 
 
 def kind(api_version, name_of_kind, name):
@@ -184,49 +184,6 @@ def kind(api_version, name_of_kind, name):
                 "spec": {"group": f"{name}.example.com", "version": "v1",
                          "groupPriorityMinimum": 100, "versionPriority": 10}}
     if name_of_kind == "IPAddress":
-        return {"metadata": {"name": "192.0.2.7" if name == "${ns}" else "192.0.2.8"},
+        return {"metadata": {"name": ADDRESSES.get(name, "192.0.2.8")},
                 "spec": {"parentRef": {"resource": "services", "name": "s"}}}
     return KINDS.get(f"{api_version}/{name_of_kind}", KINDS.get(name_of_kind))
-
-
-def of_type(name, **keywords):
-    return {"type": name, **{key.replace("x_", "x-kubernetes-").replace("_", "-"): value
-                             for key, value in keywords.items()}}
-
-
-TEXT, NUMBER = of_type("string"), of_type("integer")
-PORT = of_type("object", required=["name"],
-               properties={"name": TEXT, "port": of_type("integer", default=80)})
-WIDGET = of_type("object", properties={
-    "spec": of_type("object", properties={
-        "replicas": of_type("integer", minimum=0, maximum=9, default=1),
-        "color": of_type("string", enum=["red", "green"]),
-        "word": of_type("string", pattern="^[a-z]+$", minLength=2, maxLength=9),
-        "when": of_type("string", format="date-time"),
-        "ratio": of_type("number", minimum=0, exclusiveMinimum=True, multipleOf=0.5),
-        "maybe": of_type("string", nullable=True),
-        "fixed": of_type("string", maxLength=9, x_validations=[{"rule": "self == oldSelf"}]),
-        "port": {"x-kubernetes-int-or-string": True},
-        "tags": of_type("array", items=TEXT, x_list_type="set", maxItems=3),
-        "steps": of_type("array", items=PORT, minItems=1),
-        "ports": of_type("array", items=PORT, x_list_type="map", x_list_map_keys=["name"]),
-        "labels": of_type("object", additionalProperties=TEXT, maxProperties=1),
-        "whole": of_type("object", properties={"a": TEXT, "b": NUMBER}, x_map_type="atomic"),
-        "free": of_type("object", x_preserve_unknown_fields=True),
-        "inner": of_type("object", x_embedded_resource=True, x_preserve_unknown_fields=True)}),
-    "status": of_type("object", properties={"replicas": NUMBER, "selector": TEXT})})
-DEFINITIONS = [
-    definition("${ns}", "widgets", "Namespaced", WIDGET,
-               additionalPrinterColumns=[{"name": "C", "type": "string", "jsonPath": ".spec.color"}],
-               subresources={"status": {}, "scale": {"specReplicasPath": ".spec.replicas",
-                                                     "statusReplicasPath": ".status.replicas",
-                                                     "labelSelectorPath": ".status.selector"}}),
-    definition("${ns}", "gadgets", "Cluster", WIDGET)]
-
-QUERIES = [{}, {}, {"limit": "1"}, {"labelSelector": "example.com/key"},
-           {"labelSelector": "example.com/key notin (abc)"}, {"labelSelector": "a in"},
-           {"includeObject": "Object"}, {"includeObject": "None"},
-           {"fieldSelector": "spec.unknown=1"}, {"resourceVersionMatch": "Exact"}]
-DELETE_OPTIONS = [None, None, {"propagationPolicy": "Background"}, {"gracePeriodSeconds": 0},
-                  {"propagationPolicy": "Foreground"}, {"orphanDependents": False},
-                  {"dryRun": ["All"]}, {"preconditions": {"uid": "other"}}]

@@ -1,6 +1,8 @@
 """Compares the two servers, groups their differences, and shrinks and saves a scenario for each."""
+import collections
 import dataclasses
 import hashlib
+import itertools
 import json
 import re
 
@@ -8,9 +10,10 @@ from generation import values
 from recording.comparison import ABSENT, is_error, recorded_body
 from recording.play import play
 from recording.record import record, request_of
-from recording.scenario import Scenario
+from recording.scenario import VARIABLE, Scenario, find
 
 SETUP = "setup"
+SYMPTOMS_MAX = 3  # of the values in one answer
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,12 +45,29 @@ def short(path):
 
 
 def general(text):
-    return re.sub(r'"(\\.|[^"\\])*"|\$\{\w+\}|-?\d+', "*", str(text))[:80]
+    """A message without names, kinds, versions and numbers."""
+    return re.sub(r'([\w.${}/]+ )?"(\\.|[^"\\])*"|\$\{\w+\}|\S*\bv\d\w*|\b[A-Z][a-z]\w+|-?\d+',
+                  "*", str(text))[:80]
 
 
 def causes_of(body):
+    """The causes of an error by their field and reason, with the end of the field's path."""
     causes = (body.get("details") or {}).get("causes", []) if is_error(body) else []
-    return {f"{short(cause.get('field', ''))} {cause.get('reason')}" for cause in causes}
+    found = collections.defaultdict(list)
+    for cause in causes:
+        found[f"{short(cause.get('field', ''))} {cause.get('reason')}"].append(cause)
+    return found
+
+
+def cause_symptoms(step, wanted, found):
+    def compared(causes):
+        names = ("field",) if step.get("mode") == "reason" else ("field", "message")
+        return {json.dumps([cause.get(name) for name in names]) for cause in causes}
+    if wanted.keys() != found.keys():
+        return ([f"missing cause {cause}" for cause in sorted(wanted.keys() - found.keys())]
+                + [f"extra cause {cause}" for cause in sorted(found.keys() - wanted.keys())])
+    return [f"other cause {cause}" for cause in wanted
+            if compared(wanted[cause]) != compared(found[cause])]
 
 
 def symptoms(step, result):
@@ -60,23 +80,62 @@ def symptoms(step, result):
     if step["status"] == 500 and answer.status == 400:
         return []  # see docs/compatibility.md
     wanted, found = causes_of(expected), causes_of(answer.body)
-    if wanted != found:
-        return ([f"missing cause {cause}" for cause in sorted(wanted - found)]
-                + [f"extra cause {cause}" for cause in sorted(found - wanted)])
-    if step["status"] != answer.status or is_error(expected):
+    if of_causes := cause_symptoms(step, wanted, found):
+        return of_causes
+    if step["status"] != answer.status:
         error = next((body for body in (expected, answer.body) if is_error(body)), {})
-        subject = ", ".join(sorted(wanted)) or general(error.get("message", result.request))
-        return [f"error {step['status']}/{answer.status} {subject}"]
-    return list(dict.fromkeys(map(value_symptom, result.differences[:3])))
+        return [f"status {step['status']}/{answer.status} "
+                + general(error.get("message", step["method"]))]
+    if sum(map(len, wanted.values())) != sum(map(len, found.values())):
+        return ["repeated cause"]
+    if any("/details/causes/" in one.path for one in result.differences):
+        return ["order of causes"]
+    if step.get("stream") and step["status"] == 200 and len(expected) != len(answer.body):
+        return [f"other number of events of {step['path'].rpartition('/')[2]}"]
+    # The items of lists that have different lengths are not related.
+    lists = tuple(one.path + "/" for one in result.differences if one.path)
+    return list(dict.fromkeys(value_symptom(one, expected, answer.body)
+                              for one in result.differences
+                              if not one.path.startswith(lists)))[:SYMPTOMS_MAX]
 
 
-def value_symptom(difference):
+def managers_symptom(expected, actual):
+    """Describes the entries of managedFields that only one of the servers has."""
+    def counted(entries):
+        return collections.Counter(
+            (entry.get("manager"), entry.get("operation"), entry.get("subresource", "object"))
+            for entry in entries)
+    wanted, found = counted(expected), counted(actual)
+    return ", ".join(sorted({
+        f"{'repeated' if entry in wanted and entry in found else how} {entry[1]} entry of {entry[2]}"
+        for how, entries in (("missing", wanted - found), ("extra", found - wanted))
+        for entry in entries}))
+
+
+def value_symptom(difference, expected, actual):
     sides = difference.expected, difference.actual
     if difference.path == "headers/warning":
         one, other = (set() if side == ABSENT else set(side) for side in sides)
         return "warning " + general(min(one ^ other, default="").removeprefix('299 - "')[-70:])
+    if is_error(expected):
+        return f"other {short(difference.path)} of {general(expected.get('message'))}"
+    if difference.path.endswith("/managedFields"):
+        return managers_symptom(*([] if side == ABSENT else find(body, difference.path)
+                                  for side, body in zip(sides, (expected, actual))))
     how = "extra" if sides[0] == ABSENT else "missing" if sides[1] == ABSENT else "other"
+    if "/k8s/" in difference.path:
+        return f"{how} protobuf field {'.'.join(difference.path.split('/')[-3:])}"
     return f"{how} value {short(difference.path)}"
+
+
+def known_symptoms(node, scenarios, known):
+    """The symptoms that the node shows in the steps whose names are `known`."""
+    found = set()
+    for scenario in scenarios:
+        if known.intersection(scenario.step_names()):
+            for step, result in zip(scenario.steps, list(play(node, scenario, known))):
+                found.update(symptoms(step, result) if result.name in known else [])
+    return found
 
 
 class Judge:
@@ -85,58 +144,80 @@ class Judge:
         self.steps = self.equal_steps = 0
 
     def findings(self, scenario):
-        """Sends the scenario to both servers. After a write that differs, their states differ, so
-        the later steps do not count."""
+        """Sends the scenario to both servers. If a write or the object of a sequence differs, the
+        later steps do not count. Neither does the use of a captured answer that differs."""
         recorded = record(self.reference, scenario)
-        found = []
+        found, spoiled = [], set()
         for index, result in enumerate(list(play(self.node, recorded, set()))):
             step = recorded.steps[index]
+            if spoiled and spoiled & used_variables(step):
+                if is_probe(step):
+                    continue
+                break
             own = symptoms(step, result)
             self.steps += 1
             self.equal_steps += not own
             found += [Finding(symptom, recorded, index, result.differences) for symptom in own]
-            both_refused = result.answer and min(step["status"], result.answer.status) >= 400
-            if result.differences and not is_probe(step) and not both_refused:
-                break
+            spoiled -= step.get("capture", {}).keys()
+            if result.differences:
+                spoiled |= step.get("capture", {}).keys()
+                both_refused = result.answer and min(step["status"], result.answer.status) >= 400
+                shows_state = step["name"].startswith("read") and "#" in step["name"]
+                if (shows_state or not is_probe(step)) and not both_refused:
+                    break
         return found
 
+    def repeated(self, finding, steps):
+        """The finding with the same symptom in a scenario with these steps, or None."""
+        again = self.findings(dataclasses.replace(finding.scenario, steps=steps))
+        same = next((one for one in again if one.symptom == finding.symptom), None)
+        return same and without_needless_steps(same)
+
     def shrunk(self, finding, attempts):
-        """A finding with the same symptom, and with fewer steps and fields."""
-        finding = without_needless_steps(finding)
-        while attempts > 0:
-            for steps in smaller_steps(finding):
-                attempts -= 1
-                again = self.findings(dataclasses.replace(finding.scenario, steps=steps))
-                same = [one for one in again if one.symptom == finding.symptom]
-                if same:
-                    finding = without_needless_steps(same[0])
-                if same or attempts == 0:
-                    break
-            else:
+        """A finding with the same symptom, and with fewer steps and fields. None if the servers
+        do not differ in this way a second time: then one of them has decided by chance."""
+        finding = self.repeated(finding, requests_of(without_needless_steps(finding)))
+        tried = 0  # smaller scenarios that have failed, and need not be tried again
+        while finding and attempts > 0 and "#" in finding.step["name"]:
+            steps = next(itertools.islice(smaller_steps(finding), tried, None), None)
+            if steps is None:
                 break
+            smaller = self.repeated(finding, steps)
+            finding, tried, attempts = smaller or finding, tried + (not smaller), attempts - 1
         return finding
+
+
+def used_variables(step):
+    return {*VARIABLE.findall(json.dumps(request_of(step))), step.get("body_from", {}).get("var")}
 
 
 def without_needless_steps(finding):
     """Steps that change nothing, and those after the difference, cannot be its cause."""
-    def is_needed(index, step):
-        is_cause = index < finding.index and (not is_probe(step) or "capture" in step)
-        return is_cause or index == finding.index or step.get("mode") == SETUP
-    kept = [index for index, step in enumerate(finding.scenario.steps) if is_needed(index, step)]
+    kept, needed = [], set()
+    for index, step in reversed(list(enumerate(finding.scenario.steps))):
+        captured = step.get("capture", {}).keys()
+        changes = not is_probe(step) and step["status"] < 400
+        is_cause = index < finding.index and (changes or needed & captured)
+        if is_cause or index == finding.index or step.get("mode") == SETUP:
+            kept.insert(0, index)
+            needed = needed - captured | used_variables(step)
     scenario = dataclasses.replace(finding.scenario,
                                    steps=[finding.scenario.steps[index] for index in kept])
     return dataclasses.replace(finding, scenario=scenario, index=kept.index(finding.index))
 
 
+def requests_of(finding):
+    return [{name: value for name, value in request_of(step).items()
+             if (name, value) != ("mode", "reason")} for step in finding.scenario.steps]
+
+
 def smaller_steps(finding):
     """Yields the requests of the scenario without one step, then without one field of a body."""
-    steps = [request_of(step) for step in finding.scenario.steps]
-    for step in steps:
-        if step.get("mode") == "reason":
-            del step["mode"]
+    steps = requests_of(finding)
     own = [index for index, step in enumerate(steps) if step.get("mode") != SETUP]
     for index in reversed(own[:-1]):
-        yield steps[:index] + steps[index + 1:]
+        if "capture" not in steps[index]:
+            yield steps[:index] + steps[index + 1:]
     for index in reversed(own):
         for body in values.smaller(steps[index].get("body")):
             if identity(body) == identity(steps[index]["body"]):

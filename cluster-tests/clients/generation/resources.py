@@ -2,7 +2,7 @@
 import collections
 import dataclasses
 
-from generation import examples
+from generation import schemas
 from recording.scenario import Request
 
 ITEM, ENTRY = 0, "example.com/key"  # the keys in a path that stand for those of lists and maps
@@ -55,6 +55,10 @@ class Resource:
         group, _, version = self.api_version.rpartition("/")
         short = "custom" if self.definition else group.split(".")[0] or "core"
         return f"{short}-{version}-{self.plural}"
+
+    @property
+    def is_stored(self):
+        return "get" in self.verbs
 
     @property
     def collection(self):
@@ -116,7 +120,8 @@ def custom_resource(definition, definitions):
     metadata = {"$ref": "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta"}
     root = {**schema, "properties": {**schema["properties"], "metadata": metadata}}
     return Resource(f"{spec['group']}/{version['name']}", spec["names"]["kind"],
-                    spec["names"]["plural"], spec["scope"] == "Namespaced", ["create", "get"],
+                    spec["names"]["plural"], spec["scope"] == "Namespaced",
+                    ["create", "get", "deletecollection"],
                     list(version.get("subresources", {})), Node.of(root, definitions), definition)
 
 
@@ -129,4 +134,4 @@ def all_resources(client):
         if path == "api/v1" or path.startswith("apis/") and path.count("/") == 2:
             found += resources_of_version(get, path, get(entry["serverRelativeURL"]))
     definitions = found[0].root.definitions
-    return found + [custom_resource(one, definitions) for one in examples.DEFINITIONS]
+    return found + [custom_resource(one, definitions) for one in schemas.DEFINITIONS]

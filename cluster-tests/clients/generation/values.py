@@ -42,6 +42,8 @@ def ordinary(node, name):
     """An example of the type, or a value with only the required fields."""
     if node.type_name in examples.TYPES:
         return copy.deepcopy(examples.TYPES[node.type_name])
+    if "example" in node.schema:
+        return copy.deepcopy(node.schema["example"][0])
     if node.fields:
         return {field: ordinary(node.child(field), field)
                 for field in node.schema.get("required", [])}
@@ -55,6 +57,8 @@ def ordinary(node, name):
 def variants(node, name):
     """The values to try for a field. The first one is ordinary."""
     usual = ordinary(node, name)
+    if "example" in node.schema:
+        return node.schema["example"]
     if node.fields:
         return [usual, {}]
     is_list = node.schema.get("type") == "array"
@@ -66,6 +70,37 @@ def variants(node, name):
         return [usual, [], usual * 2, *([value] for value in odd)]
     (key, value), *_ = usual.items()
     return [usual, {}, {"Bad Key!": value}, {"other": value}, *({key: one} for one in odd[:4])]
+
+
+def item_keys(node):
+    """The fields that identify the items of a list in a patch or an apply."""
+    merge_key = node.schema.get("x-kubernetes-patch-merge-key")
+    return node.schema.get("x-kubernetes-list-map-keys", [merge_key] if merge_key else [])
+
+
+def is_merged(node):
+    """Whether several writers can share the list."""
+    return bool(item_keys(node)) or node.schema.get("x-kubernetes-list-type") == "set"
+
+
+def numbered(value, number):
+    """Another value of the same form, which is probably valid too."""
+    if isinstance(value, str) and number:
+        is_range = value.startswith("198.18.")
+        return value.replace(".0.", f".{number}.") if is_range else value + str(number)
+    return value + number if type(value) is int else value
+
+
+def distinct_items(node, name, count):
+    """Ordinary items for a list, with different keys."""
+    item = ordinary(node.child(ITEM), name)
+    if not isinstance(item, dict):
+        return [numbered(item, number) for number in range(count)]
+    item = {**{key: ordinary(node.child(ITEM).child(key), key) for key in item_keys(node)[:1]},
+            **item}
+    keys = [key for key in [*item_keys(node), "name"] if key in item]
+    return [{**item, **{key: numbered(item[key], number) for key in keys}}
+            for number in range(count)]
 
 
 def node_at(root, path):

@@ -7,6 +7,7 @@ import urllib.parse
 from dataclasses import dataclass
 from typing import Any
 
+from recording import protobuf
 from recording.comparison import HEADERS
 
 USER_AGENT = "corpus/1.0"  # kube-apiserver derives the field manager of writes from it
@@ -30,6 +31,7 @@ class Client:
     def __init__(self, url, timeout_s):
         self.address = urllib.parse.urlsplit(url).netloc
         self.timeout_s = timeout_s
+        self.tls = ssl._create_unverified_context()
         self.connection = None
 
     def close(self):
@@ -39,7 +41,7 @@ class Client:
 
     def ask(self, request, stream=False, max_events=None):
         """Sends a request. With `stream`, reads watch events until the server ends the answer or
-        `max_events` have arrived."""
+        `max_events` have arrived. If `stream` is a type of events, the first one is the last."""
         reused = self.connection is not None
         try:
             answer = self.send(request)
@@ -50,7 +52,7 @@ class Client:
             answer = self.send(request)  # the server had closed the idle connection
         headers = compared_headers(answer)
         if stream and answer.status == 200:
-            events = self.events(answer, max_events)
+            events = read_events(answer, max_events, stream)
             self.close()
             return Answer(answer.status, headers, events)
         data = answer.read()
@@ -58,12 +60,14 @@ class Client:
             self.close()
         if headers.get("content-encoding") == "gzip":
             data = gzip.decompress(data)
+        if is_protobuf(answer):
+            return Answer(answer.status, headers, protobuf.decode_answer(data))
         return Answer(answer.status, headers, parsed(data.decode(errors="replace")))
 
     def send(self, request):
         if self.connection is None:
             self.connection = http.client.HTTPSConnection(
-                self.address, timeout=self.timeout_s, context=ssl._create_unverified_context())
+                self.address, timeout=self.timeout_s, context=self.tls)
         self.connection.putrequest(request.method, request.path, skip_accept_encoding=True)
         headers = {"User-Agent": USER_AGENT, **request.headers}
         token = TOKENS.get(request.user, request.user.removeprefix("token:"))
@@ -80,14 +84,30 @@ class Client:
             pass  # a server may refuse a large body before it has read all of it
         return self.connection.getresponse()
 
-    def events(self, answer, max_events):
-        events = []
-        while max_events is None or len(events) < max_events:
-            line = answer.readline()
-            if not line:
-                break
-            events.append(parsed(line.decode()))
-        return events
+
+def is_protobuf(answer):
+    return answer.headers.get("content-type", "").startswith(protobuf.MEDIA_TYPE)
+
+
+def read_event(answer):
+    """Returns None at the end of the answer."""
+    if not is_protobuf(answer):
+        line = answer.readline()
+        return parsed(line.decode()) if line else None
+    size = answer.read(4)
+    if not size:
+        return None
+    event = protobuf.read_message(answer.read(int.from_bytes(size, "big")))
+    return {"type": event["1"], "object": event["2"]}
+
+
+def read_events(answer, max_events, last_type):
+    events = []
+    while len(events) != max_events and (event := read_event(answer)) is not None:
+        events.append(event)
+        if isinstance(event, dict) and event.get("type") == last_type:
+            break
+    return events
 
 
 def compared_headers(answer):

@@ -109,12 +109,15 @@ def recorded_body(step):
     return next((step[name] for name in names if name in step), None)
 
 
+def fits_setup(status):
+    return 200 <= status < 300 or status in (404, 409)
+
+
 def compare(step, status, headers, body):
     """The differences between the recorded step and a masked answer."""
     mode = step.get("mode", "exact")
     if mode == "setup":
-        fits = 200 <= status < 300 or status in (404, 409)
-        return [] if fits else [Difference("status", "2xx, 404 or 409", status)]
+        return [] if fits_setup(status) else [Difference("status", "2xx, 404 or 409", status)]
     differences = [] if status == step["status"] else [Difference("status", step["status"], status)]
     if mode == "status":
         return differences

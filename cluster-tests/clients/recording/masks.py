@@ -4,11 +4,13 @@ The recorded answers were masked by these rules when they were recorded, so a ma
 another server can be compared with them. A changed rule needs a new recording.
 """
 import datetime
+import functools
 import json
 import re
 
 SHORTEST_VARIABLE = 5  # shorter values could be part of other words
 LAST_FIXED_NODE_PORT = 30085  # the API server picks random node ports above this one
+LAST_NODE_PORT = 32767
 DAY_S = 86400
 
 TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?Z")
@@ -27,6 +29,13 @@ TEXTS = [(re.compile(pattern), mask) for pattern, mask in (
     (r"(\d:)(?:30(?:08[6-9]|09\d|[1-9]\d\d)|3[12]\d{3})(/(?:TCP|UDP|SCTP))", r"\1<nodePort>\2"),
     (r"127\.0\.0\.1:\d+", "<address>"),
 )]
+
+
+@functools.lru_cache(maxsize=1 << 14)
+def without_random_parts(text):
+    for pattern, mask in TEXTS:
+        text = pattern.sub(mask, text)
+    return text
 
 
 def in_order(values):
@@ -74,9 +83,8 @@ class Mask:
     def text(self, text):
         for value, name in self.variables:
             text = text.replace(value, name)
-        for pattern, mask in TEXTS:
-            text = pattern.sub(mask, text)
-        return TIME.sub(self.time, text)
+        text = without_random_parts(text)
+        return TIME.sub(self.time, text) if "Z" in text else text
 
     def time(self, match):
         try:
@@ -90,17 +98,44 @@ class Mask:
     def value(self, value, key=""):
         """Masks a JSON value. `key` is the name of the field that contains it."""
         if isinstance(value, dict):
+            if "k8s" in value:
+                return self.envelope(value["k8s"])
             fields = with_ordered_causes(value)
             return {self.text(name): self.field(fields, name) for name in fields}
         if isinstance(value, list):
             masked = [self.value(item, key) for item in value]
-            return sorted(masked, key=managed_fields_order) if key == "managedFields" else masked
+            has_no_order = key == "managedFields" and len(masked) > 1
+            return sorted(masked, key=managed_fields_order) if has_no_order else masked
         if isinstance(value, str):
             return self.string(value, key)
         is_port = key in ("nodePort", "healthCheckNodePort") and isinstance(value, int)
         if is_port and value > LAST_FIXED_NODE_PORT:
             return "<nodePort>"
         return value
+
+    def envelope(self, envelope):
+        """Masks an object in protobuf, whose fields have numbers in place of names."""
+        masked = self.message(envelope)
+        if masked["1"]["2"].endswith("List"):
+            metadata = masked["2"]["1"]
+            metadata["2"] = self.string(metadata.get("2", ""), "resourceVersion")
+            metadata["3"] = self.string(metadata.get("3", ""), "continue")
+        return {"k8s": masked}
+
+    def message(self, value):
+        if isinstance(value, str):
+            return self.text(value)
+        if isinstance(value, list):
+            return [self.message(item) for item in value]
+        if isinstance(value, int):
+            is_port = LAST_FIXED_NODE_PORT < value <= LAST_NODE_PORT
+            return "<time>" if abs(value - self.now) < DAY_S else "<nodePort>" if is_port else value
+        masked = {key: self.message(field) for key, field in value.items()}
+        if masked.get("5") == "<uid>" and "6" in masked:  # an ObjectMeta
+            masked["6"] = self.string(masked["6"], "resourceVersion")
+            if isinstance(masked.get("17"), list):
+                masked["17"] = in_order(masked["17"])
+        return masked
 
     def string(self, text, key):
         if key == "resourceVersion" and text.isdigit() and text != "0":

@@ -1,5 +1,4 @@
 """Plays the steps of a scenario against a server and compares each answer with the recorded one."""
-import copy
 import http.client
 import json
 import time
@@ -37,7 +36,6 @@ def is_reached(poll, answer):
 def ask(client, step, asked, is_known):
     """Sends a step's request and returns the answer. If the step waits for a state, repeats the
     request until the state is reached or the time is up."""
-    time.sleep(step.get("delay", 0))
     poll = step.get("poll")
     patience_s = 0 if not poll else KNOWN_POLL_S if is_known else poll["timeout"]
     deadline = time.monotonic() + patience_s
@@ -62,10 +60,26 @@ def masked_answer(client, step, values, is_known=False):
     masked = Answer(answer.status, masked_headers(answer.headers, mask), mask.value(answer.body))
     for name, pointer in step.get("capture", {}).items():
         try:
-            values[name] = copy.deepcopy(find(answer.body, pointer))
+            values[name] = find(answer.body, pointer)
         except LookupError:
             values[name] = "<not captured>"
     return masked
+
+
+def compared_answer(client, step, values, is_known):
+    """Returns the answer and its differences. A delay lets the caches and controllers of
+    kube-apiserver catch up. A node has no such caches, so only a read has to wait, and only until
+    its answer is equal."""
+    if step.get("mode") == "setup" and "delay" in step:
+        time.sleep(step["delay"])
+    deadline = time.monotonic() + step.get("delay", 0) * (step["method"] == "GET")
+    while True:
+        is_last = time.monotonic() >= deadline
+        answer = masked_answer(client, step, values, is_known)
+        differences = compare(step, answer.status, answer.headers, answer.body)
+        if is_last or not differences:
+            return answer, differences
+        time.sleep(POLL_PAUSE_S)
 
 
 def play(client, scenario, known):
@@ -74,8 +88,7 @@ def play(client, scenario, known):
     for step, name in zip(scenario.steps, scenario.step_names()):
         answer = None
         try:
-            answer = masked_answer(client, step, values, name in known)
-            differences = compare(step, answer.status, answer.headers, answer.body)
+            answer, differences = compared_answer(client, step, values, name in known)
         except (OSError, http.client.HTTPException) as error:
             client.close()
             differences = [Difference("status", step["status"], f"no answer: {error!r}")]

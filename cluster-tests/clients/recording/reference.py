@@ -2,6 +2,7 @@
 
 Both are built from the Go modules of the conformance suite, once for each content of its go.mod.
 """
+import os
 import subprocess
 import sys
 
@@ -11,6 +12,7 @@ from recording.node import free_port, wait_until_ready
 
 PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
             "etcd": "go.etcd.io/etcd/server/v3"}
+GARBAGE_PERCENT = "400"  # Go's default of 100 saves memory, but costs CPU time
 
 
 def build():
@@ -30,7 +32,8 @@ def build():
 
 def spawn(command, log, cleanup):
     with log.open("w") as output:
-        process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT)
+        process = subprocess.Popen(command, stdout=output, stderr=subprocess.STDOUT,
+                                   env=dict(os.environ, GOGC=GARBAGE_PERCENT))
     cleanup.callback(process.wait)
     cleanup.callback(process.kill)
     return process

@@ -6,13 +6,15 @@ namespaces to delete at the end. Each further line is a step with these fields:
 
 method, path, query, headers   the request. ${name} stands for a variable in all strings.
 body, body_text                the body, as a JSON value or as text
-body_from                      a captured object as the body, after the edits "set" and "remove"
+body_from                      a captured object as the body, after the edits "set" and "remove". It is
+                               sent as protobuf if it was received as protobuf; see protobuf.py.
 body_fill                      a long body: prefix, count times unit, suffix
 body_gzip                      compress the body
 auth                           the user: admin (default), limited, none, or token:VALUE
 delay                          seconds to wait before the request
 poll                           repeat the request until the answer has this status and these values
-stream, max_events             read watch events, at most max_events
+stream, max_events             read watch events, at most max_events; "stream" can name the type of
+                               the last one
 capture                        variables to set from the answer, by JSON pointer
 mode                           how to compare the answer; see comparison.py
 status, response_headers       the recorded status code and masked headers
@@ -28,8 +30,11 @@ import string
 import urllib.parse
 from dataclasses import dataclass
 
+from recording import protobuf
+
 RANDOM_CHARACTERS = string.ascii_lowercase + string.digits
 RANDOM_LENGTH = 8
+VARIABLE = re.compile(r"\$\{(\w+)\}")
 
 
 @dataclass(frozen=True)
@@ -68,6 +73,12 @@ class Scenario:
         return [f"{self.name}: {step['name']}" for step in self.steps]
 
 
+def read_scenarios(folder):
+    """Discovery is first, because it was recorded with an empty store."""
+    scenarios = [Scenario.read(file) for file in sorted(folder.glob("*/*.jsonl"))]
+    return sorted(scenarios, key=lambda scenario: scenario.topic != "discovery")
+
+
 def first_values(variables):
     """The values of a scenario's variables before its first step. Each run has new random names."""
     def value(given):
@@ -80,7 +91,9 @@ def first_values(variables):
 def fill(value, variables):
     """Replaces ${name} in all strings of a JSON value, keys included."""
     if isinstance(value, str):
-        return re.sub(r"\$\{(\w+)\}", lambda match: str(variables.get(match[1], match[0])), value)
+        if "$" not in value:
+            return value
+        return VARIABLE.sub(lambda match: str(variables.get(match[1], match[0])), value)
     if isinstance(value, list):
         return [fill(item, variables) for item in value]
     if isinstance(value, dict):
@@ -120,6 +133,8 @@ def change(value, pointer, new=None, remove=False):
 def edited(edits, variables):
     """A captured object with the step's edits."""
     value = copy.deepcopy(variables[edits["var"]])
+    if not isinstance(value, dict) or value.get("status") == "Failure":
+        raise LookupError(f"no object was captured as {edits['var']}")
     for pointer in edits.get("remove", []):
         change(value, pointer, remove=True)
     for pointer, new in edits.get("set", {}).items():
@@ -128,14 +143,17 @@ def edited(edits, variables):
 
 
 def body_text(step, variables):
-    """The text that the step sends, or None."""
+    """The text that the step sends, or None. Bytes that are not UTF-8 are lone surrogates."""
     if "body_text" in step:
         return fill(step["body_text"], variables)
     if "body_fill" in step:
         parts = step["body_fill"]
         return fill(parts["prefix"], variables) + parts["unit"] * parts["count"] + parts["suffix"]
     if "body_from" in step:
-        return json.dumps(edited(step["body_from"], variables), separators=(",", ":"))
+        value = edited(step["body_from"], variables)
+        if "k8s" in value:
+            return protobuf.encode(value).decode(errors="surrogateescape")
+        return json.dumps(value, separators=(",", ":"))
     if "body" in step:
         return json.dumps(fill(step["body"], variables), separators=(",", ":"))
     return None
@@ -153,7 +171,7 @@ def request(step, variables):
     if text is not None and "content-type" not in given:
         headers["Content-Type"] = "application/json"
     headers = {name: value for name, value in headers.items() if value is not None}
-    body = None if text is None else text.encode()
+    body = None if text is None else text.encode(errors="surrogateescape")
     if step.get("body_gzip"):
         body = gzip.compress(body)
     return Request(step["method"], path, headers, body, fill(step.get("auth", "admin"), variables))
