@@ -173,7 +173,11 @@ class Patcher {
 
   bool copy(const Path& from, const Path& path) {
     const Value* found = find(from);
-    if (!found) return false;
+    // Unlike RFC 6902, Kubernetes copies a missing member of an object as null.
+    if (!found) {
+      const Value* parent = find(from, 1);
+      return parent && parent->is_object() && add(path, Value());
+    }
     copied_bytes_ += json::print(*found).size();
     return copied_bytes_ > copied_max_bytes || add(path, *found);
   }

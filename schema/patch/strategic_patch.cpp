@@ -33,6 +33,25 @@ const Struct* inside(const Field* field) {
   return field && field->type == Type::structure ? field->structure : nullptr;
 }
 
+bool is_for_existing(const Value& value) {
+  return value.find(directive) != nullptr;
+}
+
+// The value for a member that does not exist yet: without nulls, and without the objects that are
+// directives.
+Value as_new(Value value) {
+  if (value.is_array()) {
+    std::erase_if(value.elements(), is_for_existing);
+    for (Value& element : value.elements()) element = as_new(std::move(element));
+  } else if (value.is_object()) {
+    std::erase_if(value.members(), [](const Member& member) {
+      return member.value.is_null() || is_for_existing(member.value);
+    });
+    for (Member& member : value.members()) member.value = as_new(std::move(member.value));
+  }
+  return value;
+}
+
 class Merger {
  public:
   Status fault;
@@ -141,11 +160,18 @@ class Merger {
     }
   }
 
-  // $setElementOrder must contain all elements that the patch changes.
+  // $setElementOrder must contain all elements that the patch changes, in the same order.
   bool in_asked_order(const Value& list, const Array& asked, const Field& field) {
-    const Places places(asked, field.merge_key);
+    if (asked.empty()) return true;
+    auto next = asked.begin();
     for (const Value& element : list.elements()) {
-      if (element.find(directive) || places.holds(identity(element, field.merge_key))) continue;
+      if (is_for_existing(element)) continue;
+      const std::string wanted = identity(element, field.merge_key);
+      while (next != asked.end() && identity(*next, field.merge_key) != wanted) ++next;
+      if (next != asked.end()) {
+        ++next;
+        continue;
+      }
       fail(Code::bad_request, "the order in patch list:\n" + go_text(list) +
                                   "\n doesn't match $setElementOrder list:\n" +
                                   go_text(Value(asked)));
@@ -162,15 +188,17 @@ class Merger {
       return;
     }
     const Value* before = old.find(change.key);
-    if (change.value.is_object()) {
-      // A directive has no effect on a member that does not exist.
-      if (!before && change.value.find(directive)) return;
-      Value base =
-          before && before->is_object() ? std::move(*old.find(change.key)) : Value::object();
+    if (!before || before->kind() != change.value.kind()) {
+      if (is_for_existing(change.value))
+        old.erase(change.key);
+      else
+        old.set(change.key, as_new(change.value));
+    } else if (change.value.is_object()) {
+      Value base = std::move(*old.find(change.key));
       old.set(change.key, merge_content(std::move(base), change.value, field, entry_of));
     } else if (change.value.is_array() && field && field->shape == Shape::list &&
                field->patch_merge) {
-      Array base = before && before->is_array() ? before->elements() : Array();
+      Array base = before->elements();
       const Places places(base, field->merge_key);
       Array merged = merge_list(std::move(base), change.value, *field);
       if (!fault.ok()) return;
@@ -248,7 +276,10 @@ class Merger {
     for (const Value& change : changes) {
       if (!change.find(field.merge_key)) return no_merge_key(change, field.merge_key), old;
       const auto [at, added] = places.emplace(identity(change, field.merge_key), old.size());
-      if (added) old.push_back(Value::object());
+      if (added) {
+        old.push_back(change);
+        continue;
+      }
       if (!merged.insert(at->second).second)
         merged_again_bytes_ += json::weight_of(old[at->second]);
       if (merged_again_bytes_ > merged_again_max_bytes)
