@@ -125,16 +125,16 @@ class VersionedChanges {
 // Takes changed fields from the other managers. Returns those that they lose, except for the
 // uncontested ones.
 std::vector<Conflict> take_from_others(Entries& others, const VersionedChanges& changes,
-                                       const FieldSet& uncontested) {
+                                       const Request& request) {
   std::vector<Conflict> conflicts;
   std::erase_if(others, [&](meta::ManagedFieldsEntry& entry) {
     const Changes* changed = changes.in(entry.apiVersion);
     if (!changed) return true;
     const FieldSet before = fields_of(entry);
-    const FieldSet set =
-        unite(intersect(before, changed->added), intersect(before, changed->modified));
-    FieldSet lost = subtract(set, uncontested);
-    const FieldSet left = subtract(subtract(before, set), changed->removed);
+    const FieldSet open = without_branches(before, request.ignored);
+    const FieldSet set = unite(intersect(open, changed->added), intersect(open, changed->modified));
+    FieldSet lost = subtract(set, request.uncontested);
+    const FieldSet left = subtract(subtract(before, set), intersect(open, changed->removed));
     if (!lost.empty()) conflicts.push_back({entry, std::move(lost)});
     if (left != before) entry.fieldsV1 = api::Json::trusted(print_fields(left));
     return left.empty();
@@ -144,12 +144,25 @@ std::vector<Conflict> take_from_others(Entries& others, const VersionedChanges& 
 
 }  // namespace
 
+FieldSet without_branches(const FieldSet& fields, const FieldSet& branches) {
+  FieldSet kept;
+  for (const FieldSet::Node& node : fields.nodes()) {
+    const FieldSet::Node* branch = branches.find(node.element);
+    if (!branch)
+      kept.append(node);
+    else if (!branch->member)
+      kept.append({node.element, node.member, without_branches(node.below, branch->below)});
+  }
+  return kept;
+}
+
 Result<Managed> apply(Managed live, const Request& request, const Versions& versions) {
   const FieldOwner& manager = request.manager;
   const auto rule = versions.rule(manager.api_version);
   if (!rule) return Status(Code::internal, manager.api_version + " is not served");
   std::vector<std::string> faults;
-  const FieldSet applied = fields_of(request.configuration, *rule, faults);
+  const FieldSet applied =
+      without_branches(fields_of(request.configuration, *rule, faults), request.ignored);
   if (!faults.empty()) return undeclared(faults);
 
   Entries others = live.entries;
@@ -166,7 +179,7 @@ Result<Managed> apply(Managed live, const Request& request, const Versions& vers
   }
   VersionedChanges changes(versions, manager.api_version, live.object, merged);
   SHOAL_TRY(changes.compute(others));
-  const auto conflicts = take_from_others(others, changes, request.uncontested);
+  const auto conflicts = take_from_others(others, changes, request);
   if (!request.force && !conflicts.empty()) return conflict_status(conflicts);
 
   const FieldSet own = without_identity(applied);

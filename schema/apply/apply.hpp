@@ -37,8 +37,12 @@ struct Request {
   json::Value configuration;  // in the manager's API version, without apiVersion and kind
   bool force = false;         // take fields from other managers instead of reporting conflicts
   FieldSet uncontested = {};  // take these fields in any case
+  FieldSet ignored = {};      // nobody gets or loses these fields, or those below them
   api::Time now;
 };
+
+// Returns the set without the paths of `branches` and those below them.
+FieldSet without_branches(const FieldSet& fields, const FieldSet& branches);
 
 // `live` is in the API version of the request. Code::conflict, with Kubernetes' message and causes:
 // the configuration changes fields of other managers. Code::internal: it has fields that the type

@@ -29,7 +29,11 @@ class StructRules final : public RuleSource {
 
   std::optional<json::Value> key_default(const Rule& list, std::string_view key) const override {
     const Field* field = static_cast<const Field*>(list.type)->structure->find(key);
-    if (!field || field->default_json.empty()) return std::nullopt;
+    if (!field) return std::nullopt;
+    // A field that is always printed has its zero as the default.
+    if (field->default_json.empty() && field->emit == schema::Emit::always_zero)
+      return field->type == schema::Type::text ? json::Value("") : json::Value(0);
+    if (field->default_json.empty()) return std::nullopt;
     auto value = json::parse(field->default_json);
     if (!value) return std::nullopt;
     return std::move(*value);

@@ -49,8 +49,10 @@ class MessagePrinter {
 
   // A time or JSON value that Kubernetes holds by pointer: our zero is its nil, which is not
   // printed at all. Clients take an empty message for a pointer to the year 1: a pod that is being
-  // deleted, to kubectl.
+  // deleted, to kubectl. Empty bytes are nil too.
   static bool is_nil(const Field& field, const void* held) {
+    if (field.type == Type::data && field.shape == Shape::single)
+      return element_as<std::string>(held).empty();
     bool pointer = field.emit == Emit::present || field.emit == Emit::always_null;
     if (!pointer || field.shape != Shape::single) return false;
     if (field.type == Type::json) return element_as<api::Json>(held).is_zero();

@@ -140,6 +140,7 @@ std::vector<std::string_view> terms_of(std::string_view text) {
     }
   }
   if (begin < text.size()) terms.push_back(text.substr(begin));
+  std::ranges::sort(terms);
   return terms;
 }
 
@@ -156,7 +157,9 @@ Result<std::string> unescape(std::string_view value) {
     }
     const bool known = i + 1 < value.size() &&
                        std::string_view("\\,=").find(value[i + 1]) != std::string_view::npos;
-    if (!known) return Status(Code::bad_request, "invalid field selector: invalid escape sequence");
+    if (!known)
+      return Status(Code::bad_request, "invalid field selector: invalid escape sequence: " +
+                                           std::string(value.substr(i, 2)));
     text += value[++i];
   }
   return text;
@@ -178,6 +181,7 @@ Result<FieldSelector> FieldSelector::parse(std::string_view text) {
     const bool differs = at > 0 && term[at - 1] == '!';
     const bool twice = !differs && at + 1 < term.size() && term[at + 1] == '=';
     SHOAL_ASSIGN(std::string value, unescape(term.substr(at + (twice ? 2 : 1))));
+    if (at == (differs ? 1u : 0u) && value.empty()) continue;  // neither a field nor a value
     selector.requirements_.push_back(
         {std::string(term.substr(0, differs ? at - 1 : at)), std::move(value), !differs});
   }

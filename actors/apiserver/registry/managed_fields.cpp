@@ -4,8 +4,10 @@
 #include <map>
 #include <span>
 
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/versions.hpp"
 #include "actors/objects/codec.hpp"
+#include "schema/apply/apply.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/descriptor/equal.hpp"
 #include "schema/walk/access_path.hpp"
@@ -42,22 +44,21 @@ void add_empty_lists(const std::vector<std::string>& paths, const schema::Box& n
   }
 }
 
-// Removes a top-level field with everything in it.
-FieldSet without_branch(const FieldSet& fields, std::string_view element) {
-  FieldSet kept;
-  for (const FieldSet::Node& node : fields.nodes())
-    if (node.element != element) kept.append(node);
-  return kept;
+// An update has restored most of these fields already, but a new object may keep its status.
+void drop_unownable(const Written& written, apply::Changes& changes) {
+  if (written.old && written.kind.kind != "CertificateSigningRequest") return;
+  FieldSet unownable = unownable_fields(written.kind, written.subresource);
+  // Reviews have a status, but no subresource for it.
+  if (!written.kind.has_status && !custom::as_custom(written.kind)) unownable.insert({"f:status"});
+  for (FieldSet* fields : {&changes.added, &changes.modified, &changes.removed})
+    *fields = apply::without_branches(*fields, unownable);
 }
 
-// A new object's status belongs to nobody, although some kinds keep it. The same is true for the
-// request of a certificate, which cannot be changed. The status of a custom resource without this
-// subresource is a field like any other.
-FieldSet new_fields(const schema::Kind& kind, const FieldSet& added) {
-  if (custom::as_custom(kind) && !kind.has_status) return added;
-  const FieldSet fields = without_branch(added, "f:status");
-  const bool fixed_spec = kind.kind == "CertificateSigningRequest";
-  return fixed_spec ? without_branch(fields, "f:spec") : fields;
+// Whether the set has an item of a list that lacks all fields of its key.
+bool has_nameless_item(const FieldSet& fields) {
+  return std::ranges::any_of(fields.nodes(), [](const FieldSet::Node& node) {
+    return node.element == "k:{}" || has_nameless_item(node.below);
+  });
 }
 
 using VersionedChanges = std::map<std::string, apply::Changes, std::less<>>;
@@ -70,11 +71,10 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   const schema::Box& old = written.old ? *written.old : empty;
   VersionedChanges changes;
   SHOAL_ASSIGN(apply::Changes own, changes_in(kind.api_version, kind, old, written.next));
+  if (has_nameless_item(own.added) || has_nameless_item(own.removed))
+    return Status(Code::internal, "an item of a list has no key");
   add_empty_lists(empty_lists, written.next, own);
-  if (!written.old) {
-    own.added = new_fields(kind, own.added);
-    own.modified = new_fields(kind, own.modified);
-  }
+  drop_unownable(written, own);
   changes.emplace(kind.api_version, std::move(own));
   for (const auto& entry : entries) {
     if (changes.contains(entry.apiVersion)) continue;
@@ -125,7 +125,7 @@ apply::Entries managed_fields(const WriteContext& context, const Written& writte
   // After a reset, fields are tracked again from the next server-side apply on.
   if (written.old && entries.empty()) return entries;
   const auto changes = changes_in_each(written, entries, context.manager.empty_lists);
-  // Like Kubernetes, keeps the entries if the object cannot be converted to one of their versions.
+  // Like Kubernetes, keeps the entries if the changes cannot be named in one of their versions.
   if (!changes) return entries_before(written, {});
   const auto find_changes = [&](std::string_view api_version) -> const apply::Changes* {
     const auto found = changes->find(api_version);

@@ -162,6 +162,26 @@ bool status_keeps_metadata(const schema::Kind& kind) {
          std::ranges::find(groups, kind.group) != std::end(groups);
 }
 
+apply::FieldSet unownable_fields(const schema::Kind& kind, std::string_view subresource) {
+  const auto is = [&](std::string_view name) {
+    return kind.kind == name && !custom::as_custom(kind);
+  };
+  apply::FieldSet fields;
+  if (is("CertificateSigningRequest")) fields.insert({"f:spec"});
+  if (subresource == "approval") {
+    fields.insert({"f:status", "f:certificate"});
+  } else if (subresource != "status") {
+    if (kind.has_status) fields.insert({"f:status"});
+  } else {
+    fields.insert({"f:spec"});
+    if (status_keeps_metadata(kind)) fields.insert({"f:metadata"});
+    if (is("Deployment")) fields.insert({"f:metadata", "f:labels"});
+    if (is("Pod")) fields.insert({"f:metadata", "f:ownerReferences"});
+    if (is("CertificateSigningRequest")) fields.insert({"f:status", "f:conditions"});
+  }
+  return fields;
+}
+
 void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& warnings) {
   if (metadata.ownerReferences.size() < 2) return;
   std::map<std::string, size_t> first_with_uid;

@@ -2,6 +2,7 @@
 // Rules for metadata that depend on the kind of the object. Pure.
 
 #include "actors/apiserver/registry/write_steps.hpp"
+#include "schema/apply/field_set.hpp"
 
 namespace shoal::api {
 
@@ -37,5 +38,9 @@ bool status_keeps_metadata(const schema::Kind& kind);
 
 // Removes owner references that equal an earlier one, with a warning.
 void drop_repeated_owners(meta::ObjectMeta& metadata, std::vector<std::string>& warnings);
+
+// The fields that a write to this subresource, or to the object itself, cannot come to own. The
+// server restores them, or another subresource is responsible for them.
+apply::FieldSet unownable_fields(const schema::Kind& kind, std::string_view subresource);
 
 }  // namespace shoal::api

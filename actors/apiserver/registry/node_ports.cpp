@@ -48,7 +48,7 @@ Status refused(const core::Service& service, std::string field, int32_t port,
 // allocated before.
 struct Pool {
   const objects::View& view;
-  Random random;
+  std::optional<Random> random;  // not in a dry run
   std::string holder;
   std::set<int32_t> given;  // one Service may use the same port for several protocols
 
@@ -61,7 +61,7 @@ struct Pool {
   int32_t choose() {
     constexpr int32_t first = node_port_first + reserved_ports;
     constexpr int32_t size = node_port_last - first + 1;
-    auto at = static_cast<int32_t>(random.below(static_cast<uint64_t>(size)));
+    auto at = static_cast<int32_t>(random->below(static_cast<uint64_t>(size)));
     for (int32_t probe = 0; probe < size; ++probe) {
       int32_t port = first + (at + probe) % size;
       if (given.contains(port)) continue;
@@ -73,6 +73,11 @@ struct Pool {
 };
 
 Status give(Pool& from, const core::Service& service, const std::string& field, int32_t& port) {
+  if (port == 0 && !from.random) {
+    port = from.given.empty() ? node_port_last + 2 : *from.given.rbegin() + 1;
+    from.given.insert(port);
+    return {};
+  }
   if (port == 0) port = from.choose();
   if (port == 0) return {Code::internal, "failed to allocate a nodePort: range is full"};
   if (port < node_port_first || port > node_port_last)
@@ -108,9 +113,9 @@ void drop_ports(const core::Service& old, core::Service& service) {
 
 }  // namespace
 
-Status settle_node_ports(const objects::View& view, uint64_t seed, const core::Service* old,
+Status settle_node_ports(const objects::View& view, AllocationSeed seed, const core::Service* old,
                          core::Service& service, log::Transaction& transaction) {
-  Pool from{view, Random(seed), claim_holder(service), {}};
+  Pool from{view, seed ? std::optional(Random(*seed)) : std::nullopt, claim_holder(service), {}};
   bool wanted = has_node_ports(service);
   if (old && wanted) keep_ports(*old, service);
   if (old && !wanted) drop_ports(*old, service);

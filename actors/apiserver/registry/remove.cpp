@@ -18,7 +18,12 @@ namespace {
 
 Status check_preconditions(const schema::Kind& kind, const RemoveOptions& options,
                            const meta::ObjectMeta& metadata) {
-  ResourceName by_kind{std::string(kind.group), std::string(kind.kind), std::string(kind.kind)};
+  const std::string group(kind.group == "events.k8s.io" ? "" : kind.group);
+  ResourceName by_kind{group, std::string(kind.kind), std::string(kind.kind)};
+  if (options.uid && *options.uid != metadata.uid && kind.plural == "namespaces")
+    return conflict(resource_name(kind), metadata.name,
+                    "Precondition failed: UID in precondition: " + *options.uid +
+                        ", UID in object meta: " + metadata.uid);
   if (options.uid && *options.uid != metadata.uid)
     return conflict(by_kind, metadata.name,
                     "the UID in the precondition (" + *options.uid +
@@ -61,6 +66,14 @@ void mark(const WriteContext& context, const schema::Kind& kind, int64_t grace_s
   metadata.deletionGracePeriodSeconds = grace_s;
 }
 
+// A further request can only shorten a grace period that has begun. It cannot change a namespace
+// that waits for its content.
+bool changes_nothing(const schema::Box& object, const meta::ObjectMeta& metadata, int64_t asked_s) {
+  if (holds_content(object)) return !metadata.deletionTimestamp.is_zero();
+  const int64_t grace_s = metadata.deletionGracePeriodSeconds.value_or(0);
+  return grace_s > 0 && (asked_s < 0 || asked_s >= grace_s);
+}
+
 // A pod gets `last_status` in the same write, unless that is null.
 Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::View& view,
                                    const schema::Kind& kind, const std::string& namespace_,
@@ -84,8 +97,14 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
   }
 
   const int64_t asked_s = !options.grace_s ? -1 : *options.grace_s < 0 ? 1 : *options.grace_s;
+  if (context.by_client && !options.prepare && changes_nothing(object, metadata, asked_s)) {
+    planned.unchanged = true;
+    planned.object = std::move(object);
+    return planned;
+  }
   int64_t grace_s = behaviour.grace ? behaviour.grace(object, asked_s) : 0;
-  set_propagation(metadata, options);
+  const bool has_dependents = kind.kind != "Event" || custom::as_custom(kind);
+  if (has_dependents) set_propagation(metadata, options);
   for (const auto& finalizer : options.dropped_finalizers)
     set_finalizer(metadata, finalizer, false);
   if (behaviour.prepare_remove && metadata.deletionTimestamp.is_zero())

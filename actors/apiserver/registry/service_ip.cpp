@@ -60,13 +60,14 @@ std::optional<std::string> find_free(const objects::View& view, uint64_t seed, u
   return {};
 }
 
-Status choose(const objects::View& view, uint64_t seed, core::Service& service) {
+Status choose(const objects::View& view, AllocationSeed seed, core::Service& service) {
   for (const Ipv4Range& range : view.derived<ServiceRanges>()->ready) {
     if (range.size() <= 2) continue;
     const uint32_t first = range.base + 1, reserved = reserved_size(range);
     const uint64_t hosts = range.size() - 2;
-    auto found = find_free(view, seed, first + reserved, hosts - reserved);
-    if (!found) found = find_free(view, seed, first, reserved);
+    auto found = seed ? find_free(view, *seed, first + reserved, hosts - reserved)
+                      : std::optional(print_ipv4(range.base));
+    if (!found) found = find_free(view, *seed, first, reserved);
     if (!found) continue;
     service.spec.clusterIP = std::move(*found);
     return {};
@@ -142,7 +143,7 @@ void drop_address(const core::Service& old, core::Service& service, log::Transac
 
 }  // namespace
 
-Status claim_cluster_ip(const objects::View& view, uint64_t seed, core::Service& service,
+Status claim_cluster_ip(const objects::View& view, AllocationSeed seed, core::Service& service,
                         log::Transaction& transaction) {
   auto& spec = service.spec;
   if (!spec.clusterIP.empty() && spec.clusterIPs.empty()) spec.clusterIPs = {spec.clusterIP};
@@ -163,7 +164,7 @@ void release_cluster_ip(const core::Service& service, log::Transaction& transact
       log::record::Release{std::string(ip_pool), service.spec.clusterIP, claim_holder(service)});
 }
 
-Status settle_service(const objects::View& view, uint64_t seed, const core::Service* old,
+Status settle_service(const objects::View& view, AllocationSeed seed, const core::Service* old,
                       core::Service& service, log::Transaction& transaction) {
   bool named_only = service.spec.type == "ExternalName";
   if (old) drop_outside(*old, service);

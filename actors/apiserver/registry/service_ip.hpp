@@ -3,6 +3,8 @@
 // Service also claims the address, so two API servers cannot assign the same address to two
 // Services. Pure.
 
+#include "actors/apiserver/registry/admission/write_context.hpp"
+#include "actors/apiserver/registry/node_ports.hpp"
 #include "actors/objects/view.hpp"
 #include "schema/kinds/service.hpp"
 #include "schema/vocab/result.hpp"
@@ -15,10 +17,14 @@ inline std::string claim_holder(const core::Service& service) {
   return service.metadata.namespace_ + "/" + service.metadata.name;
 }
 
+inline AllocationSeed allocation_seed(const WriteContext& context) {
+  return context.dry_run ? AllocationSeed() : context.seed;
+}
+
 // Allocates everything a Service of its type needs: its ClusterIP and its node ports
 // (node_ports.hpp). `old` is null for a new Service. For an update, only the differences are
 // claimed and released. Returns Invalid if the update would change the ClusterIP.
-Status settle_service(const objects::View& view, uint64_t seed, const core::Service* old,
+Status settle_service(const objects::View& view, AllocationSeed seed, const core::Service* old,
                       core::Service& service, log::Transaction& transaction);
 // Releases all addresses and ports of a Service in the transaction that deletes it.
 void release_service(const core::Service& service, log::Transaction& transaction);
@@ -26,7 +32,7 @@ void release_service(const core::Service& service, log::Transaction& transaction
 // Assigns a ClusterIP to a new Service, the requested one or a free one, and adds the claim.
 // Services without a ClusterIP (headless, ExternalName) are not changed. Returns Invalid, with the
 // cause that Kubernetes gives, if the address is in use or outside of the range.
-Status claim_cluster_ip(const objects::View& view, uint64_t seed, core::Service& service,
+Status claim_cluster_ip(const objects::View& view, AllocationSeed seed, core::Service& service,
                         log::Transaction& transaction);
 
 // Releases the address of a Service in the transaction that deletes it.

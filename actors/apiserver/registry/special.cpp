@@ -1,7 +1,5 @@
 // Writes of fields that the general update rules do not allow to change.
 
-#include "actors/apiserver/registry/managed_fields.hpp"
-#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/objects/codec.hpp"
 #include "actors/objects/key.hpp"
@@ -85,13 +83,6 @@ Result<PlannedWrite> plan_finalizers(const WriteContext& context, const objects:
   if (!version.empty() && version != value.metadata.resourceVersion)
     return conflict(resource_name(kind), namespace_, object_modified);
   value.spec.finalizers = finalizers;
-  if (context.by_client) {
-    Causes causes;
-    check_finalizer_names(kind, finalizers, "spec.finalizers", causes);
-    if (!causes.empty()) return invalid(resource_name(kind), namespace_, std::move(causes));
-    value.metadata.managedFields =
-        managed_fields(context, {kind, old.get(), change.planned.object, "finalize"}, {});
-  }
   const ResourceAction action{Action::update, kind, "finalize", "", namespace_};
   AdmissionRequest request{action,        context, view, old.get(), &change.planned.object,
                            change.planned};

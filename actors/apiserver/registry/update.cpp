@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <set>
 
 #include "actors/apiserver/authorization/escalation.hpp"
 #include "actors/apiserver/registry/admission/quota_usage.hpp"
@@ -25,6 +26,9 @@ Status check_identity(const schema::Kind& kind, const meta::ObjectMeta& next,
   if (!next.uid.empty() && next.uid != old.uid)
     return conflict(resource, old.name,
                     wrong_uid(kind, next.uid, old.namespace_, old.name, old.uid));
+  if (next.resourceVersion.find_first_not_of("0123456789") != std::string::npos)
+    return bad_request("metadata.resourceVersion of " + old.name +
+                       " is not a number; send the version that you have read");
   if (!next.resourceVersion.empty() && next.resourceVersion != "0" &&
       next.resourceVersion != old.resourceVersion)
     return conflict(resource, old.name, object_modified);
@@ -45,22 +49,17 @@ void keep_identity(meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   next.selfLink = old.selfLink;
 }
 
-Status check_finalizers(const schema::Kind& kind, const meta::ObjectMeta& next,
-                        const meta::ObjectMeta& old) {
-  if (old.deletionTimestamp.is_zero()) return {};
+void check_finalizers(const meta::ObjectMeta& next, const meta::ObjectMeta& old, Causes& causes) {
+  if (old.deletionTimestamp.is_zero()) return;
+  std::set<std::string> names(next.finalizers.begin(), next.finalizers.end());
+  for (const std::string& name : old.finalizers) names.erase(name);
+  if (names.empty()) return;
   std::string added;
-  for (const auto& finalizer : next.finalizers) {
-    if (std::find(old.finalizers.begin(), old.finalizers.end(), finalizer) != old.finalizers.end())
-      continue;
-    if (!added.empty()) added += ", ";
-    added += "\"" + finalizer + "\"";
-  }
-  if (added.empty()) return {};
-  return invalid(resource_name(kind), old.name,
-                 {field_forbidden("metadata.finalizers",
-                                  "no new finalizers can be added if the object is being "
-                                  "deleted, found new finalizers []string{" +
-                                      added + "}")});
+  for (const std::string& name : names) added += (added.empty() ? "\"" : ", \"") + name + "\"";
+  causes.push_back(field_forbidden("metadata.finalizers",
+                                   "no new finalizers can be added if the object is being "
+                                   "deleted, found new finalizers []string{" +
+                                       added + "}"));
 }
 
 // An update of the object does not change the status. An update of the status changes only the
@@ -75,6 +74,9 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   copy_field(*kind.structure, "status", next, merged);
   if (!status_keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
 
+  if (next.is<core::Pod>())
+    objects::metadata_of(kind, merged).ownerReferences =
+        objects::metadata_of(kind, old).ownerReferences;
   if (kind.kind == "Deployment")
     objects::metadata_of(kind, merged).labels = objects::metadata_of(kind, old).labels;
   next = std::move(merged);
@@ -95,10 +97,17 @@ const ObjectPart* find_part(const Behaviour& behaviour, std::string_view subreso
   return found == behaviour.parts.end() ? nullptr : &*found;
 }
 
-Status check_status(const schema::Kind& kind, const schema::Box& next, const schema::Box& old) {
+// Reports the causes of all rules together.
+Status validate_change(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
+                       const ObjectPart* part, bool checks_status) {
   Causes causes;
-  if (const auto check = behaviour_of(kind).validate_status) check(next, old, causes);
-  if (causes.empty()) return {};
+  check_finalizers(objects::metadata_of(kind, next), objects::metadata_of(kind, old), causes);
+  const Status general = validate(kind, next, &old, part);
+  if (!general.ok() && general.code() != Code::invalid) return general;
+  causes.insert(causes.end(), general.details().causes.begin(), general.details().causes.end());
+  const auto check = behaviour_of(kind).validate_status;
+  if (check && checks_status) check(next, old, causes);
+  if (causes.empty()) return general;
   return invalid(resource_name(kind), objects::metadata_of(kind, old).name, std::move(causes));
 }
 
@@ -112,7 +121,6 @@ bool is_warned(const Behaviour& behaviour, const meta::ObjectMeta& next,
 bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& next,
                             const meta::ObjectMeta& old) {
   if (old.deletionTimestamp.is_zero() || !next.finalizers.empty()) return false;
-  if (old.finalizers.empty()) return false;
   return !behaviour.grace || next.deletionGracePeriodSeconds.value_or(0) == 0;
 }
 
@@ -164,7 +172,6 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
   merge_parts(kind, of_status, next, old);
   keep_identity(objects::metadata_of(kind, next), old_metadata);
-  SHOAL_TRY(check_finalizers(kind, objects::metadata_of(kind, next), old_metadata));
   set_defaults(kind, next);
   objects::metadata_of(kind, next).managedFields =
       managed_fields(context, {kind, &old, next, subresource}, std::move(managed));
@@ -178,11 +185,10 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   if (own) own->prepare(next, old, context.now);
   if (of_spec && behaviour.prepare_update) behaviour.prepare_update(next, old);
   if (next.is<core::Service>() && part == Part::main)
-    SHOAL_TRY(settle_service(view, context.seed, &old.as<core::Service>(), next.as<core::Service>(),
-                             planned.transaction));
+    SHOAL_TRY(settle_service(view, allocation_seed(context), &old.as<core::Service>(),
+                             next.as<core::Service>(), planned.transaction));
   if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, next, &old));
-  SHOAL_TRY(validate(kind, next, &old, own));
-  if (context.by_client && of_status) SHOAL_TRY(check_status(kind, next, old));
+  SHOAL_TRY(validate_change(kind, next, old, own, context.by_client && of_status));
   if (part != Part::scale) SHOAL_TRY(validate(request));
   // This is no task of the plugin ResourceQuota: without the plugin, the controller would wait
   // forever for the counters to become correct.

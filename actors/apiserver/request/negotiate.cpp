@@ -1,7 +1,10 @@
 #include "actors/apiserver/request/negotiate.hpp"
 
+#include <algorithm>
+#include <charconv>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace shoal::api {
 namespace {
@@ -34,13 +37,37 @@ std::optional<Media> media_of(std::string_view type) {
   return std::nullopt;
 }
 
-// The parameters as=…;g=…;v=… of a media type.
-struct Conversion {
-  std::string_view as, group, version;
+// One of the media types in an Accept header.
+struct Clause {
+  std::string_view type;
+  std::string_view as = {}, group = {}, version = {};
+  double quality = 1;
 };
 
-std::optional<As> as_of(const Conversion& asked) {
-  if (asked.as.empty()) return As::object;
+// Returns the clauses in the order of the client's preference.
+std::vector<Clause> clauses_of(std::string_view accept) {
+  std::vector<Clause> clauses;
+  while (!accept.empty()) {
+    std::string_view text = take(accept, ',');
+    Clause& clause = clauses.emplace_back(Clause{take(text, ';')});
+    while (!text.empty()) {
+      auto value = take(text, ';');
+      const auto name = take(value, '=');
+      if (name == "as") clause.as = value;
+      if (name == "g") clause.group = value;
+      if (name == "v") clause.version = value;
+      if (name == "q" && value.find_first_not_of("0123456789.") == value.npos)
+        std::from_chars(value.data(), value.data() + value.size(), clause.quality);
+    }
+  }
+  std::ranges::stable_sort(clauses, {}, [](const Clause& clause) {
+    return std::pair(-clause.quality, std::ranges::count(clause.type, '*'));
+  });
+  return clauses;
+}
+
+std::optional<As> as_of(const Clause& asked) {
+  if (asked.as.empty() && asked.group.empty() && asked.version.empty()) return As::object;
   if (asked.group != "meta.k8s.io" || (asked.version != "v1" && asked.version != "v1beta1"))
     return std::nullopt;
   if (asked.as == "Table") return As::table;
@@ -49,21 +76,20 @@ std::optional<As> as_of(const Conversion& asked) {
   return std::nullopt;
 }
 
-std::optional<ResponseFormat> clause(std::string_view text, bool watch) {
-  auto media = media_of(take(text, ';'));
-  if (!media) return std::nullopt;
-  Conversion conversion;
-  while (!text.empty()) {
-    auto parameter = take(text, ';');
-    auto name = take(parameter, '=');
-    if (name == "as") conversion.as = parameter;
-    if (name == "g") conversion.group = parameter;
-    if (name == "v") conversion.version = parameter;
-  }
-  auto as = as_of(conversion);
-  if (!as || (watch && *media == Media::yaml)) return std::nullopt;
+std::optional<ResponseFormat> format_of(const Clause& clause, bool watch) {
+  const auto media = media_of(clause.type);
+  const auto as = as_of(clause);
+  if (!media || !as || (watch && *media == Media::yaml)) return std::nullopt;
   if (*as == As::table && *media == Media::protobuf) return std::nullopt;  // has no such form
-  return ResponseFormat{*media, *as, conversion.version == "v1beta1" ? meta_v1beta1 : meta_v1};
+  return ResponseFormat{*media, *as, clause.version == "v1beta1" ? meta_v1beta1 : meta_v1};
+}
+
+// The metadata of a list and of one object have different names.
+Status check_partial_name(std::string_view name, bool list) {
+  if (name.ends_with("List") == list) return {};
+  return {Code::not_acceptable, "you requested " + std::string(name) +
+                                    ", but the requested object is " +
+                                    (list ? "a list" : "not a list")};
 }
 
 bool is_available(const ResponseFormat& format, const Forms& forms) {
@@ -75,15 +101,20 @@ bool is_available(const ResponseFormat& format, const Forms& forms) {
 
 Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, Forms forms) {
   accept = trimmed(accept);
-  if (accept.empty()) return ResponseFormat{};
-  bool has_known_type = false;
-  while (!accept.empty()) {
-    std::string_view asked = take(accept, ',');
-    const auto response_format = clause(asked, watch);
-    has_known_type |= !response_format && !watch && media_of(take(asked, ';'));
-    if (response_format && is_available(*response_format, forms)) return *response_format;
+  if (accept.empty() || accept == "application/json") return ResponseFormat{};
+  const auto clauses = clauses_of(accept);
+  // The routes of built-in kinds refuse other requests, with a message of their own.
+  const bool is_routed = !forms.protobuf || std::ranges::any_of(clauses, [](const Clause& clause) {
+    return media_of(clause.type) && clause.type != "application/*";
+  });
+  for (const Clause& clause : clauses) {
+    const auto format = format_of(clause, watch);
+    if (!is_routed || !format || !is_available(*format, forms)) continue;
+    if (format->as == As::partial_metadata && !watch)
+      SHOAL_TRY(check_partial_name(clause.as, forms.list));
+    return *format;
   }
-  if (has_known_type)
+  if (is_routed && !watch)
     return Status(Code::not_acceptable,
                   "only the following media types are accepted: " + std::string(representations));
   std::string message = "406: Not Acceptable\n\nAvailable representations: ";
@@ -94,8 +125,9 @@ Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, For
 }
 
 Result<Media> body_media(std::string_view content_type, bool has_protobuf) {
-  auto type = take(content_type, ';');
+  std::string type(take(content_type, ';'));
   if (type.empty()) return Media::json;
+  for (char& c : type) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
   auto media = media_of(type);
   const bool supported = media && (has_protobuf || *media != Media::protobuf);
   if (supported && type.find('*') == std::string_view::npos) return *media;

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/request/query.hpp"
 #include "schema/json/writer.hpp"
 
 namespace shoal::api {
@@ -10,57 +11,54 @@ namespace {
 
 const ResourceName list_options_name{"meta.k8s.io", "ListOptions", "ListOptions"};
 
-Result<int64_t> integer(const Query& query, std::string_view name) {
-  auto text = query_value(query, name);
-  int64_t value = 0;
-  if (text.empty()) return value;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size())
-    return bad_request("strconv.ParseInt: parsing \"" + std::string(text) + "\": invalid syntax");
-  return value;
+Cause not_supported(std::string field, std::string_view value, std::string_view supported) {
+  return {"FieldValueNotSupported",
+          "Unsupported value: \"" + std::string(value) +
+              "\": supported values: " + std::string(supported),
+          std::move(field)};
 }
 
-Result<VersionMatch> version_match(std::string_view text) {
-  if (text.empty()) return VersionMatch::unset;
-  if (text == "Exact") return VersionMatch::exact;
-  if (text == "NotOlderThan") return VersionMatch::not_older_than;
-  return invalid(list_options_name, "",
-                 {{"FieldValueNotSupported",
-                   "Unsupported value: \"" + std::string(text) +
-                       "\": supported values: \"Exact\", \"NotOlderThan\", \"\"",
-                   "resourceVersionMatch"}});
+constexpr const char* match_field = "resourceVersionMatch";
+
+Cause match_is_forbidden(std::string_view when) {
+  return field_forbidden(match_field, "resourceVersionMatch " + std::string(when));
 }
 
-// Checks which combinations of resourceVersion, resourceVersionMatch, continue and
+// These two check which combinations of resourceVersion, resourceVersionMatch, continue and
 // sendInitialEvents are allowed.
-Status check_list(const ListOptions& o, bool sends_initial_events_set) {
+std::vector<Cause> check_list(const ListOptions& o, std::string_view match, bool names_events) {
   std::vector<Cause> causes;
-  auto refuse = [&](const char* field, std::string why) {
-    causes.push_back(field_forbidden(field, why));
-  };
-  if (!o.watch && sends_initial_events_set)
-    refuse("sendInitialEvents", "sendInitialEvents is forbidden for list");
-  if (o.watch && sends_initial_events_set && o.match != VersionMatch::not_older_than)
-    refuse("resourceVersionMatch",
-           "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
-  if (o.watch && !sends_initial_events_set && o.match != VersionMatch::unset)
-    refuse("resourceVersionMatch",
-           "resourceVersionMatch is forbidden for watch unless "
-           "sendInitialEvents is provided");
-  if (o.watch && !o.continue_token.empty())
-    refuse("resourceVersionMatch", "resourceVersionMatch is forbidden when continue is provided");
-  if (!o.watch && o.match != VersionMatch::unset) {
+  if (!match.empty()) {
     if (o.resource_version.empty())
-      refuse("resourceVersionMatch",
-             "resourceVersionMatch is forbidden unless resourceVersion is provided");
+      causes.push_back(match_is_forbidden("is forbidden unless resourceVersion is provided"));
     if (!o.continue_token.empty())
-      refuse("resourceVersionMatch", "resourceVersionMatch is forbidden when continue is provided");
+      causes.push_back(match_is_forbidden("is forbidden when continue is provided"));
+    if (o.match == VersionMatch::unset)
+      causes.push_back(not_supported(match_field, match, R"("Exact", "NotOlderThan", "")"));
     if (o.match == VersionMatch::exact && o.resource_version == "0")
-      refuse("resourceVersionMatch",
-             "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"");
+      causes.push_back(match_is_forbidden(R"("exact" is forbidden for resourceVersion "0")"));
   }
-  if (causes.empty()) return {};
-  return invalid(list_options_name, "", std::move(causes));
+  if (names_events)
+    causes.push_back(
+        field_forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
+  return causes;
+}
+
+std::vector<Cause> check_watch(const ListOptions& o, std::string_view match, bool names_events) {
+  std::vector<Cause> causes;
+  if (names_events && o.match != VersionMatch::not_older_than)
+    causes.push_back(field_forbidden(
+        match_field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
+  if (!match.empty() && !names_events)
+    causes.push_back(
+        match_is_forbidden("is forbidden for watch unless sendInitialEvents is provided"));
+  if (!match.empty() && o.match != VersionMatch::not_older_than)
+    causes.push_back(not_supported(match_field, match, R"("NotOlderThan")"));
+  // A watch without a version implies a match.
+  const bool any_version = o.resource_version.empty() || o.resource_version == "0";
+  if (!o.continue_token.empty() && (!match.empty() || (any_version && !names_events)))
+    causes.push_back(match_is_forbidden("is forbidden when continue is provided"));
+  return causes;
 }
 
 }  // namespace
@@ -83,17 +81,20 @@ Result<ListOptions> list_options(const Query& query, bool watch) {
   o.continue_token = query_value(query, "continue");
   o.resource_version = query_value(query, "resourceVersion");
   o.watch = watch;
-  o.bookmarks = is_true(query_value(query, "allowWatchBookmarks"));
-  o.send_initial_events = is_true(query_value(query, "sendInitialEvents"));
-  SHOAL_ASSIGN(o.limit, integer(query, "limit"));
-  if (query_has(query, "timeoutSeconds")) {
-    SHOAL_ASSIGN(o.timeout_s, integer(query, "timeoutSeconds"));
-  }
-  SHOAL_ASSIGN(o.match, version_match(query_value(query, "resourceVersionMatch")));
+  o.bookmarks = query_flag(query, "allowWatchBookmarks").value_or(false);
+  const auto initial_events = query_flag(query, "sendInitialEvents");
+  o.send_initial_events = initial_events.value_or(false);
+  SHOAL_ASSIGN(const auto limit, query_integer(query, "limit"));
+  o.limit = limit.value_or(0);
+  SHOAL_ASSIGN(o.timeout_s, query_integer(query, "timeoutSeconds"));
+  const std::string_view match = query_value(query, match_field);
+  if (match == "Exact") o.match = VersionMatch::exact;
+  if (match == "NotOlderThan") o.match = VersionMatch::not_older_than;
+  auto causes = (watch ? check_watch : check_list)(o, match, initial_events.has_value());
+  if (!causes.empty()) return invalid(list_options_name, "", std::move(causes));
   if (const auto version = parse_version(o.resource_version); !version.ok())
     return watch ? version.status()
                  : bad_request("invalid resource version: " + version.status().message());
-  SHOAL_TRY(check_list(o, query_has(query, "sendInitialEvents")));
   // Version 0 means any available version, and ignores the limit.
   if (o.resource_version == "0") o.limit = 0;
   if (!o.continue_token.empty() && !o.resource_version.empty() && o.resource_version != "0")
@@ -129,32 +130,21 @@ void check_field_manager(std::string_view name, std::vector<Cause>& causes) {
   }
 }
 
-Cause not_supported(std::string field, std::string_view value, std::string_view supported) {
-  return {"FieldValueNotSupported",
-          "Unsupported value: \"" + std::string(value) +
-              "\": supported values: " + std::string(supported),
-          std::move(field)};
-}
-
 }  // namespace
 
 Result<WriteOptions> write_options(const Query& query, Verb verb, bool applies) {
   WriteOptions o;
   std::vector<Cause> causes;
   o.field_manager = query_value(query, "fieldManager");
-  o.force = is_true(query_value(query, "force"));
+  o.force = query_flag(query, "force").value_or(false);
   if (applies && o.field_manager.empty())
     causes.push_back(field_required("fieldManager", "is required for apply patch"));
   if (verb == Verb::patch && !applies && query_has(query, "force"))
     causes.push_back(field_forbidden("force", "may not be specified for non-apply patch"));
   check_field_manager(o.field_manager, causes);
-  const auto dry_run = query_value(query, "dryRun");
-  if (!dry_run.empty() && dry_run != "All")
-    causes.push_back(
-        {"FieldValueNotSupported",
-         "Unsupported value: [\"" + std::string(dry_run) + "\"]: supported values: \"All\"",
-         "dryRun"});
-  o.dry_run = dry_run == "All";
+  const auto dry_run = query_values(query, "dryRun");
+  check_dry_run(dry_run, causes);
+  o.dry_run = !dry_run.empty();
   const auto validation = query_value(query, "fieldValidation");
   if (validation == "Ignore")
     o.field_validation = FieldValidation::ignore;

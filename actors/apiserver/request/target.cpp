@@ -1,5 +1,7 @@
 #include "actors/apiserver/request/target.hpp"
 
+#include "actors/apiserver/request/query.hpp"
+
 namespace shoal::api {
 namespace {
 
@@ -22,7 +24,7 @@ Verb verb_of(std::string_view method, const Target& target, const Query& query) 
   if (method == "DELETE") return target.name.empty() ? Verb::remove_collection : Verb::remove;
   if (method != "GET" && method != "HEAD") return Verb::other;
   if (!target.name.empty()) return Verb::get;
-  return is_true(query_value(query, "watch")) ? Verb::watch : Verb::list;
+  return query_flag(query, "watch").value_or(false) ? Verb::watch : Verb::list;
 }
 
 // Removes "watch" from /api/v1/watch/…, the old form of ?watch=true. Returns true if it was there.

@@ -44,34 +44,6 @@ Result<Value> parse_configuration(const Call& call, FieldValidation validation,
   return documents->empty() ? Value() : std::move(documents->front());
 }
 
-bool is_in_status(const Call& call) {
-  if (!call.subresource) return false;
-  const std::string_view name = call.subresource->name;
-  return name == "status" || std::ranges::any_of(behaviour_of(*call.kind).parts, [&](auto& part) {
-           return part.subresource == name && part.in_status;
-         });
-}
-
-// A configuration for the object cannot set its status, and one for the status cannot set the spec.
-void drop_other_part(const Call& call, Value& configuration) {
-  if (!is_in_status(call)) {
-    if (call.kind->has_status) configuration.erase("status");
-    return;
-  }
-  std::erase_if(configuration.members(), [](const json::Member& member) {
-    return member.key != "status" && member.key != "metadata";
-  });
-  Value* metadata = configuration.find("metadata");
-  if (!metadata || !metadata->is_object()) return;
-  if (call.kind->kind == "Deployment") metadata->erase("labels");
-  if (call.kind->kind == "Pod") metadata->erase("ownerReferences");
-  if (!status_keeps_metadata(*call.kind)) return;
-  std::erase_if(metadata->members(), [](const json::Member& member) {
-    return member.key != "name" && member.key != "namespace" && member.key != "uid" &&
-           member.key != "resourceVersion";
-  });
-}
-
 // The stored object without its managed fields, which are returned separately. If there are none,
 // all fields belong to an entry for the time before the first apply.
 apply::Managed live_object(const WriteContext& context, const schema::Kind& kind,
@@ -82,8 +54,8 @@ apply::Managed live_object(const WriteContext& context, const schema::Kind& kind
   objects::metadata_of(kind, object).managedFields.clear();
   if (entries.empty()) {
     WriteContext before = context;
-    before.manager = {std::string(before_first_apply), ""};
-    entries = managed_fields(before, {kind, nullptr, object, ""}, {});
+    before.manager.name = before_first_apply;
+    entries = managed_fields(before, {kind, nullptr, object, context.manager.subresource}, {});
   }
   return {tree_of(object), std::move(entries)};
 }
@@ -99,7 +71,7 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   request.configuration = whole;
   request.configuration.erase("apiVersion");
   request.configuration.erase("kind");
-  drop_other_part(call, request.configuration);
+  request.ignored = unownable_fields(kind, context.manager.subresource);
   request.force = options.force;
   request.now = api::Time::from_unix_ns(to_unix_ns(context.now));
 
@@ -110,6 +82,9 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
     request.uncontested = apply::client_side_fields(live.object, request.manager.api_version,
                                                     *versions->rule(kind.api_version));
   auto applied = apply::apply(std::move(live), request, *versions);
+  // A value of the wrong type is reported before conflicts.
+  if (!applied && applied.status().code() == Code::conflict)
+    SHOAL_TRY(read_tree(expected_body(call), whole, FieldValidation::ignore).status());
   if (!applied) return explained(applied.status(), call, request.configuration);
   if (by_kubectl) apply::renew_last_applied(applied->object, whole);
   SHOAL_ASSIGN(auto body, read_tree({kind.structure, kind.api_version, kind.kind, &kind},
@@ -131,7 +106,8 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
   if (version != expected.api_version || kind != expected.kind)
     return bad_request("invalid object type: " + type_name(version, kind));
   const Value* metadata = tree->find("metadata");
-  if (metadata && metadata->find("managedFields"))
+  const Value* entries = metadata ? metadata->find("managedFields") : nullptr;
+  if (entries && !entries->is_null())
     return bad_request("metadata.managedFields must be nil");
   return tree;
 }

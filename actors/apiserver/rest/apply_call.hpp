@@ -27,4 +27,9 @@ Status explained(const Status& fault, const Call& call, const json::Value& confi
 // the first part of the User-Agent.
 FieldOwner field_manager(const Call& call);
 
+// The Scale to which a patch is applied. If a custom resource has no replicas yet, the patch must
+// replace their value, which check_patched_scale() checks.
+Result<schema::Box> scale_to_patch(const schema::Kind& kind, const schema::Box& object);
+Status check_patched_scale(const schema::Kind& kind, const schema::Box& scale);
+
 }  // namespace shoal::api

@@ -12,9 +12,12 @@
 #include "schema/apply/struct_rules.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/autoscaling.hpp"
+#include "schema/walk/access_path.hpp"
 
 namespace shoal::api {
 namespace {
+
+constexpr int32_t no_replicas = INT32_MIN;
 
 class ScaleVersion final : public apply::Versions {
  public:
@@ -29,6 +32,21 @@ class ScaleVersion final : public apply::Versions {
 };
 
 }  // namespace
+
+Result<schema::Box> scale_to_patch(const schema::Kind& kind, const schema::Box& object) {
+  auto scale = scale_of(kind, object);
+  if (scale.ok()) return scale;
+  schema::Box marked = object.clone();
+  SHOAL_TRY(schema::set_at(*kind.structure, marked.get(), kind.scale_spec, no_replicas));
+  return scale_of(kind, marked);
+}
+
+Status check_patched_scale(const schema::Kind& kind, const schema::Box& scale) {
+  if (!custom::as_custom(kind) || scale.as<autoscaling::Scale>().spec.replicas != no_replicas)
+    return {};
+  return bad_request("the spec replicas field \"" + std::string(kind.scale_spec) +
+                     "\" cannot be empty");
+}
 
 Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects::View& view,
                                       const Call& call, const WriteOptions& options) {
@@ -45,7 +63,7 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
   request.now = api::Time::from_unix_ns(to_unix_ns(context.now));
 
   const auto& entries = objects::metadata_of(kind, *existing).managedFields;
-  SHOAL_ASSIGN(const schema::Box scale, scale_of(kind, *existing));
+  SHOAL_ASSIGN(const schema::Box scale, scale_to_patch(kind, *existing));
   apply::Entries owners = entries_of_scale(kind, entries);
   if (owners.empty() && scale.as<autoscaling::Scale>().spec.replicas != 0) {
     apply::FieldSet replicas;
@@ -57,6 +75,7 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
   if (!applied) return explained(applied.status(), call, request.configuration);
   SHOAL_ASSIGN(const Body body,
                read_tree(expected_body(call), applied->object, FieldValidation::ignore));
+  SHOAL_TRY(check_patched_scale(kind, body.value));
   const apply::Entries managed = merged_entries(kind, entries, std::move(applied->entries));
   SHOAL_ASSIGN(auto planned, plan_scale(context, view, kind, call.target.namespace_,
                                         call.target.name, body.value, &managed));

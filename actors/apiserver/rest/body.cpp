@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/rest/warnings.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/descriptor/equal.hpp"
@@ -16,6 +17,7 @@
 #include "schema/protobuf/envelope.hpp"
 #include "schema/protobuf/protobuf.hpp"
 #include "schema/walk/json_decode.hpp"
+#include "schema/walk/validate.hpp"
 #include "schema/yaml/yaml.hpp"
 
 namespace shoal::api {
@@ -121,7 +123,9 @@ Status wrong_kind(const Expected& expected, std::string_view kind,
 // The body may omit apiVersion and kind. If it contains them, they must match the path.
 Status check_type(const Expected& expected, std::string_view api_version, std::string_view kind,
                   const schema::JsonDocument* document) {
-  bool any_version = expected.api_version.empty();
+  // Old clients still send this version of an Eviction.
+  const bool any_version = expected.api_version.empty() ||
+                           (expected.kind == "Eviction" && api_version == "policy/v1beta1");
   if (!any_version && !api_version.empty() && api_version != expected.api_version)
     return bad_request("the API version in the data (" + std::string(api_version) +
                        ") does not match the expected API version (" +
@@ -144,9 +148,7 @@ Status prune(const Expected& expected, FieldValidation validation, Body& body) {
   if (validation == FieldValidation::ignore) return {};
   body.warnings.insert(body.warnings.end(), faults.begin(), faults.end());
   if (validation != FieldValidation::strict || body.warnings.empty()) return {};
-  std::string all;
-  for (const auto& fault : body.warnings) all += (all.empty() ? "" : ", ") + fault;
-  return decode_failed(expected, bad_request("strict decoding error: " + all));
+  return decode_failed(expected, strict_error(body.warnings));
 }
 
 // A strict check of a custom resource must also cover the fields that prune() finds.
@@ -178,6 +180,16 @@ void keep_reset(const json::Value& tree, schema::Box& object) {
     static_cast<meta::ObjectMeta*>(schema::member(*field, object.get()))->managedFields.resize(1);
 }
 
+// The decoder does not look into the fields of a custom resource.
+void add_repeated(std::string_view text, std::vector<std::string>& faults) {
+  std::vector<std::string> paths;
+  if (!json::parse(text, {}, &paths).ok()) return;
+  for (const std::string& path : paths) {
+    std::string fault = "duplicate field " + schema::quoted(path);
+    if (std::ranges::count(faults, fault) == 0) faults.push_back(std::move(fault));
+  }
+}
+
 Result<Body> read_json(const Expected& expected, std::string_view text,
                        FieldValidation validation) {
   SHOAL_TRY(json::check_values(text));
@@ -190,6 +202,8 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   if (!type.ok()) return invalid_json(expected, type.status().message(), text);
   // The kind of a custom resource is a field that validation checks.
   const bool is_custom = expected.served && custom::as_custom(*expected.served);
+  if (is_custom && type->kind.empty())
+    return unrecognized(expected, "Object 'Kind' is missing in '" + std::string(text) + "'", text);
   SHOAL_TRY(check_type(expected, type->api_version,
                        is_custom ? expected.kind : std::string_view(type->kind), &*document));
   Body body{schema::Box(*expected.structure), {}, {}};
@@ -200,8 +214,9 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   SHOAL_TRY(check_size(*expected.structure, body.value.get()));
   body.warnings = std::move(report.faults);
   body.empty_lists = std::move(report.empty_lists);
+  if (is_custom && validation != FieldValidation::ignore) add_repeated(text, body.warnings);
   SHOAL_TRY(prune(expected, validation, body));
-  if (is_custom && !type->kind.empty() && type->kind != expected.kind)
+  if (is_custom && type->kind != expected.kind)
     return invalid({std::string(expected.served->group), "", std::string(type->kind)},
                    objects::metadata_of(*expected.served, body.value).name,
                    {field_invalid("kind", json::print(json::Value(type->kind)),

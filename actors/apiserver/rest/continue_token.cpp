@@ -25,7 +25,8 @@ std::string url_base64(std::string_view bytes) {
 
 Result<std::string> decode_url_base64(std::string_view text) {
   std::string standard(text);
-  const size_t foreign = text.find_first_of("+/=");
+  size_t foreign = text.find_first_of("+/=");
+  if (foreign == std::string_view::npos && text.size() % 4 == 1) foreign = text.size() - 1;
   if (foreign != std::string_view::npos)
     return bad_request("illegal base64 data at input byte " + std::to_string(foreign));
   std::ranges::replace(standard, '-', '+');

@@ -4,6 +4,7 @@
 
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/objects/codec.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/meta.hpp"
 #include "schema/kinds/pod.hpp"
@@ -40,10 +41,11 @@ Result<Filter> Filter::make(const schema::Kind& kind, const ListOptions& options
   SHOAL_ASSIGN(filter.labels_, schema::LabelSelector::parse(options.label_selector));
   SHOAL_ASSIGN(filter.fields_, schema::FieldSelector::parse(options.field_selector));
   auto known = selectable_fields(kind);
-  if (!kind.namespaced && kind.selectable.empty()) known.emplace_back("metadata.namespace");
+  const bool has_own = !kind.selectable.empty() || custom::as_custom(kind);
+  if (!kind.namespaced && !has_own) known.emplace_back("metadata.namespace");
   // Like Kubernetes, kinds with fields of their own have a shorter message.
   for (const auto& one : filter.fields_.requirements())
-    if (!kind.selectable.empty() && std::ranges::find(known, one.path) == known.end())
+    if (has_own && std::ranges::find(known, one.path) == known.end())
       return bad_request("field label not supported: " + one.path);
   SHOAL_TRY(filter.fields_.check(known));
   return filter;

@@ -13,4 +13,8 @@ bool is_forced_removal(const objects::View& view, const Call& call);
 Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const objects::View& view,
                                          const Call& call);
 
+// Whether the answer to a deletion has the status 202 if the object stays for now. Kubernetes does
+// that only for the old option orphanDependents=false.
+bool wants_accepted(const Call& call);
+
 }  // namespace shoal::api

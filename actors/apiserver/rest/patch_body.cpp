@@ -1,6 +1,11 @@
 #include "actors/apiserver/rest/patch_body.hpp"
 
+#include <algorithm>
+
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/rest/warnings.hpp"
+#include "schema/json/extent.hpp"
+#include "schema/json/parse.hpp"
 #include "schema/json/writer.hpp"
 #include "schema/patch/patch.hpp"
 #include "schema/walk/validate.hpp"
@@ -31,16 +36,67 @@ std::string without_kind(const std::string& message) {
   return colon == std::string::npos ? message : message.substr(colon + 2);
 }
 
+// Adds a fault for each member that an operation of a JSON patch does not have.
+Status check_operations(const json::Value& operations, std::vector<std::string>& faults) {
+  constexpr std::string_view known[] = {"op", "path", "from", "value"};
+  constexpr size_t faults_max = 100;
+  for (size_t i = 0; operations.is_array() && i < operations.elements().size(); ++i) {
+    const json::Value& operation = operations.elements()[i];
+    if (!operation.is_object())
+      return bad_request("error decoding patch: operation " + std::to_string(i) +
+                         " is not an object");
+    for (const json::Member& member : operation.members())
+      if (std::ranges::count(known, member.key) == 0 && faults.size() < faults_max)
+        faults.push_back("unknown field " +
+                         schema::quoted("[" + std::to_string(i) + "]." + member.key));
+  }
+  for (std::string& fault : faults) fault.insert(0, "json patch ");
+  return {};
+}
+
+// Like read_tree(), but also reports the faults of the patch.
+Result<Body> read_with_faults(const Expected& expected, const Patch& patch,
+                              const json::Value& patched, FieldValidation validation) {
+  if (validation == FieldValidation::ignore) return read_tree(expected, patched, validation);
+  SHOAL_ASSIGN(Body body, read_tree(expected, patched, FieldValidation::warn));
+  body.warnings.insert(body.warnings.begin(), patch.faults.begin(), patch.faults.end());
+  if (validation == FieldValidation::warn || body.warnings.empty()) return body;
+  return strict_error(body.warnings);
+}
+
 }  // namespace
 
-Result<Body> read_patched(const Expected& expected, PatchType type, const json::Value& patch,
-                          const json::Value& patched, FieldValidation validation) {
-  auto body = read_tree(expected, patched, validation);
+Result<Patch> read_patch(PatchType type, std::string_view text) {
+  SHOAL_TRY(json::check_values(text));
+  std::vector<std::string> faults;
+  auto tree = json::parse(text, {}, &faults);
+  if (!tree.ok()) {
+    const Status& fault = tree.status();
+    const bool exceeds_limit =
+        fault.code() == Code::too_large || fault.message().ends_with("exceeded max depth");
+    return exceeds_limit ? fault : bad_request("invalid JSON patch");
+  }
+  if (type == PatchType::merge && !tree->is_object())
+    return bad_request("error decoding patch: the patch is not an object");
+  for (std::string& path : faults) path = "duplicate field " + schema::quoted(path);
+  if (type == PatchType::json) SHOAL_TRY(check_operations(*tree, faults));
+  return Patch{type, std::move(*tree), std::move(faults)};
+}
+
+Result<json::Value> Patch::applied_to(json::Value document, const schema::Struct& structure) const {
+  if (type == PatchType::json) return patch::apply_json_patch(std::move(document), tree);
+  if (type == PatchType::merge) return patch::apply_merge_patch(std::move(document), tree);
+  return patch::apply_strategic_patch(std::move(document), tree, structure);
+}
+
+Result<Body> read_patched(const Expected& expected, const Patch& patch, const json::Value& patched,
+                          FieldValidation validation) {
+  auto body = read_with_faults(expected, patch, patched, validation);
   if (body.ok() || body.status().code() != Code::bad_request) return body;
-  const bool strategic = type == PatchType::strategic;
+  const bool strategic = patch.type == PatchType::strategic;
   std::string error = without_kind(body.status().message());
   if (strategic) error = conversion_error(error);
-  const std::string shown = strategic ? patch::go_text(patch) : json::print(patched);
+  const std::string shown = strategic ? patch::go_text(patch.tree) : json::print(patched);
   return invalid({}, "", {field_invalid("patch", schema::quoted(shown), error)});
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Reads the result of a patch as an object. Pure.
+// Reads and applies patches, except for server-side apply, and reads the result as an object. Pure.
 
 #include "actors/apiserver/request/negotiate.hpp"
 #include "actors/apiserver/rest/body.hpp"
@@ -7,9 +7,19 @@
 
 namespace shoal::api {
 
-// `patch` is what the client sent, and `patched` the object after it. If that is not a valid
-// object, the error shows one of them, as in Kubernetes.
-Result<Body> read_patched(const Expected& expected, PatchType type, const json::Value& patch,
-                          const json::Value& patched, FieldValidation validation);
+struct Patch {
+  PatchType type;
+  json::Value tree;
+  std::vector<std::string> faults;  // such as repeated fields
+
+  Result<json::Value> applied_to(json::Value document, const schema::Struct& structure) const;
+};
+
+Result<Patch> read_patch(PatchType type, std::string_view text);
+
+// `patched` is the object after the patch. If it is not valid, the error shows one of them, as in
+// Kubernetes.
+Result<Body> read_patched(const Expected& expected, const Patch& patch, const json::Value& patched,
+                          FieldValidation validation);
 
 }  // namespace shoal::api

@@ -10,6 +10,7 @@
 #include "schema/protobuf/envelope.hpp"
 #include "schema/protobuf/protobuf.hpp"
 #include "schema/protobuf/wire.hpp"
+#include "schema/walk/json_decode.hpp"
 #include "schema/walk/json_encode.hpp"
 
 namespace shoal::api {
@@ -146,17 +147,6 @@ std::string json_list(const schema::Kind& kind, std::span<const objects::BoxPtr>
   return text;
 }
 
-// Encodes a Status for a stream of protobuf objects, because its readers cannot decode anything
-// else.
-std::string status_message(const std::string& status_json) {
-  const Expected expected{&meta::Status::descriptor(), "v1", "Status"};
-  const auto read = read_body(expected, Media::json, status_json, FieldValidation::ignore);
-  SHOAL_CHECK(read.ok(), "a Status that was printed can be read");
-  std::string out;
-  protobuf::print_object({"v1", "Status", {}}, *expected.structure, read->value.get(), out);
-  return out;
-}
-
 void begin_event(std::string_view type, json::Writer& out) {
   out.begin_object();
   out.plain_key("type");
@@ -173,14 +163,19 @@ IncludeObject include_object(const Query& query) {
   return IncludeObject::metadata;
 }
 
+std::string status_message(const std::string& status_json) {
+  meta::Status status;
+  if (!schema::decode_json(status_json, meta::Status::descriptor(), &status).ok()) status = {};
+  std::string out;
+  protobuf::print_object({"v1", "Status", {}}, meta::Status::descriptor(), &status, out);
+  return out;
+}
+
 Answer status_answer(const Status& status, const ResponseFormat& response_format) {
   Answer answer;
   answer.status = status.ok() ? 200 : code_facts(status.code()).http;
   answer.body = status_json(status);
-  // Errors are sent as JSON even if the client requested protobuf, because all clients check the
-  // content type.
-  answer.content_type =
-      response_format.media == Media::yaml ? "application/yaml" : "application/json";
+  if (response_format.as == As::object) answer.content_type = content_type(response_format, false);
   if (status.details().retry_after_s > 0)
     answer.headers.emplace_back("retry-after", std::to_string(status.details().retry_after_s));
   return answer;

@@ -27,6 +27,9 @@ std::string print_object(const schema::Kind& kind, const schema::Box& object,
 std::string print_value(std::string_view api_version, std::string_view kind,
                         const schema::Box& value, const ResponseFormat& response_format);
 
+// Converts a Status from JSON to protobuf. Like YAML, that is done just before an answer is sent.
+std::string status_message(const std::string& status_json);
+
 struct ListTail {
   std::string resource_version;
   std::string continue_token;

@@ -1,7 +1,6 @@
-#include <charconv>
-
 #include "actors/apiserver/authorization/authorizer.hpp"
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/request/query.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/forced_removal.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
@@ -16,46 +15,29 @@ namespace {
 const ResourceName options_name{"meta.k8s.io", "DeleteOptions", "DeleteOptions"};
 
 Status query_into(const Query& query, meta::DeleteOptions& options) {
-  auto grace = query_value(query, "gracePeriodSeconds");
-  if (!grace.empty()) {
-    int64_t seconds = 0;
-    auto [end, error] = std::from_chars(grace.data(), grace.data() + grace.size(), seconds);
-    if (error != std::errc() || end != grace.data() + grace.size())
-      return bad_request("strconv.ParseInt: parsing \"" + std::string(grace) +
-                         "\": invalid syntax");
-    options.gracePeriodSeconds = seconds;
-  }
+  SHOAL_ASSIGN(options.gracePeriodSeconds, query_integer(query, "gracePeriodSeconds"));
   if (query_has(query, "propagationPolicy"))
     options.propagationPolicy = std::string(query_value(query, "propagationPolicy"));
-  auto orphan = query_value(query, "orphanDependents");
-  if (!orphan.empty()) options.orphanDependents = orphan == "true" || orphan == "1";
-  if (query_has(query, "dryRun")) options.dryRun = {std::string(query_value(query, "dryRun"))};
+  options.orphanDependents = query_flag(query, "orphanDependents");
+  options.dryRun = query_values(query, "dryRun");
   if (query_value(query, "ignoreStoreReadErrorWithClusterBreakingPotential") == "true")
     options.ignoreStoreReadErrorWithClusterBreakingPotential = true;
   return {};
 }
 
 Status check(const meta::DeleteOptions& options) {
-  if (options.orphanDependents && options.propagationPolicy)
-    return invalid(options_name, "",
-                   {field_invalid("propagationPolicy", "\"" + *options.propagationPolicy + "\"",
-                                  "orphanDependents and deletionPropagation cannot be both set")});
-  if (options.propagationPolicy && *options.propagationPolicy != "Foreground" &&
-      *options.propagationPolicy != "Background" && *options.propagationPolicy != "Orphan")
-    return invalid(options_name, "",
-                   {{"FieldValueNotSupported",
-                     "Unsupported value: \"" + *options.propagationPolicy +
-                         "\": supported values: \"Foreground\", \"Background\", \"Orphan\", "
-                         "\"nil\"",
-                     "propagationPolicy"}});
-  for (const auto& run : options.dryRun) {
-    if (run != "All")
-      return invalid(
-          options_name, "",
-          {{"FieldValueNotSupported",
-            "Unsupported value: [\"" + run + "\"]: supported values: \"All\"", "dryRun"}});
-  }
-  return {};
+  std::vector<Cause> causes;
+  const auto& policy = options.propagationPolicy;
+  if (options.orphanDependents && policy)
+    causes.push_back(field_invalid("propagationPolicy", "\"" + *policy + "\"",
+                                   "orphanDependents and deletionPropagation cannot be both set"));
+  if (policy && *policy != "Foreground" && *policy != "Background" && *policy != "Orphan")
+    causes.push_back({"FieldValueNotSupported",
+                      "Unsupported value: \"" + *policy +
+                          R"(": supported values: "Foreground", "Background", "Orphan", "nil")",
+                      "propagationPolicy"});
+  check_dry_run(options.dryRun, causes);
+  return causes.empty() ? Status() : invalid(options_name, "", std::move(causes));
 }
 
 std::optional<objects::Propagation> propagation_of(const meta::DeleteOptions& options) {
@@ -112,10 +94,16 @@ Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const obje
   return planned;
 }
 
+bool wants_accepted(const Call& call) {
+  const auto options = delete_options_of(call);
+  return options.ok() && options->orphanDependents == false;
+}
+
 Result<RemoveOptions> remove_options(const Call& call, bool& dry_run) {
   SHOAL_ASSIGN(const auto options, delete_options_of(call));
   SHOAL_TRY(check(options));
-  if (!options.dryRun.empty()) dry_run = true;
+  // Kubernetes ignores the query if there is a body, and would delete the object.
+  dry_run = !options.dryRun.empty() || query_has(call.query, "dryRun");
   RemoveOptions result;
   result.grace_s = options.gracePeriodSeconds;
   result.propagation = propagation_of(options);

@@ -16,6 +16,7 @@ constexpr std::string_view strict_kinds[] = {"APIService",
                                              "CSIStorageCapacity",
                                              "ClusterTrustBundle",
                                              "CustomResourceDefinition",
+                                             "DeviceTaintRule",
                                              "Lease",
                                              "MutatingAdmissionPolicy",
                                              "MutatingAdmissionPolicyBinding",
@@ -37,10 +38,11 @@ Status check_version_given(const objects::View& view, const schema::Kind& kind,
   const auto& asked = objects::metadata_of(kind, next);
   const bool strict = custom::as_custom(kind) ||
                       std::ranges::find(strict_kinds, kind.kind) != std::end(strict_kinds);
-  if (!strict || !asked.resourceVersion.empty()) return {};
+  if (!strict || (!asked.resourceVersion.empty() && asked.resourceVersion != "0")) return {};
   const auto existing = view.get(kind, namespace_, name);
   // Errors about the object itself come first.
-  if (!existing) return {};
+  if (!existing || asked.name != name) return {};
+  if (kind.namespaced && !asked.namespace_.empty() && asked.namespace_ != namespace_) return {};
   if (!asked.uid.empty() && asked.uid != objects::metadata_of(kind, *existing).uid) return {};
   const std::string plural(kind.plural);
   return invalid(

@@ -1,5 +1,6 @@
 // Subresources whose type differs from that of the object they change.
 
+#include "actors/apiserver/registry/metadata_rules.hpp"
 #include "actors/apiserver/registry/scale.hpp"
 #include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/body.hpp"
@@ -14,6 +15,8 @@
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/walk/access_path.hpp"
+#include "schema/walk/names.hpp"
+#include "schema/walk/validate.hpp"
 
 namespace shoal::api {
 namespace {
@@ -66,13 +69,30 @@ Result<std::string> print_scale(const schema::Kind& kind, const schema::Box& obj
 namespace {
 
 Status check_binding(const core::Binding& asked, const std::string& name) {
-  if (!asked.metadata.name.empty() && asked.metadata.name != name)
+  if (asked.metadata.name != name)
     return bad_request("name in URL does not match name in Binding object");
   const auto& kind = asked.target.kind;
   if (!kind.empty() && kind != "Node")
     return {Code::internal, "target.kind: Unsupported value: \"" + kind +
                                 "\": supported values: \"Node\", \"<empty>\""};
   if (asked.target.name.empty()) return {Code::internal, "target.name: Required value"};
+  const auto faults = schema::check_dns1123_subdomain(asked.target.name);
+  if (faults.empty()) return {};
+  return bad_request("target.name: " +
+                     schema::invalid("", schema::quoted(asked.target.name), faults[0]).message);
+}
+
+// The pod gets the labels and annotations of its Binding.
+Status add_metadata(const objects::View& view, const meta::ObjectMeta& sent, PlannedWrite& bound) {
+  if (sent.labels.empty() && sent.annotations.empty()) return {};
+  const auto& pods = objects::View::kind_of<core::Pod>();
+  const schema::Box before = bound.object.clone();
+  auto& metadata = bound.object.as<core::Pod>().metadata;
+  for (const auto& [key, value] : sent.labels) metadata.labels[key] = value;
+  for (const auto& [key, value] : sent.annotations) metadata.annotations[key] = value;
+  SHOAL_TRY(validate(pods, bound.object, &before));
+  bound.transaction.writes.clear();
+  put_object(view, pods, bound.object, FreeCapacity::reduced, bound.transaction);
   return {};
 }
 
@@ -90,9 +110,9 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
   schema::Box next = existing->clone();
   auto& pod = next.as<core::Pod>();
   if (!asked.metadata.uid.empty() && asked.metadata.uid != pod.metadata.uid)
-    return conflict(resource, name,
-                    "Precondition failed: UID in precondition: " + asked.metadata.uid +
-                        ", UID in object meta: " + pod.metadata.uid);
+    return conflict(
+        resource, name,
+        wrong_uid(pods, asked.metadata.uid, call.target.namespace_, name, pod.metadata.uid));
   if (!pod.metadata.deletionTimestamp.is_zero())
     return conflict({"", "pods/binding", ""}, name,
                     "pod " + pod.metadata.name + " is being deleted, cannot be assigned to a host");
@@ -103,16 +123,22 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
   if (!pod.spec.schedulingGates.empty())
     return conflict({"", "pods/binding", ""}, name,
                     "pod " + pod.metadata.name + " has non-empty .spec.schedulingGates");
-  return plan_bind(context, view, pod.metadata.namespace_, pod.metadata.name, asked.target.name);
+  SHOAL_ASSIGN(auto planned, plan_bind(context, view, pod.metadata.namespace_, pod.metadata.name,
+                                       asked.target.name));
+  SHOAL_TRY(add_metadata(view, asked.metadata, planned));
+  return planned;
 }
 
 // This is the only way to change spec.finalizers of a namespace. When the last finalizer is removed
 // from a namespace that is being deleted, the namespace is deleted.
 Result<PlannedWrite> plan_finalize(const WriteContext& context, const objects::View& view,
                                    const Call& call, const schema::Box& object) {
-  return plan_finalizers(context, view, call.target.name,
-                         object.as<core::Namespace>().spec.finalizers,
-                         object.as<core::Namespace>().metadata.resourceVersion);
+  Causes causes;
+  check_finalizer_names(*call.kind, object.as<core::Namespace>().spec.finalizers, "spec.finalizers",
+                        causes);
+  if (!causes.empty())
+    return invalid(resource_name(*call.kind), call.target.name, std::move(causes));
+  return plan_update(context, view, *call.kind, "", call.target.name, object.clone(), Part::named);
 }
 
 }  // namespace shoal::api

@@ -15,4 +15,10 @@ void add_kind_warnings(const Call& call, Answer& answer) {
       "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
 }
 
+Status strict_error(const std::vector<std::string>& warnings) {
+  std::string all;
+  for (const auto& warning : warnings) all += (all.empty() ? "" : ", ") + warning;
+  return {Code::bad_request, "strict decoding error: " + all};
+}
+
 }  // namespace shoal::api

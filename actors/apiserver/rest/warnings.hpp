@@ -7,6 +7,9 @@ namespace shoal::api {
 
 void add_kind_warnings(const Call& call, Answer& answer);
 
+// With FieldValidation::strict, the warnings about the fields of a body are this error.
+Status strict_error(const std::vector<std::string>& warnings);
+
 // Inserts the warnings about a request's body before those about the object.
 inline void put_first(const std::vector<std::string>& first, std::vector<std::string>& warnings) {
   warnings.insert(warnings.begin(), first.begin(), first.end());

@@ -22,7 +22,6 @@
 #include "actors/objects/key.hpp"
 #include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/extent.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/patch/patch.hpp"
 #include "storage/planted/planted.hpp"
@@ -69,9 +68,11 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
         {"apiVersion", expected.api_version}}) {
     const json::Value* found = patched.find(field);
     if (!found || found->text_or_empty() == wanted) continue;
+    const bool is_custom = expected.served && custom::as_custom(*expected.served);
+    if (!is_custom && found->is_text() && found->text().empty()) continue;
     const json::Value* member_kind = patched.find("kind");
     const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
-    if (expected.served && custom::as_custom(*expected.served))
+    if (is_custom)
       return invalid({std::string(expected.served->group), "",
                       std::string(member_kind ? member_kind->text_or_empty() : expected.kind)},
                      name, {field_invalid(field, shown, why)});
@@ -152,6 +153,7 @@ Result<PlannedWrite> WriteStep::plan_one(const objects::View& view, const WriteC
 }
 
 void WriteStep::add_warnings(Answer& answer) const {
+  put_first(body_.warnings, answer.warnings);
   add_kind_warnings(call_, answer);
   if (keeps_pods_ && call_.kind->plural == "jobs")
     answer.warnings.push_back(
@@ -181,10 +183,12 @@ Status WriteStep::read_request() {
   const Verb verb = call_.target.verb;
   const bool is_custom = part_of(call_) && custom::as_custom(*call_.kind);
   if (verb == Verb::patch) {
-    SHOAL_ASSIGN(patch_type_, patch_type(call_.content_type, !is_custom));
+    SHOAL_ASSIGN(patch_type_, patch_type(call_.content_type, !custom::as_custom(*call_.kind)));
   }
   const bool applies = verb == Verb::patch && patch_type_ == PatchType::apply;
-  SHOAL_ASSIGN(options_, write_options(call_.query, verb, applies));
+  if (verb != Verb::remove && verb != Verb::remove_collection) {
+    SHOAL_ASSIGN(options_, write_options(call_.query, verb, applies));
+  }
   switch (verb) {
     case Verb::create:
     case Verb::update: {
@@ -315,6 +319,8 @@ Answer WriteStep::answer_planned(const std::optional<Revision>& revision) {
     answer.body = print_object(*call_.kind, planned.object,
                                {call_.response_format, include_object(call_.query), now_});
     if (created || planned.created) answer.status = 201;
+    if (call_.target.verb == Verb::remove && !planned.removed && wants_accepted(call_))
+      answer.status = 202;
   }
   answer.warnings = planned.warnings;
   return answer;
@@ -324,12 +330,9 @@ Result<PlannedWrite> WriteStep::create(const objects::View& view, const WriteCon
   if (is_bindings(call_)) return plan_binding(context, view, call_, body_.value);
   if (!call_.subresource && call_.kind->verbs == "create")
     return answer_review(context, view, call_, std::move(body_.value));
-  if (!call_.subresource) {
-    SHOAL_ASSIGN(auto planned, plan_create(context_of(context, body_), view, *call_.kind,
-                                           call_.target.namespace_, std::move(body_.value)));
-    put_first(body_.warnings, planned.warnings);
-    return planned;
-  }
+  if (!call_.subresource)
+    return plan_create(context_of(context, body_), view, *call_.kind, call_.target.namespace_,
+                       std::move(body_.value));
   if (call_.subresource->name == "token") return plan_token(context, view);
   if (call_.subresource->name == "binding") return plan_binding(context, view, call_, body_.value);
   if (call_.subresource->name == "eviction")
@@ -344,7 +347,6 @@ Result<PlannedWrite> WriteStep::plan_token(const WriteContext& context, const ob
   PlannedWrite planned;
   planned.unchanged = true;
   planned.object = schema::Box::of(std::move(issued));
-  planned.warnings = body_.warnings;
   return planned;
 }
 
@@ -367,7 +369,6 @@ Result<PlannedWrite> WriteStep::update(const objects::View& view, const WriteCon
                          body_.value);
   else if (call_.subresource->name == "finalize")
     planned = plan_finalize(context, view, call_, body_.value);
-  if (planned.ok()) put_first(body_.warnings, planned->warnings);
   return planned;
 }
 
@@ -382,47 +383,22 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   auto expected = expected_body(call_);
   schema::Box current = existing->clone();
   if (!part) {
-    SHOAL_ASSIGN(current, scale_of(*call_.kind, *existing));
+    SHOAL_ASSIGN(current, scale_to_patch(*call_.kind, *existing));
   }
   auto text = print_value(expected.api_version, expected.kind, current, {});
   SHOAL_ASSIGN(auto document, json::parse(text));
-  SHOAL_TRY(json::check_values(call_.body.view()));
-  auto patch = json::parse(call_.body.view());
-  if (!patch.ok()) {
-    const Status& fault = patch.status();
-    const bool exceeds_limit =
-        fault.code() == Code::too_large || fault.message().ends_with("exceeded max depth");
-    return exceeds_limit ? fault : bad_request("invalid JSON patch");
-  }
-  if (patch_type_ == PatchType::merge && !patch->is_object())
-    return bad_request("error decoding patch: the patch is not an object");
-  switch (patch_type_) {
-    case PatchType::json: {
-      SHOAL_ASSIGN(document, patch::apply_json_patch(std::move(document), *patch));
-      break;
-    }
-    case PatchType::merge:
-      document = patch::apply_merge_patch(std::move(document), *patch);
-      break;
-    case PatchType::strategic: {
-      SHOAL_ASSIGN(document,
-                   patch::apply_strategic_patch(std::move(document), *patch, *expected.structure));
-      break;
-    }
-    case PatchType::apply:
-      return method_not_allowed();
-  }
+  SHOAL_ASSIGN(const Patch patch, read_patch(patch_type_, call_.body.view()));
+  SHOAL_ASSIGN(document, patch.applied_to(std::move(document), *expected.structure));
   SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
-  SHOAL_ASSIGN(auto body,
-               read_patched(expected, patch_type_, *patch, document, options_.field_validation));
-  if (part) SHOAL_TRY(check_uid(*call_.kind, body.value, *existing));
-  Result<PlannedWrite> planned =
-      part ? plan_update(context_of(context, body), view, *call_.kind, call_.target.namespace_,
-                         call_.target.name, std::move(body.value), *part)
-           : plan_scale(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
-                        body.value);
-  if (planned.ok()) put_first(body.warnings, planned->warnings);
-  return planned;
+  SHOAL_ASSIGN(body_, read_patched(expected, patch, document, options_.field_validation));
+  if (!part) {
+    SHOAL_TRY(check_patched_scale(*call_.kind, body_.value));
+    return plan_scale(context, view, *call_.kind, call_.target.namespace_, call_.target.name,
+                      body_.value);
+  }
+  SHOAL_TRY(check_uid(*call_.kind, body_.value, *existing));
+  return plan_update(context_of(context, body_), view, *call_.kind, call_.target.namespace_,
+                     call_.target.name, std::move(body_.value), *part);
 }
 
 Result<PlannedWrite> WriteStep::remove(const objects::View& view, const WriteContext& context) {

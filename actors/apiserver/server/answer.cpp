@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "actors/apiserver/rest/print.hpp"
 #include "schema/json/parse.hpp"
 #include "schema/yaml/print.hpp"
 
@@ -75,6 +76,8 @@ std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
 
 void respond(http::Exchange& exchange, Answer answer) {
   if (answer.content_type == "application/yaml") convert_to_yaml(answer);
+  if (answer.content_type == content_type({Media::protobuf}, false) && answer.body.starts_with('{'))
+    answer.body = status_message(answer.body);
   http::Response response;
   response.status = answer.status;
   if (!answer.content_type.empty())

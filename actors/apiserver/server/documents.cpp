@@ -57,6 +57,8 @@ Answer discovery(const ApiSetup& setup, const std::vector<std::string_view>& par
   const auto table = setup.view().kinds();
   const KindTable& kinds = *table;
   if (parts.size() == 1 && wants_aggregated(accept)) return aggregated(kinds, core);
+  if (const auto format = negotiate_accept(accept, false); !format.ok())
+    return status_answer(format.status(), {});
   if (parts.size() == 1)
     return json_answer(core ? api_versions(setup.advertise) : api_group_list(kinds));
   if (parts.size() == 2 && !core) {

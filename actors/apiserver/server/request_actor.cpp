@@ -185,7 +185,7 @@ void RequestActor::on(const DoUnresolved& m) {
     const auto view = [this] { return setup_->view(); };
     Call call = m.call;
     if (status.ok()) status = authorize(call, view);
-    if (!status.ok()) return respond(*m.exchange, status_answer(status, {}));
+    if (!status.ok()) return respond(*m.exchange, status_answer(status, call.response_format));
     if (answer_unstored(*setup_, call, {m.accept, m.known}, m.exchange)) return;
     status = resolve(call, view);
     if (status.ok()) status = negotiate(call, m.accept);

@@ -6,10 +6,15 @@
 #include "actors/apiserver/authorization/impersonation.hpp"
 #include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
+#include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/setup.hpp"
+#include "actors/objects/codec.hpp"
 #include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "schema/values/time.hpp"
+#include "schema/walk/names.hpp"
+#include "schema/walk/validate.hpp"
 
 namespace shoal::api {
 namespace {
@@ -58,7 +63,9 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
     return no_such_resource();
   if (!target.subresource.empty()) {
     call.subresource = find_subresource(kind, target.subresource);
-    if (!call.subresource) return no_such_resource();
+    if (!call.subresource)
+      return custom::as_custom(kind) ? not_found(resource_name(kind), target.name)
+                                     : no_such_resource();
     if (proxies && call.method == "OPTIONS") return {};
     if (!serves(call.subresource->verbs, verb_name(target.verb))) return method_not_allowed();
     return {};
@@ -70,7 +77,9 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
   if (target.verb == Verb::create && !target.name.empty()) return method_not_allowed();
   bool object_verb = target.verb == Verb::update || target.verb == Verb::patch;
   if (object_verb && target.name.empty()) return method_not_allowed();
-  return {};
+  const auto faults = schema::check_path_segment(target.name);
+  if (faults.empty()) return {};
+  return bad_request("Name parameter invalid: " + schema::quoted(target.name) + ": " + faults[0]);
 }
 
 Status authorize(Call& call, const std::function<objects::View()>& view) {
@@ -102,11 +111,24 @@ Status negotiate(Call& call, std::string_view accept) {
   if (is_connect(call)) return {};  // the server at the other end chooses the format
   const bool is_stored = call.kind->verbs != "create";
   const bool is_action = call.subresource && call.target.verb == Verb::create;  // such as eviction
-  SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, call.target.verb == Verb::watch,
-                                                      {.protobuf = !custom::as_custom(*call.kind),
-                                                       .table = is_stored && !is_action,
-                                                       .list = call.target.verb == Verb::list}));
-  return {};
+  const Verb verb = call.target.verb;
+  const std::string_view timeout = query_value(call.query, "timeout");
+  if (!timeout.empty() && verb != Verb::watch) {
+    if (const auto parsed = api::Duration::parse(timeout); !parsed.ok())
+      return bad_request("invalid timeout specified in the request URL - " +
+                         parsed.status().message());
+  }
+  const Forms forms{.protobuf = !custom::as_custom(*call.kind),
+                    .table = is_stored && !is_action,
+                    .list = verb == Verb::list || verb == Verb::remove_collection};
+  SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, verb == Verb::watch, forms));
+  const std::string_view included = query_value(call.query, "includeObject");
+  if (call.response_format.as != As::table || included.empty() || included == "Metadata" ||
+      included == "Object" || included == "None")
+    return {};
+  return bad_request("Unable to convert to Table as requested: includeObject: Invalid value: " +
+                     schema::quoted(included) +
+                     ": must be 'Metadata', 'Object', 'None', or empty");
 }
 
 bool is_write(Verb verb) {
@@ -127,8 +149,10 @@ Answer not_served(const Call& call, const Status& status) {
   const bool known_group = std::any_of(kinds.begin(), kinds.end(), [&](const schema::Kind& kind) {
     return kind.group == call.target.group;
   });
-  if (known_group || status.code() != Code::not_found) return status_answer(status, {});
-  Answer answer;
+  Answer answer = status_answer(status, call.response_format);
+  if (call.kind && custom::as_custom(*call.kind)) add_kind_warnings(call, answer);
+  if (known_group || status.code() != Code::not_found || !status.details().name.empty())
+    return answer;
   answer.status = 404;
   answer.content_type = "text/plain; charset=utf-8";
   answer.body = "404 page not found\n";

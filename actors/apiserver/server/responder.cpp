@@ -28,6 +28,9 @@ Call call_of(const http::Request& request) {
   call.content_type = request.headers.find("content-type");
   call.user_agent = request.headers.find("user-agent");
   call.body = request.body;
+  // For errors that occur before the kind is known.
+  if (const auto format = negotiate_accept(request.headers.find("accept"), false))
+    call.response_format = *format;
   call.upgrades = !request.headers.find("upgrade").empty();
   return call;
 }
@@ -65,7 +68,7 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
     exchange = setup_->audit->observe(
         call, request, {print(call.trace), who.status.ok() ? "" : failure_of(request)},
         std::move(exchange));
-  if (!who.status.ok()) return respond(*exchange, status_answer(who.status, {}));
+  if (!who.status.ok()) return respond(*exchange, status_answer(who.status, call.response_format));
   if (!call.kind || is_connect(call)) call.request = std::make_shared<http::Request>(request);
   if (call.upgrades) exchange = streams::read_over_websocket(call, request, std::move(exchange));
   auto acts_as = impersonation_of(request.headers.fields());
@@ -103,7 +106,7 @@ void ApiResponder::route(Call call, Status served, const Status& permission,
   };
   // The permission may be newer than this replica.
   if (!permission.ok() && !setup_->leadership->sole_replica()) return later();
-  if (!permission.ok()) return respond(*exchange, status_answer(permission, {}));
+  if (!permission.ok()) return respond(*exchange, status_answer(permission, call.response_format));
   if (answer_unstored(*setup_, call, {accept, known}, exchange)) return;
   // The definition of the kind may be newer than this replica.
   if (!call.kind && !setup_->leadership->sole_replica()) return later();

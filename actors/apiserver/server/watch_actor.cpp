@@ -2,6 +2,7 @@
 
 #include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/request/errors.hpp"
+#include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/measures.hpp"
 #include "actors/apiserver/webhook/client/ask_all.hpp"
@@ -75,8 +76,10 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
                        : watch_timeout_min + Duration(context().random().below(
                                                  static_cast<uint64_t>(watch_timeout_min.count())));
   auto now = context().now();
-  m.exchange->start(200,
-                    {{"content-type", std::string(content_type(m.call.response_format, true))}});
+  Answer head;
+  add_kind_warnings(m.call, head);
+  with_warnings(std::move(head.warnings), m.exchange)
+      ->start(200, {{"content-type", std::string(content_type(m.call.response_format, true))}});
   auto back = context().reentry();
   m.exchange->on_close([back, this, id] { back.post([this, id] { close(id); }, "closed"); });
   m.exchange->on_drained([back, this, id] {
