@@ -82,9 +82,14 @@ class Witness(unittest.TestCase):
 
     def test_a_node_gets_what_it_missed_from_the_witness_also_after_a_rotation(self):
         n1, link = self.nodes["n1"], self.link("n2")
+
+        def rotate():
+            return self.shoal("rotate", "data-key", "--data-dir", str(n1.data)).returncode == 0
+
+        n1.until(rotate)  # it waits until n2 has published its key, which the next rotation needs
         n1.until(lambda: self.voters(link) == ["n1", "n2", "w"])
         self.nodes["n2"].end(signal.SIGKILL)
-        n1.until(lambda: self.shoal("rotate", "data-key", "--data-dir", str(n1.data)).returncode == 0)
+        n1.until(rotate)
         self.write(self.client, "missed")
         n1.end(signal.SIGKILL)
         self.start("n2").until(lambda: "missed" in self.names(link))
