@@ -172,6 +172,9 @@ annotation format(field, union) :Text;
 # - For text: dns1123-label, dns1123-subdomain, qualified-name, ip, port-name and others.
 # - For a number: file-mode; error messages then show the limits as octal numbers.
 # - For IntOrString: port.
+# - For quantities: thousandths; defaults round them up to three digits after the decimal point.
+# - For an enumeration: open; OpenAPI lists the values, but validation accepts others, too.
+# - For a struct: open; its content is not validated.
 # - For a set or a keyed list: unique; an element that occurs twice is refused.
 # - For an immutable field: hidden; the error does not show the value. Kubernetes checks these fields
 #   declaratively.

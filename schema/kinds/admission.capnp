@@ -250,9 +250,9 @@ struct WebhookClientConfig {
 
 struct ServiceReference {
   # A Service that is reached over HTTPS.
-  namespace @0 :Text $Api.proto(1) $Api.always $Api.required;
+  namespace @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Namespace of the Service.
-  name @1 :Text $Api.proto(2) $Api.always $Api.required;
+  name @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # Name of the Service.
   path @2 :Text $Api.proto(3) $Api.optional;
   # Path of the URL. Defaults to /.
@@ -337,7 +337,7 @@ struct Validation {
 
 struct AuditAnnotation {
   # A value that is added to the audit log.
-  key @0 :Text $Api.proto(1) $Api.always $Api.required;
+  key @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Key of the value in the audit log, unique within the policy. The name of the policy is put
   # before it.
   valueExpression @1 :Text $Api.proto(2) $Api.always $Api.required;

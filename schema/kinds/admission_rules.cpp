@@ -81,8 +81,9 @@ void validate_webhook_client(const admissionregistration::WebhookClientConfig& c
   } else {
     const auto& service = *client.service;
     const std::string place = path + ".service";
-    if (service.name.empty()) faults.push_back(schema::required(place + ".name"));
-    if (service.namespace_.empty()) faults.push_back(schema::required(place + ".namespace"));
+    // Kubernetes reports each of these two fields with the name of the other.
+    add_if_empty(faults, place + ".name", service.namespace_);
+    add_if_empty(faults, place + ".namespace", service.name);
     if (service.port && (*service.port < 1 || *service.port > 65535))
       faults.push_back(
           schema::invalid(place + ".port", std::to_string(*service.port),
@@ -120,8 +121,13 @@ void validate_choice(const std::vector<std::string>& list, const std::string& pa
 template <class Rule>
 void validate_webhook_rule(const Rule& rule, const std::string& path, Faults& faults) {
   validate_choice(rule.operations, path + ".operations", "operations", faults);
+  for (size_t i = 0; i < rule.operations.size(); ++i)
+    add_unless_one_of(faults, item_path(path, "operations", i), rule.operations[i],
+                      {"*", "CONNECT", "CREATE", "DELETE", "UPDATE"});
   validate_choice(rule.apiGroups, path + ".apiGroups", "API groups", faults);
   validate_choice(rule.apiVersions, path + ".apiVersions", "API versions", faults);
+  for (size_t i = 0; i < rule.apiVersions.size(); ++i)
+    add_if_empty(faults, item_path(path, "apiVersions", i), rule.apiVersions[i]);
   const std::string resources = path + ".resources";
   if (rule.resources.empty()) faults.push_back(schema::required(resources));
   std::set<std::string> wildcards;  // such as pods/* and */status
@@ -183,6 +189,8 @@ void validate_named_rule(const admissionregistration::NamedRuleWithOperations& r
 
 void validate_parameters_reference(const admissionregistration::ParamRef& reference,
                                    const std::string& path, Faults& faults) {
+  if (!reference.name.empty())
+    add_unless_valid(faults, path + ".name", reference.name, schema::check_path_segment);
   if (!reference.name.empty() && reference.selector)
     for (const char* field : {".name", ".selector"})
       faults.push_back(schema::forbidden(path + field, "name and selector are mutually exclusive"));
@@ -191,6 +199,56 @@ void validate_parameters_reference(const admissionregistration::ParamRef& refere
     faults.push_back(schema::required(path + ".parameterNotFoundAction"));
   else
     add_unless_one_of(faults, path + ".parameterNotFoundAction", *action, {"Deny", "Allow"});
+}
+
+void validate_parameters_kind(const admissionregistration::ParamKind& kind, const std::string& path,
+                              Faults& faults) {
+  const std::string field = path + ".apiVersion";
+  const auto parts = split_at(kind.apiVersion, '/');
+  if (parts.size() == 2 && !parts.front().empty())
+    add_invalid(faults, field, parts.front(), schema::check_dns1123_subdomain(parts.front()));
+  if (kind.apiVersion.empty())
+    faults.push_back(schema::required(field));
+  else if (parts.size() > 2)
+    add_invalid(faults, field, kind.apiVersion,
+                {"unexpected GroupVersion string: " + kind.apiVersion});
+  else if (parts.back().empty())
+    add_invalid(faults, field, kind.apiVersion, {"version must be specified"});
+  else
+    add_invalid(faults, field, parts.back(), schema::check_dns1035_label(parts.back()));
+  if (kind.kind.empty()) return faults.push_back(schema::required(path + ".kind"));
+  for (const std::string& fault : schema::check_dns1035_label(lowered(kind.kind)))
+    add_invalid(faults, path + ".kind", kind.kind,
+                {"may have mixed case, but should otherwise match: " + fault});
+}
+
+// A deletion has no object that a policy could change.
+void validate_mutated(const schema::Boxed<admissionregistration::MatchResources>& matched,
+                      const std::string& path, Faults& faults) {
+  if (!matched) return;
+  for (const auto& rule : matched->resourceRules)
+    for (const std::string& operation : rule.operations)
+      add_unless_one_of(faults, path + ".resourceRules.operations", operation,
+                        {"*", "CONNECT", "CREATE", "UPDATE"});
+}
+
+void validate_mutating_policy(const admissionregistration::MutatingAdmissionPolicySpec& spec,
+                              const std::string& path, Faults& faults) {
+  validate_mutated(spec.matchConstraints, path + ".matchConstraints", faults);
+}
+
+void validate_annotation_keys(const admissionregistration::ValidatingAdmissionPolicy& policy,
+                              const std::string&, Faults& faults) {
+  for (size_t i = 0; i < policy.spec.auditAnnotations.size(); ++i) {
+    const std::string key = policy.metadata.name + "/" + policy.spec.auditAnnotations[i].key;
+    add_invalid(faults, item_path("spec", "auditAnnotations", i) + ".key", key,
+                schema::check_qualified_name(key));
+  }
+}
+
+void validate_policy_status(const admissionregistration::ValidatingAdmissionPolicyStatus& status,
+                            const std::string& path, Faults& faults) {
+  validate_conditions(status.conditions, path + ".conditions", faults);
 }
 
 template <class Spec>
@@ -212,6 +270,8 @@ void validate_policy_binding(const Spec& spec, const std::string& path, Faults& 
           "must not contain both Deny and Warn (repeating the same validation failure information "
           "in the API response and headers serves no purpose)"));
     if (actions.empty()) faults.push_back(schema::required(path + ".validationActions"));
+  } else {
+    validate_mutated(spec.matchResources, path + ".matchResources", faults);
   }
 }
 
@@ -235,6 +295,10 @@ std::span<const schema::Rules> admission_rules() {
       rules_of<RuleWithOperations, nullptr, validate_webhook_rule<RuleWithOperations>>(),
       rules_of<NamedRuleWithOperations, nullptr, validate_named_rule>(),
       rules_of<ParamRef, nullptr, validate_parameters_reference>(),
+      rules_of<ParamKind, nullptr, validate_parameters_kind>(),
+      rules_of<MutatingAdmissionPolicySpec, nullptr, validate_mutating_policy>(),
+      rules_of<ValidatingAdmissionPolicy, nullptr, validate_annotation_keys>(),
+      rules_of<ValidatingAdmissionPolicyStatus, nullptr, validate_policy_status>(),
       rules_of<MutatingAdmissionPolicyBindingSpec, nullptr,
                validate_policy_binding<MutatingAdmissionPolicyBindingSpec>>(),
       rules_of<ValidatingAdmissionPolicyBindingSpec, nullptr,

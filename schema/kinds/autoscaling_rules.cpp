@@ -6,6 +6,7 @@
 #include "schema/kinds/disruption.hpp"
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
+#include "schema/kinds/resource_names.hpp"
 #include "schema/walk/json_decode.hpp"
 
 namespace shoal {
@@ -18,13 +19,17 @@ constexpr int32_t period_max_s = 1800;
 
 void validate_reference(const v2::CrossVersionObjectReference& reference, const std::string& path,
                         Faults& faults) {
-  const bool has_group = reference.apiVersion.find('/') != std::string::npos;
-  if (path.ends_with("scaleTargetRef") && !has_group && reference.kind != "ReplicationController")
-    faults.push_back(schema::invalid(path + ".apiVersion", schema::quoted(reference.apiVersion),
-                                     "apiVersion must specify API group"));
-  for (const auto& [text, field] :
-       {std::pair(&reference.kind, ".kind"), {&reference.name, ".name"}})
-    if (!text->empty()) add_invalid(faults, path + field, *text, schema::check_path_segment(*text));
+  add_unless_valid(faults, path + ".kind", reference.kind, schema::check_path_segment);
+  add_unless_valid(faults, path + ".name", reference.name, schema::check_path_segment);
+  const std::string& version = reference.apiVersion;
+  const auto parts = split_at(version, '/');
+  const bool has_group = parts.size() == 2 && !parts.front().empty();
+  if (parts.size() > 2)
+    add_invalid(faults, path + ".apiVersion", version,
+                {"unexpected GroupVersion string: " + version});
+  else if (path.ends_with("scaleTargetRef") && !has_group &&
+           reference.kind != "ReplicationController")
+    add_invalid(faults, path + ".apiVersion", version, {"apiVersion must specify API group"});
 }
 
 void validate_metric_name(const v2::MetricIdentifier& metric, const std::string& path,
@@ -88,6 +93,7 @@ void validate_measured(const v2::MetricIdentifier& metric, const v2::MetricTarge
 void validate_source(const v2::MetricSpec& metric, std::string_view source, const std::string& path,
                      Faults& faults) {
   if (source == "object") {
+    validate_reference(metric.object->describedObject, path + ".describedObject", faults);
     validate_measured(metric.object->metric, metric.object->target, path, faults);
   } else if (source == "external") {
     const auto& target = metric.external->target;
@@ -100,15 +106,22 @@ void validate_source(const v2::MetricSpec& metric, std::string_view source, cons
     const auto& target = metric.pods->target;
     validate_metric_name(metric.pods->metric, path + ".metric", faults);
     validate_metric_target(target, path + ".target", faults);
-    if (!target.averageValue || target.averageValue->sign() <= 0)
+    if (!target.averageValue)
       faults.push_back(schema::required(path + ".target.averageValue",
                                         "must specify a positive target averageValue"));
   } else if (source == "resource") {
     validate_usage(metric.resource->name, metric.resource->target, path, faults);
   } else {
-    if (metric.containerResource->container.empty())
+    const auto& [name, target, container] = *metric.containerResource;
+    if (name.empty())
+      faults.push_back(schema::required(path + ".name", "must specify a resource name"));
+    else
+      validate_resource_name(name, ResourceUse::container, path + ".name", faults);
+    if (container.empty())
       faults.push_back(schema::required(path + ".container", "must specify a container"));
-    validate_usage(metric.containerResource->name, metric.containerResource->target, path, faults);
+    else
+      add_unless_valid(faults, path + ".container", container, schema::check_dns1123_label);
+    validate_usage(name, target, path, faults);
   }
 }
 
@@ -215,6 +228,11 @@ void validate_autoscaler(const v2::HorizontalPodAutoscaler& autoscaler, const st
                                        "support scaling to zero replicas"));
 }
 
+void validate_budget_status(const policy::PodDisruptionBudgetStatus& status,
+                            const std::string& path, Faults& faults) {
+  validate_conditions(status.conditions, path + ".conditions", faults);
+}
+
 void validate_disruption_budget(const policy::PodDisruptionBudgetSpec& spec,
                                 const std::string& path, Faults& faults) {
   if (spec.minAvailable && spec.maxUnavailable)
@@ -234,6 +252,7 @@ std::span<const schema::Rules> autoscaling_rules() {
       rules_of<v2::CrossVersionObjectReference, nullptr, validate_reference>(),
       rules_of<v2::HorizontalPodAutoscalerBehavior, default_behavior, nullptr>(),
       rules_of<v2::HPAScalingRules, nullptr, validate_scaling_rules>(),
+      rules_of<policy::PodDisruptionBudgetStatus, nullptr, validate_budget_status>(),
       rules_of<policy::PodDisruptionBudgetSpec, nullptr, validate_disruption_budget>()};
   return list;
 }

@@ -73,7 +73,8 @@ struct MetricSpec {
 
 struct ObjectMetricSource {
   # A metric that describes one object.
-  describedObject @0 :CrossVersionObjectReference $Api.proto(1) $Api.always $Api.listed;
+  describedObject @0 :CrossVersionObjectReference $Api.proto(1) $Api.always $Api.listed
+      $Api.format("open");
   # The object.
   target @1 :MetricTarget $Api.proto(2) $Api.always $Api.listed;
   # The value to aim for.
@@ -84,7 +85,7 @@ struct ObjectMetricSource {
 struct MetricTarget {
   # The value of a metric to aim for. Besides type, exactly the field that belongs to it must be
   # set.
-  type @0 :Text $Api.proto(1) $Api.always $Api.required;
+  type @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Which kind of value is given: Utilization, Value or AverageValue.
   value @1 :Api.Quantity $Api.proto(2) $Api.optional;
   # For type Value: the total value.
@@ -97,9 +98,9 @@ struct MetricTarget {
 
 struct MetricIdentifier {
   # Name of a metric.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the metric.
-  selector @1 :Meta.LabelSelector $Api.proto(2) $Api.atomic;
+  selector @1 :Meta.LabelSelector $Api.proto(2) $Api.atomic $Api.format("open");
   # Selects time series of the metric by label. By default, only the name is used.
 }
 
@@ -113,7 +114,7 @@ struct PodsMetricSource {
 
 struct ResourceMetricSource {
   # The CPU or memory usage of pods.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the resource: cpu or memory.
   target @1 :MetricTarget $Api.proto(2) $Api.always $Api.listed;
   # The value to aim for.
@@ -121,11 +122,11 @@ struct ResourceMetricSource {
 
 struct ContainerResourceMetricSource {
   # The CPU or memory usage of one container in each pod.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the resource: cpu or memory.
   target @1 :MetricTarget $Api.proto(2) $Api.always $Api.listed;
   # The value to aim for.
-  container @2 :Text $Api.proto(3) $Api.always $Api.required;
+  container @2 :Text $Api.proto(3) $Api.always $Api.listed;
   # Name of the container.
 }
 
@@ -183,7 +184,7 @@ struct HorizontalPodAutoscalerStatus {
   # Number of pods that exist.
   desiredReplicas @4 :Int32 $Api.proto(4) $Api.always $Api.listed $Api.min(0);
   # Number of pods that the autoscaler has last asked for.
-  currentMetrics @5 :List(MetricStatus) $Api.proto(5) $Api.always;
+  currentMetrics @5 :List(MetricStatus) $Api.proto(5) $Api.always $Api.format("open");
   # The last values of the metrics.
   conditions @6 :List(HorizontalPodAutoscalerCondition) $Api.proto(6) $Api.listMap(["type"])
       $Api.patchMergeKey("type");
@@ -273,6 +274,6 @@ struct HorizontalPodAutoscalerCondition {
   # Reason for the last change, as one word in CamelCase.
   message @4 :Text $Api.proto(5);
   # Details about the last change, for people.
-  observedGeneration :union $Api.proto(6) { unset @5 :Void; value @6 :Int64; }
+  observedGeneration :union $Api.proto(6) $Api.min(0) { unset @5 :Void; value @6 :Int64; }
   # The metadata.generation that the condition refers to.
 }

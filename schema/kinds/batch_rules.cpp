@@ -6,6 +6,7 @@
 #include "schema/kinds/batch.hpp"
 #include "schema/kinds/cron_schedule.hpp"
 #include "schema/kinds/group_rules.hpp"
+#include "schema/kinds/job_indexes.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/values/time_zones.hpp"
 #include "schema/walk/json_decode.hpp"
@@ -30,9 +31,11 @@ void validate_indexes(const batch::JobSpec& spec, const std::string& path, Fault
   if (spec.maxFailedIndexes && !spec.backoffLimitPerIndex)
     faults.push_back(
         schema::required(path + ".backoffLimitPerIndex", "when maxFailedIndexes is specified"));
-  if (spec.completionMode != "Indexed") {
+  if (spec.completionMode.value_or("NonIndexed") == "NonIndexed") {
     require_indexed(spec.backoffLimitPerIndex, path + ".backoffLimitPerIndex", faults);
     require_indexed(spec.maxFailedIndexes, path + ".maxFailedIndexes", faults);
+  }
+  if (spec.completionMode != "Indexed") {
     if (spec.successPolicy)
       faults.push_back(schema::invalid(path + ".successPolicy", as_json(*spec.successPolicy),
                                        "requires indexed completion mode"));
@@ -50,6 +53,17 @@ void validate_indexes(const batch::JobSpec& spec, const std::string& path, Fault
     bound(spec.maxFailedIndexes, ".maxFailedIndexes", *spec.completions,
           "must be less than or equal to completions");
   bound(spec.parallelism, ".parallelism", indexes_max, limit + " when completion mode is Indexed");
+  bound(spec.maxFailedIndexes, ".maxFailedIndexes", indexes_max, limit);
+  if (spec.completions.value_or(0) <= indexes_max || !spec.backoffLimitPerIndex) return;
+  // Otherwise, the lists of indexes in the status could become too long.
+  if (!spec.maxFailedIndexes)
+    faults.push_back(schema::required(path + ".maxFailedIndexes",
+                                      "must be specified when completions is above 100000"));
+  const std::string few =
+      "must be less than or equal to 10000 when completions are above 100000 and used with "
+      "backoff limit per index";
+  bound(spec.parallelism, ".parallelism", indexes_max / 10, few);
+  bound(spec.maxFailedIndexes, ".maxFailedIndexes", indexes_max / 10, few);
 }
 
 void validate_exit_codes(const batch::PodFailurePolicyOnExitCodesRequirement& wanted,
@@ -97,6 +111,9 @@ void validate_failure_policy(const batch::JobSpec& spec, const std::string& path
                                        "requires the backoffLimitPerIndex to be set"));
     if (rule.onExitCodes)
       validate_exit_codes(*rule.onExitCodes, spec.template_.spec, place + ".onExitCodes", faults);
+    if (rule.onPodConditions.size() > policy_rules_max)
+      faults.push_back(schema::too_many(place + ".onPodConditions", rule.onPodConditions.size(),
+                                        policy_rules_max));
     for (size_t k = 0; k < rule.onPodConditions.size(); ++k) {
       const auto& pattern = rule.onPodConditions[k];
       const std::string item = item_path(place, "onPodConditions", k);
@@ -117,8 +134,37 @@ void validate_failure_rule(const batch::PodFailurePolicyRule& rule, const std::s
                      : "specifying one of OnExitCodes and OnPodConditions is required"));
 }
 
-void validate_success_policy(const batch::SuccessPolicy& policy, const std::string& path,
-                             Faults& faults) {
+void validate_success_rule(const batch::SuccessPolicyRule& rule, int32_t completions,
+                           const std::string& path, Faults& faults) {
+  constexpr size_t indexes_max_bytes = 64 * 1024;
+  const auto& [indexes, count] = rule;
+  if (!count && !indexes)
+    faults.push_back(schema::required(
+        path, "at least one of succeededCount or succeededIndexes must be specified"));
+  int64_t listed = 0;
+  if (indexes) {
+    if (indexes->size() > indexes_max_bytes)
+      faults.push_back(schema::too_long(path + ".succeededIndexes", indexes_max_bytes));
+    if (const auto spans = parse_index_spans(*indexes, completions); spans.ok())
+      for (const auto& [first, last] : *spans) listed += last - first + 1;
+    else
+      add_invalid(faults, path + ".succeededIndexes", *indexes,
+                  {"error parsing succeededIndexes: " + spans.status().message()});
+  }
+  if (!count) return;
+  add_if_negative(faults, path + ".succeededCount", *count);
+  const auto bound = [&](int64_t most, const char* what) {
+    if (*count > most)
+      faults.push_back(schema::invalid(path + ".succeededCount", std::to_string(*count),
+                                       "must be less than or equal to " + std::to_string(most) +
+                                           " (the number of " + what + ")"));
+  };
+  bound(completions, "specified completions");
+  if (indexes) bound(listed, "indexes in the specified succeededIndexes field");
+}
+
+void validate_success_policy(const batch::SuccessPolicy& policy, int32_t completions,
+                             const std::string& path, Faults& faults) {
   if (policy.rules.empty())
     faults.push_back(schema::required(
         path + ".rules",
@@ -126,17 +172,17 @@ void validate_success_policy(const batch::SuccessPolicy& policy, const std::stri
   if (policy.rules.size() > policy_rules_max)
     faults.push_back(schema::too_many(path + ".rules", policy.rules.size(), policy_rules_max));
   for (size_t i = 0; i < policy.rules.size(); ++i)
-    if (!policy.rules[i].succeededCount && !policy.rules[i].succeededIndexes)
-      faults.push_back(
-          schema::required(item_path(path, "rules", i),
-                           "at least one of succeededCount or succeededIndexes must be specified"));
+    validate_success_rule(policy.rules[i], completions, item_path(path, "rules", i), faults);
 }
 
 void validate_restart_policy(const batch::JobSpec& spec, const std::string& path, Faults& faults) {
   const std::string& policy = spec.template_.spec.restartPolicy;
   const std::string place = path + ".template.spec.restartPolicy";
-  if (policy != "OnFailure" && policy != "Never")
+  add_unless_one_of(faults, place, policy, {"Always", "OnFailure", "Never"});
+  if (policy == "Always")
     faults.push_back(schema::required(place, "valid values: \"OnFailure\", \"Never\""));
+  else if (policy != "OnFailure" && policy != "Never")
+    add_unless_one_of(faults, place, policy, {"OnFailure", "Never"});
   else if (spec.podFailurePolicy && policy != "Never")
     faults.push_back(
         schema::invalid(place, schema::quoted(policy),
@@ -156,10 +202,11 @@ void validate_job_spec(const batch::JobSpec& spec, const std::string& path, Faul
         path + ".completionMode", schema::quoted(*spec.completionMode), {"NonIndexed", "Indexed"}));
   if (spec.podFailurePolicy) validate_failure_policy(spec, path + ".podFailurePolicy", faults);
   if (spec.successPolicy && spec.completionMode == "Indexed")
-    validate_success_policy(*spec.successPolicy, path + ".successPolicy", faults);
-  if (spec.podFailurePolicy && spec.podReplacementPolicy == "TerminatingOrFailed")
-    faults.push_back(schema::not_supported(path + ".podReplacementPolicy",
-                                           schema::quoted(*spec.podReplacementPolicy), {"Failed"}));
+    validate_success_policy(*spec.successPolicy, spec.completions.value_or(INT32_MAX),
+                            path + ".successPolicy", faults);
+  if (spec.podFailurePolicy && spec.podReplacementPolicy)
+    add_unless_one_of(faults, path + ".podReplacementPolicy", *spec.podReplacementPolicy,
+                      {"Failed"});
   validate_restart_policy(spec, path, faults);
   validate_used_volumes(spec.template_.spec, {}, path + ".template.spec", faults);
 }

@@ -1,5 +1,5 @@
-// Kinds that describe the cluster itself: API services, certificate requests, leases, priority and
-// runtime classes, and claims of devices.
+// Kinds that describe the cluster itself: API services, certificate requests, and priority
+// and runtime classes.
 
 #include <algorithm>
 #include <set>
@@ -8,7 +8,7 @@
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
-#include "schema/kinds/resource.hpp"
+
 #include "schema/kinds/runtime_class.hpp"
 #include "schema/kinds/scheduling.hpp"
 #include "schema/kinds/signer_name.hpp"
@@ -58,6 +58,9 @@ void validate_api_service(const apiregistration::APIService& service, const std:
   if (spec.service->namespace_.empty())
     faults.push_back(schema::required("spec.service.namespace"));
   if (spec.service->name.empty()) faults.push_back(schema::required("spec.service.name"));
+  if (const int32_t port = spec.service->port.value_or(1); port < 1 || port > UINT16_MAX)
+    refuse("spec.service.port", std::to_string(port),
+           "port is not valid: must be between 1 and 65535, inclusive");
   if (spec.insecureSkipTLSVerify && !spec.caBundle.empty())
     refuse("spec.insecureSkipTLSVerify", "true", "may not be true if caBundle is present");
 }
@@ -117,7 +120,9 @@ void validate_priority_class(const scheduling::PriorityClass& priority, const st
         "value", "maximum allowed value of a user defined priority is 1000000000"));
   }
   const auto& policy = priority.preemptionPolicy;
-  if (policy && *policy != "PreemptLowerPriority" && *policy != "Never")
+  if (policy == "")
+    faults.push_back(schema::required("preemptionPolicy"));
+  else if (policy && *policy != "PreemptLowerPriority" && *policy != "Never")
     faults.push_back(schema::not_supported("preemptionPolicy", schema::quoted(*policy),
                                            {"PreemptLowerPriority", "Never"}));
 }
@@ -128,86 +133,14 @@ void validate_runtime_class(const runtime_class::RuntimeClass& runtime, const st
     add_invalid(faults, "handler", runtime.handler, schema::check_dns1123_label(runtime.handler));
   if (runtime.overhead)
     validate_resources({.limits = runtime.overhead->podFixed}, "overhead", faults);
-  if (runtime.scheduling)
-    validate_labels(runtime.scheduling->nodeSelector, "scheduling.nodeSelector", faults);
-}
-
-bool has_device_request(const resource::DeviceClaim& claim, const std::string& name) {
-  for (const auto& request : claim.requests) {
-    if (request.name == name) return true;
-    for (const auto& each : request.firstAvailable)
-      if (request.name + "/" + each.name == name) return true;
+  if (!runtime.scheduling) return;
+  validate_labels(runtime.scheduling->nodeSelector, "scheduling.nodeSelector", faults);
+  std::set<std::string> seen;
+  for (size_t i = 0; i < runtime.scheduling->tolerations.size(); ++i) {
+    const core::Toleration& one = runtime.scheduling->tolerations[i];
+    if (!seen.insert(as_json(std::vector{one.key, one.operator_, one.value, one.effect})).second)
+      faults.push_back(schema::duplicate(item_path("scheduling", "tolerations", i), as_json(one)));
   }
-  return false;
-}
-
-// `items` are the constraints or the configurations of the claim.
-template <class Item>
-void validate_request_names(const resource::DeviceClaim& claim, const std::vector<Item>& items,
-                            const std::string& path, const char* field, Faults& faults) {
-  for (size_t i = 0; i < items.size(); ++i)
-    for (size_t k = 0; k < items[i].requests.size(); ++k)
-      if (!has_device_request(claim, items[i].requests[k]))
-        return faults.push_back(
-            schema::invalid(item_path(item_path(path, field, i), "requests", k),
-                            schema::quoted(items[i].requests[k]),
-                            "must be the name of a request in the claim or the name of a request "
-                            "and a subrequest separated by '/'"));
-}
-
-void validate_slice(const resource::ResourceSliceSpec& spec, const std::string& path,
-                    Faults& faults) {
-  std::string set;
-  int count = 0;
-  for (const auto& [is_set, name] :
-       {std::pair(!spec.nodeName.value_or("").empty(), "`nodeName`"),
-        {spec.nodeSelector.has_value(), "`nodeSelector`"},
-        {spec.allNodes == true, "`allNodes`"},
-        {spec.perDeviceNodeSelection == true, "`perDeviceNodeSelection`"}})
-    if (is_set) (set += count++ == 0 ? "" : ", ") += name;
-  const std::string one =
-      "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
-  if (count == 0) faults.push_back(schema::required(path, one));
-  if (count > 1)
-    add_invalid(faults, path, "{" + set + "}", {one + ", but multiple fields are set"});
-  if (!spec.driver.empty())
-    add_invalid(faults, path + ".driver", spec.driver,
-                schema::check_dns1123_subdomain(lowered(spec.driver)));
-  std::set<std::string_view> names;
-  for (size_t i = 0; i < spec.devices.size(); ++i) {
-    const std::string &name = spec.devices[i].name, place = item_path(path, "devices", i);
-    if (!names.insert(name).second)
-      faults.push_back(schema::duplicate(place, schema::quoted(name)));
-    if (!name.empty())
-      add_invalid(faults, place + ".name", name, schema::check_dns1123_label(name));
-  }
-}
-
-void validate_claim_status(const resource::ResourceClaimStatus& status, const std::string& path,
-                           Faults& faults) {
-  if (!status.allocation && !status.reservedFor.empty())
-    faults.push_back(schema::forbidden(path + ".reservedFor",
-                                       "may not be specified when `allocated` is not set"));
-}
-
-void validate_device_claim(const resource::DeviceClaim& claim, const std::string& path,
-                           Faults& faults) {
-  std::set<std::string_view> names;
-  for (size_t i = 0; i < claim.requests.size(); ++i) {
-    const auto& request = claim.requests[i];
-    const std::string place = item_path(path, "requests", i);
-    if (!request.name.empty() && !names.insert(request.name).second)
-      faults.push_back(schema::duplicate(place, as_json(request)));
-    if (!request.exactly && request.firstAvailable.empty())
-      faults.push_back(
-          schema::required(place, "exactly one of `exactly` or `firstAvailable` is required"));
-    if (request.exactly && !request.firstAvailable.empty())
-      faults.push_back(schema::invalid(place, "null",
-                                       "exactly one of `exactly` or `firstAvailable` is required, "
-                                       "but multiple fields are set"));
-  }
-  validate_request_names(claim, claim.constraints, path, "constraints", faults);
-  validate_request_names(claim, claim.config, path, "config", faults);
 }
 
 }  // namespace
@@ -217,10 +150,7 @@ std::span<const schema::Rules> cluster_rules() {
       rules_of<apiregistration::APIService, nullptr, validate_api_service>(),
       rules_of<certificates::CertificateSigningRequestSpec, nullptr, validate_signing_request>(),
       rules_of<scheduling::PriorityClass, default_priority_class, validate_priority_class>(),
-      rules_of<runtime_class::RuntimeClass, nullptr, validate_runtime_class>(),
-      rules_of<resource::ResourceSliceSpec, nullptr, validate_slice>(),
-      rules_of<resource::ResourceClaimStatus, nullptr, validate_claim_status>(),
-      rules_of<resource::DeviceClaim, nullptr, validate_device_claim>()};
+      rules_of<runtime_class::RuntimeClass, nullptr, validate_runtime_class>()};
   return list;
 }
 

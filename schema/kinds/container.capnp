@@ -149,7 +149,7 @@ struct ObjectFieldSelector $Api.atomic {
   # A field of the pod.
   apiVersion @0 :Text $Api.proto(1) $Api.default("\"v1\"");
   # API version that fieldPath refers to. Defaults to v1.
-  fieldPath @1 :Text $Api.proto(2) $Api.always $Api.required;
+  fieldPath @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # Path of the field, for example metadata.labels['app'].
 }
 
@@ -158,7 +158,7 @@ struct ResourceFieldSelector $Api.atomic {
   containerName @0 :Text $Api.proto(1);
   # Name of the container. Required in volumes; in environment variables it defaults to the
   # container itself.
-  resource @1 :Text $Api.proto(2) $Api.always $Api.required;
+  resource @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # The resource: limits.cpu, requests.memory and so on.
   divisor @2 :Api.Quantity $Api.proto(3) $Api.always;
   # Unit of the value, for example 1Mi for a number of MiB. The result is rounded up. Defaults to 1.
@@ -188,11 +188,11 @@ struct SecretKeySelector $Api.atomic {
 
 struct FileKeySelector $Api.atomic {
   # A key of a file with lines of the form KEY=VALUE.
-  volumeName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  volumeName @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("dns1123-label");
   # Name of the emptyDir volume that contains the file.
   path @1 :Text $Api.proto(2) $Api.always $Api.required;
   # Path of the file within the volume.
-  key @2 :Text $Api.proto(3) $Api.always $Api.required;
+  key @2 :Text $Api.proto(3) $Api.always $Api.required $Api.format("environment-name");
   # The key.
   optional :union $Api.proto(4) { unset @3 :Void; value @4 :Bool; }
   # Whether the file or the key may be missing. Otherwise the container does not start. Defaults to
@@ -201,10 +201,10 @@ struct FileKeySelector $Api.atomic {
 
 struct ResourceRequirements {
   # Resources that are needed and may be used.
-  limits @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  limits @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # Highest amount that may be used: {cpu: 500m, memory: 1Gi}. CPU usage is throttled at the limit;
   # a container that exceeds its memory limit is killed.
-  requests @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2);
+  requests @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2) $Api.format("thousandths");
   # Amount that is reserved. Pods are only placed on nodes with enough free resources. Defaults to
   # limits.
   claims @2 :List(ResourceClaim) $Api.proto(3) $Api.listMap(["name"]);
@@ -213,7 +213,7 @@ struct ResourceRequirements {
 
 struct ResourceClaim {
   # Devices that a container uses.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the entry in the resourceClaims of the pod.
   request @1 :Text $Api.proto(2);
   # Name of a request in the claim, to use only its devices. By default all are used.
@@ -221,16 +221,16 @@ struct ResourceClaim {
 
 struct ContainerResizePolicy {
   # Whether a container is restarted when a resource changes.
-  resourceName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  resourceName @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the resource: cpu or memory.
-  restartPolicy @1 :Text $Api.proto(2) $Api.always $Api.required;
+  restartPolicy @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # NotRequired: the container keeps running if possible. RestartContainer: it is restarted.
   # Defaults to NotRequired.
 }
 
 struct ContainerRestartRule {
   # Says what happens when a container ends with certain exit codes.
-  action @0 :Text $Api.proto(1) $Api.required;
+  action @0 :Text $Api.proto(1) $Api.listed;
   # Restart restarts the container. RestartAllContainers restarts all containers of the pod.
   exitCodes @1 :ContainerRestartRuleOnExitCodes $Api.proto(2);
   # The exit codes.
@@ -238,7 +238,7 @@ struct ContainerRestartRule {
 
 struct ContainerRestartRuleOnExitCodes {
   # Exit codes of a container.
-  operator @0 :Text $Api.proto(1) $Api.required;
+  operator @0 :Text $Api.proto(1) $Api.listed;
   # In: the exit code is one of values. NotIn: it is none of them.
   values @1 :List(Int32) $Api.proto(2) $Api.set;
   # The exit codes. At most 255.
@@ -259,7 +259,7 @@ struct VolumeMount {
   subPath @4 :Text $Api.proto(4);
   # Path within the volume to mount. Defaults to its root.
   mountPropagation @5 :Text $Api.proto(5) $Api.optional
-      $Api.enum(["Bidirectional", "HostToContainer", "None"]);
+      $Api.enum(["Bidirectional", "HostToContainer", "None"]) $Api.format("open");
   # Whether mounts below the volume that are made on one side are visible on the other. None: no.
   # HostToContainer: those of the node are visible in the container. Bidirectional: both ways; only
   # for privileged containers. Defaults to None.

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "schema/kinds/paths.hpp"
+#include "schema/walk/json_decode.hpp"
 
 namespace shoal {
 namespace {
@@ -12,7 +13,7 @@ void validate_ports(const std::vector<core::ContainerPort>& ports, const std::st
                     Faults& faults) {
   std::set<std::string_view> names;
   for (size_t i = 0; i < ports.size(); ++i)
-    if (!ports[i].name.empty() && !names.insert(ports[i].name).second)
+    if (schema::check_port_name(ports[i].name).empty() && !names.insert(ports[i].name).second)
       faults.push_back(
           schema::duplicate(item_path(path, "ports", i) + ".name", schema::quoted(ports[i].name)));
 }
@@ -24,10 +25,9 @@ bool is_in_pod(const std::string& path) {
 }
 
 void validate_image(const std::string& image, const std::string& path, Faults& faults) {
-  const auto white = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
   if (image.empty())
     faults.push_back(schema::required(path + ".image"));
-  else if (is_in_pod(path) && (white(image.front()) || white(image.back())))
+  else if (is_in_pod(path) && trimmed(image) != image)
     faults.push_back(schema::invalid(path + ".image", schema::quoted(image),
                                      "must not have leading or trailing whitespace"));
 }
@@ -47,6 +47,27 @@ void validate_probes(const core::Container& container, const std::string& path, 
                                      std::to_string(*readiness->terminationGracePeriodSeconds),
                                      "must not be set for readinessProbes"));
   one_success(container.startupProbe, "startupProbe");
+}
+
+// An init container without restartPolicy=Always ends before the others start, so it must not have
+// probes.
+void validate_init_container(const core::Container& container, const std::string& path,
+                             Faults& faults) {
+  const auto refuse = [&](bool given, const char* name) {
+    if (given)
+      faults.push_back(
+          schema::forbidden(join_path(path, name),
+                            "may not be set for init containers without restartPolicy=Always"));
+  };
+  refuse(container.lifecycle.has_value(), "lifecycle");
+  refuse(container.livenessProbe.has_value(), "livenessProbe");
+  refuse(container.readinessProbe.has_value(), "readinessProbe");
+  refuse(container.startupProbe.has_value(), "startupProbe");
+  for (size_t i = 0; i < container.resizePolicy.size(); ++i)
+    if (container.resizePolicy[i].restartPolicy == "RestartContainer")
+      faults.push_back(schema::invalid(
+          item_path(path, "resizePolicy", i) + ".restartPolicy", "\"RestartContainer\"",
+          "must not be set to 'RestartContainer' for non-sidecar initContainers"));
 }
 
 void validate_read_only(const core::VolumeMount& mount, const std::string& path, Faults& faults) {
@@ -112,6 +133,7 @@ void validate_resize_policy(const std::vector<core::ContainerResizePolicy>& poli
     if (!seen.insert(name).second)
       faults.push_back(
           schema::duplicate(path + "[" + std::to_string(i) + "]", schema::quoted(name)));
+    if (name.empty() || restart.empty()) faults.push_back(schema::required(path));
     if (!name.empty() && name != "cpu" && name != "memory")
       faults.push_back(schema::not_supported(path, schema::quoted(name), {"cpu", "memory"}));
     if (!restart.empty() && restart != "NotRequired" && restart != "RestartContainer")
@@ -127,13 +149,14 @@ void validate_mounts(const std::vector<core::VolumeMount>& mounts, bool privileg
   for (size_t i = 0; i < mounts.size(); ++i) {
     const core::VolumeMount& mount = mounts[i];
     const std::string place = list + "[" + std::to_string(i) + "]";
-    if (!mount.mountPath.empty() && !places.insert(mount.mountPath).second)
+    add_if_empty(faults, place + ".mountPath", mount.mountPath);
+    if (!places.insert(mount.mountPath).second)
       faults.push_back(
           schema::invalid(place + ".mountPath", schema::quoted(mount.mountPath), "must be unique"));
     if (!mount.subPath.empty()) validate_relative_path(mount.subPath, list + ".subPath", faults);
     if (!mount.subPathExpr.empty()) {
       if (!mount.subPath.empty())
-        faults.push_back(schema::invalid(list + ".subPathExpr", schema::quoted(mount.subPathExpr),
+        faults.push_back(schema::invalid(place + ".subPathExpr", schema::quoted(mount.subPathExpr),
                                          "subPathExpr and subPath are mutually exclusive"));
       validate_relative_path(mount.subPathExpr, list + ".subPathExpr", faults);
     }
@@ -162,7 +185,11 @@ void validate_container(const core::Container& container, const std::string& pat
   validate_mounts(container.volumeMounts, is_privileged(container), path, faults);
   validate_devices(container.volumeDevices, container.volumeMounts, path, faults);
   validate_resize_policy(container.resizePolicy, path + ".resizePolicy", faults);
-  validate_probes(container, path, faults);
+  const bool is_init = path.find(".initContainers[") != std::string::npos;
+  if (is_init && container.restartPolicy != "Always")
+    validate_init_container(container, path, faults);
+  else
+    validate_probes(container, path, faults);
 }
 
 // An ephemeral container is only for debugging. It has no ports, probes, lifecycle hooks or
@@ -173,20 +200,24 @@ void validate_ephemeral_container(const core::EphemeralContainer& container,
   validate_env_from(container.envFrom, path, faults);
   validate_mounts(container.volumeMounts, is_privileged(container), path, faults);
   validate_devices(container.volumeDevices, container.volumeMounts, path, faults);
+  validate_ports(container.ports, path, faults);
+  validate_resize_policy(container.resizePolicy, path + ".resizePolicy", faults);
   const auto refuse = [&](bool given, std::string_view name) {
     if (given)
       faults.push_back(
           schema::forbidden(join_path(path, name), "cannot be set for an Ephemeral Container"));
   };
-  refuse(!container.ports.empty(), "ports");
+  refuse(schema::was_sent(container.ports), "ports");
   refuse(container.livenessProbe.has_value(), "livenessProbe");
   refuse(container.readinessProbe.has_value(), "readinessProbe");
   refuse(container.startupProbe.has_value(), "startupProbe");
   refuse(container.lifecycle.has_value(), "lifecycle");
-  refuse(!container.resources.limits.empty() || !container.resources.requests.empty(), "resources");
-  refuse(!container.resizePolicy.empty(), "resizePolicy");
+  refuse(!container.resources.limits.empty() || !container.resources.requests.empty() ||
+             schema::was_sent(container.resources.claims),
+         "resources");
+  refuse(schema::was_sent(container.resizePolicy), "resizePolicy");
   refuse(container.restartPolicy.has_value(), "restartPolicy");
-  refuse(!container.restartPolicyRules.empty(), "restartPolicyRules");
+  refuse(schema::was_sent(container.restartPolicyRules), "restartPolicyRules");
   for (size_t i = 0; i < container.volumeMounts.size(); ++i) {
     const std::string mount = item_path("", "volumeMounts", i);
     refuse(!container.volumeMounts[i].subPath.empty(), mount + ".subPath");
@@ -197,7 +228,7 @@ void validate_ephemeral_container(const core::EphemeralContainer& container,
 void validate_probe(const core::Probe& probe, const std::string& path, Faults& faults) {
   if (!probe.exec && !probe.httpGet && !probe.tcpSocket && !probe.grpc)
     faults.push_back(schema::required(path, no_handler));
-  if (probe.grpc && probe.grpc->port == 0)
+  if (probe.grpc && probe.grpc->port == 0 && !probe.exec && !probe.httpGet && !probe.tcpSocket)
     faults.push_back(
         schema::invalid(path + ".grpc.port", "0", "must be between 1 and 65535, inclusive"));
 }

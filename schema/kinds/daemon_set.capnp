@@ -57,7 +57,7 @@ struct DaemonSetSpec {
 struct DaemonSetUpdateStrategy {
   # How a DaemonSet updates its pods when the template changes.
   type @0 :Text $Api.proto(1) $Api.default("\"RollingUpdate\"")
-      $Api.enum(["OnDelete", "RollingUpdate"]);
+      $Api.enum(["OnDelete", "RollingUpdate"]) $Api.format("open");
   # RollingUpdate replaces pods automatically, a few nodes at a time. OnDelete updates a pod only
   # after you have deleted it. Defaults to RollingUpdate.
   rollingUpdate @1 :RollingUpdateDaemonSet $Api.proto(2);

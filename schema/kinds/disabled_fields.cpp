@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "schema/kinds/kinds.hpp"
+#include "schema/kinds/probe.hpp"
 #include "schema/walk/reach.hpp"
 
 namespace shoal {
@@ -21,7 +22,6 @@ constexpr Disabled disabled[] = {
     {"CSINodeStatus", "storageHealth"},                       // CSIVolumeHealth
     {"ClusterTrustBundleProjection", "user"},                 // AtomicWriteVolumeUserFields
     {"ConfigMapVolumeSource", "defaultUser"},                 // AtomicWriteVolumeUserFields
-    {"ContainerStatus", "stopSignal"},                        // ContainerStopSignals
     {"Device", "nodeAllocatableResources"},                   // DRANodeAllocatableResources
     {"DeviceAttribute", "bools"},                             // DRAListTypeAttributes
     {"DeviceAttribute", "ints"},                              // DRAListTypeAttributes
@@ -41,7 +41,9 @@ constexpr Disabled disabled[] = {
     {"LeaseSpec", "preferredHolder"},                         // CoordinatedLeaderElection
     {"LeaseSpec", "strategy"},                                // CoordinatedLeaderElection
     {"Lifecycle", "stopSignal"},                              // ContainerStopSignals
+    {"NodeSpec", "configSource"},         // DynamicKubeletConfig, which has been removed
     {"NodeSpec", "podPreemptionPolicy"},  // InPlacePodVerticalScalingSchedulerPreemption
+    {"NodeStatus", "config"},             // DynamicKubeletConfig
     {"PersistentVolumeClaimStatus", "healthStatus"},        // CSIVolumeHealth
     {"PodCertificateProjection", "user"},                   // AtomicWriteVolumeUserFields
     {"PodSpec", "evictionResponders"},                      // EvictionRequestAPI
@@ -54,7 +56,7 @@ constexpr Disabled disabled[] = {
     {"SecretVolumeSource", "defaultUser"},                  // AtomicWriteVolumeUserFields
     {"ServiceAccountTokenProjection", "user"},              // AtomicWriteVolumeUserFields
     {"VolumeMount", "bindMountOptions"},                    // VolumeBindMountOptions
-    {"VolumeStatus", "image"},                              // ImageVolumeWithDigest
+    {"VolumeMountStatus", "volumeStatus"},                  // ImageVolumeWithDigest
 };
 
 // The types that have such fields, or that contain others which do. Most types are not among them,
@@ -99,12 +101,21 @@ class Affected {
   std::map<const Struct*, Row> rows_;
 };
 
+// A lifecycle is dropped as a whole if nothing would be left of it.
+bool has_only_signal(const Field& field, const void* held) {
+  if (schema::count(field, held) == 0) return false;
+  const auto& lifecycle = schema::element_as<core::Lifecycle>(schema::element_at(field, held, 0));
+  return lifecycle.stopSignal && !lifecycle.postStart && !lifecycle.preStop;
+}
+
 void drop(const Affected& affected, const Struct& type, void* value) {
   const Affected::Row* row = affected.find(type);
   if (!row) return;
   for (const Field* field : row->off) schema::clear_member(*field, schema::member(*field, value));
   for (const Field* field : row->inner) {
     void* held = schema::member(*field, value);
+    if (field->name == "lifecycle" && has_only_signal(*field, held))
+      schema::clear_member(*field, held);
     for (size_t i = 0; i < schema::count(*field, held); ++i)
       drop(affected, *field->structure, schema::element_at(*field, held, i));
   }

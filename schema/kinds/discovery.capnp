@@ -70,7 +70,7 @@ struct EndpointHints {
 
 struct ForZone {
   # A zone.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the zone.
 }
 

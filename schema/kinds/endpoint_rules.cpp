@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/paths.hpp"
 
 namespace shoal {
@@ -40,10 +41,19 @@ const char* fault_of(const std::array<uint8_t, 16>& b) {
 void validate_slice_address(const std::string& type, const std::string& address,
                             const std::string& list, size_t i, Faults& faults) {
   const std::string place = list + "[" + std::to_string(i) + "]";
-  if (type == "FQDN")
-    return add_invalid(faults, place, address, schema::check_dns1123_subdomain(address));
+  const size_t known = faults.size();
+  if (type == "FQDN") {
+    const std::string name = address.substr(0, address.size() - address.ends_with('.'));
+    add_unless_name(faults, place, name);
+    if (faults.size() == known && name.find('.') == name.npos)
+      add_invalid(faults, place, name,
+                  {"should be a domain with at least two segments separated by dots"});
+    return;
+  }
+  add_invalid(faults, place, address, schema::check_ip(address));
+  if (type == "IPv6") validate_canonical(address, place, faults);
   const auto bytes = bytes_of(address);
-  if (!bytes) return add_invalid(faults, place, address, schema::check_ip(address));
+  if (!bytes || faults.size() > known) return;
   if (type == "IPv4" && !is_mapped(*bytes))
     faults.push_back(schema::invalid(list, schema::quoted(address), "must be an IPv4 address"));
   if (type == "IPv6" && is_mapped(*bytes))

@@ -69,13 +69,15 @@ void validate_sources(const core::EnvVarSource& from, const std::string& path, F
   if (from.fieldRef)
     validate_field_path(*from.fieldRef, FieldsFor::environment, path + ".fieldRef", faults);
   if (from.resourceFieldRef)
-    validate_resource_selector(*from.resourceFieldRef, path + ".resourceFieldRef", faults);
+    validate_resource_selector(*from.resourceFieldRef, FieldsFor::environment,
+                               path + ".resourceFieldRef", faults);
   if (from.configMapKeyRef)
     validate_reference(from.configMapKeyRef->name, from.configMapKeyRef->key,
                        path + ".configMapKeyRef", faults);
   if (from.secretKeyRef)
     validate_reference(from.secretKeyRef->name, from.secretKeyRef->key, path + ".secretKeyRef",
                        faults);
+  if (from.fileKeyRef) refuse_steps_back(from.fileKeyRef->path, path + ".fileKeyRef.path", faults);
 }
 
 }  // namespace
@@ -84,7 +86,11 @@ void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor us
                          const std::string& path, Faults& faults) {
   const std::string& wanted = selector.fieldPath;
   const std::string place = path + ".fieldPath";
-  if (wanted.empty()) return;  // the check for required fields reports this
+  if (wanted.empty()) return faults.push_back(schema::required(place));
+  if (selector.apiVersion != "v1")
+    return faults.push_back(schema::invalid(
+        place, schema::quoted(wanted),
+        "error converting fieldPath: unsupported pod version: " + selector.apiVersion));
   if (const auto key = subscript_of(wanted)) return validate_subscript(wanted, *key, path, faults);
   if (!is_field(wanted))
     faults.push_back(
@@ -94,18 +100,20 @@ void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor us
     faults.push_back(schema::not_supported(place, schema::quoted(wanted), fields_for(use)));
 }
 
-void validate_resource_selector(const core::ResourceFieldSelector& selector,
+void validate_resource_selector(const core::ResourceFieldSelector& selector, FieldsFor use,
                                 const std::string& path, Faults& faults) {
   static const Names known = {"limits.cpu",   "limits.ephemeral-storage",   "limits.memory",
                               "requests.cpu", "requests.ephemeral-storage", "requests.memory"};
   const std::string& name = selector.resource;
-  if (name.empty()) return;
   const bool huge =
       name.starts_with("requests.hugepages-") || name.starts_with("limits.hugepages-");
-  if (!huge && !lists(known, name)) {
-    faults.push_back(schema::not_supported(path + ".resource", schema::quoted(name), known));
-    return;
-  }
+  if (use == FieldsFor::files && selector.containerName.empty())
+    faults.push_back(schema::required(path + ".containerName"));
+  else if (name.empty())
+    faults.push_back(schema::required(path + ".resource"));
+  else if (!huge)
+    add_unless_one_of(faults, path + ".resource", name, known);
+  if (!huge && !lists(known, name)) return;
   static const Names cpu = {"1m", "1"};
   static const Names bytes = {"1",   "1k",  "1M",  "1G",  "1T",  "1P", "1E",
                               "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"};

@@ -6,6 +6,7 @@
 
 #include "schema/descriptor/box.hpp"
 #include "schema/kinds/behaviour.hpp"
+#include "schema/kinds/cause_order.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/kinds/rules.hpp"
 #include "schema/walk/defaults.hpp"
@@ -40,11 +41,13 @@ std::string faults_of(const schema::Kind& kind, const std::string& text) {
   std::vector<Cause> causes;
   if (trees->size() == 1) {
     causes = schema::validate(*kind.structure, first.get(), nullptr, rules());
+    order_like_kubernetes(causes);
     const auto validate_create = behaviour_of(kind).validate_create;
     if (validate_create) validate_create(first, causes);
   } else {
     const schema::Box next = value_of(kind, trees->back());
     causes = schema::validate(*kind.structure, next.get(), first.get(), rules());
+    order_like_kubernetes(causes);
     const auto validate_update = behaviour_of(kind).validate_update;
     if (validate_update) validate_update(next, first, causes);
   }

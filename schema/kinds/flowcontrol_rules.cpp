@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "schema/kinds/flowcontrol.hpp"
 #include "schema/kinds/group_rules.hpp"
@@ -57,15 +58,46 @@ void validate_resource_rule(const flowcontrol::ResourcePolicyRule& rule, const s
                   {"each member of this list must be '*' or a DNS-1123 label; " + fault});
 }
 
+schema::Faults check_url_pattern(std::string_view url) {
+  if (url.empty()) return {"must not be empty"};
+  if (!url.starts_with('/')) return {"must start with slash"};
+  if (url.find(' ') != url.npos) return {"must not contain white-space"};
+  if (url.find("//") != url.npos) return {"must not contain double slash"};
+  if (url.ends_with("/*")) url.remove_suffix(1);
+  if (url.find('*') != url.npos) return {"wildcard can only do suffix matching"};
+  return {};
+}
+
+void validate_account_subject(const flowcontrol::ServiceAccountSubject& account,
+                              const std::string& path, Faults& faults) {
+  if (account.name != "*") add_unless_name(faults, path + ".name", account.name);
+  if (account.namespace_.empty())
+    faults.push_back(
+        schema::required(path + ".namespace", "must specify namespace for service account"));
+  else
+    add_unless_valid(faults, path + ".namespace", account.namespace_, schema::check_dns1123_label);
+}
+
+template <class Status>
+void validate_flow_status(const Status& status, const std::string& path, Faults& faults) {
+  std::set<std::string_view> types;
+  for (size_t i = 0; i < status.conditions.size(); ++i) {
+    const std::string &type = status.conditions[i].type,
+                      place = item_path(path, "conditions", i) + ".type";
+    if (!types.insert(type).second)
+      faults.push_back(schema::duplicate(place, schema::quoted(type)));
+    add_if_empty(faults, place, type);
+  }
+}
+
 void validate_url_rule(const flowcontrol::NonResourcePolicyRule& rule, const std::string& path,
                        Faults& faults) {
   validate_verbs(rule.verbs, path + ".verbs", faults);
   validate_targets(rule.nonResourceURLs, path + ".nonResourceURLs",
                    "nonResourceURLs must contain at least one value", "non-resource URLs", faults);
-  for (size_t i = 0; i < rule.nonResourceURLs.size(); ++i)
-    if (const std::string& url = rule.nonResourceURLs[i]; url != "*" && !url.starts_with('/'))
-      add_invalid(faults, item_path(path, "nonResourceURLs", i), url,
-                  {url.empty() ? "must not be empty" : "must start with slash"});
+  for (size_t i = 0; i < rule.nonResourceURLs.size() && !all_of_them(rule.nonResourceURLs); ++i)
+    add_invalid(faults, item_path(path, "nonResourceURLs", i), rule.nonResourceURLs[i],
+                check_url_pattern(rule.nonResourceURLs[i]));
 }
 
 void validate_flow_subject(const flowcontrol::Subject& subject, const std::string& path,
@@ -161,19 +193,20 @@ void validate_limit_response(const flowcontrol::LimitResponse& response, const s
     faults.push_back(schema::required(path + ".queuing"));
 }
 
-void validate_limited(const flowcontrol::LimitedPriorityLevelConfiguration& level,
-                      const std::string& path, Faults& faults) {
-  const auto refuse_if = [&](bool wrong, const char* field, int32_t value, const char* why) {
-    if (wrong) faults.push_back(schema::invalid(path + field, std::to_string(value), why));
+// For limited and for exempt levels.
+template <class Level>
+void validate_shares(const Level& level, const std::string& path, Faults& faults) {
+  const auto refuse_negative = [&](const std::optional<int32_t>& value, const char* field,
+                                   const char* why) {
+    if (value.value_or(0) < 0)
+      faults.push_back(schema::invalid(path + field, std::to_string(*value), why));
   };
-  const int32_t shares = level.nominalConcurrencyShares.value_or(0),
-                lent = level.lendablePercent.value_or(0),
-                borrowed = level.borrowingLimitPercent.value_or(0);
-  refuse_if(shares < 0, ".nominalConcurrencyShares", shares, "must be a non-negative integer");
-  refuse_if(lent < 0 || lent > 100, ".lendablePercent", lent,
-            "must be between 0 and 100, inclusive");
-  refuse_if(borrowed < 0, ".borrowingLimitPercent", borrowed,
-            "if specified, must be a non-negative integer");
+  refuse_negative(level.nominalConcurrencyShares, ".nominalConcurrencyShares",
+                  "must be a non-negative integer");
+  add_unless_between(faults, path + ".lendablePercent", level.lendablePercent.value_or(0), 0, 100);
+  if constexpr (requires { level.borrowingLimitPercent; })
+    refuse_negative(level.borrowingLimitPercent, ".borrowingLimitPercent",
+                    "if specified, must be a non-negative integer");
 }
 
 void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& level,
@@ -202,7 +235,11 @@ std::span<const schema::Rules> flowcontrol_rules() {
       rules_of<flowcontrol::ResourcePolicyRule, nullptr, validate_resource_rule>(),
       rules_of<flowcontrol::NonResourcePolicyRule, nullptr, validate_url_rule>(),
       rules_of<flowcontrol::PriorityLevelConfiguration, nullptr, validate_priority_level>(),
-      rules_of<flowcontrol::LimitedPriorityLevelConfiguration, nullptr, validate_limited>(),
+      rules_of<flowcontrol::LimitedPriorityLevelConfiguration, nullptr, validate_shares>(),
+      rules_of<flowcontrol::ExemptPriorityLevelConfiguration, nullptr, validate_shares>(),
+      rules_of<flowcontrol::ServiceAccountSubject, nullptr, validate_account_subject>(),
+      rules_of<flowcontrol::FlowSchemaStatus, nullptr, validate_flow_status>(),
+      rules_of<flowcontrol::PriorityLevelConfigurationStatus, nullptr, validate_flow_status>(),
       rules_of<flowcontrol::LimitResponse, nullptr, validate_limit_response>(),
       rules_of<flowcontrol::QueuingConfiguration, nullptr, validate_queuing>()};
   return list;

@@ -12,10 +12,13 @@ std::span<const schema::Rules> admission_rules();
 std::span<const schema::Rules> autoscaling_rules();
 std::span<const schema::Rules> batch_rules();
 std::span<const schema::Rules> cluster_rules();  // small groups: cluster_rules.cpp
+std::span<const schema::Rules> device_rules();
+std::span<const schema::Rules> device_claim_rules();
 std::span<const schema::Rules> flowcontrol_rules();
 std::span<const schema::Rules> networking_rules();
 std::span<const schema::Rules> quota_rules();
 std::span<const schema::Rules> rbac_rules();
 std::span<const schema::Rules> storage_rules();
+std::span<const schema::Rules> volume_driver_rules();
 
 }  // namespace shoal

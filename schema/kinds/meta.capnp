@@ -231,7 +231,7 @@ struct GroupResource {
   # Names a resource.
   group @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # API group of the resource. Empty for the core group.
-  resource @1 :Text $Api.proto(2) $Api.always $Api.required;
+  resource @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # The resource, for example deployments.
 }
 

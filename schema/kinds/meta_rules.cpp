@@ -1,5 +1,7 @@
 #include <algorithm>
+#include <set>
 
+#include "schema/descriptor/equal.hpp"
 #include "schema/kinds/paths.hpp"
 
 namespace shoal {
@@ -54,6 +56,32 @@ void validate_owners(const std::vector<meta::OwnerReference>& owners, const std:
   }
 }
 
+// Templates of claims may have only labels and annotations.
+void refuse_all_but_labels(const meta::ObjectMeta& metadata, const std::string& path,
+                           Faults& faults) {
+  for (const schema::Field& field : meta::ObjectMeta::descriptor().fields)
+    if (field.name != "labels" && field.name != "annotations" &&
+        !schema::is_zero_field(field, &metadata))
+      faults.push_back(schema::forbidden(join_path(path, field.name == "uid" ? "uID" : field.name),
+                                         "cannot be set"));
+}
+
+void validate_condition_reason(const std::string& reason, const std::string& path, Faults& faults) {
+  constexpr size_t reason_max_bytes = 1024;
+  if (reason.empty()) return faults.push_back(schema::required(path));
+  const char first = lowered(reason.substr(0, 1)).front();
+  if (first < 'a' || first > 'z' || !is_alphanumeric(reason, "_,:") || reason.ends_with(',') ||
+      reason.ends_with(':'))
+    faults.push_back(schema::invalid(
+        path, schema::quoted(reason),
+        "a condition reason must start with alphabetic character, optionally followed by a string "
+        "of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_' "
+        "(e.g. 'my_name',  or 'MY_NAME',  or 'MyName',  or 'ReasonA,ReasonB',  or "
+        "'ReasonA:ReasonB', regex used for validation is "
+        "'[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?')"));
+  if (reason.size() > reason_max_bytes) faults.push_back(schema::too_long(path, reason_max_bytes));
+}
+
 // Most built-in kinds have a further rule; see actors/apiserver/registry/metadata_rules.hpp.
 void validate_finalizers(const std::vector<std::string>& finalizers, const std::string& path,
                          Faults& faults) {
@@ -86,6 +114,14 @@ void validate_domain_path(const std::string& text, const std::string& path, Faul
   }
 }
 
+void validate_prefixed_key(const std::string& key, const std::string& path, Faults& faults) {
+  const size_t known = faults.size();
+  add_unless_valid(faults, path, key, schema::check_label_key);
+  if (faults.size() == known && key.find('/') == key.npos)
+    faults.push_back(schema::invalid(path, schema::quoted(key),
+                                     "must be a domain-prefixed key (such as \"acme.io/foo\")"));
+}
+
 void validate_labels(const Labels& labels, const std::string& path, Faults& faults) {
   for (const auto& [key, value] : labels) {
     add_invalid(faults, path, key, schema::check_label_key(key));
@@ -115,8 +151,12 @@ void validate_object_meta(const meta::ObjectMeta& metadata, const std::string& p
     validate_annotations(metadata.annotations, place + ".annotations", faults);
     return;
   }
+  if (path == "spec.jobTemplate.metadata" || path.starts_with("spec.volumeClaimTemplates[")) return;
   validate_labels(metadata.labels, path + ".labels", faults);
   validate_annotations(metadata.annotations, path + ".annotations", faults);
+  if (path.ends_with("volumeClaimTemplate.metadata") || path == "spec.metadata")
+    return refuse_all_but_labels(metadata, path, faults);
+
   validate_owners(metadata.ownerReferences, path + ".ownerReferences", faults);
   validate_finalizers(metadata.finalizers, path + ".finalizers", faults);
 }
@@ -142,6 +182,32 @@ void validate_label_selector(const meta::LabelSelector& selector, const std::str
     for (size_t k = 0; k < wanted.values.size(); ++k)
       add_invalid(faults, item_path(place, "values", k), wanted.values[k],
                   schema::check_label_value(wanted.values[k]));
+  }
+}
+
+void validate_conditions(const std::vector<meta::Condition>& conditions, const std::string& list,
+                         Faults& faults) {
+  constexpr size_t message_max_bytes = 32 * 1024;
+  std::set<std::string_view> types;
+  for (size_t i = 0; i < conditions.size(); ++i) {
+    const meta::Condition& condition = conditions[i];
+    const std::string path = item_path("", list, i);
+    if (!types.insert(condition.type).second)
+      faults.push_back(schema::duplicate(path, schema::quoted(condition.type)));
+    if (condition.type.empty())
+      faults.push_back(schema::required(path + ".type", "is required"));
+    else
+      add_invalid(faults, path + ".type", condition.type, schema::check_label_key(condition.type));
+    if (condition.status.empty())
+      faults.push_back(schema::required(path + ".status"));
+    else
+      add_unless_one_of(faults, path + ".status", condition.status, {"False", "True", "Unknown"});
+    add_if_negative(faults, path + ".observedGeneration", condition.observedGeneration);
+    if (condition.lastTransitionTime.is_zero())
+      faults.push_back(schema::required(path + ".lastTransitionTime"));
+    validate_condition_reason(condition.reason, path + ".reason", faults);
+    if (condition.message.size() > message_max_bytes)
+      faults.push_back(schema::too_long(path + ".message", message_max_bytes));
   }
 }
 

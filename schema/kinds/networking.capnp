@@ -75,9 +75,9 @@ struct IngressSpec {
 
 struct IngressBackend {
   # Where requests are sent. Exactly one field must be set.
-  service @0 :IngressServiceBackend $Api.proto(4);
+  service @0 :IngressServiceBackend $Api.proto(4) $Api.format("open");
   # A Service in the same namespace.
-  resource @1 :Reference.TypedLocalObjectReference $Api.proto(3) $Api.atomic;
+  resource @1 :Reference.TypedLocalObjectReference $Api.proto(3) $Api.atomic $Api.format("open");
   # Another object in the same namespace that the ingress controller understands, for example a
   # storage bucket.
 }
@@ -126,11 +126,11 @@ struct HTTPIngressPath {
   # A path and where requests for it are sent.
   path @0 :Text $Api.proto(1);
   # Path to compare with that of the request. It must begin with / when pathType is Exact or Prefix.
-  pathType @1 :Text $Api.proto(3) $Api.optional $Api.always $Api.required
-      $Api.enum(["Exact", "ImplementationSpecific", "Prefix"]);
+  pathType @1 :Text $Api.proto(3) $Api.optional $Api.always
+      $Api.enum(["Exact", "ImplementationSpecific", "Prefix"]) $Api.listed;
   # Exact: the path must be equal. Prefix: the path must begin with the same elements, so that /a
   # matches /a/b but not /ab. ImplementationSpecific: the ingress controller decides.
-  backend @2 :IngressBackend $Api.proto(2) $Api.always $Api.listed;
+  backend @2 :IngressBackend $Api.proto(2) $Api.always $Api.listed $Api.format("open");
   # Where matching requests are sent.
 }
 
@@ -160,7 +160,8 @@ struct IngressPortStatus {
   # State of a port of a load balancer.
   port @0 :Int32 $Api.proto(1) $Api.always $Api.listed;
   # Number of the port.
-  protocol @1 :Text $Api.proto(2) $Api.always $Api.listed $Api.enum(["SCTP", "TCP", "UDP"]);
+  protocol @1 :Text $Api.proto(2) $Api.always $Api.listed $Api.enum(["SCTP", "TCP", "UDP"])
+      $Api.format("open");
   # Protocol of the port: TCP, UDP or SCTP.
   error @2 :Text $Api.proto(3) $Api.optional;
   # Why the port does not work, as one word in CamelCase. Unset when it works.
@@ -229,7 +230,7 @@ struct NetworkPolicySpec {
   # Outgoing traffic that is allowed. Traffic is allowed if at least one rule matches. Without
   # rules, the pods cannot send traffic, unless another policy allows it.
   policyTypes @3 :List(Text) $Api.proto(4)
-      $Api.enum(["Egress", "Ingress"]);
+      $Api.enum(["Egress", "Ingress"]) $Api.format("open");
   # Directions that the policy applies to: Ingress, Egress or both. Defaults to Ingress, and also to
   # Egress if there are egress rules.
 }

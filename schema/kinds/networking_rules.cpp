@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdlib>
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/networking.hpp"
 #include "schema/kinds/paths.hpp"
@@ -13,7 +14,6 @@
 namespace shoal {
 namespace {
 
-constexpr std::string_view class_annotation = "kubernetes.io/ingress.class";
 constexpr size_t controller_length_max = 250;
 
 // A name that may begin with "*.".
@@ -28,20 +28,13 @@ schema::Faults check_wildcard_domain(const std::string& host) {
       "'\\*\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"};
 }
 
-void validate_port_number(int32_t port, const std::string& path, Faults& faults) {
-  if (port < 1 || port > 65535)
-    faults.push_back(
-        schema::invalid(path, std::to_string(port), "must be between 1 and 65535, inclusive"));
-}
-
 template <class Reference>
 void validate_referred(const Reference& reference, const std::string& path, Faults& faults) {
   if (reference.apiGroup)
     add_invalid(faults, path + ".apiGroup", *reference.apiGroup,
                 schema::check_dns1123_subdomain(*reference.apiGroup));
-  for (const auto& [text, field] :
-       {std::pair(&reference.kind, ".kind"), {&reference.name, ".name"}})
-    if (!text->empty()) add_invalid(faults, path + field, *text, schema::check_path_segment(*text));
+  add_unless_valid(faults, path + ".kind", reference.kind, schema::check_path_segment);
+  add_unless_valid(faults, path + ".name", reference.name, schema::check_path_segment);
 }
 
 void validate_ingress_backend(const networking::IngressBackend& backend, const std::string& path,
@@ -55,15 +48,14 @@ void validate_ingress_backend(const networking::IngressBackend& backend, const s
     faults.push_back(schema::invalid(path, "\"\"", "resource or service backend is required"));
   } else {
     const auto& [name, port] = *backend.service;
-    if (!name.empty())
-      add_invalid(faults, path + ".service.name", name, schema::check_dns1123_label(name));
+    add_unless_valid(faults, path + ".service.name", name, schema::check_dns1123_label);
     if (!port.name.empty() && port.number != 0)
       faults.push_back(schema::invalid(path, "\"\"", "cannot set both port name & port number"));
     else if (!port.name.empty())
       add_invalid(faults, path + ".service.port.name", port.name,
                   schema::check_port_name(port.name));
     else if (port.number != 0)
-      validate_port_number(port.number, path + ".service.port.number", faults);
+      add_unless_between(faults, path + ".service.port.number", port.number, 1, UINT16_MAX);
     else
       faults.push_back(schema::required(path, "port name or number is required"));
   }
@@ -72,13 +64,15 @@ void validate_ingress_backend(const networking::IngressBackend& backend, const s
 void validate_ingress_path(const networking::HTTPIngressPath& path, const std::string& place,
                            Faults& faults) {
   const std::string field = place + ".path", text = schema::quoted(path.path);
-  if (!path.pathType || path.pathType->empty()) {
+  if (!path.pathType) {
     faults.push_back(schema::required(place + ".pathType", "pathType must be specified"));
     return;
   }
   const bool strict = path.pathType == "Exact" || path.pathType == "Prefix";
-  if (!path.path.starts_with('/') && (strict || !path.path.empty()))
+  if (!path.path.starts_with('/') &&
+      (strict || (path.pathType == "ImplementationSpecific" && !path.path.empty())))
     faults.push_back(schema::invalid(field, text, "must be an absolute path"));
+  validate_ingress_backend(path.backend, place + ".backend", faults);
   if (!strict) return;
   for (const char* refused : {"//", "/./", "/../", "%2f", "%2F"})
     if (path.path.find(refused) != std::string::npos)
@@ -114,11 +108,7 @@ void validate_ingress_tls(const networking::IngressTLS& tls, const std::string& 
 
 void validate_ingress(const networking::Ingress& ingress, const std::string&, Faults& faults) {
   const auto& spec = ingress.spec;
-  const std::string* annotated = ingress.metadata.annotations.get(class_annotation);
-  if (annotated && spec.ingressClassName && *annotated != *spec.ingressClassName)
-    faults.push_back(schema::invalid("annotations." + std::string(class_annotation),
-                                     schema::quoted(*annotated),
-                                     "must match `ingressClassName` when both are specified"));
+
   if (spec.rules.empty() && !spec.defaultBackend)
     faults.push_back(
         schema::invalid("spec", "null", "either `defaultBackend` or `rules` must be specified"));
@@ -169,12 +159,12 @@ void validate_policy_port(const networking::NetworkPolicyPort& port, const std::
     return add_invalid(faults, path + ".port", port.port->text(),
                        schema::check_port_name(port.port->text()));
   }
-  validate_port_number(port.port->number(), path + ".port", faults);
+  add_unless_between(faults, path + ".port", port.port->number(), 1, UINT16_MAX);
   if (!port.endPort) return;
   if (*port.endPort < port.port->number())
     faults.push_back(schema::invalid(end, std::to_string(*port.endPort),
                                      "must be greater than or equal to `port`"));
-  validate_port_number(*port.endPort, end, faults);
+  add_unless_between(faults, end, *port.endPort, 1, UINT16_MAX);
 }
 
 void validate_policy_peer(const networking::NetworkPolicyPeer& peer, const std::string& path,
@@ -235,9 +225,12 @@ void validate_service_ranges(const networking::ServiceCIDRSpec& spec, const std:
   if (ranges.size() > 2)
     return faults.push_back(schema::invalid(list, as_json(spec), "may only hold up to 2 values"));
   const auto is_v6 = [](const std::string& cidr) { return cidr.find(':') != std::string::npos; };
-  for (size_t i = 0; i < ranges.size(); ++i)
+  const size_t known = faults.size();
+  for (size_t i = 0; i < ranges.size(); ++i) {
     add_invalid(faults, item_path(path, "cidrs", i), ranges[i], schema::check_cidr(ranges[i]));
-  if (ranges.size() == 2 && is_v6(ranges[0]) == is_v6(ranges[1]))
+    validate_canonical(ranges[i], item_path(path, "cidrs", i), faults);
+  }
+  if (ranges.size() == 2 && faults.size() == known && is_v6(ranges[0]) == is_v6(ranges[1]))
     faults.push_back(schema::invalid(list, as_json(ranges),
                                      "may specify no more than one IP for each IP family, i.e "
                                      "192.168.0.0/24 and 2001:db8::/64"));

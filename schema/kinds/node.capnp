@@ -56,11 +56,11 @@ struct NodeSpec {
 
 struct NodeStatus {
   # What a node reports about itself.
-  capacity @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  capacity @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # Total resources of the node: cpu, memory, pods and others.
-  allocatable @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2);
+  allocatable @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2) $Api.format("thousandths");
   # Resources that pods can use: capacity without what is reserved for the system.
-  phase @2 :Text $Api.proto(3) $Api.enum(["Pending", "Running", "Terminated"]);
+  phase @2 :Text $Api.proto(3) $Api.enum(["Pending", "Running", "Terminated"]) $Api.format("open");
   # Deprecated. Not used any more.
   conditions @3 :List(NodeCondition) $Api.proto(4) $Api.listMap(["type"])
       $Api.patchMergeKey("type");
@@ -106,9 +106,9 @@ struct NodeCondition {
 
 struct NodeAddress {
   # An address of a node.
-  type @0 :Text $Api.proto(1) $Api.always $Api.required;
+  type @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # InternalIP, ExternalIP, Hostname, InternalDNS or ExternalDNS.
-  address @1 :Text $Api.proto(2) $Api.always $Api.required;
+  address @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # The address.
 }
 
@@ -168,7 +168,7 @@ struct ContainerImage {
 
 struct AttachedVolume {
   # A volume that is attached to a node.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the volume.
   devicePath @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # Path of the device on the node.

@@ -1,22 +1,24 @@
 #include <set>
 
-#include "schema/json/writer.hpp"
 #include "schema/kinds/paths.hpp"
-#include "schema/walk/json_encode.hpp"
 
 namespace shoal {
 namespace {
 
 constexpr const char* repeated_taint = "taints must be unique by key and effect pair";
 
-std::string shown(const core::Taint& taint) {
-  json::Writer writer;
-  schema::encode_json(core::Taint::descriptor(), &taint, writer);
-  return writer.take();
+// Words that are separated by slashes, such as MyFeature/myPart.
+bool is_feature_name(std::string_view name) {
+  constexpr size_t name_max_bytes = 253;
+  const auto is_word = [](std::string_view word) {
+    return !word.empty() && word.front() > '9' && is_alphanumeric(word);
+  };
+  return name.size() <= name_max_bytes && std::ranges::all_of(split_at(name, '/'), is_word) &&
+         name.front() <= 'Z';
 }
 
 void validate_taint(const core::Taint& taint, const std::string& path, Faults& faults) {
-  add_invalid(faults, path + ".key", taint.key, schema::check_qualified_name(taint.key));
+  add_invalid(faults, path + ".key", taint.key, schema::check_label_key(taint.key));
   add_label_value(faults, path + ".value", taint.value);
   if (taint.effect.empty())
     faults.push_back(schema::required(path + ".effect"));
@@ -49,7 +51,7 @@ void validate_node_spec(const core::NodeSpec& spec, const std::string& path, Fau
     const std::string place = item_path("metadata", "taints", i);
     validate_taint(spec.taints[i], place, faults);
     if (seen.emplace(spec.taints[i].effect, spec.taints[i].key).second) continue;
-    Cause cause = schema::duplicate(place, shown(spec.taints[i]));
+    Cause cause = schema::duplicate(place, as_json(spec.taints[i]));
     (cause.message += ": ") += repeated_taint;
     faults.push_back(std::move(cause));
   }
@@ -66,6 +68,18 @@ void validate_node_spec(const core::NodeSpec& spec, const std::string& path, Fau
 void validate_node_status(const core::NodeStatus& status, const std::string& path, Faults& faults) {
   validate_amounts(status.capacity, path + ".capacity", faults);
   validate_amounts(status.allocatable, path + ".allocatable", faults);
+  const auto& features = status.declaredFeatures;
+  for (size_t i = 0; i < features.size(); ++i) {
+    const std::string place = item_path(path, "declaredFeatures", i);
+    if (i > 0 && features[i] == features[i - 1])
+      faults.push_back(schema::duplicate(place, schema::quoted(features[i])));
+    if (i > 0 && features[i] < features[i - 1])
+      add_invalid(faults, place, features[i], {"list must be sorted alphabetically"});
+    if (!is_feature_name(features[i]))
+      add_invalid(
+          faults, place, features[i],
+          {"must be alphanumeric words separated by '/', and start with an upper case letter"});
+  }
 }
 
 }  // namespace shoal

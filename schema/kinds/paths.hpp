@@ -31,6 +31,29 @@ inline std::string lowered(std::string text) {
   return text;
 }
 
+inline std::string_view trimmed(std::string_view text) {
+  constexpr std::string_view white = " \t\n\v\f\r";
+  text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
+  return text.substr(0, text.find_last_not_of(white) + 1);
+}
+
+// Returns the texts between the separators; at least one.
+inline std::vector<std::string_view> split_at(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (size_t end; (end = text.find(separator)) != text.npos; text.remove_prefix(end + 1))
+    parts.push_back(text.substr(0, end));
+  parts.push_back(text);
+  return parts;
+}
+
+// Whether all characters are ASCII letters, digits or one of `others`.
+inline bool is_alphanumeric(std::string_view text, std::string_view others = {}) {
+  return std::ranges::all_of(text, [others](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           others.find(c) != others.npos;
+  });
+}
+
 // Returns a value as JSON, for error messages.
 template <class T>
 std::string as_json(const T& value) {
@@ -71,12 +94,30 @@ inline void add_unless_one_of(Faults& faults, const std::string& field, const st
     faults.push_back(schema::not_supported(field, schema::quoted(value), supported));
 }
 
-// For a required name of an object.
-inline void add_unless_name(Faults& faults, const std::string& field, const std::string& name) {
-  if (name.empty())
+inline void add_if_empty(Faults& faults, const std::string& field, std::string_view text) {
+  if (text.empty()) faults.push_back(schema::required(field));
+}
+
+inline void add_unless_between(Faults& faults, const std::string& field, int64_t number,
+                               int64_t low, int64_t high) {
+  if (number < low || number > high)
+    faults.push_back(schema::invalid(
+        field, std::to_string(number),
+        "must be between " + std::to_string(low) + " and " + std::to_string(high) + ", inclusive"));
+}
+
+// For a required text that has a format.
+inline void add_unless_valid(Faults& faults, const std::string& field, std::string_view text,
+                             schema::Faults (*check)(std::string_view)) {
+  if (text.empty())
     faults.push_back(schema::required(field));
   else
-    add_invalid(faults, field, name, schema::check_dns1123_subdomain(name));
+    add_invalid(faults, field, text, check(text));
+}
+
+// For a required name of an object.
+inline void add_unless_name(Faults& faults, const std::string& field, const std::string& name) {
+  add_unless_valid(faults, field, name, schema::check_dns1123_subdomain);
 }
 
 // For taints and tolerations, Kubernetes reports all errors of a label value as one.

@@ -43,7 +43,7 @@ struct PersistentVolume
 
 struct PersistentVolumeSpec {
   # Describes a piece of storage. Exactly one field that names a type of storage must be set.
-  capacity @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  capacity @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # Size of the volume, as the resource `storage`: {storage: 10Gi}.
   gcePersistentDisk @1 :VolumeDrivers.GCEPersistentDiskVolumeSource $Api.proto(1) $Api.embed(2);
   # A disk of Google Compute Engine. Deprecated: use a CSI driver.
@@ -321,7 +321,8 @@ struct VolumeNodeAffinity {
 
 struct PersistentVolumeStatus {
   # Whether a PersistentVolume is in use.
-  phase @0 :Text $Api.proto(1) $Api.enum(["Available", "Bound", "Failed", "Pending", "Released"]);
+  phase @0 :Text $Api.proto(1) $Api.enum(["Available", "Bound", "Failed", "Pending", "Released"])
+      $Api.format("open");
   # Available: no claim uses the volume. Bound: it is bound to a claim. Released: its claim was
   # deleted, but the volume is not available again yet. Failed: reclaiming it failed. Pending: it is
   # not available yet.
@@ -361,18 +362,19 @@ struct PersistentVolumeClaim
 
 struct PersistentVolumeClaimStatus {
   # The volume that a claim got.
-  phase @0 :Text $Api.proto(1) $Api.enum(["Bound", "Lost", "Pending"]);
+  phase @0 :Text $Api.proto(1) $Api.enum(["Bound", "Lost", "Pending"]) $Api.format("open");
   # Pending: the claim has no volume yet. Bound: it has one. Lost: the volume it was bound to no
   # longer exists, and its data is lost.
   accessModes @1 :List(Text) $Api.proto(2)
-      $Api.enum(["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"]);
+      $Api.enum(["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"])
+      $Api.format("open");
   # Ways in which the volume can be mounted.
-  capacity @2 :List(Api.Entry(Api.Quantity)) $Api.proto(3);
+  capacity @2 :List(Api.Entry(Api.Quantity)) $Api.proto(3) $Api.format("thousandths");
   # Actual size of the volume.
   conditions @3 :List(PersistentVolumeClaimCondition) $Api.proto(4) $Api.listMap(["type"])
       $Api.patchMergeKey("type");
   # The latest observations about the claim, for example about a change of its size.
-  allocatedResources @4 :List(Api.Entry(Api.Quantity)) $Api.proto(5);
+  allocatedResources @4 :List(Api.Entry(Api.Quantity)) $Api.proto(5) $Api.format("thousandths");
   # Size that is being reserved while the volume is enlarged.
   allocatedResourceStatuses @5 :List(Api.Entry(Text)) $Api.proto(7);
   # State of a change of size, for each resource, for example ControllerResizeInProgress or
@@ -407,7 +409,7 @@ struct ModifyVolumeStatus {
   targetVolumeAttributesClassName @0 :Text $Api.proto(1);
   # Name of the class that the volume is changed to.
   status @1 :Text $Api.proto(2) $Api.always $Api.listed
-      $Api.enum(["InProgress", "Infeasible", "Pending"]);
+      $Api.enum(["InProgress", "Infeasible", "Pending"]) $Api.format("open");
   # Pending: the change cannot start, for example because the class does not exist. InProgress: the
   # volume is being changed. Infeasible: the driver refused the change; choose another class.
 }

@@ -77,7 +77,7 @@ struct PodSpec {
   # When containers are restarted after they have ended. Always: in any case. OnFailure: if they
   # have failed. Never: not at all. Defaults to Always.
   terminationGracePeriodSeconds :union $Api.proto(4)
-      $Api.default("30") $Api.min(0) { unset @5 :Void; value @6 :Int64; }
+      $Api.default("30") { unset @5 :Void; value @6 :Int64; }
   # Number of seconds that the containers have to shut down after they were told to stop. Then they
   # are killed. Defaults to 30.
   activeDeadlineSeconds :union $Api.proto(5) $Api.min(1)
@@ -123,8 +123,7 @@ struct PodSpec {
   # this name.
   affinity @25 :Affinity.Affinity $Api.proto(18);
   # Rules about the nodes on which the pod may or should run.
-  schedulerName @26 :Text $Api.proto(19) $Api.default("\"default-scheduler\"")
-      $Api.format("dns1123-subdomain");
+  schedulerName @26 :Text $Api.proto(19) $Api.default("\"default-scheduler\"");
   # Name of the scheduler that places the pod. Defaults to default-scheduler.
   tolerations @27 :List(Affinity.Toleration) $Api.proto(22);
   # Taints of nodes that the pod tolerates.
@@ -149,7 +148,7 @@ struct PodSpec {
       $Api.enum(["Never", "PreemptLowerPriority"]);
   # Whether pods with a lower priority may be evicted to make room for this one:
   # PreemptLowerPriority or Never. Set by the system from the PriorityClass.
-  overhead @38 :List(Api.Entry(Api.Quantity)) $Api.proto(32);
+  overhead @38 :List(Api.Entry(Api.Quantity)) $Api.proto(32) $Api.format("thousandths");
   # Resources that running the pod needs in addition to those of its containers. Set by the system
   # from the RuntimeClass.
   topologySpreadConstraints @39 :List(Affinity.TopologySpreadConstraint) $Api.proto(33)
@@ -191,7 +190,7 @@ struct PodTemplateSpec {
 
 struct HostAlias {
   # An entry for the /etc/hosts file.
-  ip @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("ip");
+  ip @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # IP address.
   hostnames @1 :List(Text) $Api.proto(2);
   # Host names for the address.
@@ -217,7 +216,7 @@ struct PodDNSConfigOption {
 
 struct PodReadinessGate {
   # A further condition that must be true for a pod to be ready.
-  conditionType @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("qualified-name");
+  conditionType @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Type of the condition in the status of the pod.
 }
 
@@ -229,7 +228,7 @@ struct PodOS {
 
 struct PodSchedulingGate {
   # A reason not to schedule a pod yet.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("qualified-name");
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the gate.
 }
 

@@ -110,31 +110,16 @@ void validate_sleeps(const Containers<core::Container>& containers, int64_t grac
   };
   for (size_t i = 0; i < containers.size(); ++i) {
     if (!containers[i].lifecycle) continue;
+    if (list.ends_with("initContainers") && containers[i].restartPolicy != "Always") continue;
     const std::string place = list + "[" + std::to_string(i) + "].lifecycle";
     check(containers[i].lifecycle->postStart, place + ".postStart");
     check(containers[i].lifecycle->preStop, place + ".preStop");
   }
 }
 
-// An init container without restartPolicy=Always ends before the others start, so it must not have
-// probes.
-void validate_init_container(const core::Container& container, const std::string& path,
-                             Faults& faults) {
-  if (container.restartPolicy == "Always") return;
-  const auto refuse = [&](bool given, const char* name) {
-    if (given)
-      faults.push_back(
-          schema::forbidden(join_path(path, name),
-                            "may not be set for init containers without restartPolicy=Always"));
-  };
-  refuse(container.lifecycle.has_value(), "lifecycle");
-  refuse(container.livenessProbe.has_value(), "livenessProbe");
-  refuse(container.readinessProbe.has_value(), "readinessProbe");
-  refuse(container.startupProbe.has_value(), "startupProbe");
-}
-
 void validate_restart_rules(const std::vector<core::Container>& containers, const std::string& list,
                             Faults& faults) {
+  constexpr size_t rules_max = 20, exit_codes_max = 255;
   for (size_t i = 0; i < containers.size(); ++i) {
     const auto& rules = containers[i].restartPolicyRules;
     const std::string path = list + "[" + std::to_string(i) + "]";
@@ -144,6 +129,8 @@ void validate_restart_rules(const std::vector<core::Container>& containers, cons
     else if (!rules.empty())
       faults.push_back(schema::required(path + ".restartPolicy",
                                         "must specify restartPolicy when restart rules are used"));
+    if (rules.size() > rules_max)
+      faults.push_back(schema::too_many(path + ".restartPolicyRules", rules.size(), rules_max));
     for (size_t r = 0; r < rules.size(); ++r) {
       const std::string place = item_path(path, "restartPolicyRules", r);
       add_unless_one_of(faults, place + ".action", rules[r].action,
@@ -153,6 +140,9 @@ void validate_restart_rules(const std::vector<core::Container>& containers, cons
                           {"In", "NotIn"});
       else
         faults.push_back(schema::required(place + ".exitCodes", "must be specified"));
+      if (const size_t codes = rules[r].exitCodes ? rules[r].exitCodes->values.size() : 0;
+          codes > exit_codes_max)
+        faults.push_back(schema::too_many(place + ".exitCodes.values", codes, exit_codes_max));
     }
   }
 }
@@ -178,15 +168,35 @@ void validate_names(const core::PodSpec& spec, const std::string& path, Faults& 
 }
 
 // A pod that never restarts does not restart containers when their resources change, either.
-void validate_resizing(const core::PodSpec& spec, const Containers<core::Container>& containers,
-                       const std::string& list, Faults& faults) {
+void validate_resizing(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   if (spec.restartPolicy != "Never") return;
-  for (size_t i = 0; i < containers.size(); ++i)
-    for (const core::ContainerResizePolicy& policy : containers[i].resizePolicy)
+  each_container(spec, path, [&](const auto& container, const std::string& place) {
+    for (const core::ContainerResizePolicy& policy : container.resizePolicy)
       if (policy.restartPolicy != "NotRequired")
-        faults.push_back(schema::invalid(
-            list + "[" + std::to_string(i) + "].resizePolicy", schema::quoted(policy.restartPolicy),
-            "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
+        faults.push_back(
+            schema::invalid(place + ".resizePolicy", schema::quoted(policy.restartPolicy),
+                            "must be 'NotRequired' when pod `restartPolicy` is 'Never'"));
+  });
+}
+
+// Files with variables are written by other containers of the pod.
+void validate_variable_files(const core::PodSpec& spec, const std::string& path, Faults& faults) {
+  Volumes volumes;
+  for (const core::Volume& volume : spec.volumes) volumes[volume.name] = &volume;
+  each_container(spec, path, [&](const auto& container, const std::string& place) {
+    for (size_t i = 0; i < container.env.size(); ++i) {
+      const auto& from = container.env[i].valueFrom;
+      if (!from || !from->fileKeyRef) continue;
+      const std::string field = item_path(place, "env", i) + ".valueFrom.fileKeyRef.volumeName";
+      const std::string& name = from->fileKeyRef->volumeName;
+      add_if_empty(faults, field, name);
+      if (const auto found = volumes.find(name); found == volumes.end())
+        faults.push_back(schema::not_found(field, schema::quoted(name)));
+      else if (!found->second->emptyDir)
+        faults.push_back(schema::invalid(field, schema::quoted(name),
+                                         "referenced volume must be of type emptyDir"));
+    }
+  });
 }
 
 }  // namespace
@@ -209,15 +219,14 @@ void validate_containers(const core::PodSpec& spec, const std::string& path, Fau
   const std::string init = path + ".initContainers", main = path + ".containers";
   const int64_t grace = spec.terminationGracePeriodSeconds.value_or(0);
   validate_sleeps(spec.initContainers, grace, init, faults);
-  validate_resizing(spec, spec.initContainers, init, faults);
+
   for (size_t i = 0; i < spec.initContainers.size(); ++i) {
     // Init containers run one after another. Like Kubernetes, this reports each as the first.
     std::set<std::string> taken;
     validate_host_ports(spec.initContainers[i], init, 0, taken, faults);
-    validate_init_container(spec.initContainers[i], init + "[" + std::to_string(i) + "]", faults);
   }
   validate_sleeps(spec.containers, grace, main, faults);
-  validate_resizing(spec, spec.containers, main, faults);
+  validate_resizing(spec, path, faults);
   std::set<std::string> taken;
   for (size_t i = 0; i < spec.containers.size(); ++i)
     validate_host_ports(spec.containers[i], main, i, taken, faults);
@@ -226,6 +235,7 @@ void validate_containers(const core::PodSpec& spec, const std::string& path, Fau
   validate_host_network(spec, path, faults);
   validate_hostname_override(spec, path, faults);
   validate_names(spec, path, faults);
+  validate_variable_files(spec, path, faults);
 }
 
 }  // namespace shoal

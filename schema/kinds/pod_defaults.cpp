@@ -2,25 +2,36 @@
 
 #include "schema/descriptor/equal.hpp"
 #include "schema/descriptor/rules.hpp"
-#include "schema/kinds/rules_of.hpp"
+
+#include "schema/kinds/paths.hpp"
 
 namespace shoal {
 namespace {
 
-// Returns the tag of an image name: "latest" if it has neither a tag nor a digest, or an empty
-// string if it has only a digest.
-std::string_view tag_of(std::string_view image) {
-  bool digest = image.find('@') != std::string_view::npos;
-  image = image.substr(0, image.find('@'));
-  auto slash = image.rfind('/');
-  auto name = slash == std::string_view::npos ? image : image.substr(slash + 1);
-  auto colon = name.rfind(':');
-  if (colon != std::string_view::npos) return name.substr(colon + 1);
-  return digest || image.empty() ? "" : "latest";
+// Whether the name of an image, without its tag and digest, is well formed. Only the registry may
+// have upper case letters and a port.
+bool is_repository(std::string_view name) {
+  const auto parts = split_at(name, '/');
+  const bool has_registry = parts.size() > 1 && parts.front().find_first_of(".:") != name.npos;
+  for (size_t i = 0; i < parts.size(); ++i) {
+    const std::string_view part = parts[i];
+    if (part.empty()) return false;
+    if (i == 0 && has_registry) {
+      if (!is_alphanumeric(part, ".-:[]")) return false;
+    } else if (!is_alphanumeric(part, "._-") || lowered(std::string(part)) != part ||
+               !is_alphanumeric(std::string{part.front(), part.back()})) {
+      return false;
+    }
+  }
+  return true;
 }
 
+// An image with neither a tag nor a digest has the tag "latest". A malformed name has no tag.
 std::string pull_policy_for(std::string_view image) {
-  return tag_of(image) == "latest" ? "Always" : "IfNotPresent";
+  const std::string_view name = image.substr(0, image.find('@'));
+  const size_t colon = name.find(':', name.rfind('/') + 1);
+  const bool latest = colon == name.npos ? name == image : name.substr(colon) == ":latest";
+  return latest && is_repository(name.substr(0, colon)) ? "Always" : "IfNotPresent";
 }
 
 // If a resource has a limit but no request, the request becomes equal to the limit.
@@ -41,13 +52,12 @@ void raise_to(Amounts& amounts, const Amounts& others) {
     if (amounts[name] < amount) amounts[name] = amount;
 }
 
-void request_for_the_pod(core::PodSpec& spec) {
-  core::ResourceRequirements& pod = *spec.resources;
-  if (pod.limits.empty() && pod.requests.empty()) return;
-  for (const auto& [name, amount] : container_requests(spec))
-    if (is_pod_resource(name) && !pod.requests.contains(name)) pod.requests[name] = amount;
-  for (const auto& [name, limit] : pod.limits)
-    if (is_pod_resource(name) && !pod.requests.contains(name)) pod.requests[name] = limit;
+bool all_containers_limit(const core::PodSpec& spec, const std::string& name) {
+  const auto limits = [&](const core::Container& one) {
+    return one.resources.limits.contains(name);
+  };
+  return std::ranges::all_of(spec.containers, limits) &&
+         std::ranges::all_of(spec.initContainers, limits);
 }
 
 }  // namespace
@@ -56,22 +66,40 @@ bool is_pod_resource(std::string_view name) {
   return name == "cpu" || name == "memory" || name.starts_with("hugepages-");
 }
 
-// Normal containers run at the same time,
-// so their requests are added. Each init container runs before them, at the same time as the
-// sidecars that have already started.
-Amounts container_requests(const core::PodSpec& spec) {
+// Normal containers run at the same time, so their amounts are added. Each init container runs
+// before them, at the same time as the sidecars that have already started.
+Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::*which) {
   Amounts running, sidecars, peak;
   for (const core::Container& container : spec.containers)
-    for (const auto& [name, amount] : container.resources.requests) running[name] += amount;
+    for (const auto& [name, amount] : container.resources.*which) running[name] += amount;
   for (const core::Container& init : spec.initContainers) {
     Amounts now = sidecars;
-    for (const auto& [name, amount] : init.resources.requests) now[name] += amount;
+    for (const auto& [name, amount] : init.resources.*which) now[name] += amount;
     if (init.restartPolicy == "Always") sidecars = now;
     raise_to(peak, now);
   }
   for (const auto& [name, amount] : sidecars) running[name] += amount;
   raise_to(running, peak);
   return running;
+}
+
+void default_pod_resources(core::PodSpec& spec) {
+  if (!spec.resources) return;
+  Amounts &limits = spec.resources->limits, &requests = spec.resources->requests;
+  if (limits.empty() && requests.empty()) return;
+  const Amounts of_containers = container_total(spec, &core::ResourceRequirements::limits);
+  for (const auto& [name, limit] : of_containers)
+    if (name.starts_with("hugepages-") && !requests.contains(name) && !limits.contains(name))
+      limits[name] = limit;
+  for (const auto& [name, amount] : container_requests(spec))
+    if ((name == "cpu" || name == "memory") && !requests.contains(name)) requests[name] = amount;
+  for (const auto& [name, limit] : limits)
+    if (is_pod_resource(name) && !requests.contains(name)) requests[name] = limit;
+  for (const auto& [name, limit] : of_containers)
+    if (const auto* request = requests.get(name); request && is_pod_resource(name) &&
+                                                  !limits.contains(name) &&
+                                                  all_containers_limit(spec, name))
+      limits[name] = std::max(limit, *request);
 }
 
 // podIP is the older name of the first of podIPs. If they differ, podIP counts.
@@ -89,7 +117,7 @@ void default_pod(core::Pod& pod) {
   for (core::Container& container : spec.containers) request_what_is_limited(container.resources);
   for (core::Container& container : spec.initContainers)
     request_what_is_limited(container.resources);
-  if (spec.resources) request_for_the_pod(spec);
+
   if (spec.terminationGracePeriodSeconds.value_or(0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (!spec.enableServiceLinks) spec.enableServiceLinks = true;
   if (spec.hostNetwork) {

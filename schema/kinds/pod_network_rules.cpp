@@ -9,14 +9,19 @@ namespace {
 constexpr size_t nameservers_max = 3;
 constexpr size_t searches_max = 32;
 constexpr size_t searches_max_bytes = 2048;
+constexpr size_t domain_max_bytes = 253;
 
 // Search domains may contain underscores, although host names may not.
 schema::Faults check_search(std::string domain) {
   if (domain == ".") return {};
   if (domain.ends_with('.')) domain.pop_back();
-  if (domain.find('_') == std::string::npos) return schema::check_dns1123_subdomain(domain);
-  std::ranges::replace(domain, '_', 'a');
-  if (schema::check_dns1123_subdomain(domain).empty()) return {};
+  const auto is_label = [](std::string_view label) {
+    if (label.starts_with('_')) label.remove_prefix(1);
+    return !label.empty() && is_alphanumeric(label, "-_") &&
+           is_alphanumeric(std::string{label.front(), label.back()});
+  };
+  if (domain.size() > domain_max_bytes) return {"must be no more than 253 bytes"};
+  if (lowered(domain) == domain && std::ranges::all_of(split_at(domain, '.'), is_label)) return {};
   return {
       "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' "
       "or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex "
@@ -67,7 +72,9 @@ void validate_dns(const core::PodSpec& spec, const std::string& path, Faults& fa
 
 void validate_host_aliases(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   for (size_t i = 0; i < spec.hostAliases.size(); ++i) {
-    const auto& names = spec.hostAliases[i].hostnames;
+    const auto& [address, names] = spec.hostAliases[i];
+    add_invalid(faults, item_path(path, "hostAliases", i) + ".ip", address,
+                schema::check_ip(address));
     for (size_t k = 0; k < names.size(); ++k)
       add_invalid(faults, item_path(item_path(path, "hostAliases", i), "hostnames", k), names[k],
                   schema::check_dns1123_subdomain(names[k]));

@@ -3,6 +3,7 @@
 
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod_checks.hpp"
+#include "schema/walk/json_decode.hpp"
 
 namespace shoal {
 namespace {
@@ -44,9 +45,17 @@ void validate_claims_of(const std::vector<core::ResourceClaim>& claims,
   for (size_t i = 0; i < claims.size(); ++i) {
     const auto& [name, request] = claims[i];
     const std::string place = item_path(path, "claims", i);
-    if (name.empty()) continue;
+    if (name.empty()) {
+      faults.push_back(schema::required(place));
+      continue;
+    }
+    if (!request.empty() && !seen.contains(name))
+      add_invalid(faults, place + ".request", request, schema::check_dns1123_label(request));
     const std::string key = request.empty() ? name : name + "/" + request;
-    if (seen.contains(name) || !seen.insert(key).second)
+    const auto part = seen.lower_bound(name + "/");
+    const bool includes_part =
+        request.empty() && part != seen.end() && part->starts_with(name + "/");
+    if (seen.contains(name) || !seen.insert(key).second || includes_part)
       faults.push_back(schema::duplicate(place, schema::quoted(seen.contains(name) ? name : key)));
     if (known.contains(name)) continue;
     Cause cause = schema::not_found(place, schema::quoted(name));
@@ -57,17 +66,22 @@ void validate_claims_of(const std::vector<core::ResourceClaim>& claims,
 
 void validate_totals(const core::PodSpec& spec, const std::string& path, Faults& faults) {
   const core::ResourceRequirements& pod = *spec.resources;
-  if (!pod.claims.empty())
+  if (schema::was_sent(pod.claims))
     faults.push_back(
         schema::forbidden(path + ".claims", "claims may not be set for Resources at pod-level"));
-  for (const auto& [name, needed] : container_requests(spec)) {
-    const api::Quantity* asked = pod.requests.get(name);
-    if (!is_pod_resource(name) || needed <= (asked ? *asked : api::Quantity())) continue;
-    faults.push_back(schema::invalid(
-        key_path(path + ".requests", name),
-        schema::quoted((asked ? *asked : api::Quantity()).to_string()),
-        "must be greater than or equal to aggregate container requests of " + needed.to_string()));
-  }
+  const auto cover = [&](const Amounts& own, const Amounts& total, const std::string& which) {
+    for (const auto& [name, needed] : total) {
+      const api::Quantity* asked = own.get(name);
+      if (!asked || needed <= *asked || (which == "limits" && !name.starts_with("hugepages-")))
+        continue;
+      faults.push_back(schema::invalid(key_path(path + "." + which, name),
+                                       schema::quoted(asked->to_string()),
+                                       "must be greater than or equal to aggregate container " +
+                                           which + " of " + needed.to_string()));
+    }
+  };
+  cover(pod.requests, container_requests(spec), "requests");
+  cover(pod.limits, container_total(spec, &core::ResourceRequirements::limits), "limits");
   for (size_t i = 0; i < spec.containers.size(); ++i)
     for (const auto& [name, limit] : spec.containers[i].resources.limits) {
       const api::Quantity* most = pod.limits.get(name);
@@ -86,14 +100,17 @@ void validate_pod_resources(const core::PodSpec& spec, const std::string& path, 
   std::set<std::string> known;
   for (const core::PodResourceClaim& claim : spec.resourceClaims)
     if (!claim.name.empty()) known.insert(claim.name);
-  const auto each = [&](const std::vector<core::Container>& containers, const char* list) {
-    for (size_t i = 0; i < containers.size(); ++i)
-      validate_claims_of(containers[i].resources.claims, known,
-                         item_path(path, list, i) + ".resources", faults);
-  };
-  each(spec.initContainers, "initContainers");
-  each(spec.containers, "containers");
-  if (spec.resources) validate_totals(spec, path + ".resources", faults);
+  each_container(spec, path, [&](const auto& container, const std::string& place) {
+    validate_claims_of(container.resources.claims, known, place + ".resources", faults);
+  });
+  if (!spec.overhead.empty())
+    validate_resources({.limits = spec.overhead}, path + ".overhead", faults);
+  if (!spec.resources) return;
+  if (spec.os && spec.os->name == "windows")
+    return faults.push_back(
+        schema::forbidden(path + ".resources", "may not be set for a windows pod"));
+  validate_totals(spec, path + ".resources", faults);
+  validate_claims_of(spec.resources->claims, known, path + ".resources", faults);
 }
 
 }  // namespace shoal

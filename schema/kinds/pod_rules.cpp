@@ -1,24 +1,46 @@
-#include <charconv>
+
 #include <set>
 
-#include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod_checks.hpp"
 
 namespace shoal {
 namespace {
 
-constexpr const char* cost_annotation = "controller.kubernetes.io/pod-deletion-cost";
-
 void validate_gates(const core::PodSpec& spec, const std::string& path, Faults& faults) {
+  for (size_t i = 0; i < spec.readinessGates.size(); ++i) {
+    const std::string& type = spec.readinessGates[i].conditionType;
+    add_invalid(faults, item_path(path, "readinessGates", i) + ".conditionType", type,
+                schema::check_qualified_name(type));
+  }
   std::set<std::string_view> seen;
-  for (size_t i = 0; i < spec.schedulingGates.size(); ++i)
-    if (!seen.insert(spec.schedulingGates[i].name).second)
-      faults.push_back(schema::duplicate(item_path(path, "schedulingGates", i),
-                                         schema::quoted(spec.schedulingGates[i].name)));
-  if (!spec.schedulingGates.empty() && !spec.nodeName.empty())
-    faults.push_back(schema::forbidden(
-        path + ".nodeName", "cannot be set until all schedulingGates have been cleared"));
+  for (size_t i = 0; i < spec.schedulingGates.size(); ++i) {
+    const std::string& name = spec.schedulingGates[i].name;
+    const std::string place = item_path(path, "schedulingGates", i);
+    add_invalid(faults, place, name, schema::check_qualified_name(name));
+    if (!seen.insert(name).second) faults.push_back(schema::duplicate(place, schema::quoted(name)));
+  }
+}
+
+// The claim of an ephemeral volume is named after the pod and the volume.
+void validate_own_claims(const core::Pod& pod, Faults& faults) {
+  const auto& volumes = pod.spec.volumes;
+  std::set<std::string> claims;
+  for (size_t i = 0; i < volumes.size(); ++i) {
+    if (!volumes[i].ephemeral || volumes[i].name.empty()) continue;
+    const std::string& claim = *claims.insert(pod.metadata.name + "-" + volumes[i].name).first;
+    for (const std::string& fault : schema::check_dns1123_subdomain(claim))
+      faults.push_back(schema::invalid(item_path("spec", "volumes", i) + ".name",
+                                       schema::quoted(volumes[i].name),
+                                       "PVC name " + schema::quoted(claim) + ": " + fault));
+  }
+  for (size_t i = 0; i < volumes.size(); ++i)
+    if (const auto& used = volumes[i].persistentVolumeClaim;
+        used && claims.contains(used->claimName))
+      faults.push_back(
+          schema::invalid(item_path("spec", "volumes", i) + ".persistentVolumeClaim.claimName",
+                          schema::quoted(used->claimName),
+                          "must not reference a PVC that gets created for an ephemeral volume"));
 }
 
 // Like Kubernetes, this reports the constraint that a later one repeats.
@@ -35,25 +57,6 @@ void validate_constraints(const core::PodSpec& spec, const std::string& path, Fa
           item_path(path, "topologySpreadConstraints", i) + ".{topologyKey, whenUnsatisfiable}",
           schema::quoted(key_of(i))));
   faults.insert(faults.end(), found.rbegin(), found.rend());
-}
-
-bool is_int32(const std::string& text) {
-  int32_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  return error == std::errc() && stop == end;
-}
-
-void validate_pod_annotations(const Labels& annotations, const std::string& path, Faults& faults) {
-  const std::string* cost = annotations.get(cost_annotation);
-  if (cost && !is_int32(*cost))
-    faults.push_back(schema::invalid(key_path(path, cost_annotation), schema::quoted(*cost),
-                                     "must be a 32bit integer"));
-  for (const auto& [key, value] : annotations)
-    if (key.starts_with(apparmor_annotation_prefix) && !value.empty() &&
-        !annotated_apparmor_profile(value))
-      faults.push_back(schema::invalid(key_path(path, key), schema::quoted(value),
-                                       "invalid AppArmor profile name: " + schema::quoted(value)));
 }
 
 // A token is that of the pod's service account.
@@ -74,21 +77,17 @@ void validate_tokens(const core::PodSpec& spec, Faults& faults) {
 }  // namespace
 
 void validate_pod(const core::Pod& pod, const std::string&, Faults& faults) {
-  const std::string* mirror = pod.metadata.annotations.get(mirror_annotation);
-  if (mirror && pod.spec.nodeName.empty())
-    faults.push_back(schema::invalid(key_path("metadata.annotations", mirror_annotation),
-                                     schema::quoted(*mirror),
-                                     "must set spec.nodeName if mirror pod annotation is set"));
-  validate_pod_annotations(pod.metadata.annotations, "metadata.annotations", faults);
+  validate_pod_annotations(pod.metadata.annotations, pod.spec, "metadata.annotations", faults);
   validate_tokens(pod.spec, faults);
-  for (size_t i = 0; i < pod.spec.volumes.size(); ++i)
-    if (const auto& image = pod.spec.volumes[i].image; image && image->reference.empty())
-      faults.push_back(schema::required(item_path("spec", "volumes", i) + ".image.reference"));
+  validate_own_claims(pod, faults);
+  if (!pod.spec.resourceClaims.empty() && pod.metadata.annotations.contains(mirror_annotation))
+    faults.push_back(schema::forbidden("[]", "static pods do not support resource claims"));
 }
 
 void validate_pod_template(const core::PodTemplateSpec& pods, const std::string& path,
                            Faults& faults) {
-  validate_pod_annotations(pods.metadata.annotations, path + ".annotations", faults);
+  validate_pod_annotations(pods.metadata.annotations, pods.spec, path + ".annotations", faults);
+  validate_annotated_profiles(pods.metadata.annotations, pods.spec, path + ".spec", faults);
   if (!pods.spec.ephemeralContainers.empty())
     faults.push_back(schema::forbidden(join_path(path, "spec.ephemeralContainers"),
                                        "ephemeral containers not allowed in pod template"));
@@ -106,6 +105,8 @@ void validate_pod_spec(const core::PodSpec& spec, const std::string& path, Fault
   validate_constraints(spec, path, faults);
   validate_system(spec, path, faults);
   validate_host_aliases(spec, path, faults);
+  if (spec.preemptionPolicy)
+    add_if_empty(faults, path + ".preemptionPolicy", *spec.preemptionPolicy);
 }
 
 }  // namespace shoal

@@ -52,7 +52,7 @@ struct PodStatus {
   # ResourceClaims that were created for the pod.
   extendedResourceClaimStatus @17 :PodExtendedResourceClaimStatus $Api.proto(18);
   # ResourceClaim that was created for extended resources of the pod.
-  allocatedResources @18 :List(Api.Entry(Api.Quantity)) $Api.proto(19);
+  allocatedResources @18 :List(Api.Entry(Api.Quantity)) $Api.proto(19) $Api.format("thousandths");
   # Resources that the node has reserved for the pod as a whole.
   resources @19 :Container.ResourceRequirements $Api.proto(20);
   # Resources of the pod as a whole that are in effect.
@@ -84,13 +84,13 @@ struct PodCondition {
 
 struct HostIP {
   # An IP address of a node.
-  ip @0 :Text $Api.proto(1) $Api.always $Api.required;
+  ip @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # The address.
 }
 
 struct PodIP {
   # An IP address of a pod.
-  ip @0 :Text $Api.proto(1) $Api.always $Api.required;
+  ip @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # The address.
 }
 
@@ -115,7 +115,7 @@ struct ContainerStatus {
   started :union $Api.proto(9) { unset @8 :Void; value @9 :Bool; }
   # Whether the container has started: its startup probe has succeeded, and its postStart hook has
   # finished.
-  allocatedResources @10 :List(Api.Entry(Api.Quantity)) $Api.proto(10);
+  allocatedResources @10 :List(Api.Entry(Api.Quantity)) $Api.proto(10) $Api.format("thousandths");
   # Resources that the node has reserved for the container.
   resources @11 :Container.ResourceRequirements $Api.proto(11);
   # Resources of the container that are in effect.
@@ -138,17 +138,17 @@ struct ContainerStatus {
           "SIGRTMIN+4", "SIGRTMIN+5", "SIGRTMIN+6", "SIGRTMIN+7", "SIGRTMIN+8", "SIGRTMIN+9",
           "SIGSEGV", "SIGSTKFLT", "SIGSTOP", "SIGSYS", "SIGTERM", "SIGTRAP", "SIGTSTP",
           "SIGTTIN", "SIGTTOU", "SIGURG", "SIGUSR1", "SIGUSR2", "SIGVTALRM", "SIGWINCH",
-          "SIGXCPU", "SIGXFSZ"]);
+          "SIGXCPU", "SIGXFSZ"]) $Api.format("open");
   # Signal that tells the container to stop.
 }
 
 struct ContainerState {
   # What a container is doing. At most one field is set; without any, the container is waiting.
-  waiting @0 :ContainerStateWaiting $Api.proto(1) $Api.oneOf("state");
+  waiting @0 :ContainerStateWaiting $Api.proto(1);
   # The container has not started yet, for example because its image is being pulled.
-  running @1 :ContainerStateRunning $Api.proto(2) $Api.oneOf("state");
+  running @1 :ContainerStateRunning $Api.proto(2);
   # The container runs.
-  terminated @2 :ContainerStateTerminated $Api.proto(3) $Api.oneOf("state");
+  terminated @2 :ContainerStateTerminated $Api.proto(3);
   # The container has ended.
 }
 
@@ -263,11 +263,11 @@ struct PodExtendedResourceClaimStatus {
 
 struct ContainerExtendedResourceRequest {
   # Connects an extended resource of a container with a request of a ResourceClaim.
-  containerName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  containerName @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the container.
-  resourceName @1 :Text $Api.proto(2) $Api.always $Api.required;
+  resourceName @1 :Text $Api.proto(2) $Api.always $Api.listed;
   # Name of the extended resource.
-  requestName @2 :Text $Api.proto(3) $Api.always $Api.required;
+  requestName @2 :Text $Api.proto(3) $Api.always $Api.listed;
   # Name of the request in the ResourceClaim.
 }
 

@@ -58,14 +58,38 @@ void validate_sysctls(const core::PodSpec& spec, const std::string& list, Faults
 
 template <class Visit>
 void each_security_context(const core::PodSpec& spec, const std::string& path, Visit visit) {
-  const auto each = [&](const auto& containers, const char* list) {
-    for (size_t i = 0; i < containers.size(); ++i)
-      if (containers[i].securityContext)
-        visit(*containers[i].securityContext, item_path(path, list, i) + ".securityContext");
-  };
-  each(spec.initContainers, "initContainers");
-  each(spec.containers, "containers");
-  each(spec.ephemeralContainers, "ephemeralContainers");
+  each_container(spec, path, [&](const auto& container, const std::string& place) {
+    if (container.securityContext) visit(*container.securityContext, place + ".securityContext");
+  });
+}
+
+template <class Context>
+std::optional<bool> host_process_of(const schema::Boxed<Context>& context) {
+  return context && context->windowsOptions ? context->windowsOptions->hostProcess : std::nullopt;
+}
+
+// On Windows, either all containers of a pod run as processes of the host, or none does.
+void validate_host_processes(const core::PodSpec& spec, const std::string& path, Faults& faults) {
+  const std::optional<bool> of_pod = host_process_of(spec.securityContext);
+  bool any = false, all = true;
+  each_container(spec, path, [&](const auto& container, const std::string& place) {
+    const bool own = host_process_of(container.securityContext).value_or(of_pod.value_or(false));
+    if (of_pod && own != *of_pod)
+      faults.push_back(schema::invalid(
+          place + ".securityContext.windowsOptions.hostProcess", own ? "true" : "false",
+          std::string("pod hostProcess value must be identical if both are specified, was ") +
+              (own ? "false" : "true")));
+    any |= own;
+    all &= own;
+  });
+  if (any && !all)
+    faults.push_back(schema::invalid(path, "\"\"",
+                                     "If pod contains any hostProcess containers then all "
+                                     "containers must be HostProcess containers"));
+  if (any && !spec.hostNetwork)
+    faults.push_back(
+        schema::invalid(path + ".hostNetwork", "false",
+                        "hostNetwork must be true if pod contains any hostProcess containers"));
 }
 
 // A pod with users of its own cannot use other namespaces of the host.
@@ -78,6 +102,9 @@ void validate_host_users(const core::PodSpec& spec, const std::string& path, Fau
     refuse(spec.hostNetwork, "hostNetwork");
     refuse(spec.hostPID, "HostPID");
     refuse(spec.hostIPC, "HostIPC");
+    each_container(spec, "", [&](const auto& container, const std::string& place) {
+      refuse(!container.volumeDevices.empty(), (place + ".volumeDevices").c_str());
+    });
     return;
   }
   each_security_context(spec, path, [&](const auto& context, const std::string& place) {
@@ -133,10 +160,8 @@ void validate_os_fields(const core::PodSpec& spec, const std::string& path, Faul
 void validate_pod_context(const core::PodSecurityContext& context, const std::string& path,
                           Faults& faults) {
   for (size_t i = 0; i < context.supplementalGroups.size(); ++i)
-    if (const int64_t group = context.supplementalGroups[i]; group < 0 || group > INT32_MAX)
-      faults.push_back(schema::invalid(item_path(path, "supplementalGroups", i),
-                                       std::to_string(group),
-                                       "must be between 0 and 2147483647, inclusive"));
+    add_unless_between(faults, item_path(path, "supplementalGroups", i),
+                       context.supplementalGroups[i], 0, INT32_MAX);
   if (context.seLinuxChangePolicy)
     add_unless_one_of(faults, path + ".seLinuxChangePolicy", *context.seLinuxChangePolicy,
                       {"MountOption", "Recursive"});
@@ -162,6 +187,7 @@ void validate_system(const core::PodSpec& spec, const std::string& path, Faults&
   if (spec.securityContext) validate_sysctls(spec, path + ".securityContext.sysctls", faults);
   if (spec.securityContext)
     validate_pod_context(*spec.securityContext, path + ".securityContext", faults);
+  validate_host_processes(spec, path, faults);
   validate_host_users(spec, path, faults);
   if (spec.os) validate_os(spec, path, faults);
 }

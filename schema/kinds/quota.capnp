@@ -27,7 +27,7 @@ struct ResourceQuota
 
 struct ResourceQuotaSpec {
   # The limits for a namespace.
-  hard @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  hard @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # The limit for each resource: requests.cpu, limits.memory, pods, requests.storage,
   # count/deployments.apps and others.
   scopes @1 :List(Text) $Api.proto(2)
@@ -65,9 +65,9 @@ struct ScopedResourceSelectorRequirement {
 
 struct ResourceQuotaStatus {
   # The limits of a quota and how much of them is used.
-  hard @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  hard @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # The limit for each resource that is in effect.
-  used @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2);
+  used @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2) $Api.format("thousandths");
   # How much of each resource the namespace uses.
 }
 
@@ -94,14 +94,14 @@ struct LimitRangeItem {
   # Limits and defaults for one type of object.
   type @0 :Text $Api.proto(1) $Api.always $Api.required;
   # Type of object that the limits apply to: Container, Pod or PersistentVolumeClaim.
-  max @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2);
+  max @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2) $Api.format("thousandths");
   # Highest allowed value for each resource.
-  min @2 :List(Api.Entry(Api.Quantity)) $Api.proto(3);
+  min @2 :List(Api.Entry(Api.Quantity)) $Api.proto(3) $Api.format("thousandths");
   # Lowest allowed value for each resource.
-  default @3 :List(Api.Entry(Api.Quantity)) $Api.proto(4);
+  default @3 :List(Api.Entry(Api.Quantity)) $Api.proto(4) $Api.format("thousandths");
   # Resource limits of containers that do not set their own.
-  defaultRequest @4 :List(Api.Entry(Api.Quantity)) $Api.proto(5);
+  defaultRequest @4 :List(Api.Entry(Api.Quantity)) $Api.proto(5) $Api.format("thousandths");
   # Resource requests of containers that do not set their own.
-  maxLimitRequestRatio @5 :List(Api.Entry(Api.Quantity)) $Api.proto(6);
+  maxLimitRequestRatio @5 :List(Api.Entry(Api.Quantity)) $Api.proto(6) $Api.format("thousandths");
   # How many times higher than its request a limit may be, for each resource.
 }

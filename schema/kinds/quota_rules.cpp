@@ -174,7 +174,7 @@ void compare_limits(const std::string& name, const Limits& limits, const std::st
 
 void validate_limit_type(const std::string& type, const std::string& path, Faults& faults) {
   constexpr std::string_view known[] = {"Pod", "Container", "PersistentVolumeClaim"};
-  if (type.empty()) return;
+
   const schema::Faults wrong = schema::check_qualified_name(type);
   add_invalid(faults, path, type, wrong);
   if (wrong.empty() && type.find('/') == std::string::npos &&

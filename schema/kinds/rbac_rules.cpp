@@ -5,6 +5,7 @@
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/rbac.hpp"
+#include "schema/walk/select.hpp"
 
 namespace shoal {
 namespace {
@@ -90,6 +91,14 @@ void validate_cluster_role(const rbac::ClusterRole& role, const std::string&, Fa
     faults.push_back(schema::required(
         "aggregationRule.clusterRoleSelectors",
         "at least one clusterRoleSelector required if aggregationRule is non-nil"));
+  if (!role.aggregationRule) return;
+  const auto& selectors = role.aggregationRule->clusterRoleSelectors;
+  for (size_t i = 0; i < selectors.size(); ++i) {
+    if (schema::label_selector_of(selectors[i]).ok()) continue;
+    const std::string path = item_path("aggregationRule", "clusterRoleSelectors", i);
+    validate_label_selector(selectors[i], path, faults);
+    faults.push_back(schema::invalid(path, "null", "invalid label selector."));
+  }
 }
 
 }  // namespace

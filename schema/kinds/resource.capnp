@@ -39,7 +39,7 @@ struct DeviceSelector {
 
 struct CELDeviceSelector {
   # A condition for devices as a CEL expression.
-  expression @0 :Text $Api.proto(1) $Api.always $Api.required;
+  expression @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # An expression that returns true if a device matches. It can use device.driver, device.attributes
   # and device.capacity: device.attributes["dra.example.com"].model == "a100".
 }
@@ -99,7 +99,7 @@ struct DeviceTaint {
   # A taint on a device.
   key @0 :Text $Api.proto(1) $Api.always $Api.required;
   # Key of the taint.
-  value @1 :Text $Api.proto(2);
+  value @1 :Text $Api.proto(2) $Api.format("label-value");
   # Value of the taint.
   effect @2 :Text $Api.proto(3) $Api.always $Api.required
       $Api.enum(["NoExecute", "NoSchedule", "None"]);
@@ -112,7 +112,7 @@ struct DeviceTaint {
 struct DeviceTaintRuleStatus {
   # Progress of applying a rule.
   conditions @0 :List(Meta.Condition) $Api.proto(1) $Api.listMap(["type"])
-      $Api.patchMergeKey("type");
+      $Api.patchMergeKey("type") $Api.max(8);
   # The latest observations. EvictionInProgress tells how many pods remain to be evicted.
 }
 
@@ -152,7 +152,7 @@ struct DeviceClaim {
 struct DeviceRequest {
   # Asks for one or more devices of the same type. Exactly one of exactly and firstAvailable must be
   # set.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name by which pods, constraints and settings refer to the request.
   exactly @1 :ExactDeviceRequest $Api.proto(2);
   # The devices that are needed.
@@ -162,7 +162,7 @@ struct DeviceRequest {
 
 struct ExactDeviceRequest {
   # Asks for one or more devices of the same type.
-  deviceClassName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  deviceClassName @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("dns1123-subdomain");
   # Name of the DeviceClass that the devices belong to.
   selectors @1 :List(DeviceSelector) $Api.proto(2) $Api.max(32);
   # Further conditions that a device must meet. All must match. At most 32.
@@ -185,7 +185,7 @@ struct ExactDeviceRequest {
 
 struct DeviceToleration {
   # A taint that is accepted on devices.
-  key @0 :Text $Api.proto(1) $Api.format("qualified-name");
+  key @0 :Text $Api.proto(1) $Api.format("label-key");
   # Key of the taint. Empty, with the operator Exists, accepts all taints.
   operator @1 :Text $Api.proto(2) $Api.default("\"Equal\"") $Api.enum(["Equal", "Exists"]);
   # Exists accepts any value, Equal only the given one. Defaults to Equal.
@@ -214,7 +214,7 @@ struct DeviceDerivedAttribute {
 
 struct DeviceSubRequest {
   # One alternative of a request for devices.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the alternative. It is referred to as REQUEST/NAME.
   deviceClassName @1 :Text $Api.proto(2) $Api.always $Api.required
       $Api.format("dns1123-subdomain");
@@ -286,13 +286,13 @@ struct DeviceAllocationResult {
 
 struct DeviceRequestAllocationResult {
   # A device that was allocated for a request.
-  request @0 :Text $Api.proto(1) $Api.always $Api.required;
+  request @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the request, with REQUEST/NAME for an alternative.
   driver @1 :Text $Api.proto(2) $Api.always $Api.required;
   # Name of the driver.
   pool @2 :Text $Api.proto(3) $Api.always $Api.required;
   # Name of the pool that the device belongs to.
-  device @3 :Text $Api.proto(4) $Api.always $Api.required;
+  device @3 :Text $Api.proto(4) $Api.always $Api.listed;
   # Name of the device.
   adminAccess :union $Api.proto(5) { unset @4 :Void; value @5 :Bool; }
   # Whether the device is used for administration and monitoring.
@@ -344,7 +344,7 @@ struct AllocatedDeviceStatus {
   # Name of the device.
   shareID @3 :Text $Api.proto(7) $Api.optional;
   # Identifies this use of a device that is shared.
-  conditions @4 :List(Meta.Condition) $Api.proto(4) $Api.always $Api.listMap(["type"]);
+  conditions @4 :List(Meta.Condition) $Api.proto(4) $Api.always $Api.listMap(["type"]) $Api.max(8);
   # The latest observations about the device. At most 8.
   data @5 :Api.Json $Api.proto(5) $Api.optional;
   # Further information from the driver. At most 10 KiB.
@@ -354,11 +354,11 @@ struct AllocatedDeviceStatus {
 
 struct NetworkDeviceData {
   # Addresses of a network device.
-  interfaceName @0 :Text $Api.proto(1);
+  interfaceName @0 :Text $Api.proto(1) $Api.max(256);
   # Name of the network interface in the pod.
   ips @1 :List(Text) $Api.proto(2) $Api.max(16);
   # IP addresses in CIDR notation, for example 192.0.2.5/24. At most 16.
-  hardwareAddress @2 :Text $Api.proto(3);
+  hardwareAddress @2 :Text $Api.proto(3) $Api.max(128);
   # Hardware address, for example the MAC address.
 }
 
@@ -402,11 +402,11 @@ struct ResourceSlice
 struct ResourceSliceSpec {
   # The devices of a slice. Exactly one of nodeName, nodeSelector, allNodes and
   # perDeviceNodeSelection must be set.
-  driver @0 :Text $Api.proto(1) $Api.always $Api.required;
+  driver @0 :Text $Api.proto(1) $Api.always $Api.required $Api.immutable;
   # Name of the driver. Cannot be changed.
   pool @1 :ResourcePool $Api.proto(2) $Api.always $Api.listed;
   # The pool that the devices belong to.
-  nodeName @2 :Text $Api.proto(3) $Api.optional;
+  nodeName @2 :Text $Api.proto(3) $Api.optional $Api.immutable;
   # Name of the node that has the devices. Cannot be changed.
   nodeSelector @3 :Affinity.NodeSelector $Api.proto(4) $Api.atomic;
   # Selects the nodes from which the devices can be used.
@@ -429,7 +429,7 @@ struct ResourceSliceSpec {
 
 struct ResourcePool {
   # A set of devices that a driver manages together.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.required $Api.immutable;
   # Name of the pool, often that of the node.
   generation @1 :Int64 $Api.proto(2) $Api.always $Api.listed;
   # Number of the pool's version. All slices of a version belong together; older ones are ignored.
@@ -439,7 +439,7 @@ struct ResourcePool {
 
 struct Device {
   # A device.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required;
+  name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the device, unique within the pool.
   attributes @1 :List(Api.Entry(DeviceAttribute)) $Api.proto(2);
   # Properties of the device, by name. Selectors can use them.
@@ -449,11 +449,11 @@ struct Device {
   # How much of the slice's sharedCounters the device needs. At most 2.
   nodeName @4 :Text $Api.proto(5) $Api.optional;
   # Name of the node that has the device. Only allowed with perDeviceNodeSelection.
-  nodeSelector @5 :Affinity.NodeSelector $Api.proto(6) $Api.atomic;
+  nodeSelector @5 :Affinity.NodeSelector $Api.proto(6) $Api.atomic $Api.format("open");
   # Selects the nodes from which the device can be used. Only allowed with perDeviceNodeSelection.
   allNodes :union $Api.proto(7) { unset @6 :Void; value @7 :Bool; }
   # Whether the device can be used from all nodes. Only allowed with perDeviceNodeSelection.
-  taints @8 :List(DeviceTaint) $Api.proto(8);
+  taints @8 :List(DeviceTaint) $Api.proto(8) $Api.max(16);
   # Taints of the device. At most 16.
   bindsToNode :union $Api.proto(9) { unset @9 :Void; value @10 :Bool; }
   # Whether the claim can only be used on the chosen node once the device is allocated. Defaults to
@@ -475,9 +475,9 @@ struct DeviceAttribute {
   # A number.
   bool :union $Api.proto(3) { unset @2 :Void; value @3 :Bool; }
   # True or false.
-  string @4 :Text $Api.proto(4) $Api.optional;
+  string @4 :Text $Api.proto(4) $Api.optional $Api.max(64);
   # A text of at most 64 characters.
-  version @5 :Text $Api.proto(5) $Api.optional;
+  version @5 :Text $Api.proto(5) $Api.optional $Api.max(64);
   # A semantic version, for example 1.2.3.
   ints @6 :List(Int64) $Api.proto(6);
   # Several numbers.

@@ -41,16 +41,6 @@ bool is_standard(std::string_view name) {
          name.starts_with("requests.hugepages-");
 }
 
-bool is_native(std::string_view name) {
-  return name.find('/') == std::string_view::npos ||
-         name.find("kubernetes.io/") != std::string_view::npos;
-}
-
-bool is_extended(std::string_view name) {
-  if (is_native(name) || name.starts_with("requests.")) return false;
-  return schema::check_qualified_name("requests." + std::string(name)).empty();
-}
-
 bool counted_whole(std::string_view name) {
   static constexpr std::string_view names[] = {"pods",
                                                "resourcequotas",
@@ -61,13 +51,23 @@ bool counted_whole(std::string_view name) {
                                                "persistentvolumeclaims",
                                                "services.nodeports",
                                                "services.loadbalancers"};
-  return one_of(name, names) || is_extended(name);
+  return one_of(name, names) || is_extended_resource(name);
 }
 
 }  // namespace
 
+bool is_native_resource(std::string_view name) {
+  return name.find('/') == std::string_view::npos ||
+         name.find("kubernetes.io/") != std::string_view::npos;
+}
+
+bool is_extended_resource(std::string_view name) {
+  if (is_native_resource(name) || name.starts_with("requests.")) return false;
+  return schema::check_qualified_name("requests." + std::string(name)).empty();
+}
+
 bool may_be_overcommitted(std::string_view name) {
-  return is_native(name) && !name.starts_with(huge_pages);
+  return is_native_resource(name) && !name.starts_with(huge_pages);
 }
 
 bool is_quota_resource(std::string_view name) {
@@ -92,7 +92,8 @@ void validate_resource_name(const std::string& name, ResourceUse use, const std:
       refuse("must be a standard resource for containers");
     if (use == ResourceUse::quota && !is_quota_resource(name))
       refuse("must be a standard resource for quota");
-  } else if (use == ResourceUse::container && !is_native(name) && !is_extended(name)) {
+  } else if (use == ResourceUse::container && !is_native_resource(name) &&
+             !is_extended_resource(name)) {
     refuse("doesn't follow extended resource name standard");
   }
 }

@@ -30,6 +30,7 @@ std::vector<schema::Rules> all_rules() {
       rules_of<core::SecurityContext, nullptr, validate_security_context>(),
       rules_of<core::SeccompProfile, nullptr, validate_seccomp_profile>(),
       rules_of<core::AppArmorProfile, nullptr, validate_app_armor_profile>(),
+      rules_of<core::WindowsSecurityContextOptions, nullptr, validate_windows_options>(),
       rules_of<core::Volume, default_volume, validate_volume>(),
       rules_of<core::ImageVolumeSource, default_image_volume, nullptr>(),
       rules_of<core::VolumeProjection, nullptr, validate_volume_projection>(),
@@ -41,7 +42,7 @@ std::vector<schema::Rules> all_rules() {
       rules_of<core::PodAffinityTerm, nullptr, validate_pod_affinity_term>(),
       rules_of<core::PreferredSchedulingTerm, nullptr, validate_preferred_term>(),
       rules_of<core::WeightedPodAffinityTerm, nullptr, validate_weighted_term>(),
-      rules_of<core::Service, default_service, nullptr>(),
+      rules_of<core::Service, default_service, validate_service>(),
       rules_of<core::ServiceSpec, default_service_spec, validate_service_spec>(),
       rules_of<core::EndpointSubset, nullptr, validate_endpoint_subset>(),
       rules_of<discovery::EndpointSlice, nullptr, validate_endpoint_slice>(),
@@ -56,8 +57,9 @@ std::vector<schema::Rules> all_rules() {
       rules_of<apps::ReplicaSetSpec, nullptr, validate_replica_set_spec>(),
   };
   for (const auto group :
-       {admission_rules(), autoscaling_rules(), batch_rules(), cluster_rules(), flowcontrol_rules(),
-        networking_rules(), quota_rules(), rbac_rules(), storage_rules()})
+       {admission_rules(), autoscaling_rules(), batch_rules(), cluster_rules(), device_rules(),
+        device_claim_rules(), flowcontrol_rules(), networking_rules(), quota_rules(), rbac_rules(),
+        storage_rules(), volume_driver_rules()})
     list.insert(list.end(), group.begin(), group.end());
   for (const schema::Kind& kind : kinds()) {
     const auto& own = behaviour_of(kind).rules;

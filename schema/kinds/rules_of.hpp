@@ -47,7 +47,12 @@ void validate_label_selector(const meta::LabelSelector& selector, const std::str
 void validate_labels(const Labels& labels, const std::string& path, Faults& faults);
 // Checks a domain that is followed by a path, such as example.com/controller.
 void validate_domain_path(const std::string& text, const std::string& path, Faults& faults);
+// Checks a label key that must have a domain, such as example.com/key.
+void validate_prefixed_key(const std::string& key, const std::string& path, Faults& faults);
 void validate_annotations(const Labels& annotations, const std::string& path, Faults& faults);
+// Only some kinds check the conditions of their status.
+void validate_conditions(const std::vector<meta::Condition>& conditions, const std::string& list,
+                         Faults& faults);
 
 // pod_defaults.cpp
 void default_pod(core::Pod& pod);
@@ -57,8 +62,14 @@ void default_ephemeral_container(core::EphemeralContainer& container);
 void default_volume(core::Volume& volume);
 void default_image_volume(core::ImageVolumeSource& volume);
 void default_pod_status(core::PodStatus& status);
-// Returns the resources that the containers need together.
-Amounts container_requests(const core::PodSpec& spec);
+// Completes the requests and limits of the whole pod. Admission plugins may change those of the
+// containers, so this comes after them and is no part of the other defaults.
+void default_pod_resources(core::PodSpec& spec);
+// Returns the requests or the limits that the containers have together.
+Amounts container_total(const core::PodSpec& spec, Amounts core::ResourceRequirements::*which);
+inline Amounts container_requests(const core::PodSpec& spec) {
+  return container_total(spec, &core::ResourceRequirements::requests);
+}
 // Whether resources of the whole pod can be limited by this name.
 bool is_pod_resource(std::string_view name);
 
@@ -89,7 +100,7 @@ void validate_env_var(const core::EnvVar& variable, const std::string& path, Fau
 enum class FieldsFor : uint8_t { environment, files };
 void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor use,
                          const std::string& path, Faults& faults);
-void validate_resource_selector(const core::ResourceFieldSelector& selector,
+void validate_resource_selector(const core::ResourceFieldSelector& selector, FieldsFor use,
                                 const std::string& path, Faults& faults);
 void validate_env_from(const std::vector<core::EnvFromSource>& sources, const std::string& path,
                        Faults& faults);
@@ -105,6 +116,14 @@ void validate_volume_projection(const core::VolumeProjection& projection, const 
                                 Faults& faults);
 void validate_key_to_path(const core::KeyToPath& item, const std::string& path, Faults& faults);
 void validate_relative_path(const std::string& text, const std::string& path, Faults& faults);
+void refuse_steps_back(const std::string& text, const std::string& path, Faults& faults);
+// A volume has one source. `sources` names the fields in the order in which the first one counts.
+// Returns whether any is set.
+bool validate_one_source(const schema::Struct& type, const void* volume,
+                         std::span<const std::string_view> sources, const std::string& path,
+                         Faults& faults);
+// Checks the name of a CSI driver.
+void validate_driver_name(const std::string& name, const std::string& path, Faults& faults);
 
 // security_rules.cpp
 void validate_security_context(const core::SecurityContext& context, const std::string& path,
@@ -113,6 +132,8 @@ void validate_seccomp_profile(const core::SeccompProfile& profile, const std::st
                               Faults& faults);
 void validate_app_armor_profile(const core::AppArmorProfile& profile, const std::string& path,
                                 Faults& faults);
+void validate_windows_options(const core::WindowsSecurityContextOptions& options,
+                              const std::string& path, Faults& faults);
 
 // scheduling_rules.cpp
 void validate_toleration(const core::Toleration& toleration, const std::string& path,
@@ -132,6 +153,7 @@ void validate_weighted_term(const core::WeightedPodAffinityTerm& term, const std
 
 // service_rules.cpp
 void default_service(core::Service& service);
+void validate_service(const core::Service& service, const std::string& path, Faults& faults);
 void default_service_spec(core::ServiceSpec& spec);
 void validate_service_spec(const core::ServiceSpec& spec, const std::string& path, Faults& faults);
 

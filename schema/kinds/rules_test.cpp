@@ -25,6 +25,7 @@ TEST(PodRules, an_image_that_may_move_is_always_pulled) {
   EXPECT_EQ(pull_policy("registry:5000/nginx:1"), "IfNotPresent");
   EXPECT_EQ(pull_policy("nginx@sha256:0123"), "IfNotPresent");
   EXPECT_EQ(pull_policy("nginx:latest@sha256:0123"), "Always");
+  EXPECT_EQ(pull_policy("Not An Image"), "IfNotPresent");
 }
 
 TEST(PodRules, what_is_limited_is_requested) {
@@ -51,7 +52,7 @@ TEST(PodRules, a_pod_asks_for_its_containers_or_for_its_limit) {
     container.resources.requests["cpu"] = api::Quantity::milli(300);
     pod.spec.containers.push_back(container);
   }
-  default_pod(pod);
+  default_pod_resources(pod.spec);
   EXPECT_EQ(pod.spec.resources->requests.get("cpu")->to_string(), "600m");
   EXPECT_EQ(pod.spec.resources->requests.get("memory")->to_string(), "1Gi");
 }

@@ -14,7 +14,7 @@ void validate_label_keys(const std::vector<std::string>& keys,
                          const std::string& path, Faults& faults) {
   if (keys.empty()) return;
   if (!selector)
-    faults.push_back(
+    return faults.push_back(
         schema::forbidden(path, "must not be specified when labelSelector is not set"));
   for (size_t i = 0; i < keys.size(); ++i)
     add_invalid(faults, path + "[" + std::to_string(i) + "]", keys[i],
@@ -27,6 +27,16 @@ bool selects_twice_by(const schema::Boxed<meta::LabelSelector>& selector, const 
   const auto count =
       std::ranges::count(selector->matchExpressions, key, &meta::LabelSelectorRequirement::key);
   return count + (selector->matchLabels.contains(key) ? 1 : 0) > 1;
+}
+
+// Like Kubernetes, this puts the index of the key behind the path of the term.
+void refuse_selected_keys(const std::vector<std::string>& keys,
+                          const schema::Boxed<meta::LabelSelector>& selector,
+                          const std::string& path, Faults& faults) {
+  for (size_t i = 0; i < keys.size(); ++i)
+    if (selects_twice_by(selector, keys[i]))
+      faults.push_back(schema::invalid(item_path("", path, i), schema::quoted(keys[i]),
+                                       "exists in both matchLabelKeys and labelSelector"));
 }
 
 // A node can be selected by one field only, its name.
@@ -94,11 +104,7 @@ void validate_spread(const core::TopologySpreadConstraint& constraint, const std
                     {"DoNotSchedule", "ScheduleAnyway"});
   const auto& keys = constraint.matchLabelKeys;
   validate_label_keys(keys, constraint.labelSelector, path + ".matchLabelKeys", faults);
-  for (size_t i = 0; i < keys.size(); ++i)
-    if (selects_twice_by(constraint.labelSelector, keys[i]))
-      faults.push_back(schema::invalid(item_path(path, "matchLabelKeys", i),
-                                       schema::quoted(keys[i]),
-                                       "exists in both matchLabelKeys and labelSelector"));
+  refuse_selected_keys(keys, constraint.labelSelector, path, faults);
   if (!constraint.minDomains) return;
   validate_positive(*constraint.minDomains, path + ".minDomains", faults);
   if (constraint.whenUnsatisfiable != "DoNotSchedule")
@@ -150,6 +156,7 @@ void validate_pod_affinity_term(const core::PodAffinityTerm& term, const std::st
   validate_label_keys(term.matchLabelKeys, term.labelSelector, path + ".matchLabelKeys", faults);
   validate_label_keys(term.mismatchLabelKeys, term.labelSelector, path + ".mismatchLabelKeys",
                       faults);
+  refuse_selected_keys(term.matchLabelKeys, term.labelSelector, path, faults);
   for (size_t i = 0; i < term.matchLabelKeys.size(); ++i)
     if (std::ranges::find(term.mismatchLabelKeys, term.matchLabelKeys[i]) !=
         term.mismatchLabelKeys.end())

@@ -113,7 +113,7 @@ struct ServicePort {
   # Port under which the Service is reached.
   targetPort @4 :Api.IntOrString $Api.proto(4) $Api.always $Api.format("port");
   # Port of the pods, as a number or as the name of a container port. Defaults to port.
-  nodePort @5 :Int32 $Api.proto(5) $Api.min(0) $Api.max(65535);
+  nodePort @5 :Int32 $Api.proto(5);
   # Port of each node, for the types NodePort and LoadBalancer. By default a free one is assigned.
 }
 
@@ -162,7 +162,8 @@ struct PortStatus {
   # State of a port of a load balancer.
   port @0 :Int32 $Api.proto(1) $Api.always $Api.listed;
   # Number of the port.
-  protocol @1 :Text $Api.proto(2) $Api.always $Api.listed $Api.enum(["SCTP", "TCP", "UDP"]);
+  protocol @1 :Text $Api.proto(2) $Api.always $Api.listed $Api.enum(["SCTP", "TCP", "UDP"])
+      $Api.format("open");
   # Protocol of the port: TCP, UDP or SCTP.
   error @2 :Text $Api.proto(3) $Api.optional;
   # Why the port does not work, as one word in CamelCase. Unset when it works.

@@ -89,7 +89,7 @@ void validate_service_addresses(const core::ServiceSpec& spec, const std::string
                                      "may specify no more than one IP for each IP family"));
   for (size_t i = 0; i < addresses.size() && i < spec.ipFamilies.size(); ++i) {
     const std::string& family = spec.ipFamilies[i];
-    if ((family == "IPv6") == is_v6(addresses[i])) continue;
+    if (family != (is_v6(addresses[i]) ? "IPv4" : "IPv6")) continue;
     const std::string index = "[" + std::to_string(i) + "]";
     faults.push_back(schema::invalid(
         list + index, schema::quoted(addresses[i]),

@@ -4,6 +4,15 @@
 
 namespace shoal {
 
+namespace {
+
+bool is_open_outside(const core::ServiceSpec& spec) {
+  return spec.type == "LoadBalancer" || spec.type == "NodePort" ||
+         (spec.type == "ClusterIP" && !spec.externalIPs.empty());
+}
+
+}  // namespace
+
 void default_service(core::Service& service) {
   if (service.spec.type != "LoadBalancer") return;
   for (auto& ingress : service.status.loadBalancer.ingress)
@@ -11,9 +20,10 @@ void default_service(core::Service& service) {
 }
 
 void default_service_spec(core::ServiceSpec& spec) {
-  bool external_name = spec.type == "ExternalName";
+  bool has_address =
+      spec.type == "ClusterIP" || spec.type == "NodePort" || spec.type == "LoadBalancer";
   bool balanced = spec.type == "LoadBalancer";
-  bool open_outside = balanced || spec.type == "NodePort" || !spec.externalIPs.empty();
+
   if (spec.sessionAffinity == "ClientIP") {
     if (!spec.sessionAffinityConfig) spec.sessionAffinityConfig.emplace();
     if (!spec.sessionAffinityConfig->clientIP) spec.sessionAffinityConfig->clientIP.emplace();
@@ -25,8 +35,9 @@ void default_service_spec(core::ServiceSpec& spec) {
     bool unset = target.is_text() ? target.text().empty() : target.number() == 0;
     if (unset) port.targetPort = port.port;
   }
-  if (open_outside && spec.externalTrafficPolicy.empty()) spec.externalTrafficPolicy = "Cluster";
-  if (!external_name && !spec.internalTrafficPolicy) spec.internalTrafficPolicy = "Cluster";
+  if (is_open_outside(spec) && spec.externalTrafficPolicy.empty())
+    spec.externalTrafficPolicy = "Cluster";
+  if (has_address && !spec.internalTrafficPolicy) spec.internalTrafficPolicy = "Cluster";
   if (balanced && !spec.allocateLoadBalancerNodePorts) spec.allocateLoadBalancerNodePorts = true;
 }
 
@@ -59,7 +70,7 @@ void validate_ports(const core::ServiceSpec& spec, const std::string& path, Faul
           schema::forbidden(place + ".nodePort", "may not be used when `type` is 'ClusterIP'"));
     if (port.nodePort != 0 && !seen_outside.emplace(port.protocol, port.nodePort).second)
       faults.push_back(schema::duplicate(place + ".nodePort", std::to_string(port.nodePort)));
-    if (port.port != 0 && !seen.emplace(port.protocol, port.port).second)
+    if (!seen.emplace(port.protocol, port.port).second)
       faults.push_back(schema::duplicate(place, shown(port)));
   }
 }
@@ -100,13 +111,14 @@ void validate_external(const core::ServiceSpec& spec, const std::string& path, F
 // from outside.
 void validate_balancing(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
   const bool balanced = spec.type == "LoadBalancer";
-  const bool outside = balanced || spec.type == "NodePort" || !spec.externalIPs.empty();
+
   if (!balanced && !spec.loadBalancerSourceRanges.empty())
     faults.push_back(schema::forbidden(path + ".LoadBalancerSourceRanges", for_balancers));
-  for (size_t i = 0; balanced && i < spec.loadBalancerSourceRanges.size(); ++i)
-    add_invalid(faults, item_path(path, "LoadBalancerSourceRanges", i),
-                spec.loadBalancerSourceRanges[i],
-                schema::check_cidr(spec.loadBalancerSourceRanges[i]));
+  for (size_t i = 0; i < spec.loadBalancerSourceRanges.size(); ++i) {
+    const std::string_view range = trimmed(spec.loadBalancerSourceRanges[i]);
+    add_invalid(faults, item_path(path, "LoadBalancerSourceRanges", i), range,
+                schema::check_cidr(range));
+  }
   if (!balanced && spec.allocateLoadBalancerNodePorts)
     faults.push_back(schema::forbidden(path + ".allocateLoadBalancerNodePorts", for_balancers));
   if (!balanced && spec.loadBalancerClass)
@@ -114,7 +126,7 @@ void validate_balancing(const core::ServiceSpec& spec, const std::string& path, 
   else if (spec.loadBalancerClass)
     add_invalid(faults, path + ".loadBalancerClass", *spec.loadBalancerClass,
                 schema::check_qualified_name(*spec.loadBalancerClass));
-  if (!outside && !spec.externalTrafficPolicy.empty())
+  if (!is_open_outside(spec) && !spec.externalTrafficPolicy.empty())
     faults.push_back(schema::invalid(path + ".externalTrafficPolicy",
                                      schema::quoted(spec.externalTrafficPolicy),
                                      "may only be set for externally-accessible services"));
@@ -149,6 +161,24 @@ void validate_service_spec(const core::ServiceSpec& spec, const std::string& pat
   validate_external(spec, path, faults);
   validate_balancing(spec, path, faults);
   validate_affinity(spec, path, faults);
+}
+
+void validate_service(const core::Service& service, const std::string&, Faults& faults) {
+  constexpr std::string_view of_mode = "service.kubernetes.io/topology-mode",
+                             of_hints = "service.kubernetes.io/topology-aware-hints",
+                             of_ranges = "service.beta.kubernetes.io/load-balancer-source-ranges";
+  const Labels& annotations = service.metadata.annotations;
+  const std::string *mode = annotations.get(of_mode), *hints = annotations.get(of_hints);
+  if (mode && hints && *mode != *hints)
+    add_invalid(faults, key_path("metadata.annotations", of_mode), *mode,
+                {"must match " + key_path("annotations", of_hints) + " when both are specified"});
+  const std::string* ranges = annotations.get(of_ranges);
+  if (!ranges || !service.spec.loadBalancerSourceRanges.empty()) return;
+  const std::string path = key_path("metadata.annotations", of_ranges);
+  if (service.spec.type != "LoadBalancer") faults.push_back(schema::forbidden(path, for_balancers));
+  if (trimmed(*ranges).empty()) return;
+  for (const std::string_view range : split_at(*ranges, ','))
+    add_invalid(faults, path, trimmed(range), schema::check_cidr(trimmed(range)));
 }
 
 }  // namespace shoal

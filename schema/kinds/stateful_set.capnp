@@ -71,7 +71,8 @@ struct StatefulSetSpec {
 
 struct StatefulSetUpdateStrategy {
   # How a StatefulSet updates its pods when the template changes.
-  type @0 :Text $Api.proto(1) $Api.enum(["OnDelete", "Recreate", "RollingUpdate"]);
+  type @0 :Text $Api.proto(1) $Api.enum(["OnDelete", "Recreate", "RollingUpdate"])
+      $Api.format("open");
   # RollingUpdate replaces pods automatically, from the highest number to the lowest. OnDelete
   # updates a pod only after you have deleted it. Recreate deletes all pods at once. Defaults to
   # RollingUpdate.

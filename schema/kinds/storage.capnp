@@ -262,9 +262,10 @@ struct VolumeError {
   # An error of a volume operation.
   time @0 :Api.Time $Api.proto(1) $Api.always;
   # When the error occurred.
-  message @1 :Text $Api.proto(2);
+  message @1 :Text $Api.proto(2) $Api.max(1024);
   # Details about the error. It may be logged, so it must not contain secrets.
-  errorCode :union $Api.proto(3) { unset @2 :Void; value @3 :Int32; }
+  errorCode :union $Api.proto(3) $Api.min(0)
+      $Api.max(2147483647) { unset @2 :Void; value @3 :Int32; }
   # The gRPC error code that the driver returned.
 }
 

@@ -4,7 +4,6 @@
 #include <map>
 #include <set>
 
-#include "schema/descriptor/equal.hpp"
 #include "schema/kinds/group_rules.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/persistent_volume.hpp"
@@ -15,7 +14,7 @@ namespace {
 
 constexpr size_t parameters_max = 512;
 constexpr size_t parameters_max_bytes = 256 * 1024;
-constexpr size_t driver_name_max = 63;
+
 constexpr size_t node_id_max = 256;
 constexpr int64_t update_period_min_s = 10;
 constexpr int64_t requested_life_min_s = 600;
@@ -123,11 +122,7 @@ void validate_csi_node(const storage::CSINodeSpec& spec, const std::string& path
   for (size_t i = 0; i < spec.drivers.size(); ++i) {
     const auto& driver = spec.drivers[i];
     const std::string place = item_path(path, "drivers", i);
-    if (driver.name.size() > driver_name_max)
-      faults.push_back(schema::too_long(place + ".name", driver_name_max));
-    if (!driver.name.empty())
-      add_invalid(faults, place + ".name", driver.name,
-                  schema::check_dns1123_subdomain(lowered(driver.name)));
+    validate_driver_name(driver.name, place + ".name", faults);
     if (driver.nodeID.size() > node_id_max)
       faults.push_back(schema::invalid(place + ".nodeID", schema::quoted(driver.nodeID),
                                        "must be 256 characters or less"));
@@ -150,11 +145,7 @@ void validate_attachment(const storage::VolumeAttachmentSpec& spec, const std::s
                          Faults& faults) {
   constexpr const char* one =
       "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-  if (spec.attacher.size() > driver_name_max)
-    faults.push_back(schema::too_long(path + ".attacher", driver_name_max));
-  if (!spec.attacher.empty())
-    add_invalid(faults, path + ".attacher", spec.attacher,
-                schema::check_dns1123_subdomain(lowered(spec.attacher)));
+  validate_driver_name(spec.attacher, path + ".attacher", faults);
   const auto& name = spec.source.persistentVolumeName;
   if (!name && !spec.source.inlineVolumeSpec)
     faults.push_back(schema::required(path + ".source", one));
@@ -163,17 +154,10 @@ void validate_attachment(const storage::VolumeAttachmentSpec& spec, const std::s
   else if (name && name->empty())
     faults.push_back(schema::required(path + ".source.persistentVolumeName",
                                       "must specify non empty persistentVolumeName"));
-  if (const auto& inlined = spec.source.inlineVolumeSpec; inlined && !name) {
-    const std::string place = path + ".source.inlineVolumeSpec";
-    const char* not_inline = "may not be specified in the context of inline volumes";
-    if (!inlined->capacity.empty())
-      faults.push_back(schema::forbidden(place + ".capacity", not_inline));
-    if (!inlined->csi)
-      faults.push_back(
-          schema::required(place + ".csi", "has to be specified in the context of inline volumes"));
-    if (inlined->nodeAffinity)
-      faults.push_back(schema::forbidden(place + ".nodeAffinity", not_inline));
-  }
+  if (name)
+    add_invalid(faults, path + ".source.persistentVolumeName", *name,
+                schema::check_dns1123_subdomain(*name));
+
   add_invalid(faults, path + ".nodeName", spec.nodeName,
               schema::check_dns1123_subdomain(spec.nodeName));
 }
@@ -185,8 +169,11 @@ void validate_access_modes(const std::vector<std::string>& modes, const std::str
   for (const std::string& mode : modes)
     if (std::ranges::find(known, mode) == known.end())
       faults.push_back(schema::not_supported(path, schema::quoted(mode), known));
-  const auto exclusive = std::ranges::count(modes, known.back());
-  if (exclusive != 0 && exclusive != static_cast<long>(modes.size()))
+
+  const auto is_shared = [&](const std::string& mode) {
+    return mode != known.back() && std::ranges::count(known, mode) != 0;
+  };
+  if (std::ranges::count(modes, known.back()) != 0 && std::ranges::any_of(modes, is_shared))
     faults.push_back(
         schema::forbidden(path, "may not use ReadWriteOncePod with other access modes"));
 }
@@ -203,11 +190,9 @@ void validate_data_source(const core::PersistentVolumeClaimSpec& spec, const std
     if (one && !one->apiGroup.value_or("").empty())
       add_invalid(faults, path + field + ".apiGroup", *one->apiGroup,
                   schema::check_dns1123_subdomain(*one->apiGroup));
-    if (one && one->apiGroup.value_or("").empty() && !one->kind.empty() &&
-        one->kind != "PersistentVolumeClaim")
-      faults.push_back(
-          schema::invalid(path + field, schema::quoted(one->kind),
-                          "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
+    if (one && one->apiGroup.value_or("").empty() && one->kind != "PersistentVolumeClaim")
+      add_invalid(faults, path + field, one->kind,
+                  {"must be 'PersistentVolumeClaim' when referencing the default apiGroup"});
   };
   core_kind(source, ".dataSource");
   core_kind(reference, ".dataSourceRef");
@@ -215,8 +200,8 @@ void validate_data_source(const core::PersistentVolumeClaimSpec& spec, const std
   if (reference->namespace_ && !reference->namespace_->empty())
     faults.push_back(schema::invalid(
         path, "{}", "may not be specified when dataSourceRef.namespace is specified"));
-  else if (source->apiGroup.value_or("") != reference->apiGroup.value_or("") ||
-           source->kind != reference->kind || source->name != reference->name)
+  else if (source->apiGroup != reference->apiGroup || source->kind != reference->kind ||
+           source->name != reference->name)
     faults.push_back(schema::invalid(path, "{}", "must match dataSourceRef"));
 }
 
@@ -257,22 +242,6 @@ std::string shown_amounts(const Amounts& amounts) {
   return text.empty() ? "null" : text + "}";
 }
 
-void validate_csi_volume(const core::CSIPersistentVolumeSource& source, const std::string& path,
-                         Faults& faults) {
-  if (!source.driver.empty())
-    add_invalid(faults, path + ".driver", source.driver,
-                schema::check_dns1123_subdomain(lowered(source.driver)));
-  for (const auto& [secret, field] :
-       {std::pair(&source.controllerPublishSecretRef, ".controllerPublishSecretRef"),
-        {&source.controllerExpandSecretRef, ".controllerExpandSecretRef"},
-        {&source.nodePublishSecretRef, ".nodePublishSecretRef"},
-        {&source.nodeExpandSecretRef, ".nodeExpandSecretRef"}}) {
-    if (!*secret) continue;
-    add_unless_name(faults, path + field + ".name", (*secret)->name);
-    add_unless_name(faults, path + field + ".namespace", (*secret)->namespace_);
-  }
-}
-
 void validate_capacity(const storage::CSIStorageCapacity& space, const std::string&,
                        Faults& faults) {
   add_invalid(faults, "storageClassName", space.storageClassName,
@@ -282,56 +251,91 @@ void validate_capacity(const storage::CSIStorageCapacity& space, const std::stri
                                      "must be greater than or equal to 0"));
 }
 
-// A volume has one type. These are the fields that are no types.
-void validate_volume_type(const core::PersistentVolumeSpec& spec, Faults& faults) {
-  constexpr std::string_view others[] = {"claimRef", "nodeAffinity"};
-  bool found = false;
-  for (const schema::Field& field : core::PersistentVolumeSpec::descriptor().fields) {
-    if (field.type != schema::Type::structure || schema::is_zero_field(field, &spec)) continue;
-    if (std::ranges::find(others, field.name) != std::end(others)) continue;
-    if (found)
-      faults.push_back(schema::forbidden("spec." + std::string(field.name),
-                                         "may not specify more than 1 volume type"));
-    found = true;
-  }
-  if (!found) faults.push_back(schema::required("spec", "must specify a volume type"));
+// In the order in which Kubernetes looks for the source of a volume.
+constexpr std::string_view persistent_sources[] = {"hostPath",
+                                                   "gcePersistentDisk",
+                                                   "awsElasticBlockStore",
+                                                   "glusterfs",
+                                                   "flocker",
+                                                   "nfs",
+                                                   "rbd",
+                                                   "quobyte",
+                                                   "cephfs",
+                                                   "iscsi",
+                                                   "cinder",
+                                                   "fc",
+                                                   "flexVolume",
+                                                   "azureFile",
+                                                   "vsphereVolume",
+                                                   "photonPersistentDisk",
+                                                   "portworxVolume",
+                                                   "azureDisk",
+                                                   "scaleIO",
+                                                   "local",
+                                                   "storageos",
+                                                   "csi"};
+
+// A volume in a VolumeAttachment is never bound to a claim.
+void validate_inline_volume(const core::PersistentVolumeSpec& spec, const std::string& path,
+                            Faults& faults) {
+  const auto refuse = [&](bool given, const char* field, std::string why = "may not be specified") {
+    if (given)
+      faults.push_back(schema::forbidden(path + field, why + " in the context of inline volumes"));
+  };
+  refuse(spec.claimRef.has_value(), ".claimRef");
+  refuse(!spec.capacity.empty(), ".capacity");
+  if (!spec.csi)
+    faults.push_back(
+        schema::required(path + ".csi", "has to be specified in the context of inline volumes"));
+  refuse(spec.persistentVolumeReclaimPolicy != "Retain", ".persistentVolumeReclaimPolicy",
+         "may only be Retain");
+  refuse(spec.nodeAffinity.has_value(), ".nodeAffinity");
+  refuse(!spec.storageClassName.empty(), ".storageClassName");
+  refuse(spec.volumeMode != "Filesystem", ".volumeMode",
+         "may not specify volumeMode other than Filesystem");
 }
 
-void validate_volume_object(const core::PersistentVolume& volume, const std::string&,
-                            Faults& faults) {
-  const auto& spec = volume.spec;
-  if (spec.accessModes.empty()) faults.push_back(schema::required("spec.accessModes"));
-  validate_access_modes(spec.accessModes, "spec.accessModes", faults);
+void validate_stored_volume(const core::PersistentVolumeSpec& spec, Faults& faults) {
   if (spec.capacity.empty()) faults.push_back(schema::required("spec.capacity"));
   if (!spec.capacity.contains("storage") || spec.capacity.size() > 1)
     faults.push_back(
         schema::not_supported("spec.capacity", shown_amounts(spec.capacity), {"storage"}));
-  for (const auto& [name, amount] : spec.capacity)
+  for (const auto& [name, amount] : spec.capacity) {
+    const std::string place = key_path("spec.capacity", name);
+    if (amount.sign() < 0)
+      faults.push_back(schema::invalid(place, std::to_string(amount.value()),
+                                       "must be a valid resource quantity"));
     if (amount.sign() <= 0)
-      faults.push_back(schema::invalid(key_path("spec.capacity", name),
-                                       schema::quoted(amount.to_string()),
-                                       "must be greater than zero"));
+      add_invalid(faults, place, amount.to_string(), {"must be greater than zero"});
+  }
   validate_class_name(spec.storageClassName, "spec.storageClassName", faults);
-  validate_volume_type(spec, faults);
   if (spec.nodeAffinity && !spec.nodeAffinity->required)
     faults.push_back(
         schema::required("spec.nodeAffinity.required", "must specify required node constraints"));
-  if (spec.volumeAttributesClassName && spec.volumeAttributesClassName->empty())
-    faults.push_back(
-        schema::required("spec.volumeAttributesClassName", "an empty string is disallowed"));
+}
+
+void validate_volume_spec(const core::PersistentVolumeSpec& spec, const std::string& path,
+                          Faults& faults) {
+  const bool is_inline = path != "spec";
+  if (spec.accessModes.empty()) faults.push_back(schema::required(path + ".accessModes"));
+  validate_access_modes(spec.accessModes, path + ".accessModes", faults);
+  is_inline ? validate_inline_volume(spec, path, faults) : validate_stored_volume(spec, faults);
+  if (!validate_one_source(core::PersistentVolumeSpec::descriptor(), &spec, persistent_sources,
+                           path, faults))
+    faults.push_back(schema::required(path, "must specify a volume type"));
+  const std::string of_class = path + ".volumeAttributesClassName";
+  if (spec.volumeAttributesClassName == "")
+    faults.push_back(schema::required(of_class, "an empty string is disallowed"));
   if (spec.volumeAttributesClassName && !spec.csi)
+    faults.push_back(schema::required(path + ".csi",
+                                      "has to be specified when using volumeAttributesClassName"));
+  validate_class_name(spec.volumeAttributesClassName.value_or(""), of_class, faults);
+  if (spec.local && (!spec.nodeAffinity || is_inline))
     faults.push_back(
-        schema::required("spec.csi", "has to be specified when using volumeAttributesClassName"));
-  validate_class_name(spec.volumeAttributesClassName.value_or(""), "spec.volumeAttributesClassName",
-                      faults);
-  if (spec.nfs && !spec.nfs->path.empty() && !spec.nfs->path.starts_with('/'))
-    faults.push_back(schema::invalid("spec.nfs.path", schema::quoted(spec.nfs->path),
-                                     "must be an absolute path"));
-  if (spec.local && !spec.nodeAffinity)
-    faults.push_back(schema::required("spec.nodeAffinity", "Local volume requires node affinity"));
+        schema::required(path + ".nodeAffinity", "Local volume requires node affinity"));
   if (spec.hostPath && spec.hostPath->path == "/" &&
       spec.persistentVolumeReclaimPolicy == "Recycle")
-    faults.push_back(schema::forbidden("spec.persistentVolumeReclaimPolicy",
+    faults.push_back(schema::forbidden(path + ".persistentVolumeReclaimPolicy",
                                        "may not be 'recycle' for a hostPath mount of '/'"));
 }
 
@@ -341,7 +345,7 @@ std::span<const schema::Rules> storage_rules() {
   static const schema::Rules list[] = {
       rules_of<core::TopologySelectorLabelRequirement, nullptr, validate_topology>(),
       rules_of<storage::StorageClass, nullptr, validate_storage_class>(),
-      rules_of<core::CSIPersistentVolumeSource, nullptr, validate_csi_volume>(),
+
       rules_of<storage::CSIStorageCapacity, nullptr, validate_capacity>(),
       rules_of<storage::CSIDriverSpec, nullptr, validate_csi_driver>(),
       rules_of<storage::CSINodeSpec, nullptr, validate_csi_node>(),
@@ -349,7 +353,7 @@ std::span<const schema::Rules> storage_rules() {
       rules_of<storage::VolumeAttachmentSpec, nullptr, validate_attachment>(),
       rules_of<core::PersistentVolumeClaim, nullptr, validate_claim>(),
       rules_of<core::PersistentVolumeClaimTemplate, nullptr, validate_claim_template>(),
-      rules_of<core::PersistentVolume, nullptr, validate_volume_object>()};
+      rules_of<core::PersistentVolumeSpec, nullptr, validate_volume_spec>()};
   return list;
 }
 

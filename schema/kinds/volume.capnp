@@ -189,17 +189,17 @@ struct ProjectedVolumeSource {
 
 struct VolumeProjection {
   # A source of files. Exactly one field must be set.
-  secret @0 :SecretProjection $Api.proto(1) $Api.oneOf("volume");
+  secret @0 :SecretProjection $Api.proto(1);
   # Values of a Secret.
-  downwardAPI @1 :DownwardAPIProjection $Api.proto(2) $Api.oneOf("volume");
+  downwardAPI @1 :DownwardAPIProjection $Api.proto(2);
   # Information about the pod.
-  configMap @2 :ConfigMapProjection $Api.proto(3) $Api.oneOf("volume");
+  configMap @2 :ConfigMapProjection $Api.proto(3);
   # Values of a ConfigMap.
-  serviceAccountToken @3 :ServiceAccountTokenProjection $Api.proto(4) $Api.oneOf("volume");
+  serviceAccountToken @3 :ServiceAccountTokenProjection $Api.proto(4);
   # A token of the pod's service account.
-  clusterTrustBundle @4 :ClusterTrustBundleProjection $Api.proto(5) $Api.oneOf("volume");
+  clusterTrustBundle @4 :ClusterTrustBundleProjection $Api.proto(5);
   # Trusted root certificates from ClusterTrustBundles.
-  podCertificate @5 :PodCertificateProjection $Api.proto(6) $Api.oneOf("volume");
+  podCertificate @5 :PodCertificateProjection $Api.proto(6);
   # A certificate for the pod and its private key. It is renewed automatically.
 }
 
@@ -238,7 +238,7 @@ struct ServiceAccountTokenProjection {
   expirationSeconds :union $Api.proto(2) $Api.default("3600") { unset @1 :Void; value @2 :Int64; }
   # Number of seconds for which the token is valid. It is renewed before it expires. At least 600.
   # Defaults to 3600.
-  path @3 :Text $Api.proto(3) $Api.always $Api.required;
+  path @3 :Text $Api.proto(3) $Api.always $Api.listed;
   # Path of the file, relative to the volume.
   user :union $Api.proto(4) { unset @4 :Void; value @5 :Int64; }
   # User ID that owns the file. Defaults to defaultUser.
@@ -355,9 +355,9 @@ struct PersistentVolumeClaimSpec {
 
 struct VolumeResourceRequirements {
   # Size of a volume.
-  limits @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1);
+  limits @0 :List(Api.Entry(Api.Quantity)) $Api.proto(1) $Api.format("thousandths");
   # Highest size.
-  requests @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2);
+  requests @1 :List(Api.Entry(Api.Quantity)) $Api.proto(2) $Api.format("thousandths");
   # Lowest size.
 }
 

@@ -10,7 +10,7 @@ $Api.package(namespace = "core", group = "", version = "v1",
 
 struct GCEPersistentDiskVolumeSource {
   # A disk of Google Compute Engine. Deprecated: use a CSI driver.
-  pdName @0 :Text $Api.proto(1) $Api.always $Api.required;
+  pdName @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the disk.
   fsType @1 :Text $Api.proto(2);
   # File system of the volume, for example ext4 or xfs. Defaults to ext4.

@@ -12,20 +12,6 @@ constexpr int64_t token_life_min_s = 600;
 constexpr int64_t token_life_max_s = int64_t{1} << 32;
 constexpr int32_t mode_max = 0777;
 
-bool steps_back(std::string_view path) {
-  for (size_t slash; !path.empty(); path.remove_prefix(slash)) {
-    slash = std::min(path.find('/'), path.size());
-    if (path.substr(0, slash) == "..") return true;
-    if (slash < path.size()) ++slash;
-  }
-  return false;
-}
-
-void refuse_steps_back(const std::string& text, const std::string& path, Faults& faults) {
-  if (steps_back(text))
-    faults.push_back(schema::invalid(path, schema::quoted(text), "must not contain '..'"));
-}
-
 // File names that begin with two dots are reserved for the node's own files.
 void validate_written_path(const std::string& text, const std::string& path, Faults& faults) {
   validate_relative_path(text, path, faults);
@@ -33,27 +19,37 @@ void validate_written_path(const std::string& text, const std::string& path, Fau
     faults.push_back(schema::invalid(path, schema::quoted(text), "must not start with '..'"));
 }
 
-bool is_empty_dir(const schema::Field& field) {
-  return field.name == "emptyDir";
-}
-
-// If there are several sources, the first one in Kubernetes' order counts; emptyDir comes first.
-void validate_one_source(const core::Volume& volume, const std::string& path, Faults& faults) {
-  bool given = volume.emptyDir.has_value();
-  for (const schema::Field& field : core::Volume::descriptor().fields) {
-    const bool source = field.type == schema::Type::structure && !is_empty_dir(field);
-    if (!source || schema::is_zero_field(field, &volume)) continue;
-    if (given)
-      faults.push_back(schema::forbidden(join_path(path, field.name),
-                                         "may not specify more than 1 volume type"));
-    given = true;
-  }
-}
-
-void validate_host_path(const core::HostPathVolumeSource& source, const std::string& path,
-                        Faults& faults) {
-  refuse_steps_back(source.path, path + ".path", faults);
-}
+// In the order in which Kubernetes looks for the source of a volume.
+constexpr std::string_view volume_sources[] = {"emptyDir",
+                                               "hostPath",
+                                               "gitRepo",
+                                               "gcePersistentDisk",
+                                               "awsElasticBlockStore",
+                                               "secret",
+                                               "nfs",
+                                               "iscsi",
+                                               "glusterfs",
+                                               "flocker",
+                                               "persistentVolumeClaim",
+                                               "rbd",
+                                               "cinder",
+                                               "cephfs",
+                                               "quobyte",
+                                               "downwardAPI",
+                                               "fc",
+                                               "flexVolume",
+                                               "configMap",
+                                               "azureFile",
+                                               "vsphereVolume",
+                                               "photonPersistentDisk",
+                                               "portworxVolume",
+                                               "azureDisk",
+                                               "storageos",
+                                               "projected",
+                                               "scaleIO",
+                                               "csi",
+                                               "ephemeral",
+                                               "image"};
 
 // Like in Kubernetes, the paths of these errors contain no index.
 void validate_downward_files(const std::vector<core::DownwardAPIVolumeFile>& items,
@@ -63,11 +59,9 @@ void validate_downward_files(const std::vector<core::DownwardAPIVolumeFile>& ite
     validate_written_path(item.path, path + ".path", faults);
     if (item.fieldRef)
       validate_field_path(*item.fieldRef, FieldsFor::files, path + ".fieldRef", faults);
-    if (item.resourceFieldRef) {
-      if (item.resourceFieldRef->containerName.empty())
-        faults.push_back(schema::required(path + ".resourceFieldRef.containerName"));
-      validate_resource_selector(*item.resourceFieldRef, path + ".resourceFieldRef", faults);
-    }
+    else if (item.resourceFieldRef)
+      validate_resource_selector(*item.resourceFieldRef, FieldsFor::files,
+                                 path + ".resourceFieldRef", faults);
     if (item.fieldRef && item.resourceFieldRef)
       faults.push_back(
           schema::invalid(path, "\"resource\"",
@@ -89,30 +83,40 @@ void validate_token(const core::ServiceAccountTokenProjection& token, const std:
   };
   if (life < token_life_min_s) refuse("may not specify a duration less than 10 minutes");
   if (life > token_life_max_s) refuse("may not specify a duration larger than 2^32 seconds");
-  if (!token.path.empty()) validate_written_path(token.path, path + ".path", faults);
 }
 
 void validate_trust_bundle_source(const core::ClusterTrustBundleProjection& source,
                                   const std::string& path, Faults& faults) {
-  if (source.name && source.signerName)
-    faults.push_back(schema::forbidden(path, "only one of name and signerName may be used"));
-  else if (source.name.value_or("").empty() && source.signerName.value_or("").empty())
-    faults.push_back(schema::required(path, "either name or signerName must be specified"));
-  if (source.name && source.labelSelector)
-    faults.push_back(schema::forbidden(path + ".labelSelector",
+  if (source.name && source.signerName) {
+    faults.push_back(
+        schema::invalid(path, as_json(source), "only one of name and signerName may be used"));
+  } else if (source.name) {
+    const std::string& name = *source.name;
+    if (name.empty())
+      faults.push_back(schema::required(path + ".name", "must be a valid object name"));
+    // The name of a signer's bundle begins with that of the signer.
+    for (const auto& fault : schema::check_dns1123_subdomain(name.substr(name.rfind(':') + 1)))
+      faults.push_back(schema::invalid(path + ".name", schema::quoted(name),
+                                       "not a valid clustertrustbundlename: " + fault));
+    if (source.labelSelector)
+      faults.push_back(schema::invalid(path + ".labelSelector", as_json(*source.labelSelector),
                                        "labelSelector must be unset if name is specified"));
-  validate_signer_name(source.signerName.value_or(""), path + ".signerName", faults);
+  } else if (source.signerName) {
+    add_if_empty(faults, path + ".signerName", *source.signerName);
+    validate_signer_name(*source.signerName, path + ".signerName", faults);
+  } else {
+    faults.push_back(schema::required(path, "either name or signerName must be specified"));
+  }
   validate_written_path(source.path, path + ".path", faults);
 }
 
 void validate_certificate_source(const core::PodCertificateProjection& source,
                                  const std::string& path, Faults& faults) {
   validate_signer_name(source.signerName, path + ".signerName", faults);
-  const std::vector<std::string> types = {"RSA3072",   "RSA4096",   "ECDSAP256",
-                                          "ECDSAP384", "ECDSAP521", "ED25519"};
-  if (!source.keyType.empty() && std::ranges::count(types, source.keyType) == 0)
-    faults.push_back(
-        schema::not_supported(path + ".keyType", schema::quoted(source.keyType), types));
+  for (const auto& [key, value] : source.userAnnotations)
+    validate_prefixed_key(lowered(key), path + ".userAnnotations", faults);
+  add_unless_one_of(faults, path + ".keyType", source.keyType,
+                    {"RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"});
   const int32_t life_s = source.maxExpirationSeconds.value_or(pod_certificate_life_min_s);
   const int32_t allowed_s =
       std::clamp(life_s, pod_certificate_life_min_s, pod_certificate_life_max_s(source.signerName));
@@ -133,24 +137,56 @@ void validate_certificate_source(const core::PodCertificateProjection& source,
 void validate_projected_paths(const core::ProjectedVolumeSource& volume, const std::string& path,
                               Faults& faults) {
   std::set<std::string_view> taken;
-  const auto take = [&](const auto& items, const std::string& name) {
-    for (const auto& item : items)
-      if (!item.path.empty() && !taken.insert(item.path).second)
-        faults.push_back(schema::invalid(path, schema::quoted(name.empty() ? item.path : name),
-                                         "conflicting duplicate paths"));
+  const auto take = [&](const std::string& file, const std::string& shown) {
+    if (!file.empty() && !taken.insert(file).second)
+      faults.push_back(schema::invalid(path, schema::quoted(shown), "conflicting duplicate paths"));
   };
   for (const auto& source : volume.sources) {
-    if (source.secret) take(source.secret->items, source.secret->name);
-    if (source.configMap) take(source.configMap->items, source.configMap->name);
-    if (source.downwardAPI) take(source.downwardAPI->items, "");
+    if (source.secret)
+      for (const auto& item : source.secret->items) take(item.path, source.secret->name);
+    if (source.configMap)
+      for (const auto& item : source.configMap->items) take(item.path, source.configMap->name);
+    if (source.downwardAPI)
+      for (const auto& item : source.downwardAPI->items) take(item.path, item.path);
+    if (const auto& bundle = source.clusterTrustBundle) take(bundle->path, bundle->path);
+    if (const auto& files = source.podCertificate)
+      for (const auto* file :
+           {&files->credentialBundlePath, &files->keyPath, &files->certificateChainPath})
+        take(*file, *file);
+    if (const auto& token = source.serviceAccountToken) {
+      add_if_empty(faults, path + ".path", token->path);
+      validate_written_path(token->path, path + ".path", faults);
+    }
   }
 }
 
-void require(const std::string& text, const std::string& path, Faults& faults) {
-  if (text.empty()) faults.push_back(schema::required(path));
+}  // namespace
+
+void refuse_steps_back(const std::string& text, const std::string& path, Faults& faults) {
+  if (("/" + text + "/").find("/../") != std::string::npos)
+    faults.push_back(schema::invalid(path, schema::quoted(text), "must not contain '..'"));
 }
 
-}  // namespace
+bool validate_one_source(const schema::Struct& type, const void* volume,
+                         std::span<const std::string_view> sources, const std::string& path,
+                         Faults& faults) {
+  bool given = false;
+  for (const std::string_view name : sources) {
+    if (schema::is_zero_field(*type.find(name), volume)) continue;
+    if (given)
+      faults.push_back(
+          schema::forbidden(join_path(path, name), "may not specify more than 1 volume type"));
+    given = true;
+  }
+  return given;
+}
+
+void validate_driver_name(const std::string& name, const std::string& path, Faults& faults) {
+  constexpr size_t name_max_bytes = 63;
+  if (name.empty()) return faults.push_back(schema::required(path));
+  if (name.size() > name_max_bytes) faults.push_back(schema::too_long(path, name_max_bytes));
+  add_invalid(faults, path, name, schema::check_dns1123_subdomain(lowered(name)));
+}
 
 void validate_relative_path(const std::string& text, const std::string& path, Faults& faults) {
   if (text.starts_with('/'))
@@ -159,30 +195,33 @@ void validate_relative_path(const std::string& text, const std::string& path, Fa
 }
 
 void validate_volume(const core::Volume& volume, const std::string& path, Faults& faults) {
-  validate_one_source(volume, path, faults);
-  if (volume.hostPath) validate_host_path(*volume.hostPath, path + ".hostPath", faults);
+  const size_t known = faults.size();
+  validate_one_source(core::Volume::descriptor(), &volume, volume_sources, path, faults);
+  if (faults.size() > known) return;
   if (volume.emptyDir && volume.emptyDir->sizeLimit && volume.emptyDir->sizeLimit->sign() < 0)
     faults.push_back(schema::forbidden(path + ".emptyDir.sizeLimit",
                                        "SizeLimit field must be a valid resource quantity"));
-  if (volume.secret) require(volume.secret->secretName, path + ".secret.secretName", faults);
-  if (volume.configMap) require(volume.configMap->name, path + ".configMap.name", faults);
-  if (volume.nfs && !volume.nfs->path.empty() && !volume.nfs->path.starts_with('/'))
-    faults.push_back(schema::invalid(path + ".nfs.path", schema::quoted(volume.nfs->path),
-                                     "must be an absolute path"));
+  if (volume.secret) add_if_empty(faults, path + ".secret.secretName", volume.secret->secretName);
+  if (volume.configMap) add_if_empty(faults, path + ".configMap.name", volume.configMap->name);
+  if (volume.image) add_if_empty(faults, path + ".image.reference", volume.image->reference);
   if (volume.downwardAPI)
     validate_downward_files(volume.downwardAPI->items, path + ".downwardAPI", faults);
   if (volume.ephemeral && !volume.ephemeral->volumeClaimTemplate)
     faults.push_back(schema::required(path + ".ephemeral.volumeClaimTemplate"));
   if (volume.projected) validate_projected_paths(*volume.projected, path + ".projected", faults);
-  if (volume.csi && volume.csi->nodePublishSecretRef)
-    add_unless_name(faults, path + ".csi.nodePublishSecretRef.name",
-                    volume.csi->nodePublishSecretRef->name);
+  if (!volume.csi) return;
+  validate_driver_name(volume.csi->driver, path + ".csi.driver", faults);
+  if (const auto& secret = volume.csi->nodePublishSecretRef)
+    add_unless_name(faults,
+                    path + (secret->name.empty() ? ".csi.nodePublishSecretRef.name" : ".csi.name"),
+                    secret->name);
 }
 
 void validate_volume_projection(const core::VolumeProjection& projection, const std::string& path,
                                 Faults& faults) {
-  if (projection.secret) require(projection.secret->name, path + ".secret.name", faults);
-  if (projection.configMap) require(projection.configMap->name, path + ".configMap.name", faults);
+  if (projection.secret) add_if_empty(faults, path + ".secret.name", projection.secret->name);
+  if (projection.configMap)
+    add_if_empty(faults, path + ".configMap.name", projection.configMap->name);
   if (projection.downwardAPI)
     validate_downward_files(projection.downwardAPI->items, path + ".downwardAPI", faults);
   if (projection.serviceAccountToken)
@@ -192,6 +231,11 @@ void validate_volume_projection(const core::VolumeProjection& projection, const 
                                  faults);
   if (projection.podCertificate)
     validate_certificate_source(*projection.podCertificate, path + ".podCertificate", faults);
+  const auto is_set = [&](const schema::Field& field) {
+    return !schema::is_zero_field(field, &projection);
+  };
+  if (std::ranges::count_if(core::VolumeProjection::descriptor().fields, is_set) > 1)
+    faults.push_back(schema::forbidden(path, "may not specify more than 1 volume type per source"));
 }
 
 void validate_key_to_path(const core::KeyToPath& item, const std::string& path, Faults& faults) {

@@ -7,25 +7,15 @@
 namespace shoal {
 namespace {
 
-// A selector that is not valid matches nothing; its own faults are reported with its path.
-bool matches(const meta::LabelSelector& selector, const Labels& labels) {
-  const auto parsed = schema::label_selector_of(selector);
-  return parsed.ok() && parsed->matches(labels);
-}
-
-bool known_policy(const std::string& policy) {
-  return policy == "OnFailure" || policy == "Never";
-}
-
 // The rules for the pods of a workload that keeps them running.
 void validate_kept_pods(const core::PodTemplateSpec& pods, const char* kind,
                         const std::string& path, Faults& faults,
                         const std::vector<std::string>& claims = {}) {
   const std::string place = path + ".spec";
   validate_used_volumes(pods.spec, claims, place, faults);
-  if (pods.spec.restartPolicy != "Always" && known_policy(pods.spec.restartPolicy))
-    faults.push_back(schema::not_supported(place + ".restartPolicy",
-                                           schema::quoted(pods.spec.restartPolicy), {"Always"}));
+  add_unless_one_of(faults, place + ".restartPolicy", pods.spec.restartPolicy,
+                    {"Always", "OnFailure", "Never"});
+  add_unless_one_of(faults, place + ".restartPolicy", pods.spec.restartPolicy, {"Always"});
   if (pods.spec.activeDeadlineSeconds)
     faults.push_back(
         schema::forbidden(place + ".activeDeadlineSeconds",
@@ -38,12 +28,14 @@ void validate_selector(const schema::Boxed<meta::LabelSelector>& selector,
   if (selector && selector->matchLabels.empty() && selector->matchExpressions.empty())
     faults.push_back(schema::invalid(path + ".selector", "{}",
                                      std::string("empty selector is invalid for ") + name));
-  else if (selector && !schema::label_selector_of(*selector).ok())
+  else if (!selector || schema::label_selector_of(*selector).ok())
+    validate_selected(selector, pods.metadata.labels, path + ".template", faults);
+  else if (name != std::string_view("daemonset")) {
+    validate_label_selector(*selector, path + ".selector", faults);
     faults.push_back(
         schema::invalid(path + ".selector", as_json(*selector),
                         name == std::string_view("deployment") ? "invalid label selector" : ""));
-  else
-    validate_selected(selector, pods.metadata.labels, path + ".template", faults);
+  }
 }
 
 // Kubernetes shows the whole strategy, in the notation of its own types.
@@ -102,17 +94,21 @@ void validate_set_strategy(const apps::StatefulSetUpdateStrategy& strategy, cons
                                      "must be greater than or equal to 0"));
   if (!rolling->maxUnavailable) return;
   const api::IntOrString& missing = *rolling->maxUnavailable;
+  validate_amount_or_percent(missing, true, steps + ".maxUnavailable", faults);
   if (is_none(missing))
     faults.push_back(
         schema::invalid(steps + ".maxUnavailable", shown_step(missing), "cannot be 0"));
-  validate_amount_or_percent(missing, true, steps + ".maxUnavailable", faults);
 }
 
 }  // namespace
 
 void validate_selected(const schema::Boxed<meta::LabelSelector>& selector, const Labels& labels,
                        const std::string& path, Faults& faults) {
-  if (selector && matches(*selector, labels)) return;
+  if (selector) {
+    // The faults of an invalid selector are reported with its own path.
+    const auto parsed = schema::label_selector_of(*selector);
+    if (!parsed.ok() || parsed->matches(labels)) return;
+  }
   faults.push_back(schema::invalid(path + ".metadata.labels", as_json(labels),
                                    "`selector` does not match template `labels`"));
 }
@@ -208,7 +204,7 @@ void validate_stateful_set_spec(const apps::StatefulSetSpec& spec, const std::st
     const std::string volume = item_path(path + ".template.spec", "volumes", i);
     if (claims[i].empty())
       faults.push_back(schema::required(volume + ".persistentVolumeClaim.claimName"));
-    if (claims[i].empty()) faults.push_back(schema::required(volume + ".name"));
+    add_unless_valid(faults, volume + ".name", claims[i], schema::check_dns1123_label);
   }
   if (!spec.serviceName.empty())
     add_invalid(faults, path + ".serviceName", spec.serviceName,

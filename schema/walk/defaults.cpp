@@ -1,11 +1,24 @@
 #include "schema/walk/defaults.hpp"
 
+#include <cstdlib>
+
 #include "schema/json/parse.hpp"
+#include "schema/values/quantity.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/walk/reach.hpp"
 
 namespace shoal::schema {
 namespace {
+
+void round_up(const Field& field, void* held) {
+  for (size_t i = 0; i < count(field, held); ++i) {
+    auto& amount = *static_cast<api::Quantity*>(element_at(field, held, i));
+    // The thousandths of larger amounts do not fit into a number.
+    if (std::abs(amount.value() / 1000) >= INT64_MAX / 1'000'000) continue;
+    const api::Quantity rest = api::Quantity::milli(amount.milli_value()) - amount;
+    if (!rest.is_zero()) amount += rest;
+  }
+}
 
 void set_default(const Field& field, void* held) {
   const auto tree = json::parse(field.default_json);
@@ -28,6 +41,7 @@ void apply_defaults(const Struct& type, void* value, std::span<const Rules> rule
   for (const Field& field : type.fields) {
     void* held = member(field, value);
     if (!field.default_json.empty() && is_unset(field, held)) set_default(field, held);
+    if (field.format == "thousandths") round_up(field, held);
   }
   const Rules* own = find_rules(rules, type);
   if (own && own->apply_defaults) own->apply_defaults(value);

@@ -31,8 +31,7 @@ bool shaped(std::string_view text, Inside inside, Edge edge) {
 }
 
 bool is_label(std::string_view text) {
-  return shaped(
-      text, [](char c) { return lower_or_digit(c) || c == '-'; }, lower_or_digit);
+  return shaped(text, [](char c) { return lower_or_digit(c) || c == '-'; }, lower_or_digit);
 }
 
 bool is_subdomain(std::string_view text) {
@@ -122,7 +121,7 @@ Faults qualified(std::string_view name, const char* whole) {
   if (name.empty())
     faults.push_back("name part must be non-empty");
   else if (name.size() > 63)
-    faults.push_back("name part " + longer_than(63));
+    faults.push_back("name part must be no more than 63 bytes");
   if (!is_name_part(name)) faults.push_back(std::string("name part") + name_part_words);
   return faults;
 }

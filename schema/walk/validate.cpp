@@ -22,16 +22,17 @@ std::string shown(const Field& field, const void* element) {
   return writer.take();
 }
 
-// "a[0].b" becomes "a.b".
-std::string without_indexes(const std::string& path) {
-  std::string plain;
-  bool inside = false;
-  for (const char c : path) {
-    inside |= c == '[';
-    if (!inside) plain += c;
-    inside &= c != ']';
+// Whether `reported` is the path `field` with some of its indexes left out.
+bool names_without_indexes(std::string_view reported, std::string_view field) {
+  while (!field.empty()) {
+    const size_t part = field.front() == '[' ? std::min(field.find(']'), field.size() - 1) + 1 : 1;
+    if (reported.starts_with(field.substr(0, part)))
+      reported.remove_prefix(part);
+    else if (field.front() != '[' || reported.starts_with('['))
+      return false;
+    field.remove_prefix(part);
   }
-  return plain;
+  return reported.empty();
 }
 
 // Most fields are unset or have no constraints. Building their paths would take most of the time.
@@ -57,20 +58,25 @@ class Validator {
   }
 
   // Causes are sorted by field. The errors of a type's own rules for a field come directly before
-  // those of the field's type. Errors that belong to no field come last.
+  // those of the field's type, but after those of a number's limits. Errors that belong to no field
+  // come last.
   void object(const Struct& type, const void* value, const void* old, const std::string& path) {
     std::vector<Cause> of_rules;
     const Rules* own = find_rules(rules_, type);
     if (own && own->validate) own->validate(value, path, of_rules);
-    for (const Field& field : type.fields) {
+    exclusive(type, value, path, of_rules);
+    // The metadata of a template is not that of a stored object: only its rules apply.
+    for (const Field& field : path.ends_with(".metadata") ? type.fields.first(0) : type.fields) {
       if (causes.size() >= causes_max) return;
       if (of_rules.empty() && !needs_check(field, value, old)) continue;
       const std::string place = join_path(path, field.name);
+      const bool refused = field.shape == Shape::optional && forbids(of_rules, place);
+      const bool limits_first = field.has_min && !field.required;
+      if (!refused && limits_first) whole(field, value, old, place);
       if (!of_rules.empty()) take_those_below(place, of_rules);
-      whole(field, value, old, place);
+      if (!refused && !limits_first) whole(field, value, old, place);
     }
     for (Cause& cause : of_rules) add(std::move(cause));
-    exclusive(type, value, path);
   }
 
  private:
@@ -85,9 +91,15 @@ class Validator {
   // messages "required" and "not supported" are left out. Some rules report fields of list items
   // without the index.
   bool is_reported(const std::string& field) const {
-    const std::string plain = without_indexes(field);
     return std::ranges::any_of(
-        causes, [&](const Cause& cause) { return cause.field == field || cause.field == plain; });
+        causes, [&](const Cause& cause) { return names_without_indexes(cause.field, field); });
+  }
+
+  // The content of a field that must not be set is not checked.
+  static bool forbids(const std::vector<Cause>& found, const std::string& field) {
+    return std::ranges::any_of(found, [&](const Cause& cause) {
+      return cause.field == field && cause.reason == "FieldValueForbidden";
+    });
   }
 
   void take_those_below(const std::string& path, std::vector<Cause>& found) {
@@ -158,7 +170,8 @@ class Validator {
                const std::string& path) {
     switch (field.type) {
       case Type::structure:
-        return object(*field.structure, value, old, place);
+        if (field.format != "open") object(*field.structure, value, old, place);
+        return;
       case Type::text:
         return text(field, element_as<std::string>(value), place, path);
       case Type::int32:
@@ -180,8 +193,9 @@ class Validator {
     // An empty single text is unset. If the field is required, another check reports that.
     if (value.empty() && field.shape == Shape::single) return;
     const auto& accepted = field.enumeration;
-    if (!accepted.empty() && std::ranges::find(accepted, value) == accepted.end() &&
-        !is_reported(place) && !is_reported(path))
+    if (!accepted.empty() && field.format != "open" &&
+        std::ranges::find(accepted, value) == accepted.end() && !is_reported(place) &&
+        !is_reported(path))
       add(not_supported(place, schema::quoted(value), {accepted.begin(), accepted.end()}));
     // Like Kubernetes, this reports errors in a map's values with the path of the map.
     for (const std::string& fault : check_format(field.format, value))
@@ -256,12 +270,14 @@ class Validator {
   }
 
   // At most one field of each group may be set. Reports all others.
-  void exclusive(const Struct& type, const void* value, const std::string& path) {
+  static void exclusive(const Struct& type, const void* value, const std::string& path,
+                        std::vector<Cause>& found) {
     std::set<std::string_view> given;
     for (const Field& field : type.fields) {
       if (field.one_of.empty() || is_unset(field, member(field, value))) continue;
       if (given.insert(field.one_of).second) continue;
-      add(forbidden(join_path(path, field.name),
+      found.push_back(
+          forbidden(join_path(path, field.name),
                     "may not specify more than 1 " + std::string(field.one_of) + " type"));
     }
   }

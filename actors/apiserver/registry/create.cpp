@@ -9,6 +9,7 @@
 #include "schema/kinds/apiextensions.hpp"
 #include "schema/kinds/certificates.hpp"
 #include "schema/kinds/disabled_fields.hpp"
+#include "schema/kinds/plain_kinds.hpp"
 #include "schema/kinds/runtime_warnings.hpp"
 #include "schema/kinds/service.hpp"
 
@@ -40,6 +41,8 @@ Status name_it(const objects::View& view, const schema::Kind& kind, meta::Object
     do metadata.name = prefix + random.suffix(generated_suffix);
     while (++drawn < generated_names_max && view.get(kind, metadata.namespace_, metadata.name));
   }
+  if (metadata.name.empty() && kind.group.empty() && kind.kind == "LimitRange")
+    metadata.name = random.uuid();
   if (!metadata.name.empty()) return {};
   return invalid(resource_name(kind), "",
                  {field_required("metadata.name", "name or generateName is required")});
@@ -149,6 +152,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   warn_of_name(kind, metadata.name, planned.warnings);
   warn_of_finalizers(kind, metadata, nullptr, planned.warnings);
   if (behaviour.warn) behaviour.warn(object, planned.warnings);
+  warn_of_plain_kind(object, nullptr, planned.warnings);
   warn_of_runtime(context.pod_runtime, object, planned.warnings);
   planned.object = custom::as_read(kind, std::move(object));
   return planned;

@@ -12,6 +12,7 @@
 #include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/disabled_fields.hpp"
+#include "schema/kinds/plain_kinds.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
 #include "schema/kinds/runtime_warnings.hpp"
@@ -102,11 +103,9 @@ Status validate_change(const schema::Kind& kind, const schema::Box& next, const 
                        const ObjectPart* part, bool checks_status) {
   Causes causes;
   check_finalizers(objects::metadata_of(kind, next), objects::metadata_of(kind, old), causes);
-  const Status general = validate(kind, next, &old, part);
+  const Status general = validate(kind, next, &old, part, checks_status);
   if (!general.ok() && general.code() != Code::invalid) return general;
   causes.insert(causes.end(), general.details().causes.begin(), general.details().causes.end());
-  const auto check = behaviour_of(kind).validate_status;
-  if (check && checks_status) check(next, old, causes);
   if (causes.empty()) return general;
   return invalid(resource_name(kind), objects::metadata_of(kind, old).name, std::move(causes));
 }
@@ -205,6 +204,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
   if (part == Part::main && is_warned(behaviour, metadata, old_metadata))
     behaviour.warn(next, planned.warnings);
+  if (part == Part::main) warn_of_plain_kind(next, &old, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));

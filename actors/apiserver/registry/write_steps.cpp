@@ -11,7 +11,9 @@
 #include "actors/objects/key.hpp"
 #include "schema/descriptor/copy.hpp"
 #include "schema/descriptor/equal.hpp"
+#include "schema/kinds/cause_order.hpp"
 #include "schema/kinds/core.hpp"
+#include "schema/kinds/plain_kinds.hpp"
 #include "schema/kinds/pod.hpp"
 #include "schema/kinds/quota.hpp"
 #include "schema/kinds/resource.hpp"
@@ -110,15 +112,16 @@ void set_defaults(const schema::Kind& kind, schema::Box& object) {
 }
 
 Status validate(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                const ObjectPart* part) {
+                const ObjectPart* part, bool status_of_client) {
   // Defaults and admission may have enlarged the object since its body was checked.
   SHOAL_TRY(check_size(*kind.structure, object.get()));
   const Behaviour& behaviour = behaviour_of(kind);
   Causes causes;
   if (!old && behaviour.validate_create) behaviour.validate_create(object, causes);
-  std::ranges::move(
-      schema::validate(*kind.structure, object.get(), old ? old->get() : nullptr, rules()),
-      std::back_inserter(causes));
+  Causes of_fields =
+      schema::validate(*kind.structure, object.get(), old ? old->get() : nullptr, rules());
+  order_like_kubernetes(of_fields);
+  std::ranges::move(of_fields, std::back_inserter(causes));
   if (old && !causes.empty() && !main_part_differs(kind, object, *old)) {
     // An earlier version may have accepted this spec. Its status and finalizers must stay writable.
     for (const Cause& known : schema::validate(*kind.structure, old->get(), nullptr, rules()))
@@ -133,6 +136,10 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
     check_name(kind, objects::metadata_of(kind, object), causes);
   else if (validate_update)
     validate_update(object, *old, causes);
+  else
+    validate_plain_update(object, *old, causes);
+  if (status_of_client && behaviour.validate_status)
+    behaviour.validate_status(object, *old, causes);
   if (causes.empty()) return {};
   std::ranges::stable_partition(causes, std::not_fn(is_about_template));
   std::ranges::stable_partition(causes, std::not_fn(is_reported_last));

@@ -27,10 +27,10 @@ void set_defaults(const schema::Kind& kind, schema::Box& object);
 void set_default_times(schema::Box& object, WallTime now);
 
 // Validates the object, which has its defaults, with the general rules and those of its kind. `old`
-// is null for a new object. `part` is what the update is limited to, or null. Returns Invalid with
-// all causes.
+// is null for a new object. `part` is what the update is limited to, or null. A status that a
+// client writes must follow further rules. Returns Invalid with all causes.
 Status validate(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                const ObjectPart* part = nullptr);
+                const ObjectPart* part = nullptr, bool status_of_client = false);
 
 // Copies a top-level field (spec, status, data, …) between two values of the same kind.
 void copy_field(const schema::Struct& type, std::string_view field, const schema::Box& from,

@@ -11,6 +11,7 @@
 #include "schema/kinds/behaviours/pod_qos.hpp"
 #include "schema/kinds/lease_bound.hpp"
 #include "schema/kinds/pod_checks.hpp"
+#include "schema/kinds/rules_of.hpp"
 #include "schema/walk/json_decode.hpp"
 #include "schema/yaml/yaml.hpp"
 
@@ -76,6 +77,7 @@ Result<core::Pod> parse_static_pod(std::string_view manifest, const NodeName& no
   bind_to(node, fmt::format("{:016x}{:016x}", hash.high64, hash.low64), pod);
   const schema::Kind& kind = objects::View::kind_of<core::Pod>();
   api::set_defaults(kind, object);
+  default_pod_resources(pod.spec);
   pod.status.phase = "Pending";
   pod.status.qosClass = qos_class(pod.spec);
   SHOAL_TRY(api::validate(kind, object, nullptr));

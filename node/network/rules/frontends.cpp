@@ -19,9 +19,10 @@ std::vector<std::string> source_ranges_of(const core::Service& service) {
   auto ranges = service.spec.loadBalancerSourceRanges;
   const auto* annotated =
       service.metadata.annotations.get("service.beta.kubernetes.io/load-balancer-source-ranges");
-  if (!ranges.empty() || !annotated) return ranges;
-  std::istringstream list(*annotated);
+  std::istringstream list(ranges.empty() && annotated ? *annotated : "");
   for (std::string text; std::getline(list >> std::ws, text, ',');) ranges.push_back(text);
+  // The API accepts spaces around each range.
+  for (std::string& text : ranges) std::erase_if(text, [](unsigned char c) { return c <= ' '; });
   return ranges;
 }
 

@@ -1,6 +1,7 @@
 // Requests for certificates.
 
 #include <algorithm>
+#include <set>
 
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/certificates.hpp"
@@ -148,8 +149,10 @@ void validate_approval(const schema::Box& next_box, const schema::Box& old_box, 
   for (std::string_view type : {"Approved", "Denied", "Failed"})
     if (count_conditions(next, type) < count_conditions(old, type))
       refuse_condition("remove", type, faults);
+  std::set<std::string_view> types;
   for (size_t i = 0; i < next.size(); ++i) {
     const std::string place = item_path("status", "conditions", i);
+    add_if_empty(faults, place + ".type", next[i].type);
     const bool decides =
         next[i].type == "Approved" || next[i].type == "Denied" || next[i].type == "Failed";
     std::vector<std::string> allowed = {"False", "True", "Unknown"};
@@ -159,6 +162,8 @@ void validate_approval(const schema::Box& next_box, const schema::Box& old_box, 
     else if (std::ranges::count(allowed, next[i].status) == 0)
       faults.push_back(
           schema::not_supported(place + ".status", schema::quoted(next[i].status), allowed));
+    if (!types.insert(next[i].type).second)
+      faults.push_back(schema::duplicate(place + ".type", schema::quoted(next[i].type)));
   }
   if (count_conditions(next, "Approved") > 0 && count_conditions(next, "Denied") > 0)
     faults.push_back(schema::invalid(

@@ -1,7 +1,9 @@
 // The addresses behind a service, in both of their forms.
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/discovery.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/kinds/service.hpp"
 
 namespace shoal {
@@ -49,6 +51,16 @@ void endpoint_slice_cells(const schema::Box& row, const Ages& ages, json::Writer
   out.text(ages(slice.metadata.creationTimestamp));
 }
 
+void warn_of_endpoints(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& subsets = object.as<core::Endpoints>().subsets;
+  for (size_t i = 0; i < subsets.size(); ++i)
+    for (const auto& [addresses, list] : {std::pair(&subsets[i].addresses, "addresses"),
+                                          {&subsets[i].notReadyAddresses, "notReadyAddresses"}})
+      for (size_t k = 0; k < addresses->size(); ++k)
+        if (const std::string& ip = (*addresses)[k].ip; canonical_address(ip) != ip)
+          warn_of_address(ip, item_path(item_path("", "subsets", i), list, k) + ".ip", warnings);
+}
+
 void warn_of_slice(const schema::Box& object, std::vector<std::string>& warnings) {
   if (object.as<discovery::EndpointSlice>().addressType == "FQDN")
     warnings.emplace_back("spec.addressType: FQDN endpoints are deprecated");
@@ -60,16 +72,27 @@ void drop_topology(schema::Box& object) {
     endpoint.deprecatedTopology.clear();
 }
 
+// Endpoints that an update leaves as they are stay valid, even if the address type changes.
+void accept_kept_endpoints(const schema::Box& next, const schema::Box& old, Faults& faults) {
+  const auto is_of_endpoint = [](const Cause& cause) {
+    return cause.field.starts_with("endpoints[");
+  };
+  if (!faults.empty() &&
+      next.as<discovery::EndpointSlice>().endpoints == old.as<discovery::EndpointSlice>().endpoints)
+    std::erase_if(faults, is_of_endpoint);
+}
+
 bool labels_change(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   return !(next.labels == old.labels);
 }
 
 }  // namespace
 
-const Behaviour core::Endpoints::behaviour{.write_row = endpoints_cells};
+const Behaviour core::Endpoints::behaviour{.warn = warn_of_endpoints, .write_row = endpoints_cells};
 const Behaviour discovery::EndpointSlice::behaviour{
     .prepare_create = [](schema::Box& object, const Author&) { drop_topology(object); },
     .prepare_update = [](schema::Box& next, const schema::Box&) { drop_topology(next); },
+    .validate_update = accept_kept_endpoints,
     .counts_change = labels_change,
     .warn = warn_of_slice,
     .warned_updates = Behaviour::WarnedUpdates::none,

@@ -8,6 +8,7 @@
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/core.hpp"
 #include "schema/kinds/events.hpp"
+#include "schema/kinds/paths.hpp"
 
 namespace shoal {
 namespace {
@@ -46,13 +47,6 @@ std::string object_text(const core::ObjectReference& about) {
   return about.name.empty() ? text : text + "/" + about.name;
 }
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blank = " \t\n\v\f\r";
-  auto from = text.find_first_not_of(blank);
-  if (from == std::string_view::npos) return {};
-  return text.substr(from, text.find_last_not_of(blank) - from + 1);
-}
-
 // Events from newer clients have only an eventTime.
 std::string first_age(const Ages& ages, const api::Time& first, const api::MicroTime& event) {
   return first.is_zero() ? ages(event) : ages(first);
@@ -69,6 +63,14 @@ void write_event(const EventRow& shown, json::Writer& out) {
   out.text(shown.first);
   out.integer(shown.count);
   out.text(shown.name);
+}
+
+// The two API groups name the fields differently, so an update forgets the managers of the other.
+template <class Event>
+void forget_other_group(schema::Box& next, const schema::Box&) {
+  std::erase_if(next.as<Event>().metadata.managedFields, [](const meta::ManagedFieldsEntry& entry) {
+    return (entry.apiVersion == "v1") != std::is_same_v<Event, core::Event>;
+  });
 }
 
 void event_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
@@ -109,9 +111,11 @@ void new_event_cells(const schema::Box& row, const Ages& ages, json::Writer& out
 }  // namespace
 
 const Behaviour core::Event::behaviour{.validate_create = validate_event_create,
+                                       .prepare_update = forget_other_group<core::Event>,
                                        .validate_update = validate_event_update,
                                        .write_row = event_cells};
 const Behaviour events::Event::behaviour{.validate_create = validate_new_event_create,
+                                         .prepare_update = forget_other_group<events::Event>,
                                          .validate_update = validate_new_event_update,
                                          .conversion = &event_conversion,
                                          .write_row = new_event_cells};

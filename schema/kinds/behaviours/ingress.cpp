@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/networking.hpp"
 #include "schema/kinds/paths.hpp"
@@ -75,15 +76,46 @@ void validate_ingress_status(const schema::Box& next, const schema::Box&, Faults
 void validate_policy_types(const networking::NetworkPolicySpec& spec, const std::string& path,
                            Faults& faults) {
   if (spec.policyTypes.size() > 2)
-    faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
-                                     "may not specify more than two policyTypes"));
+    return faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
+                                            "may not specify more than two policyTypes"));
   for (size_t i = 0; i < spec.policyTypes.size(); ++i)
     add_unless_one_of(faults, item_path(path, "policyTypes", i), spec.policyTypes[i],
                       {"Ingress", "Egress"});
 }
 
+constexpr std::string_view old_class = "kubernetes.io/ingress.class";
+
+void validate_new_ingress(const schema::Box& object, Faults& faults) {
+  const auto& ingress = object.as<networking::Ingress>();
+  const std::string* annotated = ingress.metadata.annotations.get(old_class);
+  if (annotated && ingress.spec.ingressClassName.value_or(*annotated) != *annotated)
+    add_invalid(faults, join_path("annotations", old_class), *annotated,
+                {"must match `ingressClassName` when both are specified"});
+}
+
+void validate_new_address(const schema::Box& object, Faults& faults) {
+  validate_canonical(object.as<networking::IPAddress>().metadata.name, "metadata.name", faults);
+}
+
+void warn_of_peers(const std::vector<networking::NetworkPolicyPeer>& peers, const std::string& list,
+                   std::vector<std::string>& warnings) {
+  for (size_t i = 0; i < peers.size(); ++i) {
+    if (!peers[i].ipBlock) continue;
+    warn_of_address(peers[i].ipBlock->cidr, item_path("", list, i) + ".ipBlock.cidr", warnings);
+    warn_of_addresses(peers[i].ipBlock->except, item_path("", list, i) + ".ipBlock.except",
+                      warnings);
+  }
+}
+
+void warn_of_network_policy(const schema::Box& object, std::vector<std::string>& warnings) {
+  const auto& spec = object.as<networking::NetworkPolicy>().spec;
+  for (size_t i = 0; i < spec.ingress.size(); ++i)
+    warn_of_peers(spec.ingress[i].from, item_path("spec", "ingress", i) + ".from", warnings);
+  for (size_t i = 0; i < spec.egress.size(); ++i)
+    warn_of_peers(spec.egress[i].to, item_path("spec", "egress", i) + ".to", warnings);
+}
+
 void warn_of_ingress(const schema::Box& object, std::vector<std::string>& warnings) {
-  constexpr std::string_view old_class = "kubernetes.io/ingress.class";
   const auto& ingress = object.as<networking::Ingress>();
   if (!ingress.spec.ingressClassName && ingress.metadata.annotations.contains(old_class))
     warnings.push_back("annotation \"" + std::string(old_class) +
@@ -100,12 +132,15 @@ const Cell ingress_class_cells[] = {{"Name", write_class_name},
 
 }  // namespace
 
-const Behaviour networking::NetworkPolicy::behaviour{.rules = network_policy_rules};
-const Behaviour networking::Ingress::behaviour{.validate_status = validate_ingress_status,
+const Behaviour networking::NetworkPolicy::behaviour{.rules = network_policy_rules,
+                                                     .warn = warn_of_network_policy};
+const Behaviour networking::Ingress::behaviour{.validate_create = validate_new_ingress,
+                                               .validate_status = validate_ingress_status,
                                                .warn = warn_of_ingress,
                                                .warned_updates = Behaviour::WarnedUpdates::none,
                                                .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};
-const Behaviour networking::IPAddress::behaviour{.write_row = write_address_row};
+const Behaviour networking::IPAddress::behaviour{.validate_create = validate_new_address,
+                                                 .write_row = write_address_row};
 
 }  // namespace shoal

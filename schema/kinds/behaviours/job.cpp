@@ -93,9 +93,9 @@ void validate_new_job(const schema::Box& object, Faults& faults) {
   const Labels& labels = spec.template_.metadata.labels;
   for (const auto& [key, value] : expected) {
     const std::string* found = labels.get(key);
-    if (!found || *found != value)
-      faults.push_back(schema::invalid(key_path("spec.template.metadata.labels", key),
-                                       as_json(labels), "must be '" + value + "'"));
+    const std::string path = key_path("spec.template.metadata.labels", key),
+                      wanted = "must be '" + value + "'";
+    if (!found || *found != value) faults.push_back(schema::invalid(path, as_json(labels), wanted));
   }
   const auto selector = schema::label_selector_of(*spec.selector);
   if (selector.ok() && !selector->matches(expected))
@@ -121,19 +121,24 @@ void validate_job(const batch::Job& job, const std::string&, Faults& faults) {
   validate_pod_names(job, faults);
 }
 
-// Where the pods of a suspended Job run can be changed until it has started them.
-core::PodTemplateSpec changeable(const batch::Job& next, const batch::Job& old) {
-  core::PodTemplateSpec pods = old.spec.template_;
-  if (!old.spec.suspend.value_or(false) || !old.status.startTime.is_zero()) return pods;
-  const core::PodTemplateSpec& asked = next.spec.template_;
-  pods.metadata = asked.metadata;
-  pods.spec.nodeSelector = asked.spec.nodeSelector;
-  pods.spec.tolerations = asked.spec.tolerations;
-  pods.spec.schedulingGates = asked.spec.schedulingGates;
-  pods.spec.affinity = asked.spec.affinity;
-  for (size_t i = 0; i < pods.spec.containers.size() && i < asked.spec.containers.size(); ++i)
-    pods.spec.containers[i].resources = asked.spec.containers[i].resources;
-  return pods;
+// While a Job is suspended and has no pods, it can change where they run and what they request.
+bool may_change_pods(const batch::Job& job) {
+  return job.spec.suspend == true && job.status.active == 0 &&
+         (job.status.startTime.is_zero() || has_job_condition(job, "Suspended"));
+}
+
+// Returns the old spec with the changes that are allowed then.
+core::PodSpec with_allowed_changes(core::PodSpec spec, const core::PodSpec& asked) {
+  spec.nodeSelector = asked.nodeSelector;
+  spec.tolerations = asked.tolerations;
+  spec.schedulingGates = asked.schedulingGates;
+  core::Affinity affinity = spec.affinity.value_or({});
+  affinity.nodeAffinity = asked.affinity.value_or({}).nodeAffinity;
+  if (affinity == asked.affinity.value_or({})) spec.affinity = asked.affinity;
+  for (const auto list : {&core::PodSpec::initContainers, &core::PodSpec::containers})
+    for (size_t i = 0; i < (spec.*list).size() && i < (asked.*list).size(); ++i)
+      (spec.*list)[i].resources = (asked.*list)[i].resources;
+  return spec;
 }
 
 void validate_job_update(const schema::Box& next_box, const schema::Box& old_box, Faults& faults) {
@@ -149,11 +154,17 @@ void validate_job_update(const schema::Box& next_box, const schema::Box& old_box
   const bool indexed = spec.completionMode == "Indexed";
   if (!indexed)
     keep(spec.completions == old.spec.completions, "completions", number(spec.completions));
-  else if (spec.completions != old.spec.completions && spec.completions != spec.parallelism)
+  else if (spec.completions && spec.completions != old.spec.completions &&
+           spec.completions != spec.parallelism)
     faults.push_back(schema::invalid("spec.completions", number(spec.completions),
                                      "can only be modified in tandem with spec.parallelism"));
   keep(spec.selector == old.spec.selector, "selector", object(spec.selector));
-  keep(spec.template_ == changeable(next, old), "template", as_json(spec.template_));
+  const core::PodSpec& pods = spec.template_.spec;
+  if (may_change_pods(old))
+    keep(pods == with_allowed_changes(old.spec.template_.spec, pods), "template.spec",
+         as_json(pods));
+  else
+    keep(spec.template_ == old.spec.template_, "template", as_json(spec.template_));
   keep(spec.completionMode == old.spec.completionMode, "completionMode", text(spec.completionMode));
   keep(spec.podFailurePolicy == old.spec.podFailurePolicy, "podFailurePolicy",
        object(spec.podFailurePolicy));
@@ -168,9 +179,24 @@ const Cell job_cells[] = {{"Status", write_job_status},
                           {"Completions", write_completions},
                           {"Duration", write_job_duration}};
 
+void warn_of_job_spec(const batch::JobSpec& spec, const std::string& path,
+                      std::vector<std::string>& warnings) {
+  if (spec.completionMode == "Indexed" && spec.completions > 100'000 && spec.parallelism > 10'000)
+    warnings.push_back(
+        path +
+        ": In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher "
+        "than 10^4, Kubernetes might not be able to track completedIndexes when a big number of "
+        "indexes fail");
+  warn_of_pod(spec.template_.metadata, spec.template_.spec, path + ".template", warnings);
+}
+
+void warn_of_job(const schema::Box& object, std::vector<std::string>& warnings) {
+  warn_of_job_spec(object.as<batch::Job>().spec, "spec", warnings);
+}
+
 void warn_of_cron_job(const schema::Box& object, std::vector<std::string>& warnings) {
-  const auto& pods = object.as<batch::CronJob>().spec.jobTemplate.spec.template_;
-  warn_of_pod(pods.metadata, pods.spec, "spec.jobTemplate.spec.template", warnings);
+  warn_of_job_spec(object.as<batch::CronJob>().spec.jobTemplate.spec, "spec.jobTemplate.spec",
+                   warnings);
 }
 
 }  // namespace
@@ -182,7 +208,7 @@ const Behaviour batch::Job::behaviour{.rules = job_rules,
                                       .validate_create = validate_new_job,
                                       .validate_update = validate_job_update,
                                       .validate_status = validate_job_status,
-                                      .warn = warn_of_template<batch::Job>,
+                                      .warn = warn_of_job,
                                       .warned_updates = Behaviour::WarnedUpdates::new_generation,
                                       .cells = job_cells};
 

@@ -1,8 +1,10 @@
 #include "schema/kinds/behaviours/job_status.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "schema/kinds/batch.hpp"
+#include "schema/kinds/job_indexes.hpp"
 #include "schema/kinds/paths.hpp"
 
 namespace shoal {
@@ -18,6 +20,43 @@ std::string shown_time(const api::Time& time) {
   return time.is_zero() ? "null" : schema::quoted(time.to_string());
 }
 
+// A pod is counted only once.
+void validate_uncounted(const batch::UncountedTerminatedPods& pods, Faults& faults) {
+  std::set<std::string_view> seen;
+  for (const auto& [uids, list] :
+       {std::pair(&pods.succeeded, "succeeded"), {&pods.failed, "failed"}})
+    for (size_t i = 0; i < uids->size(); ++i) {
+      const std::string &uid = (*uids)[i],
+                        path = item_path("status.uncountedTerminatedPods", list, i);
+      if (uid.empty())
+        add_invalid(faults, path, uid, {"must not be empty"});
+      else if (!seen.insert(uid).second)
+        faults.push_back(schema::duplicate(path, schema::quoted(uid)));
+    }
+}
+
+void validate_index_lists(const batch::Job& job, Faults& faults) {
+  if (!job.spec.completions) return;
+  const auto read = [&](const std::string& text, const std::string& field, bool checked) {
+    auto spans = parse_index_spans(text, *job.spec.completions);
+    if (spans.ok()) return *std::move(spans);
+    if (checked)
+      add_invalid(faults, "status." + field, text,
+                  {"error parsing " + field + ": " + spans.status().message()});
+    return std::vector<IndexSpan>();
+  };
+  const std::string failed = job.status.failedIndexes.value_or("");
+  const auto completed = read(job.status.completedIndexes, "completedIndexes", true);
+  for (const IndexSpan& span :
+       read(failed, "failedIndexes", job.spec.backoffLimitPerIndex.has_value())) {
+    const auto other = std::ranges::lower_bound(completed, span.first, {}, &IndexSpan::last);
+    if (other != completed.end() && other->first <= span.last)
+      return add_invalid(faults, "status.failedIndexes", failed,
+                         {"failedIndexes and completedIndexes overlap at index: " +
+                          std::to_string(std::max(span.first, other->first))});
+  }
+}
+
 Faults job_status_faults(const batch::Job& job) {
   Faults faults;
   const auto& status = job.status;
@@ -25,6 +64,7 @@ Faults job_status_faults(const batch::Job& job) {
                              const char* why) {
     if (wrong) faults.push_back(schema::invalid(join_path("status", field), shown, why));
   };
+  if (status.uncountedTerminatedPods) validate_uncounted(*status.uncountedTerminatedPods, faults);
   const bool complete = job_is(job, "Complete"), failed = job_is(job, "Failed");
   const bool failing = job_is(job, "FailureTarget"), succeeding = job_is(job, "SuccessCriteriaMet");
   const bool finished = complete || failed, ended = !status.completionTime.is_zero();
@@ -53,6 +93,7 @@ Faults job_status_faults(const batch::Job& job) {
   if (const auto& pods = status.uncountedTerminatedPods)
     refuse_if(finished && !(pods->failed.empty() && pods->succeeded.empty()),
               "uncountedTerminatedPods", as_json(*pods), "must be empty for finished job");
+  validate_index_lists(job, faults);
   refuse_if(!status.completedIndexes.empty() && job.spec.completionMode != "Indexed",
             "completedIndexes", schema::quoted(status.completedIndexes),
             "cannot set non-empty completedIndexes when non-indexed completion mode");
@@ -68,6 +109,8 @@ Faults job_status_faults(const batch::Job& job) {
             "cannot set SuccessCriteriaMet=True and Failed=true conditions");
   refuse_if(succeeding && failing, "conditions", "",
             "cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
+  refuse_if(job.spec.successPolicy && complete && !succeeding, "conditions", "",
+            "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
   return faults;
 }
 

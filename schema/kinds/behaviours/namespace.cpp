@@ -13,6 +13,16 @@ void prepare_namespace(schema::Box& object, const Author& author) {
   if (std::ranges::count(finalizers, "kubernetes") == 0) finalizers.emplace_back("kubernetes");
 }
 
+void validate_new_namespace(const schema::Box& object, Faults& faults) {
+  for (const std::string& name : object.as<core::Namespace>().spec.finalizers) {
+    add_invalid(faults, "spec.finalizers", name, schema::check_qualified_name(name));
+    if (name.find('/') == name.npos && name != "kubernetes" && name != "orphan" &&
+        name != "foregroundDeletion")
+      add_invalid(faults, "spec.finalizers", name,
+                  {"name is neither a standard finalizer name nor is it fully qualified"});
+  }
+}
+
 void default_phase(schema::Box& next, const schema::Box&, WallTime) {
   auto& phase = next.as<core::Namespace>().status.phase;
   if (phase.empty()) phase = "Active";
@@ -40,6 +50,7 @@ void prepare_namespace_update(schema::Box& next, const schema::Box& old) {
 }  // namespace
 
 const Behaviour core::Namespace::behaviour{.prepare_create = prepare_namespace,
+                                           .validate_create = validate_new_namespace,
                                            .prepare_update = prepare_namespace_update,
                                            .validate_status = validate_phase,
                                            .parts = namespace_parts};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/paths.hpp"
 
@@ -53,14 +54,23 @@ void node_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
   out.text(or_else(system.containerRuntimeVersion, cell_unknown));
 }
 
+void validate_new_node(const schema::Box& object, Faults& faults) {
+  const auto& swap = object.as<core::Node>().status.nodeInfo.swap;
+  if (swap && swap->capacity.value_or(1) <= 0)
+    faults.push_back(schema::invalid("metadata.nodeSwapStatus.capacity",
+                                     std::to_string(*swap->capacity), "must be greater than zero"));
+}
+
 void validate_node_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
   const core::NodeSpec &spec = next.as<core::Node>().spec, &before = old.as<core::Node>().spec;
   if (!before.podCIDRs.empty() && spec.podCIDRs != before.podCIDRs)
     faults.push_back(schema::forbidden(
         "spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid"));
   if (!before.providerID.empty() && spec.providerID != before.providerID)
-    faults.push_back(
-        schema::invalid("spec.providerID", "null", "field cannot be modified once set"));
+    faults.push_back(schema::invalid("spec.providerID", "null",
+                                     spec.providerID.empty()
+                                         ? "field cannot be cleared once set"
+                                         : "field cannot be modified once set"));
   if (spec.externalID != before.externalID)
     faults.push_back(schema::forbidden("spec.externalID", "may not be updated"));
   const auto& addresses = next.as<core::Node>().status.addresses;
@@ -74,12 +84,14 @@ void validate_node_update(const schema::Box& next, const schema::Box& old, Fault
 void warn_of_node(const schema::Box& object, std::vector<std::string>& warnings) {
   if (!object.as<core::Node>().spec.externalID.empty())
     warnings.emplace_back("spec.externalID: this field is deprecated, and is unused by Kubernetes");
+  warn_of_addresses(object.as<core::Node>().spec.podCIDRs, "spec.podCIDRs", warnings);
 }
 
 }  // namespace
 
 // A node registers itself together with its status.
 const Behaviour core::Node::behaviour{.keeps_status = true,
+                                      .validate_create = validate_new_node,
                                       .validate_update = validate_node_update,
                                       .warn = warn_of_node,
                                       .write_row = node_cells};

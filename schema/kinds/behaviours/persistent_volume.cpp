@@ -8,10 +8,13 @@
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/persistent_volume.hpp"
+#include "schema/kinds/resource_names.hpp"
 #include "schema/kinds/storage.hpp"
 
 namespace shoal {
 namespace {
+
+constexpr std::string_view class_annotation = "volume.beta.kubernetes.io/storage-class";
 
 void protect(meta::ObjectMeta& metadata, const char* finalizer) {
   if (std::ranges::find(metadata.finalizers, finalizer) == metadata.finalizers.end())
@@ -26,19 +29,16 @@ void prepare_volume(schema::Box& object, const Author& author) {
 }
 
 // dataSource is the old name of dataSourceRef: whoever sets one of them sets both.
-void prepare_claim(schema::Box& object, const Author& author) {
-  auto& claim = object.as<core::PersistentVolumeClaim>();
-  protect(claim.metadata, "kubernetes.io/pvc-protection");
-  claim.status.phase = "Pending";
-  auto& source = claim.spec.dataSource;
-  auto& reference = claim.spec.dataSourceRef;
+void settle_sources(core::PersistentVolumeClaimSpec& spec, bool had_source) {
+  auto& source = spec.dataSource;
+  auto& reference = spec.dataSourceRef;
   // Sources in other namespaces are behind a feature gate that is off.
   if (reference && !reference->namespace_.value_or("").empty()) reference.reset();
   // The old field has always been ignored for other kinds than these two.
   const auto is = [&](const char* group, const char* kind) {
     return source->apiGroup.value_or("") == group && source->kind == kind;
   };
-  if (source && !reference && !is("", "PersistentVolumeClaim") &&
+  if (source && !reference && !had_source && !is("", "PersistentVolumeClaim") &&
       !is("snapshot.storage.k8s.io", "VolumeSnapshot"))
     source.reset();
   if (source && !reference) {
@@ -54,6 +54,70 @@ void prepare_claim(schema::Box& object, const Author& author) {
   }
 }
 
+void prepare_claim(schema::Box& object, const Author& author) {
+  auto& claim = object.as<core::PersistentVolumeClaim>();
+  protect(claim.metadata, "kubernetes.io/pvc-protection");
+  claim.status.phase = "Pending";
+  settle_sources(claim.spec, false);
+}
+
+void prepare_claim_update(schema::Box& next, const schema::Box& old) {
+  settle_sources(next.as<core::PersistentVolumeClaim>().spec,
+                 old.as<core::PersistentVolumeClaim>().spec.dataSource.has_value());
+}
+
+void default_claim_phase(schema::Box& next, const schema::Box&, WallTime) {
+  auto& phase = next.as<core::PersistentVolumeClaim>().status.phase;
+  if (phase.empty()) phase = "Pending";
+}
+
+constexpr ObjectPart claim_parts[] = {{"status", default_claim_phase, nullptr}};
+
+// Returns whether a claim can be resized in this resource.
+bool validate_resized_resource(const std::string& name, const std::string& path, Faults& faults) {
+  const size_t known = faults.size();
+  add_invalid(faults, path, name, schema::check_qualified_name(name));
+  if (faults.size() == known && is_native_resource(name))
+    add_unless_one_of(faults, path, name, {"storage"});
+  return faults.size() == known;
+}
+
+void validate_claim_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+  const auto& status = next.as<core::PersistentVolumeClaim>().status;
+  const auto refuse_negative = [&](const std::string& path, const api::Quantity& amount) {
+    if (amount.sign() < 0)
+      faults.push_back(schema::invalid(path, std::to_string(amount.value()),
+                                       "must be a valid resource quantity"));
+  };
+  for (const auto& [name, amount] : status.capacity)
+    refuse_negative(key_path("status.capacity", name), amount);
+  const std::vector<std::string> states = {"ControllerResizeInProgress",
+                                           "ControllerResizeInfeasible", "NodeResizeInProgress",
+                                           "NodeResizeInfeasible", "NodeResizePending"};
+  for (const auto& [name, state] : status.allocatedResourceStatuses) {
+    validate_resized_resource(name, "status.allocatedResourceStatuses", faults);
+    add_unless_one_of(faults, "status.allocatedResourceStatuses", state, states);
+  }
+  for (const auto& [name, amount] : status.allocatedResources)
+    if (validate_resized_resource(name, "status.allocatedResources", faults))
+      refuse_negative(key_path("status.allocatedResources", name), amount);
+}
+
+// The class of a claim can move from the annotation to the field, but it cannot change. Returns
+// whether the field may have its new value.
+bool validate_class_change(const core::PersistentVolumeClaim& next,
+                           const core::PersistentVolumeClaim& old, Faults& faults) {
+  const auto *now = next.metadata.annotations.get(class_annotation),
+             *then = old.metadata.annotations.get(class_annotation);
+  const bool gets_class =
+      !old.spec.storageClassName && (!then || next.spec.storageClassName == *then);
+  const std::string annotated = now ? *now : "";
+  if (annotated != (then ? *then : "") && !(gets_class && then && !now))
+    faults.push_back(schema::invalid(join_path("metadata.annotations", class_annotation),
+                                     schema::quoted(annotated), "field is immutable"));
+  return gets_class;
+}
+
 // Only the size and the attributes class of a claim can change. A claim without a volume can get
 // one, and a class.
 void validate_claim_update(const schema::Box& next_box, const schema::Box& old_box,
@@ -63,22 +127,31 @@ void validate_claim_update(const schema::Box& next_box, const schema::Box& old_b
   const std::string size = "spec.resources.requests.storage";
   auto allowed = old.spec;
   if (old.spec.volumeName.empty()) allowed.volumeName = next.spec.volumeName;
-  if (!old.spec.storageClassName) allowed.storageClassName = next.spec.storageClassName;
-  if (next.status.phase == "Bound") allowed.resources.requests = next.spec.resources.requests;
+  if (validate_class_change(next, old, faults))
+    allowed.storageClassName = next.spec.storageClassName;
+  const auto* wanted = next.spec.resources.requests.get("storage");
+  if (next.status.phase == "Bound" && wanted) allowed.resources.requests["storage"] = *wanted;
   if (next.status.phase == "Bound")
     allowed.volumeAttributesClassName = next.spec.volumeAttributesClassName;
   if (next.spec != allowed)
     faults.push_back(schema::forbidden("spec",
                                        "spec is immutable after creation except resources.requests "
                                        "and volumeAttributesClassName for bound claims"));
-  const auto* wanted = next.spec.resources.requests.get("storage");
   const auto* before = old.spec.resources.requests.get("storage");
   const auto* capacity = old.status.capacity.get("storage");
-  if (wanted && before && *wanted < *before && (!capacity || *wanted <= *capacity))
+  const api::Quantity asked = wanted ? *wanted : api::Quantity();
+  if (before && asked < *before && asked <= (capacity ? *capacity : api::Quantity()))
     faults.push_back(schema::forbidden(size, "field can not be less than status.capacity"));
   if (next.spec.volumeMode != old.spec.volumeMode)
     faults.push_back(schema::invalid(
         "volumeMode", schema::quoted(next.spec.volumeMode.value_or("")), "field is immutable"));
+  const auto& attributes = next.spec.volumeAttributesClassName;
+  if (attributes != old.spec.volumeAttributesClassName && attributes.value_or("").empty() &&
+      old.status.currentVolumeAttributesClassName)
+    faults.push_back(schema::forbidden(
+        "spec.volumeAttributesClassName",
+        std::string("update to ") + (attributes ? "empty string" : "nil") +
+            " is forbidden when status.currentVolumeAttributesClassName is not nil"));
 }
 
 // The server notes the time of a new phase, unless the client does.
@@ -174,7 +247,7 @@ void write_claim_capacity(const schema::Box& object, const Ages& ages, json::Wri
 
 void write_claim_class(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
-  const auto* annotated = claim.metadata.annotations.get("volume.beta.kubernetes.io/storage-class");
+  const auto* annotated = claim.metadata.annotations.get(class_annotation);
   out.text(annotated ? *annotated : claim.spec.storageClassName.value_or(""));
 }
 
@@ -185,21 +258,15 @@ void write_claim_modes(const schema::Box& object, const Ages& ages, json::Writer
 
 void warn_of_class_annotation(const meta::ObjectMeta& metadata,
                               std::vector<std::string>& warnings) {
-  constexpr std::string_view key = "volume.beta.kubernetes.io/storage-class";
-  if (metadata.annotations.contains(key))
-    warnings.push_back(key_path("metadata.annotations", key) +
+  if (metadata.annotations.contains(class_annotation))
+    warnings.push_back(key_path("metadata.annotations", class_annotation) +
                        R"(: deprecated since v1.8; use "storageClassName" attribute instead)");
 }
 
 void warn_of_claim(const schema::Box& object, std::vector<std::string>& warnings) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   warn_of_class_annotation(claim.metadata, warnings);
-  for (const auto& [field, amounts] : {std::pair("requests", &claim.spec.resources.requests),
-                                       {"limits", &claim.spec.resources.limits}})
-    if (const auto* size = amounts->get("storage"); size && size->milli_value() % 1000 != 0)
-      warnings.push_back(std::string("spec.resources.") + field +
-                         "[storage]: fractional byte value " + schema::quoted(size->to_string()) +
-                         " is invalid, must be an integer");
+  warn_of_claim_spec(claim.spec, "spec", warnings);
 }
 
 void warn_of_persistent_volume(const schema::Box& object, std::vector<std::string>& warnings) {
@@ -209,6 +276,8 @@ void warn_of_persistent_volume(const schema::Box& object, std::vector<std::strin
     warnings.push_back(
         "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, "
         "the recommended approach is to use dynamic provisioning.");
+  if (spec.nodeAffinity && spec.nodeAffinity->required)
+    warn_of_node_selector(*spec.nodeAffinity->required, "spec.nodeAffinity.required", warnings);
   warn_of_drivers(spec, "spec", warnings);
 }
 
@@ -226,7 +295,10 @@ const Behaviour core::PersistentVolume::behaviour{.prepare_create = prepare_volu
                                                   .warn = warn_of_persistent_volume,
                                                   .cells = volume_cells};
 const Behaviour core::PersistentVolumeClaim::behaviour{.prepare_create = prepare_claim,
+                                                       .prepare_update = prepare_claim_update,
                                                        .validate_update = validate_claim_update,
+                                                       .validate_status = validate_claim_status,
+                                                       .parts = claim_parts,
                                                        .warn = warn_of_claim,
                                                        .cells = claim_cells};
 const Behaviour storage::VolumeAttributesClass::behaviour{

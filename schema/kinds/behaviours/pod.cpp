@@ -8,6 +8,7 @@
 #include "schema/kinds/behaviours/pod_warnings.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/paths.hpp"
+#include "schema/kinds/pod_checks.hpp"
 
 namespace shoal {
 namespace {
@@ -68,8 +69,19 @@ void merge_label_keys(core::Pod& pod) {
 }
 
 void validate_new_pod(const schema::Box& object, Faults& faults) {
-  if (!object.as<core::Pod>().spec.ephemeralContainers.empty())
+  const auto& pod = object.as<core::Pod>();
+  if (!pod.spec.ephemeralContainers.empty())
     faults.push_back(schema::forbidden("spec.ephemeralContainers", "cannot be set on create"));
+  if (!pod.spec.schedulingGates.empty() && !pod.spec.nodeName.empty())
+    faults.push_back(schema::forbidden(
+        "spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
+  validate_annotated_profiles(pod.metadata.annotations, pod.spec, "spec", faults);
+}
+
+// Older clients do not know the resources of the whole pod.
+void prepare_pod_update(schema::Box& next, const schema::Box& old) {
+  auto& resources = next.as<core::Pod>().spec.resources;
+  if (!resources) resources = old.as<core::Pod>().spec.resources;
 }
 
 void prepare_pod(schema::Box& object, const Author& author) {
@@ -77,6 +89,7 @@ void prepare_pod(schema::Box& object, const Author& author) {
   for (auto* containers : {&pod.spec.initContainers, &pod.spec.containers})
     for (auto& container : *containers) copy_apparmor_annotation(pod, container);
   merge_label_keys(pod);
+  default_pod_resources(pod.spec);
   pod.status.phase = "Pending";
   pod.status.qosClass = qos_class(pod.spec);
   if (!pod.spec.schedulingGates.empty()) hold_back(pod);
@@ -101,7 +114,9 @@ void warn_of_object(const schema::Box& object, std::vector<std::string>& warning
 
 const Behaviour core::Pod::behaviour{.prepare_create = prepare_pod,
                                      .validate_create = validate_new_pod,
+                                     .prepare_update = prepare_pod_update,
                                      .validate_update = validate_pod_update,
+                                     .validate_status = validate_pod_status,
                                      .parts = pod_parts(),
                                      .warn = warn_of_object,
                                      .warned_updates = Behaviour::WarnedUpdates::none,

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/container.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/kinds/pod.hpp"
@@ -25,15 +26,22 @@ void keep_images(Containers& containers, const Containers& old) {
     containers[i].image = old[i].image;
 }
 
-void validate_deadline(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
+// Returns false if the deadline is out of range or later than before.
+bool validate_deadline(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
   constexpr const char* field = "spec.activeDeadlineSeconds";
-  if (!old.activeDeadlineSeconds) return;
-  if (!next.activeDeadlineSeconds)
-    faults.push_back(
-        schema::invalid(field, "null", "must not update from a positive integer to nil value"));
-  else if (*next.activeDeadlineSeconds > *old.activeDeadlineSeconds)
-    faults.push_back(schema::invalid(field, std::to_string(*next.activeDeadlineSeconds),
+  const auto &now = next.activeDeadlineSeconds, &then = old.activeDeadlineSeconds;
+  if (!now) {
+    if (then)
+      faults.push_back(
+          schema::invalid(field, "null", "must not update from a positive integer to nil value"));
+    return true;
+  }
+  const size_t known = faults.size();
+  add_unless_between(faults, field, *now, 0, INT32_MAX);
+  if (faults.size() == known && then && *now > *then)
+    faults.push_back(schema::invalid(field, std::to_string(*now),
                                      "must be less than or equal to previous value"));
+  return faults.size() == known;
 }
 
 // Tolerations can be added, and the time of existing ones can change.
@@ -95,7 +103,8 @@ void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, Faults&
   }
   for (size_t i = 0; i < before.size(); ++i)
     if (!begins_with(terms[i].matchExpressions, before[i].matchExpressions) ||
-        !begins_with(terms[i].matchFields, before[i].matchFields))
+        !begins_with(terms[i].matchFields, before[i].matchFields) ||
+        (before[i] == core::NodeSelectorTerm() && terms[i] != before[i]))
       faults.push_back(schema::invalid(list + "[" + std::to_string(i) + "]", as_json(terms[i]),
                                        "only additions are allowed (no mutations or deletions)"));
 }
@@ -110,23 +119,29 @@ void keep_nodes(core::PodSpec& spec, const core::PodSpec& old) {
   if (!old.affinity && *spec.affinity == core::Affinity()) spec.affinity.reset();
 }
 
-void validate_mirror(const core::Pod& next, const core::Pod& old, Faults& faults) {
-  const auto* now = next.metadata.annotations.get(mirror_annotation);
-  const auto* then = old.metadata.annotations.get(mirror_annotation);
-  if (now && then ? *now == *then : now == then) return;
-  faults.push_back(schema::forbidden(key_path("metadata.annotations", mirror_annotation),
-                                     then ? "may not remove or update mirror pod annotation"
-                                          : "may not add mirror pod annotation"));
+void refuse_annotation(const std::string& key, const std::string& change, Faults& faults) {
+  if (key != mirror_annotation && !key.starts_with(apparmor_annotation_prefix)) return;
+  faults.push_back(schema::forbidden(
+      key_path("metadata.annotations", key),
+      "may not " + change +
+          (key == mirror_annotation ? " mirror pod annotation" : " AppArmor annotations")));
 }
 
 }  // namespace
 
+void validate_annotation_changes(const schema::Box& next, const schema::Box& old, Faults& faults) {
+  const Labels &now = next.as<core::Pod>().metadata.annotations,
+               &then = old.as<core::Pod>().metadata.annotations;
+  for (const auto& [key, value] : then)
+    if (const auto* kept = now.get(key); !kept || *kept != value)
+      refuse_annotation(key, "remove or update", faults);
+  for (const auto& [key, value] : now)
+    if (!then.contains(key)) refuse_annotation(key, "add", faults);
+}
+
 void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
   const core::PodSpec &spec = next.as<core::Pod>().spec, &before = old.as<core::Pod>().spec;
-  const std::string& qos = next.as<core::Pod>().status.qosClass;
-  if (qos != old.as<core::Pod>().status.qosClass)
-    faults.push_back(schema::invalid("status.qosClass", schema::quoted(qos), "field is immutable"));
-  validate_mirror(next.as<core::Pod>(), old.as<core::Pod>(), faults);
+  validate_annotation_changes(next, old, faults);
   const auto same_count = [&](size_t now, size_t then, const char* field) {
     if (now != then)
       faults.push_back(schema::forbidden(field, "pod updates may not add or remove containers"));
@@ -135,12 +150,12 @@ void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults
   if (!same_count(spec.containers.size(), before.containers.size(), "spec.containers")) return;
   if (!same_count(spec.initContainers.size(), before.initContainers.size(), "spec.initContainers"))
     return;
-  validate_deadline(spec, before, faults);
+  if (!validate_deadline(spec, before, faults)) return;
   validate_tolerations(spec, before, faults);
   validate_gates(spec, before, faults);
   const bool gated = !before.schedulingGates.empty();
   if (gated) validate_nodes(spec, before, faults);
-  if (!faults.empty()) return;
+
   core::PodSpec rest = spec;
   keep_images(rest.containers, before.containers);
   keep_images(rest.initContainers, before.initContainers);

@@ -1,6 +1,7 @@
 #include "schema/kinds/behaviours/pod_parts.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "schema/kinds/behaviours/pod_qos.hpp"
 #include "schema/kinds/container.hpp"
@@ -23,9 +24,23 @@ core::Pod unchanged(const core::Pod& next, const core::Pod& old) {
   return pod;
 }
 
+// Older clients do not know some fields, so those that are left out keep their values.
 void keep_but_status(schema::Box& next, const schema::Box& old, WallTime) {
-  auto& qos = next.as<core::Pod>().status.qosClass;
-  if (qos.empty()) qos = old.as<core::Pod>().status.qosClass;
+  auto& status = next.as<core::Pod>().status;
+  const auto& before = old.as<core::Pod>().status;
+  if (status.qosClass.empty()) status.qosClass = before.qosClass;
+  if (status.resourceClaimStatuses.empty())
+    status.resourceClaimStatuses = before.resourceClaimStatuses;
+  if (!status.extendedResourceClaimStatus)
+    status.extendedResourceClaimStatus = before.extendedResourceClaimStatus;
+  if (status.observedGeneration == 0) status.observedGeneration = before.observedGeneration;
+  std::map<std::string_view, int64_t> generations;
+  for (const auto& condition : before.conditions)
+    generations.emplace(condition.type, condition.observedGeneration);
+  for (auto& condition : status.conditions)
+    if (const auto found = generations.find(condition.type);
+        found != generations.end() && condition.observedGeneration == 0)
+      condition.observedGeneration = found->second;
   // Nodes may know outdated owners, which would mislead the garbage collector.
   next.as<core::Pod>().metadata.ownerReferences = old.as<core::Pod>().metadata.ownerReferences;
 }
@@ -57,13 +72,30 @@ void validate_ephemeral_containers(const schema::Box& next, const schema::Box& o
   }
 }
 
-void take_resources(const std::vector<core::Container>& from, std::vector<core::Container>& to) {
-  for (const core::Container& container : from) {
-    const auto found = std::ranges::find(to, container.name, &core::Container::name);
-    if (found == to.end()) continue;
-    found->resources = container.resources;
-    found->resizePolicy = container.resizePolicy;
+using ContainerList = std::vector<core::Container>;
+
+bool have_same_names(const ContainerList& a, const ContainerList& b) {
+  return std::ranges::equal(a, b, {}, &core::Container::name, &core::Container::name);
+}
+
+// Other containers than the old ones are taken as they are, so that validation refuses them.
+void take_resources(const ContainerList& from, ContainerList& to) {
+  if (!have_same_names(from, to)) to = from;
+  for (size_t i = 0; i < from.size(); ++i) {
+    to[i].resources = from[i].resources;
+    to[i].resizePolicy = from[i].resizePolicy;
   }
+}
+
+void refuse_other_containers(const ContainerList& next, const ContainerList& old,
+                             const std::string& list, Faults& faults) {
+  if (next.size() != old.size())
+    return faults.push_back(
+        schema::forbidden("spec." + list, list + " may not be added or removed on resize"));
+  for (size_t i = 0; i < old.size(); ++i)
+    if (next[i].name != old[i].name)
+      faults.push_back(schema::forbidden(item_path("spec", list, i) + ".name",
+                                         list + " may not be renamed or reordered on resize"));
 }
 
 void keep_but_resources(schema::Box& next_box, const schema::Box& old_box, WallTime) {
@@ -71,7 +103,8 @@ void keep_but_resources(schema::Box& next_box, const schema::Box& old_box, WallT
   core::Pod pod = unchanged(next, old_box.as<core::Pod>());
   take_resources(next.spec.containers, pod.spec.containers);
   take_resources(next.spec.initContainers, pod.spec.initContainers);
-  pod.spec.resources = std::move(next.spec.resources);
+  if (next.spec.resources) pod.spec.resources = std::move(next.spec.resources);
+  default_pod_resources(pod.spec);
   next = std::move(pod);
 }
 
@@ -84,15 +117,20 @@ Amounts with_old_basics(Amounts amounts, const Amounts& old) {
   return amounts;
 }
 
+core::ResourceRequirements with_old_basics(core::ResourceRequirements next,
+                                           const core::ResourceRequirements& old) {
+  next.limits = with_old_basics(std::move(next.limits), old.limits);
+  next.requests = with_old_basics(std::move(next.requests), old.requests);
+  return next;
+}
+
 bool changes_more(core::Container next, const core::Container& old) {
-  next.resources.limits = with_old_basics(std::move(next.resources.limits), old.resources.limits);
-  next.resources.requests =
-      with_old_basics(std::move(next.resources.requests), old.resources.requests);
+  next.resources = with_old_basics(std::move(next.resources), old.resources);
   return next != old;
 }
 
 void refuse_removed(const Amounts& next, const Amounts& old, const std::string& path,
-                    const char* why, Faults& faults) {
+                    const std::string& why, Faults& faults) {
   const bool removed =
       std::ranges::any_of(old, [&](const auto& entry) { return !next.contains(entry.first); });
   if (removed) faults.push_back(schema::forbidden(path, why));
@@ -100,9 +138,10 @@ void refuse_removed(const Amounts& next, const Amounts& old, const std::string& 
 
 void validate_resized(const core::ResourceRequirements& next, const core::ResourceRequirements& old,
                       const std::string& path, Faults& faults) {
+  const std::string what = path == "spec.resources" ? "pod-level resource " : "resource ";
   refuse_removed(next.requests, old.requests, path + ".requests",
-                 "resource requests cannot be removed", faults);
-  refuse_removed(next.limits, old.limits, path + ".limits", "resource limits cannot be removed",
+                 what + "requests cannot be removed", faults);
+  refuse_removed(next.limits, old.limits, path + ".limits", what + "limits cannot be removed",
                  faults);
 }
 
@@ -115,25 +154,23 @@ bool node_can_resize(const core::Pod& pod) {
 
 void validate_resized_containers(const core::PodSpec& next, const core::PodSpec& old,
                                  Faults& faults) {
-  const auto refuse = [&faults](const char* why) {
-    faults.push_back(schema::forbidden("spec", why));
-  };
-  for (size_t i = 0; i < old.initContainers.size(); ++i)
-    if (old.initContainers[i].restartPolicy == "Always")
-      validate_resized(next.initContainers[i].resources, old.initContainers[i].resources,
-                       item_path("spec", "initContainers", i) + ".resources", faults);
-  for (size_t i = 0; i < old.containers.size(); ++i)
+  const size_t known = faults.size();
+  refuse_other_containers(next.containers, old.containers, "containers", faults);
+  refuse_other_containers(next.initContainers, old.initContainers, "initContainers", faults);
+  if (faults.size() > known) return;
+  for (size_t i = 0; i < old.initContainers.size(); ++i) {
+    const std::string path = item_path("spec", "initContainers", i);
+    validate_resized(next.initContainers[i].resources, old.initContainers[i].resources,
+                     path + ".resources", faults);
+    if (changes_more(next.initContainers[i], old.initContainers[i]))
+      faults.push_back(schema::forbidden(
+          path, "only cpu and memory resources for init or sidecar containers are mutable"));
+  }
+  for (size_t i = 0; i < old.containers.size(); ++i) {
     validate_resized(next.containers[i].resources, old.containers[i].resources,
                      item_path("spec", "containers", i) + ".resources", faults);
-  for (size_t i = 0; i < old.containers.size(); ++i)
     if (changes_more(next.containers[i], old.containers[i]))
-      refuse("only cpu and memory resources are mutable");
-  for (size_t i = 0; i < old.initContainers.size(); ++i) {
-    const bool sidecar = old.initContainers[i].restartPolicy == "Always";
-    if (sidecar && changes_more(next.initContainers[i], old.initContainers[i]))
-      refuse("only cpu and memory resources for init or sidecar containers are mutable");
-    if (!sidecar && next.initContainers[i] != old.initContainers[i])
-      refuse("resources for non-sidecar init containers are immutable");
+      faults.push_back(schema::forbidden("spec", "only cpu and memory resources are mutable"));
   }
 }
 
@@ -150,9 +187,11 @@ void validate_resize(const schema::Box& next_box, const schema::Box& old_box, Fa
                                      "Pod QOS Class may not change as a result of resizing"));
   if (!node_can_resize(old))
     faults.push_back(schema::forbidden("spec", "Pod running on node without support for resize"));
-  if (old.spec.resources)
-    validate_resized(next.spec.resources.value_or(core::ResourceRequirements()),
-                     *old.spec.resources, "spec.resources", faults);
+  const auto whole = next.spec.resources.value_or({}), before = old.spec.resources.value_or({});
+  validate_resized(whole, before, "spec.resources", faults);
+  if (with_old_basics(whole, before) != before)
+    faults.push_back(
+        schema::forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
   validate_resized_containers(next.spec, old.spec, faults);
 }
 

@@ -13,5 +13,8 @@ std::span<const ObjectPart> pod_parts();
 // pod_status_changes.cpp
 void validate_pod_status_update(const schema::Box& next, const schema::Box& old,
                                 std::vector<Cause>& faults);
+// pod_status_rules.cpp: the further rules for a status that a client writes.
+void validate_pod_status(const schema::Box& next, const schema::Box& old,
+                         std::vector<Cause>& faults);
 
 }  // namespace shoal

@@ -33,7 +33,8 @@ std::string qos_of_pod(const core::ResourceRequirements& resources) {
 }  // namespace
 
 std::string qos_class(const core::PodSpec& spec) {
-  if (spec.resources) return qos_of_pod(*spec.resources);
+  if (spec.resources && !(spec.resources->limits.empty() && spec.resources->requests.empty()))
+    return qos_of_pod(*spec.resources);
   bool any = false, guaranteed = true;
   for (const auto* containers : {&spec.initContainers, &spec.containers}) {
     for (const auto& container : *containers) {

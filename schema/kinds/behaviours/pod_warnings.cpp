@@ -6,7 +6,9 @@
 
 #include "schema/kinds/apparmor_annotation.hpp"
 #include "schema/kinds/paths.hpp"
-#include "schema/walk/json_decode.hpp"
+
+#include "schema/kinds/addresses.hpp"
+#include "schema/kinds/pod_checks.hpp"
 
 namespace shoal {
 namespace {
@@ -40,6 +42,34 @@ constexpr const char* matches_nothing = "a null labelSelector results in matchin
 // Each pair of ports can cause a warning. A response has room for fewer than this.
 constexpr size_t warnings_max = 256;
 
+void warn_of_node_label(const std::string& label, const std::string& path,
+                        std::vector<std::string>& warnings) {
+  if (const auto advice = node_label_advice(label); !advice.empty())
+    warnings.push_back(path + ": " + label + " is " + std::string(advice));
+}
+
+// Only preferences can have invalid values.
+void warn_of_term(const core::NodeSelectorTerm& term, const std::string& path,
+                  std::vector<std::string>& warnings) {
+  for (size_t i = 0; i < term.matchExpressions.size(); ++i) {
+    const auto& wanted = term.matchExpressions[i];
+    const std::string place = item_path(path, "matchExpressions", i);
+    warn_of_node_label(wanted.key, place + ".key", warnings);
+    for (size_t k = 0; k < wanted.values.size(); ++k)
+      for (const std::string& fault : schema::check_label_value(wanted.values[k]))
+        warnings.push_back(item_path(place, "values", k) + ": " + wanted.values[k] +
+                           " is invalid, " + fault);
+  }
+}
+
+void warn_of_fractions(const Amounts& amounts, std::initializer_list<const char*> names,
+                       const std::string& path, std::vector<std::string>& warnings) {
+  for (const char* name : names)
+    if (const auto* amount = amounts.get(name); amount && amount->milli_value() % 1000 != 0)
+      warnings.push_back(key_path(path, name) + ": fractional byte value " +
+                         schema::quoted(amount->to_string()) + " is invalid, must be an integer");
+}
+
 // Collects the warnings about one pod or template.
 class PodWarnings {
  public:
@@ -55,7 +85,7 @@ class PodWarnings {
       look_at_volume(item_path(path_ + "spec", "volumes", i), spec_.volumes[i]);
     look_at_repeated();
     fraction(spec_.overhead, path_ + "spec.overhead");
-    each_container([this](const auto& container, const std::string& path) {
+    each_container(spec_, path_ + "spec", [this](const auto& container, const std::string& path) {
       look_at_container(container, path);
     });
     look_at_ports();
@@ -63,6 +93,12 @@ class PodWarnings {
       warn(path_ + "spec.terminationGracePeriodSeconds",
            "must be >= 0; negative values are invalid and will be treated as 1");
     look_at_affinity();
+    if (spec_.dnsConfig)
+      warn_of_addresses(spec_.dnsConfig->nameservers, path_ + "spec.dnsConfig.nameservers",
+                        warnings_);
+    for (size_t i = 0; i < spec_.hostAliases.size(); ++i)
+      warn_of_address(spec_.hostAliases[i].ip, item_path(path_ + "spec", "hostAliases", i) + ".ip",
+                      warnings_);
   }
 
  private:
@@ -70,57 +106,29 @@ class PodWarnings {
     warnings_.push_back(place + ": " + std::string(what));
   }
 
-  template <class Visit>
-  void each_container(Visit&& visit) {
-    const std::string spec = path_ + "spec";
-    for (size_t i = 0; i < spec_.initContainers.size(); ++i)
-      visit(spec_.initContainers[i], item_path(spec, "initContainers", i));
-    for (size_t i = 0; i < spec_.containers.size(); ++i)
-      visit(spec_.containers[i], item_path(spec, "containers", i));
-    for (size_t i = 0; i < spec_.ephemeralContainers.size(); ++i)
-      visit(spec_.ephemeralContainers[i], item_path(spec, "ephemeralContainers", i));
-  }
-
-  static std::string_view found_in(
-      std::span<const std::pair<std::string_view, std::string_view>> list, std::string_view key) {
-    for (const auto& [old, message] : list)
-      if (old == key) return message;
-    return {};
-  }
-
-  void old_label(const std::string& place, const std::string& label) {
-    const auto message = found_in(old_node_labels, label);
-    if (!message.empty()) warn(place, label + " is " + std::string(message));
-  }
-
-  void look_at_term(const core::NodeSelectorTerm& term, const std::string& place) {
-    for (size_t i = 0; i < term.matchExpressions.size(); ++i)
-      old_label(item_path(place, "matchExpressions", i) + ".key", term.matchExpressions[i].key);
-  }
-
   void look_at_nodes() {
     for (const auto& [label, value] : spec_.nodeSelector)
-      if (const auto message = found_in(old_node_labels, label); !message.empty())
+      if (const auto message = node_label_advice(label); !message.empty())
         warn(key_path(path_ + "spec.nodeSelector", label), message);
     if (!spec_.affinity || !spec_.affinity->nodeAffinity) return;
     const auto& affinity = *spec_.affinity->nodeAffinity;
     const std::string place = path_ + "spec.affinity.nodeAffinity";
     const std::string required = place + ".requiredDuringSchedulingIgnoredDuringExecution";
     if (const auto& selector = affinity.requiredDuringSchedulingIgnoredDuringExecution)
-      for (size_t i = 0; i < selector->nodeSelectorTerms.size(); ++i)
-        look_at_term(selector->nodeSelectorTerms[i], item_path(required, "nodeSelectorTerms", i));
+      warn_of_node_selector(*selector, required, warnings_);
     const auto& preferred = affinity.preferredDuringSchedulingIgnoredDuringExecution;
     for (size_t i = 0; i < preferred.size(); ++i)
-      look_at_term(
+      warn_of_term(
           preferred[i].preference,
-          item_path(place, "preferredDuringSchedulingIgnoredDuringExecution", i) + ".preference");
+          item_path(place, "preferredDuringSchedulingIgnoredDuringExecution", i) + ".preference",
+          warnings_);
   }
 
   void look_at_spreading() {
     for (size_t i = 0; i < spec_.topologySpreadConstraints.size(); ++i) {
       const auto& constraint = spec_.topologySpreadConstraints[i];
       const std::string place = item_path(path_ + "spec", "topologySpreadConstraints", i);
-      old_label(place + ".topologyKey", constraint.topologyKey);
+      warn_of_node_label(constraint.topologyKey, place + ".topologyKey", warnings_);
       if (!constraint.labelSelector) warn(place + ".labelSelector", matches_nothing);
     }
   }
@@ -139,11 +147,10 @@ class PodWarnings {
     warn_of_drivers(volume, place, warnings_);
     if (volume.gitRepo)
       warn(place + ".gitRepo", "deprecated in v1.11, and disabled by default in v1.33+");
-    if (!volume.projected) return;
-    const auto& sources = volume.projected->sources;
-    if ((sources.empty() && schema::was_sent(sources)) ||
-        std::ranges::find(sources, core::VolumeProjection()) != sources.end())
-      warnings_.push_back("volume \"" + volume.name + "\" (Projected) has no sources provided");
+    if (volume.ephemeral && volume.ephemeral->volumeClaimTemplate)
+      warn_of_claim_spec(volume.ephemeral->volumeClaimTemplate->spec,
+                         place + ".ephemeral.volumeClaimTemplate.spec", warnings_);
+    warn_of_overlaps(volume, warnings_);
   }
 
   void look_at_repeated() {
@@ -161,12 +168,7 @@ class PodWarnings {
   }
 
   void fraction(const Amounts& amounts, const std::string& place) {
-    for (const char* name : {"memory", "ephemeral-storage"}) {
-      const api::Quantity* amount = amounts.get(name);
-      if (amount && amount->milli_value() % 1000 != 0)
-        warn(key_path(place, name), "fractional byte value " + schema::quoted(amount->to_string()) +
-                                        " is invalid, must be an integer");
-    }
+    warn_of_fractions(amounts, {"memory", "ephemeral-storage"}, place, warnings_);
   }
 
   template <class Container>
@@ -176,8 +178,13 @@ class PodWarnings {
     if (!has_field && metadata_.annotations.contains(seccomp))
       warn(key_path(path_ + "metadata.annotations", seccomp), no_seccomp);
     const std::string app_armor = std::string(apparmor_annotation_prefix) + container.name;
-    if (metadata_.annotations.contains(app_armor) &&
-        !(spec_.securityContext && spec_.securityContext->appArmorProfile))
+    const std::string* annotated = metadata_.annotations.get(app_armor);
+    const auto& own = container.securityContext;
+    const auto& all = spec_.securityContext;
+    const bool is_pod = path_.empty();  // its field has been filled from the annotation
+    if (annotated && (is_pod || !(own && own->appArmorProfile)) &&
+        !(all && all->appArmorProfile &&
+          *all->appArmorProfile == annotated_apparmor_profile(*annotated)))
       warn(key_path(path_ + "metadata.annotations", app_armor),
            R"(deprecated since v1.30; use the "appArmorProfile" field instead)");
     fraction(container.resources.limits, place + ".resources.limits");
@@ -216,7 +223,7 @@ class PodWarnings {
   void look_at_ports() {
     std::map<std::string, std::vector<PortPlace>> by_number;
     std::map<std::string_view, std::string> by_name;
-    each_container([&](const auto& container, const std::string& path) {
+    each_container(spec_, path_ + "spec", [&](const auto& container, const std::string& path) {
       for (size_t i = 0; i < container.ports.size(); ++i) {
         const core::ContainerPort& port = container.ports[i];
         const PortPlace place{item_path(path, "ports", i), &port};
@@ -272,6 +279,24 @@ class PodWarnings {
 void warn_of_pod(const meta::ObjectMeta& metadata, const core::PodSpec& spec,
                  const std::string& path, std::vector<std::string>& warnings) {
   PodWarnings(metadata, spec, path.empty() ? path : path + ".", warnings).run();
+}
+
+std::string_view node_label_advice(std::string_view label) {
+  for (const auto& [old, advice] : old_node_labels)
+    if (old == label) return advice;
+  return {};
+}
+
+void warn_of_node_selector(const core::NodeSelector& selector, const std::string& path,
+                           std::vector<std::string>& warnings) {
+  for (size_t i = 0; i < selector.nodeSelectorTerms.size(); ++i)
+    warn_of_term(selector.nodeSelectorTerms[i], item_path(path, "nodeSelectorTerms", i), warnings);
+}
+
+void warn_of_claim_spec(const core::PersistentVolumeClaimSpec& spec, const std::string& path,
+                        std::vector<std::string>& warnings) {
+  warn_of_fractions(spec.resources.requests, {"storage"}, path + ".resources.requests", warnings);
+  warn_of_fractions(spec.resources.limits, {"storage"}, path + ".resources.limits", warnings);
 }
 
 }  // namespace shoal

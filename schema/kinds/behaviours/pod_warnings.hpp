@@ -10,6 +10,18 @@ namespace shoal {
 void warn_of_pod(const meta::ObjectMeta& metadata, const core::PodSpec& spec,
                  const std::string& path, std::vector<std::string>& warnings);
 
+// Warns about labels that nodes no longer have.
+void warn_of_node_selector(const core::NodeSelector& selector, const std::string& path,
+                           std::vector<std::string>& warnings);
+// Returns what to use in place of an outdated label of nodes, or an empty text.
+std::string_view node_label_advice(std::string_view label);
+
+void warn_of_claim_spec(const core::PersistentVolumeClaimSpec& spec, const std::string& path,
+                        std::vector<std::string>& warnings);
+
+// volume_warnings.cpp: warns about files of a volume that hide each other.
+void warn_of_overlaps(const core::Volume& volume, std::vector<std::string>& warnings);
+
 // For kinds that create pods from `spec.template`.
 template <class Kind>
 void warn_of_template(const schema::Box& object, std::vector<std::string>& warnings) {
@@ -30,7 +42,7 @@ void warn_of_drivers(const Source& source, const std::string& path,
   warn(source.photonPersistentDisk.has_value(), ".photonPersistentDisk", "11", "16");
   warn(source.scaleIO.has_value(), ".scaleIO", "16", "22");
   warn(source.flocker.has_value(), ".flocker", "22", "25");
-  warn(source.storageos.has_value(), ".storageos", "22", "25");
+  warn(source.storageos.has_value(), ".storageOS", "22", "25");
   warn(source.quobyte.has_value(), ".quobyte", "22", "25");
   warn(source.glusterfs.has_value(), ".glusterfs", "25", "26");
   warn(source.cephfs.has_value(), ".cephfs", "28", "31");

@@ -1,5 +1,7 @@
 #include "schema/cel/check.hpp"
+#include "schema/cel/result_type.hpp"
 #include "schema/kinds/cells.hpp"
+#include "schema/kinds/device_checks.hpp"
 #include "schema/kinds/resource.hpp"
 #include "schema/kinds/rules_of.hpp"
 #include "schema/walk/validate.hpp"
@@ -16,7 +18,7 @@ void default_device_count(Request& request) {
 template <class Request>
 void validate_device_count(const Request& request, const std::string& path, Faults& faults) {
   const bool all = request.allocationMode == "All";
-  if (all ? request.count != 0 : request.count < 0)
+  if (all ? request.count != 0 : request.count < 0 && request.allocationMode == "ExactCount")
     faults.push_back(schema::invalid(
         path + ".count", std::to_string(request.count),
         all ? "must not be specified when allocationMode is 'All'" : "must be greater than zero"));
@@ -32,19 +34,43 @@ void validate_device_selector(const resource::DeviceSelector& selector, const st
   if (text.size() > expression_bytes_max)
     return faults.push_back(schema::too_long(place, expression_bytes_max));
   const auto parsed = cel::Expression::parse(text);
-  const std::string wrong = parsed.ok() ? cel::check(*parsed, variables, cel::Wanted::boolean)
-                                        : parsed.status().message();
-  if (!wrong.empty() && !text.empty())
-    faults.push_back(schema::invalid(place, schema::quoted(text), "compilation failed: " + wrong));
+  const std::string wrong =
+      parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
+  if (!wrong.empty())
+    add_invalid(faults, place, text, {"compilation failed: " + wrong});
+  else if (!cel::check(*parsed, variables, cel::Wanted::boolean).empty())
+    add_invalid(faults, place, text,
+                {"must evaluate to bool or the unknown type, not " +
+                 cel::type_of_result(*parsed, variables)});
 }
 
-// An allocation can only be made and given up.
-void validate_allocation_kept(const schema::Box& next, const schema::Box& old, Faults& faults) {
-  const auto& allocation = next.as<resource::ResourceClaim>().status.allocation;
-  const auto& before = old.as<resource::ResourceClaim>().status.allocation;
-  if (allocation && before && *allocation != *before)
+// An allocation can only be made and given up. A deleted claim gets no new users.
+void validate_allocation(const schema::Box& next, const schema::Box& old, Faults& faults) {
+  const auto& claim = next.as<resource::ResourceClaim>();
+  const auto& allocation = claim.status.allocation;
+  const auto& before = old.as<resource::ResourceClaim>().status;
+  if (!allocation) return;
+  const auto is_new = [&](const auto& user) {
+    return std::ranges::count(before.reservedFor, user) == 0;
+  };
+  if (!claim.metadata.deletionTimestamp.is_zero() &&
+      std::ranges::any_of(claim.status.reservedFor, is_new))
     faults.push_back(
-        schema::invalid("status.allocation", "null", "field cannot be modified once set"));
+        schema::forbidden("status.reservedFor",
+                          "new entries may not be added while `deallocationRequested` or "
+                          "`deletionTimestamp` are set"));
+  if (before.allocation) {
+    if (allocation != before.allocation)
+      faults.push_back(
+          schema::invalid("status.allocation", "null", "field cannot be modified once set"));
+    return;
+  }
+  const RequestNames names(claim.spec.devices);
+  const auto& [results, config] = allocation->devices;
+  for (size_t i = 0; i < results.size(); ++i)
+    names.validate(results[i].request,
+                   item_path("status.allocation.devices", "results", i) + ".request", faults);
+  names.validate_each(config, "status.allocation.devices.config", faults);
 }
 
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
@@ -68,7 +94,7 @@ const Cell resource_claim_cells[] = {{"State", write_claim_state}};
 }  // namespace
 
 const Behaviour resource::ResourceClaim::behaviour{.rules = resource_claim_rules,
-                                                   .validate_status = validate_allocation_kept,
+                                                   .validate_status = validate_allocation,
                                                    .cells = resource_claim_cells};
 
 }  // namespace shoal

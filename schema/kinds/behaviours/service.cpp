@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "schema/kinds/addresses.hpp"
 #include "schema/kinds/cells.hpp"
 #include "schema/kinds/paths.hpp"
 #include "schema/walk/select.hpp"
@@ -90,6 +91,8 @@ void validate_service_status(const schema::Box& next, const schema::Box&, Faults
     if (ingress[i].ip.empty() && ingress[i].ipMode)
       faults.push_back(
           schema::forbidden(place + ".ipMode", "may not be specified when `ip` is not set"));
+    else if (ingress[i].ipMode)
+      add_unless_one_of(faults, place + ".ipMode", *ingress[i].ipMode, {"Proxy", "VIP"});
     validate_balancer_address(ingress[i].ip, ingress[i].hostname, place, faults);
   }
 }
@@ -119,6 +122,9 @@ void warn_of_service(const schema::Box& object, std::vector<std::string>& warnin
     if (spec.externalIPs[i].find(':') != std::string::npos)
       warnings.push_back(item_path("spec", "externalIPs", i) +
                          ": has no effect: nodes accept only IPv4 addresses for Services");
+  warn_of_addresses(spec.externalIPs, "spec.externalIPs", warnings);
+  warn_of_address(spec.loadBalancerIP, "spec.loadBalancerIP", warnings);
+  warn_of_addresses(spec.loadBalancerSourceRanges, "spec.loadBalancerSourceRanges", warnings);
   if (spec.trafficDistribution == "PreferClose")
     warnings.push_back(
         "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"");

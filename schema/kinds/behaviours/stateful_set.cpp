@@ -26,6 +26,9 @@ void default_claim_templates(apps::StatefulSetSpec& spec) {
 
 void default_daemon_strategy(apps::DaemonSetUpdateStrategy& strategy) {
   if (strategy.type == "RollingUpdate" && !strategy.rollingUpdate) strategy.rollingUpdate.emplace();
+  if (strategy.type == "RollingUpdate" || !strategy.rollingUpdate) return;
+  // Settings that are not used get no defaults, but they are always shown.
+  if (!strategy.rollingUpdate->maxUnavailable) strategy.rollingUpdate->maxUnavailable = 0;
 }
 
 // Pods of old clients are recognized by this number.
@@ -38,7 +41,8 @@ void default_generation(apps::DaemonSet& set) {
 }
 
 void prepare_daemon_set(schema::Box& object, const Author& author) {
-  object.as<apps::DaemonSet>().metadata.annotations[template_generation] = "1";
+  auto& number = object.as<apps::DaemonSet>().metadata.annotations[template_generation];
+  number = std::to_string(std::clamp<int64_t>(std::atoll(number.c_str()), 1, INT32_MAX));
 }
 
 void prepare_daemon_set_update(schema::Box& next, const schema::Box& old) {
@@ -58,6 +62,15 @@ void validate_daemon_set_update(const schema::Box& next, const schema::Box& old,
                                      "field is immutable"));
 }
 
+// The controller replaces the host name and the subdomain of each pod, so any value is accepted.
+void accept_replaced_fields(const schema::Kind&, const schema::Box&, const schema::Box*,
+                            Faults& faults) {
+  std::erase_if(faults, [](const Cause& cause) {
+    return cause.field == "spec.template.spec.hostname" ||
+           cause.field == "spec.template.spec.subdomain";
+  });
+}
+
 void validate_stateful_status(const apps::StatefulSetStatus& status, const std::string& path,
                               Faults& faults) {
   validate_counts(
@@ -74,6 +87,9 @@ void validate_stateful_status(const apps::StatefulSetStatus& status, const std::
 
 void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& warnings) {
   warn_of_template<apps::StatefulSet>(object, warnings);
+  const auto& claims = object.as<apps::StatefulSet>().spec.volumeClaimTemplates;
+  for (size_t i = 0; i < claims.size(); ++i)
+    warn_of_claim_spec(claims[i].spec, item_path("spec", "volumeClaimTemplates", i), warnings);
   if (object.as<apps::StatefulSet>().spec.revisionHistoryLimit.value_or(0) < 0)
     warnings.emplace_back(
         "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= "
@@ -99,7 +115,8 @@ const schema::Rules daemon_set_rules[] = {
 const Behaviour apps::StatefulSet::behaviour{
     .rules = stateful_set_rules,
     .validate_status = validate_collisions<apps::StatefulSet>,
-    .warn = warn_of_stateful_set};
+    .warn = warn_of_stateful_set,
+    .validate = accept_replaced_fields};
 const Behaviour apps::DaemonSet::behaviour{
     .rules = daemon_set_rules,
     .prepare_create = prepare_daemon_set,

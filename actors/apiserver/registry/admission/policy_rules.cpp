@@ -61,11 +61,22 @@ class PolicyCheck {
       refuse(path, text, "must evaluate to " + std::string(type) + " but got " + actual);
   }
 
+  // For results whose right type the checker does not know by name.
+  void refuse_type(const std::string& path, const std::string& text,
+                   std::initializer_list<std::string_view> wrong, const std::string& wanted) {
+    const auto parsed = cel::Expression::parse(text);
+    if (!parsed.ok() || !cel::check(*parsed, known_).empty()) return;
+    const std::string actual = cel::type_of_result(*parsed, known_);
+    if (std::ranges::count(wrong, actual) != 0)
+      refuse(path, text, "must evaluate to " + wanted + " but got " + actual);
+  }
+
+  void patch(const std::string& path, const std::string& text, const std::string& wanted) {
+    expression(path, text, "", "");
+    refuse_type(path, text, {"bool", "int", "uint", "double", "bytes", "string"}, wanted);
+  }
+
   void common(const auto& spec) {
-    if (spec.paramKind) {
-      if (spec.paramKind->apiVersion.empty()) require("spec.paramKind.apiVersion", "");
-      if (spec.paramKind->kind.empty()) require("spec.paramKind.kind", "");
-    }
     if (!spec.matchConstraints)
       require("spec.matchConstraints", "");
     else if (spec.matchConstraints->resourceRules.empty())
@@ -162,10 +173,12 @@ void check_validating(const admissionregistration::ValidatingAdmissionPolicySpec
   for (size_t i = 0; i < spec.auditAnnotations.size(); ++i) {
     const auto& [key, text] = spec.auditAnnotations[i];
     const std::string path = item("auditAnnotations", i);
-    if (key.empty()) check.require(path + ".key", "");
+
     if (!keys.insert(key).second)
       check.faults().push_back(schema::duplicate(path + ".key", schema::quoted(key)));
     check.expression(path + ".valueExpression", text, "", "valueExpression is not specified");
+    check.refuse_type(path + ".valueExpression", text, {"bool", "int", "uint", "double", "bytes"},
+                      "one of [string null_type]");
   }
 }
 
@@ -184,8 +197,8 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
         check.require(path + ".applyConfiguration",
                       "must be specified when patchType is ApplyConfiguration");
       else
-        check.expression(path + ".applyConfiguration.expression",
-                         mutation.applyConfiguration->expression, "", "");
+        check.patch(path + ".applyConfiguration.expression",
+                    mutation.applyConfiguration->expression, "Object");
       if (mutation.jsonPatch)
         check.refuse(path + ".jsonPatch", "{jsonPatch}",
                      "must not be specified when patchType is ApplyConfiguration");
@@ -193,7 +206,8 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
       if (!mutation.jsonPatch)
         check.require(path + ".jsonPatch", "must be specified when patchType is JSONPatch");
       else
-        check.expression(path + ".jsonPatch.expression", mutation.jsonPatch->expression, "", "");
+        check.patch(path + ".jsonPatch.expression", mutation.jsonPatch->expression,
+                    "list(JSONPatch)");
       if (mutation.applyConfiguration)
         check.refuse(path + ".applyConfiguration", "{applyConfiguration}",
                      "must not be specified when patchType is JSONPatch");

@@ -1,0 +1,20 @@
+#pragma once
+// Rules about updates, and warnings, of kinds that have no Behaviour. Pure.
+
+#include <string>
+#include <vector>
+
+#include "schema/descriptor/box.hpp"
+#include "schema/vocab/status.hpp"
+
+namespace shoal {
+
+// Adds a fault for each change that is not allowed.
+void validate_plain_update(const schema::Box& next, const schema::Box& old,
+                           std::vector<Cause>& faults);
+
+// `old` is null for a new object.
+void warn_of_plain_kind(const schema::Box& object, const schema::Box* old,
+                        std::vector<std::string>& warnings);
+
+}  // namespace shoal
