@@ -7,6 +7,7 @@
 #include "actors/apiserver/rest/token_calls.hpp"
 #include "actors/objects/codec.hpp"
 #include "schema/kinds/authorization.hpp"
+#include "schema/kinds/paths.hpp"
 #include "schema/kinds/rbac.hpp"
 #include "schema/kinds/review.hpp"
 #include "schema/walk/validate.hpp"
@@ -62,6 +63,20 @@ void check_selector(const schema::Boxed<Selector>& selector, std::string path,
     causes.push_back(
         field_required(path + ".requirements",
                        "when " + path + " is specified, requirements or rawSelector is required"));
+  for (size_t i = 0; i < selector->requirements.size(); ++i) {
+    const auto& [key, how, values] = selector->requirements[i];
+    const std::string place = item_path(path, "requirements", i);
+    if (path.ends_with("labelSelector"))
+      add_invalid(causes, place + ".key", key, schema::check_label_key(key));
+    else if (key.empty())
+      causes.push_back(field_required(place + ".key", "must be specified"));
+    if ((how == "In" || how == "NotIn") && values.empty())
+      causes.push_back(field_required(place + ".values",
+                                      "must be specified when `operator` is 'In' or 'NotIn'"));
+    if ((how == "Exists" || how == "DoesNotExist") && !values.empty())
+      causes.push_back(field_forbidden(
+          place + ".values", "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+  }
 }
 
 // Both kinds of specification have the two attributes.
@@ -112,6 +127,20 @@ Status answer_in_namespace(const objects::View& view, const std::string& namespa
     return invalid_question("spec.resourceAttributes.namespace",
                             "\"" + attributes->namespace_ + "\"", "must match metadata.namespace");
   return answer_about_other(view, review.spec, review.status);
+}
+
+// A question about access is not stored, so it has no name, labels or owners.
+Status check_no_metadata(const schema::Box& question, const meta::ObjectMeta& metadata) {
+  const bool local = question.is<authorization::LocalSubjectAccessReview>();
+  if (!local && !question.is<authorization::SubjectAccessReview>() &&
+      !question.is<authorization::SelfSubjectAccessReview>())
+    return {};
+  meta::ObjectMeta rest = metadata;
+  rest.managedFields.clear();
+  rest.namespace_.clear();
+  if (rest == meta::ObjectMeta()) return {};
+  return invalid_question("metadata", as_json(metadata),
+                          local ? "must be empty except for namespace" : "must be empty");
 }
 
 Status list_rules(const objects::View& view, const Caller& caller,
@@ -174,6 +203,7 @@ Result<PlannedWrite> answer_review(const WriteContext& context, const objects::V
       !question.is<authorization::SelfSubjectRulesReview>())
     objects::metadata_of(*call.kind, question).managedFields =
         managed_fields(context, {*call.kind, nullptr, question, ""}, {});
+  SHOAL_TRY(check_no_metadata(question, objects::metadata_of(*call.kind, question)));
   SHOAL_TRY(fill_in(context, view, call, question));
   PlannedWrite planned;
   planned.unchanged = true;
