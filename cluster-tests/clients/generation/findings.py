@@ -116,7 +116,9 @@ def value_symptom(difference, expected, actual):
     sides = difference.expected, difference.actual
     if difference.path == "headers/warning":
         one, other = (set() if side == ABSENT else set(side) for side in sides)
-        return "warning " + general(min(one ^ other, default="").removeprefix('299 - "')[-70:])
+        text = min(one ^ other, default="").removeprefix('299 - "').replace('\\"', '"')
+        text = re.sub(r'[^\s"]*spec\.[^\s"]+', lambda path: short(path[0]), text)
+        return "warning " + general(text)
     if is_error(expected):
         return f"other {short(difference.path)} of {general(expected.get('message'))}"
     if difference.path.endswith("/managedFields"):
@@ -230,10 +232,16 @@ def identity(body):
     return body.get("apiVersion"), body.get("kind"), (body.get("metadata") or {}).get("name")
 
 
+def without_answer(step):
+    """Of a step that only prepares the one that differs, the status is enough."""
+    mode = SETUP if step.get("mode") == SETUP else "status"
+    return {**request_of(step), "mode": mode, "status": step["status"]}
+
+
 def save(finding, folder):
     """Writes the scenario below `folder`, and returns the name of the step that differs. The probes
     of a resource share a file."""
-    scenario, steps = finding.scenario, list(finding.scenario.steps)
+    scenario, steps = finding.scenario, list(map(without_answer, finding.scenario.steps))
     steps[finding.index] = step = {**finding.step, "name": f"{finding.step['name']} [{finding.tag}]"}
     setup = [one["name"] for one in steps if one is not step]
     is_shared = is_probe(step) and all(one is step or one.get("mode") == SETUP for one in steps)
