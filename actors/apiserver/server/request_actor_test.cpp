@@ -253,8 +253,9 @@ TEST_F(RequestActorTest, logs_of_a_pod_that_this_replica_does_not_know_wait_for_
 
 // A custom resource is created at one node just after its definition was created at another.
 TEST_F(RequestActorTest, a_kind_that_this_replica_does_not_know_may_be_defined_by_now) {
-  const auto widgets = call("POST", "/apis/example.com/v1/namespaces/default/widgets",
-                            R"({"metadata":{"name":"w"}})");
+  const auto widgets =
+      call("POST", "/apis/example.com/v1/namespaces/default/widgets",
+           R"({"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w"}})");
   ASSERT_FALSE(widgets.kind);
   group_.log.write(call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
                         R"({"metadata":{"name":"widgets.example.com"},"spec":{"group":"example.com",
