@@ -5,6 +5,8 @@ this test does."""
 import base64
 import os
 import random
+import shutil
+import signal
 import subprocess
 import time
 
@@ -118,6 +120,16 @@ class DiskSpace(group.Group):
             self.await_true(f"{prefix}-{number} of {count} is created",
                             lambda: self.create(f"{prefix}-{number}") is None, began + AGAIN_S - time.monotonic())
         return time.monotonic() - began
+
+    def test_a_node_starts_although_an_unfinished_compaction_fills_its_disk(self):
+        self.restarts, node = 0, self.nodes["n1"]
+        for number in range(6):
+            self.assertIsNone(self.create(f"kept-{number}"))
+        node.end(signal.SIGKILL)
+        (node.data / "reserve").unlink()  # an earlier start has used it
+        with open(node.data / "state/999999.sst", "wb") as unfinished:
+            os.posix_fallocate(unfinished.fileno(), 0, shutil.disk_usage(node.data).free - (1 << 20))
+        self.assertEqual(6, len(self.names(self.start("n1").ready(), "kept-")))
 
     def test_creating_works_again_soon_after_half_of_the_objects_are_deleted(self):
         self.restarts = 0

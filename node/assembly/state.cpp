@@ -65,6 +65,18 @@ std::unique_ptr<engine::Engine> measured_state(std::unique_ptr<engine::Engine> e
       *options.clock);
 }
 
+// The log needs free space to recover. If a compaction of the state has filled the disk, its
+// unfinished files are deleted only when the state is opened.
+Result<std::unique_ptr<engine::Engine>> open_log(const std::string& data_dir) {
+  auto log = engine::open_rocks(data_dir + "/log", engine::Durability::log);
+  std::error_code error;
+  if (log.status().code() != Code::too_many_requests ||
+      !std::filesystem::exists(data_dir + "/state", error) ||
+      !engine::open_rocks(data_dir + "/state", engine::Durability::state).ok())
+    return log;
+  return engine::open_rocks(data_dir + "/log", engine::Durability::log);
+}
+
 // Identifies the program. A new version may not crash on the same entry any more.
 uint64_t this_program() {
   struct stat file = {};
@@ -92,8 +104,7 @@ void stop_unknown_level(const Status& why) {
 }
 
 Status State::open_databases(const StateOptions& options, replica::DiskParts& parts) {
-  SHOAL_ASSIGN(auto log_engine,
-               engine::open_rocks(options.data_dir + "/log", engine::Durability::log));
+  SHOAL_ASSIGN(auto log_engine, open_log(options.data_dir));
   if (options.disk_faults)
     log_engine = engine::follow_fault_file(std::move(log_engine), options.data_dir + "/log-fault");
   if (options.metrics) log_engine = measured_log(std::move(log_engine), options);
