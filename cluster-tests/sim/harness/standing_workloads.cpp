@@ -65,7 +65,11 @@ constexpr Row rows[] = {
      .plural = "deployments",
      .toleration = 2s,
      .pinned = true},
-    {.name = "endless", .group = "batch", .plural = "jobs", .restart = "OnFailure"},
+    {.name = "endless",
+     .group = "batch",
+     .plural = "jobs",
+     .spec = R"("backoffLimit":100,)",  // each restart of its node counts as a failure
+     .restart = "OnFailure"},
     {.name = "batch",
      .group = "batch",
      .plural = "jobs",
