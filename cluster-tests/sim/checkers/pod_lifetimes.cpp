@@ -16,7 +16,7 @@ void PodLifetimes::node_is(const std::string& node, bool available, Duration now
 }
 
 void PodLifetimes::node_removed(const std::string& node) {
-  std::erase_if(pods_, [&](const auto& entry) { return entry.second.pod.node == node; });
+  for (auto& [uid, followed] : pods_) followed.lost_its_node |= followed.pod.node == node;
 }
 
 void PodLifetimes::node_started(const std::string& node) {
@@ -36,7 +36,7 @@ void PodLifetimes::created(const std::string& owner, Duration now) {
 
 void PodLifetimes::runs(const ProtectedPod& pod) {
   auto& followed = pods_.try_emplace(pod.uid, Followed{pod, pod.restarts}).first->second;
-  if (pod.restarts <= followed.restarts_allowed) return;
+  if (followed.lost_its_node || pod.restarts <= followed.restarts_allowed) return;
   followed.restarts_allowed = pod.restarts;
   violations_.add("pod_outlives_short_fault",
                   "the container of " + pod.name + " was restarted, but " + pod.node + " was not");
@@ -44,7 +44,7 @@ void PodLifetimes::runs(const ProtectedPod& pod) {
 
 void PodLifetimes::ended(const Uid& uid, const std::string& how, Duration now) {
   const auto followed = pods_.extract(uid);
-  if (!followed) return;
+  if (!followed || followed.mapped().lost_its_node) return;
   const auto& pod = followed.mapped().pod;
   const auto outage = outages_.find(pod.node);
   const Duration lasted = outage == outages_.end()

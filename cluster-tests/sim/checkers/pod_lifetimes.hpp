@@ -57,6 +57,7 @@ class PodLifetimes {
   struct Followed {
     ProtectedPod pod;
     uint64_t restarts_allowed = 0;
+    bool lost_its_node = false;  // it may be deleted, or restarted by a new node of that name
   };
 
   Violations& violations_;
