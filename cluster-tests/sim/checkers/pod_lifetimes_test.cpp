@@ -49,6 +49,15 @@ TEST_F(Lifetimes, the_removal_of_a_node_ends_only_its_own_pods) {
   EXPECT_EQ(reported(), "pod_outlives_short_fault");
 }
 
+TEST_F(Lifetimes, a_new_node_with_the_same_name_may_restart_the_pods_of_the_old_one) {
+  pods.node_removed("n1");
+  pods.node_started("n1");
+  pods.runs(pod);
+  ++pod.restarts;
+  pods.runs(pod);
+  EXPECT_EQ(reported(), "");
+}
+
 TEST_F(Lifetimes, a_container_restarts_only_with_its_node) {
   pods.node_started("n1");
   pods.node_started("n2");
