@@ -13,9 +13,9 @@
 #include "node/assembly/node.hpp"
 #include "node/assembly/witness.hpp"
 #include "node/guard/decide.hpp"
-#include "node/logging/logging.hpp"
+#include "node/guard/watchdog/watchdog.hpp"
 #include "node/options/options.hpp"
-#include "node/watchdog/watchdog.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace {
 

@@ -6,7 +6,7 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("shoal::schema::annotation");
 
-# ---- Value types. Their C++ classes are in schema/values.
+# ---- Value types. Their C++ classes are in schema/model/values.
 
 struct Time { unixSeconds @0 :Int64; }
 # In JSON: RFC 3339 with whole seconds. Unset: a null pointer.
@@ -74,7 +74,7 @@ struct Kind {
   indexes @16 :List(Index);
   # Further ways to find objects without reading all of them. Every kind is indexed by its owners.
   behaviour @17 :Bool;
-  # The kind does something that the schema cannot say: see schema/kinds/behaviour.hpp.
+  # The kind does something that the schema cannot say: see schema/kinds/common/behaviour.hpp.
 }
 
 struct Index { name @0 :Text; path @1 :Text; }

@@ -7,9 +7,9 @@
 
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/three_nodes.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::cluster {
 

@@ -1,9 +1,9 @@
 // A member with a valid key sends invalid frames. The receiver must drop them and continue to work.
 #include "actors/cluster/rules/node_messages.hpp"
 #include "actors/cluster/three_nodes.hpp"
-#include "actors/link/links.hpp"
-#include "schema/vocab/peer_frame.hpp"
-#include "schema/vocab/random.hpp"
+#include "actors/net/link/links.hpp"
+#include "schema/base/peer_frame.hpp"
+#include "schema/base/random.hpp"
 #include "storage/log/directory/version_file.hpp"
 #include "storage/raft/codec.hpp"
 

@@ -5,7 +5,7 @@
 
 #include "actors/cluster/rules/node_messages.hpp"
 #include "actors/cluster/three_nodes.hpp"
-#include "actors/link/client_link.hpp"
+#include "actors/net/link/client_link.hpp"
 #include "storage/log/level/feature_level.hpp"
 #include "storage/replica/apply_fault.hpp"
 

@@ -4,8 +4,8 @@
 // notes ages, so that a new leader goes on where the old one stopped. A new incarnation begins to
 // count anew: what is there then stays for one more lifetime.
 
-#include "actors/cluster/core.hpp"
-#include "actors/cluster/look_rounds.hpp"
+#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/rules/retention.hpp"
 #include "schema/actor/actor.hpp"
 

@@ -1,8 +1,8 @@
 // A program with the key of a witness sends what only other members may send.
 
 #include "actors/cluster/three_nodes.hpp"
-#include "actors/link/links.hpp"
-#include "schema/vocab/peer_frame.hpp"
+#include "actors/net/link/links.hpp"
+#include "schema/base/peer_frame.hpp"
 #include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {

@@ -12,10 +12,10 @@
 #include <future>
 #include <thread>
 
-#include "actors/cluster/cluster.hpp"
+#include "actors/cluster/context/cluster.hpp"
 #include "actors/cluster/rules/join.hpp"
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"

@@ -1,6 +1,6 @@
 #include "actors/cluster/transport.hpp"
 
-#include "actors/cluster/entry_tags.hpp"
+#include "actors/cluster/identity/entry_tags.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "storage/raft/codec.hpp"
 #include "storage/replica/thread_executor.hpp"

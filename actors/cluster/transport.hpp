@@ -7,7 +7,7 @@
 #include <mutex>
 
 #include "actors/cluster/rules/snapshot_backoff.hpp"
-#include "actors/cluster/snapshot_sender.hpp"
+#include "actors/cluster/snapshots/snapshot_sender.hpp"
 #include "storage/replica/heartbeat_repeater.hpp"
 
 namespace shoal::cluster {

@@ -1,6 +1,6 @@
 // A node that lost its disks rejoins with its name and key, and gets a new member id.
-#include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/three_nodes.hpp"
+#include "actors/net/tls/pem_file.hpp"
 
 namespace shoal::cluster {
 namespace {

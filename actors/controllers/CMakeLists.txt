@@ -1,5 +1,2 @@
-# Controllers: the seam each is written against (controller.hpp), and the shell that runs all of them.
+# The framework, the actors that run it, and one folder for each controller.
 shoal_subfolders()
-shoal_module(controllers PURE LINKS vocab values descriptor kinds objects registry webhook log_format store EXTERNAL xxhash
-             ACTOR_LINKS actor webhook_client supervision_actor metrics
-             TEST_LINKS controllers_testing)

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "schema/walk/json_decode.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::routing {
 namespace {

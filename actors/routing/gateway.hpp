@@ -2,10 +2,10 @@
 // Reads Gateways and what they refer to. Users install the definitions of the Gateway API, so its
 // objects are JSON, and nothing here relies on their validation. Pure.
 
-#include "actors/objects/view.hpp"
-#include "schema/json/lookup.hpp"
-#include "schema/kinds/custom.hpp"
-#include "schema/walk/select.hpp"
+#include "schema/base/json/lookup.hpp"
+#include "schema/kinds/apiextensions/custom.hpp"
+#include "schema/model/walk/select.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::routing {
 

@@ -6,7 +6,7 @@
 
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/reuse.hpp"
-#include "schema/kinds/networking.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::routing {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "schema/kinds/core.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::routing {
 namespace {

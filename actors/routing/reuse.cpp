@@ -1,8 +1,8 @@
 #include "actors/routing/reuse.hpp"
 
 #include "actors/routing/gateway.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/networking.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::routing {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <mutex>
 
-#include "actors/objects/cache_local.hpp"
+#include "storage/objects/cache_local.hpp"
 
 namespace shoal::routing {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::routing {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/routing/node_label.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::routing {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::routing {
 

@@ -1,8 +1,6 @@
-# The scheduler: which node a pending pod runs on. The choice is pure (cluster, plugins, queue,
-# schedule); scheduler_actor reads, asks for it and proposes it. plugins/ holds one file for each
-# filter and score, listed in plugins/plugins.cpp. devices/ allocates ResourceClaims.
+# The scheduler decides on which node a pending pod runs. model/ describes nodes and pods. plugins/ has one file for each
+# filter and score, listed in plugins/plugins.cpp. devices/ allocates ResourceClaims. runner/ has the actor.
 shoal_subfolders()
-file(GLOB plugins CONFIGURE_DEPENDS plugins/*.cpp devices/*.cpp)
-shoal_module(scheduler PURE LINKS vocab values descriptor kinds walk objects store registry log_format cel
-             SOURCES ${plugins}
-             ACTOR_LINKS actor metrics TEST_LINKS supervision_actor scheduler_testing scheduler_config)
+shoal_module(scheduler PURE
+             LINKS base values descriptor kinds walk objects store registry log_format cel
+             TEST_LINKS scheduler_testing scheduler_config)

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::scheduler {
 namespace {

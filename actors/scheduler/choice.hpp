@@ -10,9 +10,9 @@
 #include <optional>
 #include <vector>
 
-#include "actors/scheduler/cluster.hpp"
 #include "actors/scheduler/fit_error.hpp"
-#include "actors/scheduler/plugins/plugin.hpp"
+#include "actors/scheduler/model/cluster.hpp"
+#include "actors/scheduler/model/plugin.hpp"
 
 namespace shoal::scheduler {
 

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/objects/key.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::scheduler {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <ranges>
 
-#include "actors/objects/pod_move.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::scheduler {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/scheduler/explanation.hpp"
+#include "actors/scheduler/model/explanation.hpp"
 
 namespace shoal::scheduler {
 

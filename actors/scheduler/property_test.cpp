@@ -8,8 +8,8 @@
 
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
-#include "schema/vocab/random.hpp"
-#include "schema/walk/select.hpp"
+#include "schema/base/random.hpp"
+#include "schema/model/walk/select.hpp"
 
 namespace shoal::scheduler {
 namespace {

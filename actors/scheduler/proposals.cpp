@@ -2,11 +2,11 @@
 
 #include <map>
 
-#include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/objects/key.hpp"
 #include "actors/scheduler/devices/reservations.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {

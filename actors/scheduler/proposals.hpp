@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "actors/apiserver/registry/write.hpp"
 #include "actors/scheduler/schedule.hpp"
+#include "actors/writes/registry/write.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::scheduler {

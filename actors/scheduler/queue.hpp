@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "actors/scheduler/schedule.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::scheduler {
 

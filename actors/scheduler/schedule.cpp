@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/scheduler/affinity_term.hpp"
 #include "actors/scheduler/choice.hpp"
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/affinity_term.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "actors/scheduler/preemption.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::scheduler {
 namespace {

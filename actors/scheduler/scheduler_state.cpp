@@ -1,14 +1,14 @@
 #include "actors/scheduler/scheduler_state.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/disruption.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/resource.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/policy/disruption.hpp"
+#include "schema/kinds/resource/resource.hpp"
+#include "schema/kinds/storage/storage.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {

@@ -6,11 +6,11 @@
 
 #include <string_view>
 
-#include "actors/objects/view.hpp"
-#include "actors/scheduler/cluster.hpp"
 #include "actors/scheduler/early_replacements.hpp"
-#include "actors/scheduler/plugins/plugin.hpp"
+#include "actors/scheduler/model/cluster.hpp"
+#include "actors/scheduler/model/plugin.hpp"
 #include "actors/scheduler/queue.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::scheduler {

@@ -7,12 +7,12 @@
 #include <fstream>
 #include <sstream>
 
-#include "actors/objects/key.hpp"
 #include "actors/scheduler/config/config.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/resource.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/resource/resource.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::scheduler {
 namespace {

@@ -1,3 +1,2 @@
 # The CPU and memory that pods use: samples, their wire format, and the rates between them. Pure.
-shoal_module(usage PURE LINKS vocab usage_message)
-shoal_subfolders()
+shoal_module(usage PURE LINKS base usage_message)

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "actors/cluster/rules/message_io.hpp"
-#include "schema/internal/usage.capnp.h"
+#include "schema/messages/usage.capnp.h"
 
 namespace shoal::usage {
 namespace {

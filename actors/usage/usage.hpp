@@ -8,10 +8,10 @@
 #include <span>
 #include <string>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::usage {
 
@@ -52,7 +52,7 @@ struct Table {
 // without such a sample are omitted.
 std::map<Uid, PodUsage> rates(std::span<const Samples> rounds);
 
-// The messages of schema/internal/usage.capnp. Decoding accepts any bytes; errors are bad_request.
+// The messages of schema/messages/usage.capnp. Decoding accepts any bytes; errors are bad_request.
 Bytes encode(const Namespaces& namespaces);
 Bytes encode(const Samples& samples);
 Result<Namespaces> decode_namespaces(const Bytes& bytes);

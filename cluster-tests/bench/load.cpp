@@ -6,7 +6,7 @@
 #include <chrono>
 #include <mutex>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::bench {
 namespace {

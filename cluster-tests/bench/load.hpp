@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::bench {
 

@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "actors/cluster/rules/node_messages.hpp"
-#include "actors/link/client_link.hpp"
+#include "actors/net/link/client_link.hpp"
 #include "cluster-tests/bench/load.hpp"
 #include "storage/log/transaction.hpp"
 

@@ -1,4 +1,4 @@
-"""The fields of a pod take effect in real containers. schema/kinds/pod_fields.cpp names these tests."""
+"""The fields of a pod take effect in real containers. schema/kinds/core/pod_fields.cpp names these tests."""
 import json
 import socket
 

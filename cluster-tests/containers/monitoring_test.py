@@ -9,7 +9,7 @@ from containers import DEFAULT, IDLE, ROOT, pod, until
 MONITORING = ROOT / "tools/monitoring"
 OF_POD, OF_CLAIM = {"namespace": "default", "pod": "web"}, {"namespace": "default", "persistentvolumeclaim": "data"}
 # By page: the series that version 88 of the chart reads, with labels that it selects or groups by.
-# The test of NodeStats covers container_fs_*, which needs a disk, and docs/monitoring.md lists what is missing.
+# The test of NodeStats covers container_fs_*, which needs a disk, and docs/how-to/monitoring.md lists what is missing.
 STANDARD = {
     "/metrics/cadvisor": [
         ("container_cpu_usage_seconds_total container_cpu_cfs_periods_total container_cpu_cfs_throttled_periods_total "

@@ -1,4 +1,4 @@
-"""Sets up a node in the guest by the steps of docs/install.md."""
+"""Sets up a node in the guest by the steps of docs/how-to/install.md."""
 import tempfile
 
 from guest import ADDRESS, CACHE, ROOT, output

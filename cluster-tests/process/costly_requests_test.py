@@ -2,7 +2,7 @@
 
     costly_requests_test.py SHOALD-BINARY [NAMES OF TESTS]
 
-It prints the CPU time and the memory that the node needs for each request. docs/limits.md lists the limits.
+It prints the CPU time and the memory that the node needs for each request. docs/reference/limits.md lists the limits.
 SHOAL_TEST_ONLY=TEXT sends only the requests that have TEXT in their name, and those that create objects.
 """
 import http.client

@@ -1,4 +1,4 @@
-"""The first year of a cluster, with only the commands of docs/install.md and docs/operations.md: it is founded, grows, gets
+"""The first year of a cluster, with only the commands of docs/how-to/install.md and docs/how-to/operations.md: it is founded, grows, gets
 new machines, is lost completely, and is restored on another machine.
 
     FALSE_CLOCK=false_clock.so first_year_test.py SHOALD-BINARY SHOAL-BINARY

@@ -2,7 +2,7 @@
 
     hostile_clients_test.py SHOALD-BINARY [NAMES OF TESTS]
 
-The tests of actors/apiserver/http cover the timeouts, and webhooks_test.py a webhook that never answers.
+The tests of actors/net/http cover the timeouts, and webhooks_test.py a webhook that never answers.
 """
 import gzip
 import http.client

@@ -142,7 +142,7 @@ class RotationTest(group.Group):
         self.assertEqual(len(link.get("/openid/v1/jwks")["keys"]), 1)
 
     def test_the_procedure_for_a_stolen_machine(self):
-        """Follows docs/key-rotation.md."""
+        """Follows docs/how-to/key-rotation.md."""
         self.grow(3)
         self.await_true("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
         self.client.call("POST", SECRETS, {"type": "kubernetes.io/service-account-token", "metadata": {

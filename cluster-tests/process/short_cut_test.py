@@ -1,4 +1,4 @@
-"""A node is cut off for some seconds: what can be replaced is, and nothing else is harmed (docs/failover.md)."""
+"""A node is cut off for some seconds: what can be replaced is, and nothing else is harmed (docs/reference/failover.md)."""
 import pathlib
 import shutil
 import subprocess

@@ -1,6 +1,6 @@
 #include "node/agent/address_pool.hpp"
 
-#include "schema/vocab/ipv4.hpp"
+#include "schema/base/ipv4.hpp"
 
 namespace shoal::agent {
 

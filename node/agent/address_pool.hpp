@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::agent {
 

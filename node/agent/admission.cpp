@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 

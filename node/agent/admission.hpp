@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "actors/scheduler/node_state.hpp"
+#include "actors/scheduler/model/node_state.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"
 #include "node/agent/resource_state.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
 namespace {

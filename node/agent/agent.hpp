@@ -23,16 +23,16 @@
 #include <utility>
 #include <vector>
 
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
 #include "node/agent/host_ports.hpp"
 #include "node/agent/write_permits.hpp"
 #include "node/runtime/runtime.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/actor/reply.hpp"
-#include "schema/values/quantity.hpp"
-#include "schema/vocab/executor.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/model/values/quantity.hpp"
 #include "storage/log/transaction.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/outcome.hpp"
 #include "storage/store/resources.hpp"
 

@@ -3,14 +3,15 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/join_token.hpp"
-#include "actors/objects/key.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/node_object.hpp"
+#include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
-#include "node/volumes/claimed_volume.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod_checks.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod_checks.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -63,10 +63,10 @@ class AgentActor final
   void see_references(const store::Snapshot& snapshot);
   void look_at_node(const store::Snapshot& snapshot);
 
-  // log_reader_actor.cpp: one step of a log reader
+  // log_reader.cpp: one step of a log reader
   void read_log(const std::shared_ptr<void>& session);
 
-  // agent_writes_actor.cpp: writing status
+  // agent_writes.cpp: writing status
   void write_next();
   bool has_spare_permit();
   void write(const PodStatusReport& report);

@@ -4,14 +4,14 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/registry/write.hpp"
+#include "actors/writes/registry/write.hpp"
 #include "node/agent/agent.hpp"
-#include "schema/kinds/coordination.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/coordination/coordination.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/model/walk/json_decode.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::agent {

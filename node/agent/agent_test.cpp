@@ -1,9 +1,9 @@
 // Tests of the agent's actors with a simulated runtime, in one thread, with a different order of
 // events for each seed.
 
-#include "actors/objects/operation.hpp"
 #include "node/agent/agent_world.hpp"
 #include "node/agent/log_reader.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::agent {
 namespace {

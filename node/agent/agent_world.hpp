@@ -2,8 +2,8 @@
 // For tests: the actors of agents with simulated runtimes, in one thread. The seed decides the
 // order of events.
 
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "node/agent/agent_fixture.hpp"
 #include "node/runtime/simulated/simulated_runtime.hpp"
 

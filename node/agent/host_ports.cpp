@@ -1,7 +1,7 @@
 #include "node/agent/host_ports.hpp"
 
-#include "actors/http_client/forwarder.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/net/client/forwarder.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

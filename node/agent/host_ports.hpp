@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::core {
 struct PodSpec;

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
-#include "schema/values/time.hpp"
+#include "schema/model/values/time.hpp"
 
 namespace shoal::agent {
 namespace {

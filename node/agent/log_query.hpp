@@ -1,10 +1,10 @@
 #pragma once
 // The query of pods/log as options. Pure.
 
-#include "actors/apiserver/request/target.hpp"
+#include "actors/access/request/target.hpp"
 #include "node/agent/log_text.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

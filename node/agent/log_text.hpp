@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::agent {
 

@@ -3,8 +3,8 @@
 
 #include "node/agent/agent.hpp"
 #include "node/agent/resource_state.hpp"
-#include "schema/kinds/coordination.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/coordination/coordination.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 

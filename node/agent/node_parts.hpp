@@ -7,7 +7,7 @@
 #include <mutex>
 #include <set>
 
-#include "actors/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 #include "node/agent/address_pool.hpp"
 #include "node/agent/agent.hpp"
 #include "node/agent/lifecycle/pod_input.hpp"

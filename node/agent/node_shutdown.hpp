@@ -6,7 +6,7 @@
 #include <mutex>
 #include <optional>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::agent {
 

@@ -2,8 +2,8 @@
 // Plans the writes of a node as the user system:node:<name>, with the rules for client requests.
 // They are guarded by the node's epoch, so they are refused after it was raised. Pure.
 
-#include "actors/objects/plan.hpp"
 #include "node/agent/agent.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::agent {
 

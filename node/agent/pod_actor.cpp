@@ -2,11 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/auth/tokens.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "actors/objects/read_check.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/removed_pod.hpp"
@@ -15,7 +12,10 @@
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
-#include "schema/kinds/lease_bound.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/pod_move.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -6,7 +6,6 @@
 
 #include <map>
 
-#include "actors/objects/view.hpp"
 #include "node/agent/certificates/pod_certificate.hpp"
 #include "node/agent/lifecycle/pod_tokens.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
@@ -14,6 +13,7 @@
 #include "node/agent/static_pods/manifest.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::agent {
 
@@ -70,7 +70,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void keep_host_ports(const core::Pod* pod);
   void happened();  // the runtime has completed an operation
 
-  // pod_work_actor.cpp: carrying out actions
+  // pod_work.cpp: carrying out actions
   void carry_out(const PodActions& actions, const core::Pod* pod, const objects::View& view);
   bool may_start(const core::Pod& pod);
   void check_policies(const core::Pod& pod, const objects::View& view);
@@ -90,19 +90,19 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void resize_container(const StartContainer& resize, const core::Pod& pod);
   void send_stop(const runtime::ContainerKey& key, Duration grace);
   void remove_container(const StartContainer& remove);
-  // pod_images_actor.cpp
+  // pod_images.cpp
   void request_image(const core::Pod& pod, const core::Container& container,
                      const objects::View& view);
   void report_image(const ImageMemory& image, const Result<runtime::Image>& answer, Duration took,
                     const std::string& field);
-  // pod_certificates_actor.cpp
+  // pod_certificates.cpp
   void renew_certificates(const core::Pod& pod, const objects::View& view);
   Result<Credentials> credentials(const core::Pod& pod,
                                   const core::PodCertificateProjection& wanted);
   void generate_key(const std::string& name, const std::string& type);
   void write_request(const objects::View& view, const Result<objects::Operation>& operation);
   void end_certificate_step(const Status& status);
-  // pod_events_actor.cpp: Events about the pod, with the messages of the kubelet
+  // pod_events.cpp: Events about the pod, with the messages of the kubelet
   static std::string field_of(const core::Pod& pod, const std::string& container);
   void record_event(bool warning, const char* reason, std::string message, std::string field = {});
   // Reports a problem that may still exist at the next check. The Event is repeated only if its
@@ -111,13 +111,13 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
                       bool warning = true);
   void report_problems(const core::Pod& pod, const core::PodStatus& status);
 
-  // pod_resources_actor.cpp
+  // pod_resources.cpp
   void keep_resources(const PodPtr& pod);
   void finish_shutdown(const core::Pod& pod);
   void limit_sandbox(const core::Pod& pod);
   void check_storage(const PodPtr& pod);
 
-  // pod_drivers_actor.cpp
+  // pod_drivers.cpp
   void ask_drivers(const core::Pod& pod, const objects::View& view);
   Status plan_claim(const core::Pod& pod, const core::Volume& volume, const objects::View& view,
                     VolumePlan& plan) const;
@@ -125,7 +125,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
   void start_with_devices(runtime::ContainerSpec spec, const core::Container& container,
                           const std::string& field);
 
-  // pod_probes_actor.cpp: probes and hooks
+  // pod_probes.cpp: probes and hooks
   void run_hook(const core::LifecycleHandler& hook, const core::Container& container,
                 uint32_t attempt, Duration timeout, const std::function<void(Status)>& then);
   void repeat_without_tls(NetworkProbe ask, const std::function<void(Status)>& then);

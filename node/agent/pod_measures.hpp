@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "schema/metrics/metrics.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::agent {
 

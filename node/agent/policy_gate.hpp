@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::agent {
 

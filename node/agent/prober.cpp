@@ -3,7 +3,7 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/http_client/probe.hpp"
+#include "actors/net/probe/probe.hpp"
 #include "node/agent/agent.hpp"
 
 namespace shoal::agent {

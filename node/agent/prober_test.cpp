@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "node/agent/agent.hpp"
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -8,14 +8,14 @@
 #include <future>
 #include <thread>
 
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "node/agent/agent_fixture.hpp"
 #include "node/agent/log_reader.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/node_shutdown.hpp"
+#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "node/shim/host/cgroup.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::agent {

@@ -1,8 +1,8 @@
 #include "node/agent/registrar_actor.hpp"
 
-#include "actors/objects/key.hpp"
 #include "node/agent/node_object.hpp"
 #include "node/agent/node_writes.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -4,9 +4,9 @@
 // here under the current epoch. Its writes are guarded by that epoch, so a node that was declared
 // dead cannot report Ready too early.
 
-#include "actors/objects/plan.hpp"
 #include "node/agent/node_parts.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::agent {
 

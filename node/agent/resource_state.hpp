@@ -5,7 +5,7 @@
 #include <mutex>
 
 #include "node/agent/eviction/victims.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 

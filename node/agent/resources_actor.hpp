@@ -1,7 +1,7 @@
 #pragma once
 // ResourcesActor measures a real node. It tells the registrar about pressure and images, maintains
 // the cgroups of the QoS classes, and evicts one pod at a time while a resource is scarce. See
-// docs/node-resources.md. It also stops all pods when the machine shuts down.
+// docs/reference/node-resources.md. It also stops all pods when the machine shuts down.
 
 #include "node/agent/node_parts.hpp"
 #include "schema/actor/actor.hpp"

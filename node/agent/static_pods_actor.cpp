@@ -3,7 +3,7 @@
 #include "node/agent/node_writes.hpp"
 #include "node/agent/pod_actor.hpp"
 #include "node/agent/static_pods/manifest.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // StaticPodsActor starts a PodActor for each manifest in a folder, whether or not the cluster has a
-// leader, and maintains the mirror pods of its node. See docs/static-pods.md.
+// leader, and maintains the mirror pods of its node. See docs/reference/static-pods.md.
 
 #include "node/agent/node_parts.hpp"
 #include "node/agent/static_pods/static_pods.hpp"

@@ -4,8 +4,8 @@
 #include <csignal>
 #include <thread>
 
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/apiserver/server/extensions.hpp"

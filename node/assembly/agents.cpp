@@ -6,7 +6,8 @@
 #include <set>
 
 #include "actors/routing/node_label.hpp"
-#include "actors/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "node/agent/drivers/pod_requests.hpp"
 #include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
@@ -17,12 +18,11 @@
 #include "node/agent/static_pods/static_pods.hpp"
 #include "node/assembly/pod_folders.hpp"
 #include "node/fencing/lease_actor.hpp"
-#include "node/logging/logging.hpp"
-#include "node/plugins/pod_requests.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "node/shim/host/files.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/thread_executor.hpp"
 

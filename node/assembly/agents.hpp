@@ -9,7 +9,7 @@
 
 #include "node/agent/agent.hpp"
 #include "node/options/options.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::node {
 

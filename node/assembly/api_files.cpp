@@ -5,9 +5,9 @@
 
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/external_tokens/token_providers.hpp"
-#include "actors/apiserver/tls/pem_file.hpp"
+#include "actors/net/tls/pem_file.hpp"
 #include "actors/scheduler/config/config.hpp"
-#include "node/logging/logging.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {

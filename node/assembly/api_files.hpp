@@ -4,10 +4,10 @@
 
 #include <memory>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
-#include "actors/apiserver/auth/tokens.hpp"
+#include "actors/access/auth/external_tokens.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "node/options/options.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::api {
 class AuditLog;

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "actors/objects/view.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::node {
 

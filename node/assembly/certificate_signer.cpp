@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/auth/certificate_order.hpp"
-#include "actors/apiserver/tls/authority.hpp"
+#include "actors/access/auth/certificate_order.hpp"
+#include "actors/net/tls/authority.hpp"
 
 namespace shoal::node {
 namespace {

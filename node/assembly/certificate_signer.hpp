@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/tls/authority.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/net/tls/authority.hpp"
 
 namespace shoal::node {
 

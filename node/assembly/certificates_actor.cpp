@@ -1,6 +1,6 @@
 #include "node/assembly/certificates_actor.hpp"
 
-#include "node/logging/logging.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {

@@ -1,7 +1,7 @@
 // Connects a node with the keys of its cluster, which can be rotated.
 
 #include "node/assembly/node.hpp"
-#include "node/logging/logging.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {

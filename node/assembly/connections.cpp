@@ -1,5 +1,5 @@
 // Carries out requests for exec, attach, portforward and proxy: with this node's container runtime,
-// through the node that runs the pod, or directly with the pod. See docs/streams.md.
+// through the node that runs the pod, or directly with the pod. See docs/reference/streams.md.
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -8,9 +8,9 @@
 #include "actors/apiserver/server/kubelet_responder.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "node/assembly/node.hpp"
-#include "node/logging/logging.hpp"
-#include "node/shim/host/files.hpp"
-#include "schema/vocab/ipv4.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/ipv4.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {

@@ -6,9 +6,9 @@
 #include <map>
 #include <sstream>
 
-#include "actors/apiserver/registry/service_ranges.hpp"
-#include "actors/apiserver/tls/pem_file.hpp"
-#include "actors/apiserver/tls/token.hpp"
+#include "actors/net/tls/pem_file.hpp"
+#include "actors/net/tls/token.hpp"
+#include "actors/writes/registry/service_ranges.hpp"
 #include "node/assembly/kubeconfig.hpp"
 
 namespace shoal::node {

@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/auth/client_trust.hpp"
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/tls/authority.hpp"
-#include "actors/keys/node_keys.hpp"
+#include "actors/access/auth/client_trust.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/cluster/keys/node_keys.hpp"
+#include "actors/net/tls/authority.hpp"
 #include "node/options/options.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::node {
 

@@ -4,12 +4,12 @@
 #include <filesystem>
 #include <optional>
 
-#include "actors/apiserver/tls/pem_file.hpp"
-#include "actors/cluster/identity.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/net/tls/pem_file.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
 #include "node/guard/decide.hpp"
-#include "node/logging/logging.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 #include "storage/engine/engine.hpp"
 
 namespace shoal::node {

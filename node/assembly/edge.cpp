@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "node/assembly/parts.hpp"
-#include "node/logging/logging.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {

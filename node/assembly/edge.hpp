@@ -1,7 +1,7 @@
 #pragma once
-// The steps in the life of a process that concern only edge nodes (docs/edge-nodes.md).
+// The steps in the life of a process that concern only edge nodes (docs/reference/edge-nodes.md).
 
-#include "actors/cluster/cluster.hpp"
+#include "actors/cluster/context/cluster.hpp"
 
 namespace shoal::node {
 

@@ -1,9 +1,9 @@
 // Connects the aggregator, the metrics API and the kubelet API with the rest of the node.
 
 #include "actors/apiserver/aggregator/availability_actor.hpp"
+#include "actors/apiserver/metrics_api/metrics_actor.hpp"
 #include "actors/apiserver/server/answer.hpp"
-#include "actors/supervision/supervisor.hpp"
-#include "actors/usage/metrics_api/metrics_actor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 #include "node/assembly/node.hpp"
 #include "node/assembly/pod_usage.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::node {
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "actors/apiserver/server/health.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/raft/raft.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "actors/apiserver/tls/token.hpp"
+#include "actors/net/tls/token.hpp"
 
 namespace shoal::node {
 

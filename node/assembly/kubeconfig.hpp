@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/apiserver/tls/certificate.hpp"
+#include "actors/net/tls/certificate.hpp"
 
 namespace shoal::node {
 

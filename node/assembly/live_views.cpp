@@ -1,6 +1,6 @@
 // Answers requests for shoal.dev/v1alpha1, the live state of members and actors.
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/cluster/rules/no_leader.hpp"
 #include "node/assembly/node.hpp"
 

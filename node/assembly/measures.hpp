@@ -5,9 +5,9 @@
 #include <functional>
 #include <vector>
 
-#include "actors/supervision/tree.hpp"
+#include "actors/runtime/supervision/tree.hpp"
 #include "node/assembly/state.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::node {
 

@@ -6,14 +6,14 @@
 #include <sstream>
 
 #include "node/assembly/testing/one_node.hpp"
-#include "schema/metrics/page.hpp"
+#include "schema/base/metrics/page.hpp"
 
 namespace shoal::node {
 namespace {
 
 using Page = std::map<std::string, metrics::PageFamily>;
 
-constexpr const char* document = "../../docs/metrics.md";
+constexpr const char* document = "../../docs/reference/metrics.md";
 constexpr std::string_view table_head = "| metric | type | labels | meaning |\n|---|---|---|---|\n";
 
 // Returns the value of a series, or -1 if it does not exist.

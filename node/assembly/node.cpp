@@ -4,13 +4,13 @@
 
 #include <cstdio>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
-#include "actors/apiserver/http/tls_channel.hpp"
-#include "actors/apiserver/registry/admission/admission.hpp"
-#include "actors/apiserver/registry/service_ranges.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
-#include "actors/cluster/cluster_epoch.hpp"
+#include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/net/http/tls_channel.hpp"
+#include "actors/writes/admission/admission.hpp"
+#include "actors/writes/registry/service_ranges.hpp"
 #include "node/assembly/certificate_signer.hpp"
 #include "node/assembly/damage.hpp"
 #include "node/assembly/edge.hpp"
@@ -19,9 +19,9 @@
 #include "node/assembly/measures.hpp"
 #include "node/assembly/parts.hpp"
 #include "node/assembly/pod_usage.hpp"
-#include "node/logging/logging.hpp"
-#include "node/watchdog/watchdog.hpp"
-#include "schema/vocab/random.hpp"
+#include "node/guard/watchdog/watchdog.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {

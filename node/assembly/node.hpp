@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/http/server.hpp"
 #include "actors/apiserver/server/api_tree.hpp"
-#include "actors/cluster/cluster.hpp"
-#include "actors/http_client/proxy.hpp"
-#include "actors/keys/keys_actor.hpp"
-#include "actors/supervision/running_page.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/cluster/context/cluster.hpp"
+#include "actors/cluster/keys/keys_actor.hpp"
+#include "actors/net/client/proxy.hpp"
+#include "actors/net/http/server.hpp"
+#include "actors/runtime/supervision/running_page.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "node/assembly/agents.hpp"
 #include "node/assembly/credentials.hpp"
 #include "node/assembly/renewed.hpp"
@@ -23,7 +23,7 @@
 #include "node/kubelet_api/kubelet_actor.hpp"
 #include "node/options/options.hpp"
 #include "node/sync/sync.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/proposer_actor.hpp"
 #include "storage/replica/raft_actor.hpp"

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "node/assembly/testing/one_node.hpp"
-#include "schema/metrics/page.hpp"
+#include "schema/base/metrics/page.hpp"
 
 namespace shoal::node {
 namespace {

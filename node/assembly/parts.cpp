@@ -2,9 +2,9 @@
 
 #include <filesystem>
 
-#include "actors/apiserver/tls/pem_file.hpp"
-#include "node/logging/logging.hpp"
-#include "schema/vocab/random.hpp"
+#include "actors/net/tls/pem_file.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::node {
 

@@ -5,11 +5,11 @@
 #include <string>
 
 #include "actors/apiserver/server/request_id.hpp"
-#include "actors/cluster/identity.hpp"
-#include "actors/supervision/running_page.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/runtime/supervision/running_page.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "node/options/options.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 
 namespace shoal::node {

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::node {
 namespace {

@@ -1,18 +1,18 @@
 // Answers requests for pods/log with this node's agent, or forwards them to the node that runs the
 // pod.
 
-#include "actors/apiserver/http/exchange.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
 #include "actors/cluster/rules/dead_node.hpp"
-#include "actors/http_client/proxy.hpp"
+#include "actors/net/client/proxy.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "node/agent/log_query.hpp"
 #include "node/agent/log_reader.hpp"
 #include "node/assembly/node.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
 
 namespace shoal::node {
 namespace {

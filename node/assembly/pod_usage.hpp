@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/cluster/cluster.hpp"
+#include "actors/cluster/context/cluster.hpp"
 #include "actors/usage/usage.hpp"
 #include "node/runtime/runtime.hpp"
 

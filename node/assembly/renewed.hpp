@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
-#include "actors/apiserver/tls/certificate.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/net/tls/certificate.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::node {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/tls/authority.hpp"
+#include "actors/net/tls/authority.hpp"
 
 namespace shoal::node {
 namespace {

@@ -7,7 +7,7 @@
 #include "node/assembly/damage.hpp"
 #include "node/assembly/parts.hpp"
 #include "node/guard/decide.hpp"
-#include "node/logging/logging.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/measured/measured_engine.hpp"

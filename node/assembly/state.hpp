@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "actors/apiserver/server/applied_gate.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/metrics/metrics.hpp"
-#include "schema/vocab/executor.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/base/metrics/metrics.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/leadership.hpp"
 

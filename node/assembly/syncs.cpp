@@ -5,16 +5,16 @@
 #include <future>
 
 #include "actors/apiserver/server/catch_up.hpp"
+#include "node/agent/drivers/driver_sync.hpp"
 #include "node/agent/node_writes.hpp"
 #include "node/agent/policy_gate.hpp"
+#include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/assembly/node.hpp"
-#include "node/network/acme/issuer.hpp"
-#include "node/network/ingress/ingress_sync.hpp"
+#include "node/ingress/acme/issuer.hpp"
+#include "node/ingress/ingress_sync.hpp"
 #include "node/network/kernel/kernel.hpp"
 #include "node/network/network.hpp"
-#include "node/plugins/driver_sync.hpp"
-#include "node/volumes/volume_folders.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::node {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <mutex>
 
-#include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/apiserver/token_keys/token_keys.hpp"
+#include "actors/net/tls/pem_file.hpp"
 #include "node/assembly/credentials.hpp"
 
 namespace shoal::node {

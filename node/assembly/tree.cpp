@@ -7,10 +7,10 @@
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/apiserver/server/catch_up.hpp"
 #include "actors/apiserver/server/measures.hpp"
-#include "actors/apiserver/webhook/client/webhook_client.hpp"
-#include "actors/apiserver/webhook/hooks.hpp"
 #include "actors/cluster/rules/disk_decision.hpp"
-#include "actors/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/writes/webhook/client/webhook_client.hpp"
+#include "actors/writes/webhook/hooks.hpp"
 #include "node/assembly/api_files.hpp"
 #include "node/assembly/cache_actor.hpp"
 #include "node/assembly/certificates_actor.hpp"
@@ -20,8 +20,8 @@
 #include "node/assembly/node.hpp"
 #include "node/assembly/parts.hpp"
 #include "node/assembly/pod_usage.hpp"
-#include "node/logging/logging.hpp"
-#include "node/watchdog/watchdog.hpp"
+#include "node/guard/watchdog/watchdog.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {

@@ -1,11 +1,11 @@
 #include "node/assembly/witness.hpp"
 
-#include "actors/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 #include "node/assembly/damage.hpp"
 #include "node/assembly/parts.hpp"
-#include "node/logging/logging.hpp"
-#include "node/watchdog/watchdog.hpp"
-#include "schema/vocab/random.hpp"
+#include "node/guard/watchdog/watchdog.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/random.hpp"
 #include "storage/log/directory/version_file.hpp"
 
 namespace shoal::node {

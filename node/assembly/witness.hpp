@@ -5,9 +5,9 @@
 
 #include <memory>
 
-#include "actors/cluster/cluster.hpp"
-#include "actors/supervision/running_page.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/cluster/context/cluster.hpp"
+#include "actors/runtime/supervision/running_page.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "node/assembly/state.hpp"
 #include "node/options/options.hpp"
 #include "storage/replica/proposer_actor.hpp"

@@ -1,7 +1,7 @@
 #include "node/control_plane/bootstrap_actor.hpp"
 
 #include "actors/cluster/rules/member.hpp"
-#include "actors/controllers/admit.hpp"
+#include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 
 namespace shoal::node {

@@ -9,8 +9,8 @@
 
 #include "actors/controllers/bootstrap/bootstrap.hpp"
 #include "actors/controllers/bootstrap/default_objects.hpp"
-#include "actors/objects/view.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/proposer_actor.hpp"
 

@@ -15,10 +15,10 @@
 #include <memory>
 #include <vector>
 
-#include "actors/cluster/cluster.hpp"
+#include "actors/cluster/context/cluster.hpp"
 #include "actors/controllers/bootstrap/bootstrap.hpp"
-#include "actors/controllers/controllers_tree.hpp"
-#include "actors/scheduler/scheduler_actor.hpp"
+#include "actors/controllers/runner/controllers_tree.hpp"
+#include "actors/scheduler/runner/scheduler_actor.hpp"
 #include "node/control_plane/bootstrap_actor.hpp"
 #include "node/control_plane/events_actor.hpp"
 #include "node/control_plane/hosted_shards.hpp"
@@ -35,7 +35,7 @@ struct ControlPlaneSetup {
   std::shared_ptr<objects::Cache> cache;
   const store::Store* store = nullptr;
   const replica::Leadership* leadership = nullptr;
-  // Proposes a transaction. The reply is its outcome (see controllers/messages.hpp).
+  // Proposes a transaction. The reply is its outcome (see runner/messages.hpp).
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   // The addresses of the API for pods: all live members, with this port and CA certificate.
   std::function<cluster::Members()> members;

@@ -1,6 +1,6 @@
 #include "node/control_plane/events_actor.hpp"
 
-#include "actors/controllers/admit.hpp"
+#include "actors/controllers/framework/admit.hpp"
 
 namespace shoal::node {
 namespace {

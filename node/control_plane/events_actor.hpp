@@ -5,8 +5,8 @@
 
 #include <memory>
 
-#include "actors/controllers/event_aggregator.hpp"
-#include "actors/scheduler/scheduler_actor.hpp"
+#include "actors/controllers/framework/event_aggregator.hpp"
+#include "actors/scheduler/runner/scheduler_actor.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::node {

@@ -4,7 +4,7 @@
 
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/autoscaler.hpp"
-#include "actors/objects/key.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::node {
 namespace {

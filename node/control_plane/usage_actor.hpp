@@ -8,9 +8,9 @@
 #include <memory>
 #include <vector>
 
-#include "actors/objects/view.hpp"
 #include "actors/usage/usage.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::node {
 

@@ -1,7 +1,7 @@
 #include "node/fencing/lease_actor.hpp"
 
 #include "node/guard/page.hpp"
-#include "schema/kinds/lease_bound.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::node {
 namespace {

@@ -3,9 +3,9 @@
 // local state is confirmed as current by the leader, and then grants a lease from the noted time to
 // each pod that may have one. A node without such pods does not ask the leader.
 
-#include "actors/objects/view.hpp"
 #include "node/fencing/pod_leases.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::node {
 

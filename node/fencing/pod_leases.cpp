@@ -7,8 +7,8 @@
 #include <cstdlib>
 
 #include "node/guard/page.hpp"
-#include "node/shim/host/cgroup.hpp"
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::node {
 namespace {

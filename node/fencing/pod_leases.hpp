@@ -7,8 +7,8 @@
 
 #include "node/guard/lease_table.hpp"
 #include "node/runtime/cgroup_driver.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::node {
 

@@ -1,7 +1,6 @@
 # The library is what shoald and its guard share; the guard itself is small, static and does without the rest.
 shoal_module(guard_page)
-shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp
-              memory_folder.cpp)
+shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp)
 if(TARGET guard_page_test)
   add_executable(guard-child guard_child_main.cpp)
   target_link_libraries(guard-child PRIVATE guard_page)
@@ -9,3 +8,4 @@ if(TARGET guard_page_test)
   target_compile_definitions(guard_page_test PRIVATE SHOAL_GUARD="$<TARGET_FILE:shoal-guard>"
                                                      GUARD_CHILD="$<TARGET_FILE:guard-child>")
 endif()
+shoal_subfolders()

@@ -1,3 +1,5 @@
 # The read-only endpoints of the kubelet API, which clients reach through nodes/NAME/proxy.
-shoal_module(kubelet_api PURE LINKS vocab json kinds runtime shim_protocol agent_eviction EXTERNAL fmt
-             ACTOR_LINKS actor supervision_actor agent agent_machine node_volumes node_plugins metrics rest usage)
+shoal_module(kubelet_api
+             LINKS base json kinds runtime shim_protocol agent_eviction actor supervision agent agent_machine
+               node_volumes node_plugins metrics rest usage
+             EXTERNAL fmt)

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "node/shim/protocol/cgroup_layout.hpp"
+#include "node/runtime/shim_protocol/cgroup_layout.hpp"
 
 namespace shoal::kubelet {
 namespace {

@@ -3,18 +3,18 @@
 #include <filesystem>
 
 #include "actors/apiserver/rest/print.hpp"
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/usage/machine.hpp"
 #include "node/agent/agent.hpp"
+#include "node/agent/drivers/pod_requests.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/runtime_specs.hpp"
 #include "node/agent/machine/machine.hpp"
 #include "node/agent/pod_measures.hpp"
 #include "node/agent/static_pods/static_pods.hpp"
-#include "node/plugins/pod_requests.hpp"
-#include "node/shim/host/files.hpp"
-#include "node/volumes/claimed_volume.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "node/agent/volumes/claims/claimed_volume.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::kubelet {
 namespace {

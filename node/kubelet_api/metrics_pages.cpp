@@ -5,8 +5,8 @@
 #include <set>
 
 #include "node/kubelet_api/node_stats.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/metrics/escape.hpp"
+#include "schema/base/metrics/escape.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::kubelet {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <sstream>
 
-#include "schema/json/parse.hpp"
-#include "schema/json/value.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::kubelet {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <atomic>
 
-#include "actors/apiserver/http/server.hpp"
-#include "node/logging/logging.hpp"
+#include "actors/net/http/server.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::network {
 namespace {

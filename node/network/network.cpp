@@ -6,7 +6,6 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
-#include "actors/objects/read_check.hpp"
 #include "node/network/dns/server/server.hpp"
 #include "node/network/health_ports.hpp"
 #include "node/network/kernel/arp.hpp"
@@ -15,7 +14,8 @@
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "node/network/sandbox_query.hpp"
-#include "schema/kinds/networking.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::network {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
-// The parts of a node that manage its network; see docs/networking.md. Routes and nftables stay in
-// place when they stop, so that pods keep their network while shoald restarts.
+// The parts of a node that manage its network; see docs/reference/networking.md. Routes and
+// nftables stay in place when they stop, so that pods keep their network while shoald restarts.
 
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/sockets/kept_sockets.hpp"

@@ -1,2 +1,2 @@
 # Every flag of shoald, known in this one folder.
-shoal_module(options LINKS vocab walk kinds disk_pressure feature_level resource_policy EXTERNAL options)
+shoal_module(options LINKS base walk kinds disk_pressure feature_level resource_policy EXTERNAL options)

@@ -96,7 +96,7 @@ void add_network_and_volume_flags(po::options_description& flags) {
   flags.add_options()(
       "manage-network", po::bool_switch(),
       "provide Services, NetworkPolicies, DNS and routes to the pods of other nodes. Needs root, "
-      "and changes the routes and nftables of this machine; see docs/networking.md")(
+      "and changes the routes and nftables of this machine; see docs/reference/networking.md")(
       "vxlan", po::bool_switch(), "reach other nodes' pods by VXLAN; give it to all nodes or none")(
       "cluster-dns", text(),
       "address of the name server of pods. With --manage-network, this node serves DNS there, and "
@@ -221,7 +221,7 @@ po::options_description described() {
       "no-guard", po::bool_switch(),
       "run without shoal-guard, the parent process that restarts shoald")(
       "feature-level-max", po::value<uint32_t>(),
-      "highest feature level to support, for rehearsing an upgrade; see docs/operations.md")(
+      "highest feature level to support, for rehearsing an upgrade; see docs/how-to/operations.md")(
       "api-only", po::bool_switch(),
       "tests: only run the API, without scheduler, pods and controllers. Deleted namespaces "
       "disappear with their contents after 2 s")("log-level", text(),

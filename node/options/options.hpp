@@ -11,9 +11,9 @@
 
 #include "node/agent/eviction/policy/policy.hpp"
 #include "node/runtime/cgroup_driver.hpp"
-#include "schema/vocab/ipv4.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ipv4.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/log/level/feature_level.hpp"
 

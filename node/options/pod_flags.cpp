@@ -1,8 +1,8 @@
 // The flags that say how a node runs pods.
 
 #include "node/options/flags.hpp"
-#include "schema/kinds/node_labels.hpp"
-#include "schema/walk/names.hpp"
+#include "schema/kinds/core/node_labels.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::node {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "node/runtime/spec.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::runtime {
 

@@ -24,7 +24,7 @@
 
 #include "node/runtime/spec.hpp"
 #include "node/runtime/state.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::runtime {
 

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::runtime {
 

@@ -11,8 +11,8 @@
 
 #include <algorithm>
 
-#include "node/shim/host/log_files.hpp"
-#include "node/shim/protocol/protocol.hpp"
+#include "node/runtime/host/log_files.hpp"
+#include "node/runtime/shim_protocol/protocol.hpp"
 
 namespace shoal::shim {
 namespace {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
+#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/log_format.hpp"
 #include "node/runtime/state.hpp"
-#include "node/shim/host/cgroup.hpp"
 #include "node/shim/init.hpp"
 
 namespace shoal::shim {

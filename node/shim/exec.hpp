@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/spec.hpp"
-#include "node/shim/host/cgroup.hpp"
-#include "node/shim/host/files.hpp"
 
 namespace shoal::shim {
 

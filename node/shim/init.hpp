@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/spec.hpp"
-#include "node/shim/host/files.hpp"
 #include "node/shim/isolation.hpp"
 #include "node/shim/sandbox.hpp"
 #include "node/shim/view.hpp"

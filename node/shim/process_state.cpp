@@ -14,7 +14,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::shim {
 namespace {

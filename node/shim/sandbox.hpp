@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/spec.hpp"
-#include "node/shim/host/files.hpp"
 
 namespace shoal::shim {
 

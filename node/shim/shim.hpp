@@ -1,6 +1,6 @@
 #pragma once
 // The shim of a pod: one thread with one poll loop. It owns the pod's namespaces, cgroups,
-// containers, logs and records, and answers requests (protocol/protocol.hpp) on its socket. It
+// containers, logs and records, and answers requests (shim_protocol/protocol.hpp) on its socket. It
 // works without shoald. After a restart, shoald gets the current state with the request `list`, or
 // from the shim's folder if the shim has died, too.
 
@@ -10,9 +10,9 @@
 #include <map>
 #include <memory>
 
+#include "node/runtime/shim_protocol/protocol.hpp"
 #include "node/shim/container.hpp"
 #include "node/shim/exec.hpp"
-#include "node/shim/protocol/protocol.hpp"
 
 namespace shoal::shim {
 

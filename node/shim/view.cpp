@@ -10,7 +10,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::shim {
 namespace {

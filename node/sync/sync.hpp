@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
 #include "schema/actor/actor_spec.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::metrics {

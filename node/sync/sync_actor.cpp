@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <atomic>
 
-#include "actors/objects/read_check.hpp"
-#include "node/logging/logging.hpp"
 #include "node/sync/sync.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "storage/objects/read_check.hpp"
 #include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {

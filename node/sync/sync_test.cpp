@@ -5,9 +5,9 @@
 #include <future>
 
 #include "actors/controllers/testing/model.hpp"
-#include "actors/supervision/system.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "actors/runtime/supervision/system.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::node {
 namespace {

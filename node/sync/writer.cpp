@@ -2,7 +2,7 @@
 
 #include <random>
 
-#include "actors/controllers/admit.hpp"
+#include "actors/controllers/framework/admit.hpp"
 
 namespace shoal::node {
 

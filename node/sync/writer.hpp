@@ -2,8 +2,8 @@
 // Writer lets a Sync write objects and Events. It does not wait for outcomes: a later view shows
 // whether a write has succeeded. Writes pass admission, except for webhooks. Not thread safe.
 
-#include "actors/controllers/event_aggregator.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/controllers/framework/event_aggregator.hpp"
+#include "schema/base/result.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::node {

@@ -1,7 +1,7 @@
 #pragma once
 // ActorSpec: describes a child of a supervisor: OTP's child specification, the mailbox, which other
 // actors may already refer to, and a function that creates an incarnation. A whole supervision tree
-// is one value. See actors/supervision/supervisor.hpp for supervisors.
+// is one value. See actors/runtime/supervision/supervisor.hpp for supervisors.
 
 #include <functional>
 #include <memory>
@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "schema/actor/actor.hpp"
-#include "schema/vocab/child_spec.hpp"
+#include "schema/base/child_spec.hpp"
 
 namespace shoal {
 

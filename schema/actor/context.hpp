@@ -8,12 +8,12 @@
 
 #include "schema/actor/mailbox.hpp"
 #include "schema/actor/timers.hpp"
-#include "schema/vocab/random.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/random.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal {
 
-class Spawner;  // in actors/supervision; used by supervisors
+class Spawner;  // in actors/runtime/supervision; used by supervisors
 
 // Runs jobs in one incarnation of an actor, from any thread. Jobs that arrive after the incarnation
 // has ended are dropped, so they may capture the actor's `this`.

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal {
 

@@ -11,7 +11,7 @@
 #include <memory>
 #include <utility>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal {
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <utility>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal {
 

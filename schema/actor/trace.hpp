@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal {
 

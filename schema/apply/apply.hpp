@@ -9,8 +9,8 @@
 
 #include "schema/apply/managers.hpp"
 #include "schema/apply/rule.hpp"
-#include "schema/json/value.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::apply {
 

@@ -9,12 +9,12 @@
 
 #include "schema/apply/last_applied.hpp"
 #include "schema/apply/struct_rules.hpp"
-#include "schema/descriptor/box.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal::apply {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "schema/apply/field_set.hpp"
 #include "schema/apply/rule.hpp"
-#include "schema/descriptor/descriptor.hpp"
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::apply {
 

@@ -1,6 +1,6 @@
 #include "schema/apply/comparer.hpp"
 #include "schema/apply/tree.hpp"
-#include "schema/json/member_index.hpp"
+#include "schema/base/json/member_index.hpp"
 
 namespace shoal::apply {
 namespace {

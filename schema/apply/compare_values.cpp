@@ -2,9 +2,9 @@
 
 #include "schema/apply/comparer.hpp"
 #include "schema/apply/struct_rules.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/json_encode.hpp"
-#include "schema/walk/reach.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "schema/model/walk/reach.hpp"
 
 namespace shoal::apply {
 namespace {

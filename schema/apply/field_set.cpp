@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "schema/apply/build_set.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::apply {
 namespace {

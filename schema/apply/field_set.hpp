@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::apply {
 

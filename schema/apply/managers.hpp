@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "schema/apply/compare.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
 
 namespace shoal::apply {
 

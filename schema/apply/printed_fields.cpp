@@ -1,8 +1,8 @@
 // Changes FieldsV1 texts in place of sets.
 
 #include "schema/apply/field_set.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::apply {
 namespace {

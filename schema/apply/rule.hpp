@@ -8,7 +8,7 @@
 #include <span>
 #include <string_view>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::apply {
 

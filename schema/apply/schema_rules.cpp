@@ -1,7 +1,7 @@
 #include "schema/apply/schema_rules.hpp"
 
 #include "schema/apply/struct_rules.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
 
 namespace shoal::apply {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "schema/apply/compare.hpp"
 #include "schema/apply/tree.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::apply {
 namespace {

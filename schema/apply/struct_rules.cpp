@@ -1,6 +1,6 @@
 #include "schema/apply/struct_rules.hpp"
 
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::apply {
 namespace {

@@ -2,7 +2,7 @@
 // The rules for apply that the descriptors of built-in kinds contain. Pure.
 
 #include "schema/apply/rule.hpp"
-#include "schema/descriptor/descriptor.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::apply {
 

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "schema/apply/build_set.hpp"
-#include "schema/json/member_index.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/member_index.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::apply {
 namespace {

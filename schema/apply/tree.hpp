@@ -7,8 +7,8 @@
 
 #include "schema/apply/field_set.hpp"
 #include "schema/apply/rule.hpp"
-#include "schema/json/value.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::apply {
 

@@ -6,10 +6,10 @@
 #include <charconv>
 #include <optional>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 namespace {

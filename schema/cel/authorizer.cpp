@@ -2,7 +2,7 @@
 
 #include "schema/cel/functions.hpp"
 #include "schema/cel/opaque.hpp"
-#include "schema/walk/names.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::cel {
 namespace {

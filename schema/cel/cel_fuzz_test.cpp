@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
+#include "schema/base/json/parse.hpp"
 #include "schema/cel/evaluate.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/walk/fuzz.hpp"
+#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::cel {
 namespace {

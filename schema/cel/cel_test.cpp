@@ -5,8 +5,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "schema/base/json/parse.hpp"
 #include "schema/cel/evaluate.hpp"
-#include "schema/json/parse.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -3,11 +3,11 @@
 #include <charconv>
 #include <cmath>
 
+#include "schema/base/json/parse.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/go_text.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
-#include "schema/json/parse.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -8,9 +8,9 @@
 #include <span>
 #include <string_view>
 
+#include "schema/base/json/member_index.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/cel/functions.hpp"
-#include "schema/json/member_index.hpp"
 
 namespace shoal::cel {
 

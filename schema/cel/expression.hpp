@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "schema/base/result.hpp"
 #include "schema/cel/value.hpp"
-#include "schema/vocab/result.hpp"
 
 namespace shoal::cel {
 

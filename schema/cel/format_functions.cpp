@@ -6,7 +6,7 @@
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
 #include "schema/cel/url.hpp"
-#include "schema/walk/names.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -5,10 +5,10 @@
 #include <cmath>
 #include <cstdio>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/go_text.hpp"
 #include "schema/cel/regex.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 namespace {

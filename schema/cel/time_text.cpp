@@ -3,8 +3,8 @@
 #include <chrono>
 #include <cstdio>
 
-#include "schema/json/writer.hpp"
-#include "schema/values/time.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/values/time.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 namespace {

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <optional>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/url.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 namespace {

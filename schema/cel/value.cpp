@@ -4,9 +4,9 @@
 #include <cmath>
 #include <compare>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::cel {
 

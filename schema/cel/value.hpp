@@ -11,8 +11,8 @@
 #include <variant>
 #include <vector>
 
+#include "schema/base/json/value.hpp"
 #include "schema/cel/json_type.hpp"
-#include "schema/json/value.hpp"
 
 namespace shoal::cel {
 

@@ -40,15 +40,15 @@ std::string_view element_type(Type type) {
 std::string_view value_header(Type type) {
   switch (type) {
     case Type::int_or_string:
-      return "schema/values/int_or_string.hpp";
+      return "schema/model/values/int_or_string.hpp";
     case Type::quantity:
-      return "schema/values/quantity.hpp";
+      return "schema/model/values/quantity.hpp";
     case Type::time:
     case Type::micro_time:
     case Type::duration:
-      return "schema/values/time.hpp";
+      return "schema/model/values/time.hpp";
     case Type::json:
-      return "schema/values/json.hpp";
+      return "schema/model/values/json.hpp";
     default:
       return "";
   }
@@ -108,14 +108,14 @@ std::string struct_text(const StructModel& type, const std::string& namespace_) 
 
 std::set<std::string> headers_of(const FileModel& file) {
   std::set<std::string> out(file.includes.begin(), file.includes.end());
-  out.insert("schema/descriptor/descriptor.hpp");
+  out.insert("schema/model/descriptor/descriptor.hpp");
   for (const StructModel& type : file.structs)
     for (const FieldModel& field : type.fields) {
       if (auto header = value_header(field.type); !header.empty()) out.emplace(header);
-      if (field.shape == Shape::map) out.insert("schema/values/string_map.hpp");
+      if (field.shape == Shape::map) out.insert("schema/model/values/string_map.hpp");
       if (field.shape == Shape::list && field.type == Type::boolean)
-        out.insert("schema/values/boolean.hpp");
-      if (is_boxed(field)) out.insert("schema/descriptor/boxed.hpp");
+        out.insert("schema/model/values/boolean.hpp");
+      if (is_boxed(field)) out.insert("schema/model/descriptor/boxed.hpp");
     }
   return out;
 }

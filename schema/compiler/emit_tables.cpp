@@ -189,8 +189,8 @@ std::string lifetimes_text(const StructModel& type) {
 std::string emit_tables(const FileModel& file) {
   std::string out = "// Made from " + file.path + " by capnpc-shoal: edit that file.\n\n#include " +
                     in_quotes(stem(file.path) + ".hpp") +
-                    "\n\n#include <cstddef>\n\n#include \"schema/descriptor/access.hpp\"\n"
-                    "#include \"schema/descriptor/equal.hpp\"\n\n"
+                    "\n\n#include <cstddef>\n\n#include \"schema/model/descriptor/access.hpp\"\n"
+                    "#include \"schema/model/descriptor/equal.hpp\"\n\n"
                     "#pragma GCC diagnostic ignored \"-Winvalid-offsetof\"\n\n"
                     "namespace shoal::" +
                     file.namespace_ + " {\n\nnamespace s = ::shoal::schema;\n";

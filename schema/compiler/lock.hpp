@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "schema/base/result.hpp"
 #include "schema/compiler/model.hpp"
-#include "schema/vocab/result.hpp"
 
 namespace shoal::schema::compiler {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/descriptor/descriptor.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::schema::compiler {
 
@@ -76,7 +76,7 @@ struct StructModel {
 };
 
 struct FileModel {
-  std::string path;  // for example schema/kinds/core.capnp
+  std::string path;  // for example schema/kinds/core/core.capnp
   std::string doc;
   std::string namespace_;  // the C++ namespace within shoal::
   std::string group, version;

@@ -8,7 +8,7 @@ namespace shoal::schema::compiler {
 
 // Returns the JSON name. If it is reserved in C++ or by the C library, an underscore is appended.
 std::string member_name(std::string_view json_name);
-// stem("schema/kinds/core.capnp") returns "schema/kinds/core".
+// stem("schema/kinds/core/core.capnp") returns "schema/kinds/core/core".
 std::string stem(std::string_view path);
 std::string in_quotes(std::string_view text);
 

@@ -1,8 +1,8 @@
 #pragma once
 // Reads a field of a struct: its type, its position in the message, and its annotations. Pure.
 
+#include "schema/base/result.hpp"
 #include "schema/compiler/index.hpp"
-#include "schema/vocab/result.hpp"
 
 namespace shoal::schema::compiler {
 

@@ -1,8 +1,8 @@
 #pragma once
 // Reads the $Api.kind annotation of a struct. Pure.
 
+#include "schema/base/result.hpp"
 #include "schema/compiler/index.hpp"
-#include "schema/vocab/result.hpp"
 
 namespace shoal::schema::compiler {
 

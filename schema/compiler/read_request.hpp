@@ -4,8 +4,8 @@
 
 #include <capnp/schema.capnp.h>
 
+#include "schema/base/result.hpp"
 #include "schema/compiler/model.hpp"
-#include "schema/vocab/result.hpp"
 
 namespace shoal::schema::compiler {
 

@@ -1,6 +1,6 @@
 #include "schema/custom/checks.hpp"
 #include "schema/custom/schema_checks.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

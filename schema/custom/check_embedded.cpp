@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "schema/custom/checks.hpp"
-#include "schema/walk/names.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/names.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/schema_checks.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

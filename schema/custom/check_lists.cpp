@@ -4,10 +4,10 @@
 #include <map>
 #include <optional>
 
+#include "schema/base/json/member_index.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/checks.hpp"
-#include "schema/json/member_index.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "schema/custom/checks.hpp"
 #include "schema/custom/limits.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,11 +1,11 @@
+#include "schema/base/json/writer.hpp"
 #include "schema/cel/check.hpp"
 #include "schema/cel/cost.hpp"
 #include "schema/custom/field_path.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/rule_costs.hpp"
 #include "schema/custom/schema_checks.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <optional>
 
+#include "schema/base/json/member_index.hpp"
 #include "schema/cel/evaluate.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/rules.hpp"
-#include "schema/json/member_index.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -3,7 +3,7 @@
 #include "schema/cel/regex.hpp"
 #include "schema/custom/json_schema.hpp"
 #include "schema/custom/schema_checks.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,12 +1,12 @@
 #include <algorithm>
 #include <optional>
 
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/member_index.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/checks.hpp"
 #include "schema/custom/limits.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/member_index.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

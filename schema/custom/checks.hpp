@@ -2,7 +2,7 @@
 // Checks values against a compiled schema, with the errors of Kubernetes. Internal to this module;
 // validate() combines them. Pure.
 
-#include "schema/custom/faults.hpp"
+#include "schema/custom/errors.hpp"
 #include "schema/custom/path.hpp"
 #include "schema/custom/schema.hpp"
 

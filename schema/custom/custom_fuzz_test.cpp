@@ -1,11 +1,11 @@
 #include <gtest/gtest.h>
 
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/custom/json_path.hpp"
 #include "schema/custom/schema.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/fuzz.hpp"
+#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::custom {
 namespace {

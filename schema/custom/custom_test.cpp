@@ -4,9 +4,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/schema.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::custom {
 namespace {

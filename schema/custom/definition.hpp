@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/json/value.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::custom {
 

@@ -4,10 +4,10 @@
 #include <fstream>
 #include <sstream>
 
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/custom/openapi.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::custom {
 namespace {

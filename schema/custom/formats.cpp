@@ -8,8 +8,8 @@
 
 #include "schema/cel/url.hpp"
 #include "schema/custom/chars.hpp"
-#include "schema/values/time.hpp"
-#include "schema/walk/names.hpp"
+#include "schema/model/values/time.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -6,9 +6,9 @@
 #include <limits>
 #include <utility>
 
-#include "schema/custom/faults.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/custom/errors.hpp"
 
 namespace shoal::custom {
 

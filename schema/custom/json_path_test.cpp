@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom/json_path.hpp"
 #include "schema/custom/scale.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::custom {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::custom {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <iterator>
 
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/member_index.hpp"
 #include "schema/custom/path.hpp"
 #include "schema/custom/schema_checks.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/member_index.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "schema/cel/cost_range.hpp"
 #include "schema/custom/limits.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

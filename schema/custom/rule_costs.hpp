@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/custom/faults.hpp"
+#include "schema/custom/errors.hpp"
 #include "schema/custom/schema.hpp"
 
 namespace shoal::custom {

@@ -2,10 +2,10 @@
 
 #include <fstream>
 
+#include "schema/base/json/parse.hpp"
 #include "schema/cel/cost.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/custom/schema.hpp"
-#include "schema/json/parse.hpp"
 
 namespace shoal::custom {
 namespace {

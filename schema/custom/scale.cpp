@@ -2,8 +2,8 @@
 
 #include <limits>
 
-#include "schema/custom/faults.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/custom/errors.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "schema/base/json/value.hpp"
+#include "schema/base/status.hpp"
 #include "schema/cel/json_type.hpp"
-#include "schema/json/value.hpp"
-#include "schema/vocab/status.hpp"
 
 namespace shoal::custom {
 

@@ -1,7 +1,7 @@
 #pragma once
 // The parts of validate_schema(). Internal to this module. Pure.
 
-#include "schema/custom/faults.hpp"
+#include "schema/custom/errors.hpp"
 #include "schema/custom/path.hpp"
 #include "schema/custom/schema.hpp"
 

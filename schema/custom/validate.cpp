@@ -2,7 +2,7 @@
 
 #include "schema/custom/checks.hpp"
 #include "schema/custom/scale.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -3,7 +3,7 @@
 #include "schema/custom/definition.hpp"
 #include "schema/custom/formats.hpp"
 #include "schema/custom/json_schema.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,2 +1,2 @@
 # Kinds that CustomResourceDefinitions define, and their objects.
-shoal_module(custom_kinds PURE LINKS vocab values descriptor walk json kinds custom)
+shoal_module(custom_kinds PURE LINKS base values descriptor walk json kinds custom)

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "schema/descriptor/box.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::custom {
 

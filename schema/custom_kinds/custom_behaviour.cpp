@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/custom/schema.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/cells.hpp"
-#include "schema/kinds/custom.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/kinds/apiextensions/custom.hpp"
+#include "schema/kinds/common/cells.hpp"
+#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 // The behaviour that all custom kinds share. It interprets the schema of the kind. Pure.
 
-#include "schema/kinds/behaviour.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 
 namespace shoal::custom {
 

@@ -8,10 +8,10 @@
 #include "schema/custom_kinds/converter.hpp"
 #include "schema/custom_kinds/custom_behaviour.hpp"
 #include "schema/custom_kinds/version_order.hpp"
-#include "schema/kinds/apiextensions.hpp"
-#include "schema/kinds/behaviour.hpp"
-#include "schema/kinds/custom.hpp"
-#include "schema/kinds/custom_schema.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/apiextensions/custom.hpp"
+#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 
 #pragma GCC diagnostic ignored "-Winvalid-offsetof"
 

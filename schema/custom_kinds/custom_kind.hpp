@@ -12,7 +12,7 @@
 
 #include "schema/custom/json_path.hpp"
 #include "schema/custom/scale.hpp"
-#include "schema/descriptor/box.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::apiextensions {
 struct CustomResourceDefinition;

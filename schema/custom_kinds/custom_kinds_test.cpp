@@ -3,12 +3,12 @@
 #include "schema/custom_kinds/custom_behaviour.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/custom_kinds/version_order.hpp"
-#include "schema/kinds/apiextensions.hpp"
-#include "schema/kinds/custom.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/apiextensions/custom.hpp"
 #include "schema/kinds/kind_table.hpp"
-#include "schema/walk/access_path.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/model/walk/access_path.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal::custom {
 namespace {

@@ -4,14 +4,15 @@
 #include <algorithm>
 #include <set>
 
-#include "schema/kinds/apiregistration.hpp"
-#include "schema/kinds/certificates.hpp"
-#include "schema/kinds/group_rules.hpp"
-#include "schema/kinds/paths.hpp"
+#include "schema/kinds/apiregistration/apiregistration.hpp"
+#include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/common/group_rules.hpp"
+#include "schema/kinds/common/paths.hpp"
 
-#include "schema/kinds/runtime_class.hpp"
-#include "schema/kinds/scheduling.hpp"
-#include "schema/kinds/signer_name.hpp"
+#include "schema/kinds/common/signer_name.hpp"
+#include "schema/kinds/core/validation.hpp"
+#include "schema/kinds/node/runtime_class.hpp"
+#include "schema/kinds/scheduling/scheduling.hpp"
 #include "schema/pkix/signing_request.hpp"
 
 namespace shoal {

@@ -4,9 +4,9 @@
 #include <map>
 #include <vector>
 
+#include "schema/kinds/core/probe.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/probe.hpp"
-#include "schema/walk/reach.hpp"
+#include "schema/model/walk/reach.hpp"
 
 namespace shoal {
 namespace {

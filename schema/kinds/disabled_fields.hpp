@@ -2,7 +2,7 @@
 // Fields of features that are off by default in Kubernetes 1.37. Like there, clients can send them,
 // but the server drops them. Pure.
 
-#include "schema/descriptor/descriptor.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal {
 

@@ -4,15 +4,15 @@
 #include <fstream>
 #include <sstream>
 
-#include "schema/descriptor/box.hpp"
-#include "schema/kinds/behaviour.hpp"
-#include "schema/kinds/cause_order.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/behaviour.hpp"
+#include "schema/kinds/common/cause_order.hpp"
+#include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/rules.hpp"
-#include "schema/walk/defaults.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/validate.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/walk/defaults.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/descriptor/descriptor.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal {
 

@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "schema/descriptor/descriptor.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal {
 

@@ -4,16 +4,16 @@
 
 #include <set>
 
-#include "schema/descriptor/box.hpp"
-#include "schema/descriptor/equal.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/authentication.hpp"
-#include "schema/kinds/autoscaling.hpp"
-#include "schema/kinds/cells.hpp"
-#include "schema/kinds/coordination.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/events.hpp"
-#include "schema/kinds/policy.hpp"
+#include "schema/kinds/admission/policy.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/authentication/authentication.hpp"
+#include "schema/kinds/autoscaling/autoscaling.hpp"
+#include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/coordination/coordination.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/events/events.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/descriptor/equal.hpp"
 
 namespace shoal {
 namespace {

@@ -2,7 +2,7 @@
 # The running parts of a shoal cluster. These objects are not stored: the nodes are asked for them.
 
 using Api = import "/schema/api.capnp";
-using Meta = import "meta.capnp";
+using Meta = import "/schema/kinds/common/meta.capnp";
 
 $Api.package(namespace = "live", group = "shoal.dev", version = "v1alpha1",
     openapi = "dev.shoal.v1alpha1");

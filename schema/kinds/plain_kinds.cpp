@@ -2,12 +2,13 @@
 
 #include <map>
 
-#include "schema/kinds/behaviours/pod_warnings.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/kinds/paths.hpp"
-#include "schema/kinds/replication.hpp"
-#include "schema/kinds/resource.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod_warnings.hpp"
+#include "schema/kinds/core/replication.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "schema/kinds/resource/resource.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/descriptor/box.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal {
 

@@ -1,11 +1,13 @@
-#include "schema/kinds/rules.hpp"
+#include "schema/kinds/common/rules.hpp"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "schema/descriptor/equal.hpp"
-#include "schema/kinds/rules_of.hpp"
+#include "schema/kinds/apps/validation.hpp"
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/kinds/core/validation.hpp"
+#include "schema/model/descriptor/equal.hpp"
 
 namespace shoal {
 namespace {

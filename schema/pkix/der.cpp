@@ -1,6 +1,6 @@
 #include "schema/pkix/der.hpp"
 
-#include "schema/walk/json_decode.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal {
 namespace {

@@ -1,2 +1,2 @@
 # A snapshot as a file: saved, verified, and imported again.
-shoal_module(archive LINKS vocab store engine EXTERNAL xxhash)
+shoal_module(archive LINKS base store engine EXTERNAL xxhash)

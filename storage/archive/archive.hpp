@@ -1,7 +1,7 @@
 #pragma once
-// Archive: saves the replicated state to a snapshot file (docs/formats.md), verifies the file, and
-// imports it again. The functions block while they access the disk. They keep only one chunk in
-// memory, except import_file(), which loads the whole state. Not thread safe.
+// Archive: saves the replicated state to a snapshot file (docs/internals/formats.md), verifies the
+// file, and imports it again. The functions block while they access the disk. They keep only one
+// chunk in memory, except import_file(), which loads the whole state. Not thread safe.
 //
 // Error messages contain the name of the file. Codes:
 // - bad_request: the file is damaged, incomplete or not a snapshot; the message says where.
@@ -14,10 +14,10 @@
 #include <memory>
 #include <string>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/store/state_store.hpp"
 
 namespace shoal::archive {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::archive {
 

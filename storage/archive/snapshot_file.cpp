@@ -2,7 +2,7 @@
 
 #include <xxhash.h>
 
-#include "schema/vocab/sha256.hpp"
+#include "schema/base/sha256.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/record_entry.hpp"
 #include "storage/store/registers.hpp"

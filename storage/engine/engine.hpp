@@ -16,8 +16,8 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::engine {
 

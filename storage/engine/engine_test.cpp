@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 

@@ -1,7 +1,7 @@
 #include <capnp/message.h>
 #include <capnp/serialize.h>
 
-#include "schema/internal/log.capnp.h"
+#include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"
 #include "storage/log/transaction_bounds.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "schema/internal/log.capnp.h"
+#include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"
 #include "storage/log/transaction_bounds.hpp"
 

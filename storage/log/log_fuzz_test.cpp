@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "schema/walk/fuzz.hpp"
+#include "schema/model/walk/fuzz.hpp"
 #include "storage/log/stored_entry.hpp"
 #include "storage/log/transaction.hpp"
 

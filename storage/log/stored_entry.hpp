@@ -1,5 +1,5 @@
 #pragma once
-// The keys and values of the log database (docs/formats.md). Pure.
+// The keys and values of the log database (docs/internals/formats.md). Pure.
 
 #include <optional>
 #include <string>

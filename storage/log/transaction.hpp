@@ -1,6 +1,6 @@
 #pragma once
-// The contents of log entries (schema/internal/log.capnp, docs/formats.md) and their encoding.
-// Pure. Decoding accepts any bytes and never throws. Its errors are Code::bad_request,
+// The contents of log entries (schema/messages/log.capnp, docs/internals/formats.md) and their
+// encoding. Pure. Decoding accepts any bytes and never throws. Its errors are Code::bad_request,
 // Code::too_large if a limit below is exceeded, and Code::unavailable if the message needs a higher
 // feature level than the given one. The bodies of objects are not decoded.
 
@@ -11,12 +11,12 @@
 #include <variant>
 #include <vector>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/log/level/feature_level.hpp"
-#include "storage/store/object.hpp"
+#include "storage/log/object_header.hpp"
 
 namespace shoal::log {
 

@@ -2,7 +2,7 @@
 
 #include <cstring>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::log {

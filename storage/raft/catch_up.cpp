@@ -12,10 +12,10 @@
 // If only witnesses have the newer log, nobody else can win, and the special candidacy starts at
 // once. In a group of two replicas and a witness, one replica may therefore die while the other one
 // is a few entries behind (decision 0012). The transport checks that a leader has written the
-// entries that come from a witness (actors/cluster/entry_tags.hpp).
+// entries that come from a witness (actors/cluster/identity/entry_tags.hpp).
 #include <algorithm>
 
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

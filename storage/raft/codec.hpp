@@ -1,10 +1,10 @@
 #pragma once
-// Encodes and decodes Raft messages in the format of schema/internal/raft.capnp. Pure. Encoding
+// Encodes and decodes Raft messages in the format of schema/messages/raft.capnp. Pure. Encoding
 // copies each payload once; decoded entries are slices of the received buffer and are not copied.
 // The input may be any bytes: if they are not a well-formed message, the result is an error Status.
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/result.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::raft {

@@ -3,7 +3,7 @@
 // log entries. Pure. A malformed or forbidden change has no effect, and this is the same on every
 // member, because the membership depends only on the log.
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::raft {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::raft {
 namespace {

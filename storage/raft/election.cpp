@@ -1,8 +1,8 @@
 // Elections: when a member campaigns, whether it grants its vote, and how votes are counted.
 #include <algorithm>
 
-#include "schema/vocab/check.hpp"
-#include "storage/raft/core.hpp"
+#include "schema/base/check.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

@@ -3,7 +3,7 @@
 // its own time.
 #include <gtest/gtest.h>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/raft/testing/clockwork.hpp"
 
 namespace shoal::raft {

@@ -5,7 +5,7 @@
 // are granted is decided in election.cpp.
 #include <algorithm>
 
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

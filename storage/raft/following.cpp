@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "storage/planted/planted.hpp"
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

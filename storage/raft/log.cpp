@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::raft {

@@ -1,6 +1,6 @@
 #include "storage/raft/membership_history.hpp"
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 
 namespace shoal::raft {
 

@@ -2,7 +2,7 @@
 // leader and commit. The seed reproduces a run.
 #include <gtest/gtest.h>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/raft/testing/network.hpp"
 
 namespace shoal::raft {

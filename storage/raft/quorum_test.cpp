@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::raft {
 namespace {

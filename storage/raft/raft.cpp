@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

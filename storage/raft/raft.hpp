@@ -29,7 +29,7 @@
 
 #include <memory>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 #include "storage/raft/log_reader.hpp"
 #include "storage/raft/types.hpp"
 

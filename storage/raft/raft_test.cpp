@@ -6,7 +6,7 @@
 
 #include <limits>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/raft/testing/network.hpp"
 
 namespace shoal::raft {

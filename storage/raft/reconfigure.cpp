@@ -1,7 +1,7 @@
 // Membership changes: the membership changes when an entry is appended or removed, and the leader
 // proposes changes.
 #include "storage/planted/planted.hpp"
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

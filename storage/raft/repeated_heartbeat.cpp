@@ -6,7 +6,7 @@
 // member is alive, as of the time of the report.
 #include <algorithm>
 
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

@@ -2,7 +2,7 @@
 // majority has them.
 #include <algorithm>
 
-#include "storage/raft/core.hpp"
+#include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
 

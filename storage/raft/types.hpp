@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::raft {
 

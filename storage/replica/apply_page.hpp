@@ -10,8 +10,8 @@
 #include <memory>
 #include <string>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::replica {
 

@@ -21,7 +21,7 @@
 #include <optional>
 #include <vector>
 
-#include "schema/vocab/executor.hpp"
+#include "schema/base/executor.hpp"
 #include "storage/log/log_store.hpp"
 #include "storage/replica/apply_page.hpp"
 #include "storage/replica/interfaces.hpp"

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::replica {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/raft/log_reader.hpp"
 #include "storage/raft/raft.hpp"
 

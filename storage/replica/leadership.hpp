@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::replica {
 

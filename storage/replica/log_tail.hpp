@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::replica {
 

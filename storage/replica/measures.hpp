@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "schema/metrics/metrics.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::replica {
 

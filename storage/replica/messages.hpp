@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "schema/actor/reply.hpp"
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
 #include "storage/raft/raft.hpp"
 
 namespace shoal::replica {

@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "schema/actor/reply.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/outcome.hpp"
 #include "storage/store/store.hpp"

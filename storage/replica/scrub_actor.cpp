@@ -1,6 +1,6 @@
 #include "storage/replica/scrub_actor.hpp"
 
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::replica {
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "schema/vocab/executor.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::metrics {
 class Registry;

@@ -1,7 +1,7 @@
 #pragma once
-// Reads and writes integers and strings in shoal's storage formats (docs/formats.md): integers are
-// little-endian, and strings follow their length in two bytes. Reading past the end returns zeros
-// and makes ok() false. Pure.
+// Reads and writes integers and strings in shoal's storage formats (docs/internals/formats.md):
+// integers are little-endian, and strings follow their length in two bytes. Reading past the end
+// returns zeros and makes ok() false. Pure.
 
 #include <cstdint>
 #include <string>

@@ -6,7 +6,7 @@
 #include <cstring>
 #include <vector>
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 
 namespace shoal::store {
 namespace {

@@ -7,27 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "storage/log/object_header.hpp"
 
 namespace shoal::store {
-
-// The encoding of an object's body (docs/formats.md). The store never decodes it.
-enum class Encoding : uint8_t { plain = 0, packed = 1, compressed = 2, encrypted = 3 };
-
-enum ObjectFlag : uint32_t {
-  // The namespace, or the definition of a custom resource, is being deleted: the guard
-  // NamespaceActive refuses it.
-  flag_namespace_terminating = 1u << 0,
-};
-
-// A secondary key, which the store can index without decoding the body, for example {"node", "n1"}
-// or {"owner", uid}.
-struct IndexKey {
-  std::string index;
-  std::string value;
-  auto operator<=>(const IndexKey&) const = default;
-};
 
 struct Object {
   std::string key;  // group/resource/namespace/name, or group/resource/name

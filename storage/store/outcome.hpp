@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/status.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::store {

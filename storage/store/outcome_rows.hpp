@@ -1,8 +1,8 @@
 #pragma once
-// The storage format of outcomes (docs/formats.md). A row contains the outcomes of outcomes_per_row
-// consecutive sequence numbers of one origin, so that a transaction costs a few bytes and not a row
-// of its own. Each origin has a fixed number of rows, which are reused in turn; outdated outcomes
-// are removed when a row is written. Pure.
+// The storage format of outcomes (docs/internals/formats.md). A row contains the outcomes of
+// outcomes_per_row consecutive sequence numbers of one origin, so that a transaction costs a few
+// bytes and not a row of its own. Each origin has a fixed number of rows, which are reused in turn;
+// outdated outcomes are removed when a row is written. Pure.
 
 #include <cstdint>
 #include <functional>

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::store {
 namespace {

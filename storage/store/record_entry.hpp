@@ -1,6 +1,6 @@
 #pragma once
 // Records: replicated state that is not an API object, such as epochs and counters. A record has a
-// key, a number and a text, whose meaning depends on the key (docs/formats.md). Pure.
+// key, a number and a text, whose meaning depends on the key (docs/internals/formats.md). Pure.
 
 #include <memory>
 #include <string>

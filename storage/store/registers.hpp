@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::store {
 

@@ -41,7 +41,7 @@ class Snapshot {
   void by_index(std::string_view index, std::string_view value,
                 const std::function<bool(const ObjectPtr&)>& visit) const;
 
-  // Replicated records that are not API objects (docs/formats.md).
+  // Replicated records that are not API objects (docs/internals/formats.md).
   ShardEpoch shard_epoch(std::string_view shard) const;
   NodeEpoch node_epoch(std::string_view node) const;
   uint64_t placement_sequence(std::string_view node) const;

@@ -1,10 +1,10 @@
 #pragma once
-// The format of a snapshot's chunks (docs/formats.md). Pure.
+// The format of a snapshot's chunks (docs/internals/formats.md). Pure.
 
 #include <functional>
 #include <string>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 #include "storage/engine/engine.hpp"
 
 namespace shoal::store {

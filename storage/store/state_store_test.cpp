@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 #include "storage/engine/measured/measured_engine.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"

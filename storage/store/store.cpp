@@ -1,6 +1,6 @@
 #include "storage/store/store.hpp"
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/machine.hpp"

@@ -26,7 +26,7 @@ namespace shoal::store {
 // begins.
 inline constexpr uint64_t epoch_stride = 1ull << 32;
 
-// A record that was written or deleted, in its stored form (docs/formats.md).
+// A record that was written or deleted, in its stored form (docs/internals/formats.md).
 struct RecordChange {
   std::string key;
   std::optional<std::string> value;
@@ -81,7 +81,7 @@ class Store {
   void load(Content content);
 
   // Announces that the committed entry `index`, which is not applied yet, must be skipped
-  // (docs/formats.md).
+  // (docs/internals/formats.md).
   void skip(LogIndex index);
 
   Snapshot snapshot() const;  // takes O(1); any thread

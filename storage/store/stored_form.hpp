@@ -1,6 +1,6 @@
 #pragma once
-// The keys and values of object versions in the state database (docs/formats.md). Each value has a
-// checksum. Pure.
+// The keys and values of object versions in the state database (docs/internals/formats.md). Each
+// value has a checksum. Pure.
 
 #include <optional>
 #include <string>

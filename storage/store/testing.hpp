@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/store/held_body.hpp"
 #include "storage/store/store.hpp"
 

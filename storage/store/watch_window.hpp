@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/store/object.hpp"
 #include "storage/store/resources.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::store {
 namespace {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/controllers/testing/story.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 #include "tools/advice/object_copies.hpp"
 #include "tools/advice/rebalance.hpp"
 #include "tools/advice/why.hpp"

@@ -1,10 +1,10 @@
 #include "tools/advice/object_copies.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::advice {

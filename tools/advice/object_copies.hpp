@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "actors/objects/view.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::advice {
 

@@ -4,11 +4,11 @@
 
 #include <deque>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/apps.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "storage/objects/pod_move.hpp"
 #include "tools/advice/trial.hpp"
 
 namespace shoal::advice {

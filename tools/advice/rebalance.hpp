@@ -1,5 +1,5 @@
 #pragma once
-// Plans moves (actors/objects/pod_move.hpp) that spread pods more evenly, for example after a node
+// Plans moves (storage/objects/pod_move.hpp) that spread pods more evenly, for example after a node
 // has returned. A pod is moved only if the scheduler would put its replacement on a node that has
 // at least two pods fewer: of the same ReplicaSet, or in all, if that does not crowd the
 // ReplicaSet. Only pods of complete Deployments that allow a surge are moved, and none with data on
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::advice {
 

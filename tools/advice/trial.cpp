@@ -1,7 +1,7 @@
 #include "tools/advice/trial.hpp"
 
-#include "actors/objects/key.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::advice {
 namespace {

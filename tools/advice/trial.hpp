@@ -3,7 +3,7 @@
 // cluster. Nothing is written. Not thread safe; pure.
 
 #include "actors/scheduler/scheduler_state.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::advice {
 

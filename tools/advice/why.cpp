@@ -1,6 +1,6 @@
-#include "schema/json/writer.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/storage/storage.hpp"
 #include "tools/advice/why_parts.hpp"
 
 namespace shoal::advice {

@@ -5,16 +5,17 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
-#include "actors/scheduler/explanation.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/scheduler/model/explanation.hpp"
+#include "schema/base/result.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::advice {
 
 inline constexpr std::string_view no_problem = "None";
 
 struct Diagnosis {
-  std::string cause;    // one word for scripts, such as InsufficientMemory; see docs/workloads.md
+  std::string
+      cause;  // one word for scripts, such as InsufficientMemory; see docs/reference/workloads.md
   std::string summary;  // "no node has enough memory"
   std::vector<std::string> fixes{};
   std::vector<std::string> details{};  // the evidence, from the object down to the cause

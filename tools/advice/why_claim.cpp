@@ -1,6 +1,6 @@
 // Why a PersistentVolumeClaim is not bound.
 
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/storage/storage.hpp"
 #include "tools/advice/why_parts.hpp"
 
 namespace shoal::advice {

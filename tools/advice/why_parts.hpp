@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/batch.hpp"
-#include "schema/kinds/daemon_set.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/stateful_set.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
 #include "tools/advice/why.hpp"
 
 namespace shoal::advice {

@@ -1,7 +1,7 @@
 // Why a pod that has a node is not ready.
 
-#include "actors/objects/pod_move.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/pod_move.hpp"
 #include "tools/advice/why_parts.hpp"
 
 namespace shoal::advice {

@@ -1,6 +1,6 @@
 // Why a pod has no node.
 
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/node.hpp"
 #include "tools/advice/trial.hpp"
 #include "tools/advice/why_parts.hpp"
 

@@ -16,7 +16,7 @@ VARIABLE = re.compile(r"\b(?P<name>\w+)\s*(?:\[[^\]]*\]\s*)*(?:=.*)?$", re.DOTAL
 
 def batch_of(file, modules):
     """The sources that may share a batch: those of one module that make one library or test."""
-    for suffix in ("_test", "_actor", "_fuzz", "_main"):
+    for suffix in ("_test", "_fuzz", "_main"):
         if file.stem.endswith(suffix):
             return module_of(file, modules), suffix
     return module_of(file, modules), ""

@@ -1,5 +1,6 @@
 """Rules of direction: who may include what. CMake checks links; this checks every #include line."""
 import re
+from collections import defaultdict
 
 from source_tree import fault
 
@@ -18,8 +19,7 @@ def is_test(file):
 
 
 def may_use_caf(file):
-    return (re.search(r"_actor\.(c|h)pp$", file.name) is not None or is_test(file)
-            or file.path.startswith(("actors/supervision/", "actors/cluster/")))
+    return file.path.startswith("actors/runtime/") or is_test(file)
 
 
 def direction(tree):
@@ -34,12 +34,44 @@ def direction(tree):
                             f"The order is {' -> '.join(LAYERS)}: move what is needed to the left")
 
 
-def caf_only_in_shells(tree):
+def sibling_edges(tree):
+    """For each pair of folders with a common parent, one #include that leads from the first to the second. The files
+    of the parent itself count as one more folder. Tests are left out, because nothing includes them."""
+    edges = {}
+    for file in tree.cpp():
+        if file.name.endswith("_test.cpp"):
+            continue
+        for line, name in file.includes:
+            own, other = file.folder.split("/"), name.strip('<>"').split("/")[:-1]
+            if name.startswith('"') and own != other:
+                depth = next(i for i in range(len(own) + 1) if own[i:i + 1] != other[i:i + 1])
+                ends = ["/".join(path[:depth + 1]) + ("/" if len(path) > depth else "/*") for path in (own, other)]
+                edges.setdefault(tuple(ends), (file, line))
+    return edges
+
+
+def no_cycles(tree):
+    edges = sibling_edges(tree)
+    included = defaultdict(set)
+    for source, target in edges:
+        included[source].add(target)
+    for (source, target), (file, line) in edges.items():
+        reached, waiting = set(), [target]
+        while waiting:
+            found = included[waiting.pop()] - reached
+            reached |= found
+            waiting += found
+        if source in reached:
+            yield fault(file, line, f"{source} includes {target}, which leads back to it",
+                        "Move the part that both need into a folder of its own, or into one of the two")
+
+
+def caf_only_in_the_runtime(tree):
     for file in tree.cpp():
         for line, name in file.includes:
             if name.startswith(("<caf/", '"caf/')) and not may_use_caf(file):
-                yield fault(file, line, "CAF is included outside an actor shell",
-                            "Put the actor into a *_actor file; what it decides stays here, as a function of values")
+                yield fault(file, line, "CAF is included outside actors/runtime",
+                            "Derive the actor from Actor<> in schema/actor/actor.hpp")
 
 
 def rocksdb_in_one_file(tree):

@@ -19,15 +19,15 @@ EFFECTS = [
      "Return the text; the shell writes it"),
 ]
 # The seams themselves: the one place where the real thing is made.
-SEAMS = {"schema/vocab/system_clock.cpp": "the Clock the daemon is given",
-         "schema/vocab/random.cpp": "the seed of the Random the daemon is given"}
+SEAMS = {"schema/base/system_clock.cpp": "the Clock the daemon is given",
+         "schema/base/random.cpp": "the seed of the Random the daemon is given"}
 
 
 def decisions(tree):
     pure = tree.pure_folders()
     for file in tree.cpp():
         if (file.folder in pure and not is_test(file) and file.path not in SEAMS
-                and not re.search(r"_?(actor|fuzz|main)\.[ch]pp$", file.name)):
+                and not re.search(r"_?(fuzz|main)\.[ch]pp$", file.name)):
             yield file
 
 

@@ -110,12 +110,12 @@ class SourceTree:
         return [file for file in self.files if file.is_cpp or file.is_script]
 
     def pure_folders(self):
-        """Folders whose module is declared PURE in its CMakeLists.txt."""
+        """Folders whose module is declared PURE. A folder without a CMakeLists.txt belongs to the one above it."""
+        lists = {file.folder: re.sub(r"#[^\n]*", "", file.text) for file in self.files if file.name == "CMakeLists.txt"}
         return {
-            file.folder
-            for file in self.files
-            if file.name == "CMakeLists.txt"
-            and re.search(r"shoal_module\(\s*\w+\s+PURE\b", re.sub(r"#[^\n]*", "", file.text))
+            folder
+            for folder in {file.folder for file in self.files}
+            if re.search(r"shoal_module\(\s*\w+\s+PURE\b", lists.get(folder, lists.get(folder.rpartition("/")[0], "")))
         }
 
 

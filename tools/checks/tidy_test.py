@@ -55,13 +55,22 @@ class Rules(unittest.TestCase):
         self.breaks(sizes.long_lines, "a.cpp", "int a = " + "b" * 92 + ";")
 
     def test_includes_go_left(self):
-        self.keeps(includes.direction, "storage/a.cpp", '#include "schema/vocab/ids.hpp"\n')
+        self.keeps(includes.direction, "storage/a.cpp", '#include "schema/base/ids.hpp"\n')
         self.breaks(includes.direction, "storage/a.cpp", '#include "actors/x.hpp"\n')
         self.breaks(includes.direction, "tools/a.cpp", '#include "cluster-tests/x.hpp"\n')
 
-    def test_caf_stays_in_shells(self):
-        self.keeps(includes.caf_only_in_shells, "storage/raft_actor.cpp", "#include <caf/all.hpp>\n")
-        self.breaks(includes.caf_only_in_shells, "storage/raft.cpp", "#include <caf/all.hpp>\n")
+    def test_caf_stays_in_the_runtime(self):
+        self.keeps(includes.caf_only_in_the_runtime, "actors/runtime/system.cpp", "#include <caf/all.hpp>\n")
+        self.breaks(includes.caf_only_in_the_runtime, "storage/raft_actor.cpp", "#include <caf/all.hpp>\n")
+
+    def test_folders_of_any_level_have_no_cycle(self):
+        forward = ("node/a/deep/x.cpp", '#include "node/b/y.hpp"\n')
+        for path, count in (("node/b/y.cpp", 2), ("node/b/y_test.cpp", 0), ("node/c/y.cpp", 0)):
+            self.assertEqual(count, len(faults(includes.no_cycles, forward, (path, '#include "node/a/z.hpp"\n'))))
+
+    def test_a_folder_has_no_cycle_with_its_subfolder(self):
+        down, up = ("node/x.cpp", '#include "node/a/y.hpp"\n'), ("node/a/y.hpp", '#include "node/z.hpp"\n')
+        self.assertEqual(2, len(faults(includes.no_cycles, down, up)))
 
     def test_rocksdb_stays_in_one_file(self):
         text = "#include <rocksdb/db.h>\n"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/admin_requests.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 #include "tools/local_cluster/api.hpp"
 
 namespace shoal::cli {

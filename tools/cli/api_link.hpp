@@ -2,7 +2,7 @@
 // A ClientLink that sends its requests through the API, as the user of a kubeconfig
 // (actors/cluster/rules/admin_requests.hpp).
 
-#include "actors/link/client_link.hpp"
+#include "actors/net/link/client_link.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
 namespace shoal::cli {

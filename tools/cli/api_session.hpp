@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "actors/http_client/client.hpp"
+#include "actors/net/client/client.hpp"
 #include "tools/advice/object_copies.hpp"
 #include "tools/cli/cluster_access.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::cli {
 

@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "actors/link/client_link.hpp"
+#include "actors/net/link/client_link.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/record.hpp"

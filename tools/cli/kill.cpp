@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "schema/vocab/actor_path.hpp"
+#include "schema/base/actor_path.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/api.hpp"

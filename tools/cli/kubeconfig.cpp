@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "schema/json/writer.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 

@@ -6,8 +6,8 @@
 
 #include <thread>
 
-#include "actors/objects/pod_move.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/pod_move.hpp"
 #include "tools/cli/api_session.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/record.hpp"

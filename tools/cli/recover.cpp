@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "actors/cluster/recovery/recovery.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/record.hpp"
 

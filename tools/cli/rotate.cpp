@@ -4,8 +4,8 @@
 
 #include <thread>
 
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/cluster.hpp"
@@ -107,7 +107,7 @@ Command rotate_command() {
       "  shoal rotate ca finish   refuses the old certificates and tokens\n\n"
       "If a machine was stolen, remove it (`shoal raft remove`). Then run this on a node:\n\n"
       "  shoal rotate all         replaces every key at once; all clients need new credentials\n\n"
-      "See docs/key-rotation.md.\n",
+      "See docs/how-to/key-rotation.md.\n",
       with_cluster_options(
           {node_option(),
            {"timeout", "SECONDS", "how long to wait for the Secrets; 0: do not wait", "300"}}),

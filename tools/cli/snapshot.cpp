@@ -6,12 +6,12 @@
 
 #include <filesystem>
 
-#include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
-#include "schema/values/time.hpp"
-#include "schema/vocab/random.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/net/tls/pem_file.hpp"
+#include "schema/base/random.hpp"
+#include "schema/base/time.hpp"
+#include "schema/model/values/time.hpp"
 #include "storage/archive/archive.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "actors/cluster/rules/join_token.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 

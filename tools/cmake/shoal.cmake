@@ -1,6 +1,5 @@
-# The build rules every folder uses. A module is a folder: its *.cpp are one static library, its
-# *_actor.cpp a second one that may use CAF, its *_test.cpp one test binary. Listing files by hand
-# would only repeat the directory.
+# The build rules every folder uses. A module is a folder: its *.cpp are one static library and its
+# *_test.cpp one test binary. A subfolder without a CMakeLists.txt belongs to the module above it.
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -10,7 +9,7 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release (default), Debug, Asan, Tsan" FORCE)
 endif()
 # CHECK stays on in every build type, so NDEBUG only removes the standard library's own asserts.
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_GLIBCXX_ASSERTIONS")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 # With the checks for null pointers, g++ cannot compare the address of a function at compile time. The other checks that
 # are off mostly repeat those of the address sanitizer.
@@ -35,7 +34,7 @@ add_compile_options(-Wall -Wextra -Werror=switch -Wno-unused-parameter -Wno-miss
                     -fno-semantic-interposition -ffunction-sections -fdata-sections
                     -fpch-preprocess  # names the precompiled header in preprocessed text, which ccache reads
                     --param=ggc-min-heapsize=524288)  # KiB before g++ collects its garbage: 4 % less time
-add_link_options(-Wl,--gc-sections)
+add_link_options(-Wl,--gc-sections -Wl,-z,relro,-z,now)
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 
 find_package(Threads REQUIRED)
@@ -163,26 +162,27 @@ function(shoal_write_batch LIST NAME TEXT)
   set(${LIST} ${${LIST}} ${file} PARENT_SCOPE)
 endfunction()
 
-# shoal_module(raft PURE LINKS vocab EXTERNAL fmt ACTOR_LINKS supervision TEST_LINKS sim_clock)
+# shoal_module(raft PURE LINKS base EXTERNAL fmt TEST_LINKS raft_testing)
 #   PURE         the library makes decisions only: it may link pure modules only, and no CAF, no sockets
 #   LINKS        modules this one uses       EXTERNAL  third-party libraries it uses (ext_ names)
-#   ACTOR_LINKS  what the *_actor.cpp library uses besides; ACTOR_EXTERNAL likewise (caf is always there)
 #   TEST_LINKS   what the tests use besides; TEST_EXTERNAL likewise
 function(shoal_module NAME)
-  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;ACTOR_LINKS;ACTOR_EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES" ${ARGN})
-  file(GLOB all CONFIGURE_DEPENDS *.cpp)
+  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES" ${ARGN})
+  file(GLOB all CONFIGURE_DEPENDS *.cpp */*.cpp)
+  file(GLOB modules_below */CMakeLists.txt)
+  foreach(list IN LISTS modules_below)
+    get_filename_component(folder ${list} DIRECTORY)
+    file(GLOB theirs ${folder}/*.cpp)
+    list(REMOVE_ITEM all ${theirs})
+  endforeach()
   set(core ${all} ${M_SOURCES})
-  list(FILTER core EXCLUDE REGEX "_(test|actor|fuzz|main)\\.cpp$")
-  set(actor ${all})
-  list(FILTER actor INCLUDE REGEX "_actor\\.cpp$")
+  list(FILTER core EXCLUDE REGEX "_(test|fuzz|main)\\.cpp$")
   set(tests ${all})
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   list(TRANSFORM M_EXTERNAL PREPEND ext_)
-  list(TRANSFORM M_ACTOR_EXTERNAL PREPEND ext_)
   list(TRANSFORM M_TEST_EXTERNAL PREPEND ext_)
 
   shoal_batches(core ${NAME} ${core})
-  shoal_batches(actor ${NAME}_actor ${actor})
   if(core)
     add_library(${NAME} STATIC ${core})
     target_precompile_headers(${NAME} REUSE_FROM shoal_headers)
@@ -193,17 +193,8 @@ function(shoal_module NAME)
     target_link_libraries(${NAME} INTERFACE ${M_LINKS} ${M_EXTERNAL})
   endif()
   shoal_register(${NAME} ${M_PURE})
-  set(tested ${NAME})
-  if(actor)
-    add_library(${NAME}_actor STATIC ${actor})
-    target_precompile_headers(${NAME}_actor REUSE_FROM shoal_headers)
-    shoal_optimize(${NAME}_actor)
-    target_link_libraries(${NAME}_actor PUBLIC ${NAME} ${M_ACTOR_LINKS} ${M_ACTOR_EXTERNAL} ext_caf)
-    shoal_register(${NAME}_actor FALSE)
-    list(APPEND tested ${NAME}_actor)
-  endif()
   if(tests)
-    shoal_test(${NAME}_test SOURCES ${tests} LINKS ${tested} ${M_TEST_LINKS} ${M_TEST_EXTERNAL})
+    shoal_test(${NAME}_test SOURCES ${tests} LINKS ${NAME} ${M_TEST_LINKS} ${M_TEST_EXTERNAL})
   endif()
 endfunction()
 

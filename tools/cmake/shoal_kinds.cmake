@@ -1,9 +1,9 @@
-# shoal_kinds(VARIABLE): every *.capnp of this folder through the schema compiler, in one run. VARIABLE
+# shoal_kinds(VARIABLE): every *.capnp of this folder and its subfolders through the schema compiler, in one run. VARIABLE
 # becomes the list of sources to compile; the target kinds_generated stands for "the headers exist", and
 # whoever links `kinds` waits for it.
 function(shoal_kinds VARIABLE)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  file(GLOB schemas RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS *.capnp)
+  file(GLOB schemas RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS *.capnp */*.capnp)
   set(out ${PROJECT_BINARY_DIR}/generated)
   set(lock ${PROJECT_SOURCE_DIR}/schema/layout.lock)
   set(made)

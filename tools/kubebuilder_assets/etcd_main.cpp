@@ -17,7 +17,7 @@ constexpr std::string_view etcd_introduction =
 
 This program belongs to shoal. It is not etcd, and stores nothing itself: the program kube-apiserver
 in this folder asks it for the data directory, and keeps the objects there. For how to use both, see
-docs/testing-operators.md in the repository of shoal.
+docs/how-to/testing-operators.md in the repository of shoal.
 
   etcd --listen-client-urls http://127.0.0.1:2379 --data-dir FOLDER
 

@@ -21,7 +21,7 @@ constexpr std::string_view introduction =
 This program belongs to shoal. It translates the flags below for shoald, which then serves the
 Kubernetes API, version 1.37. As with the original program, no controllers run: a Deployment does
 not create pods. One exception helps tests: a deleted namespace disappears after 2 s, with its
-contents. For how to use it, see docs/testing-operators.md in the repository of shoal.
+contents. For how to use it, see docs/how-to/testing-operators.md in the repository of shoal.
 
   kube-apiserver --etcd-servers http://127.0.0.1:2379 --secure-port 6443 --cert-dir FOLDER
 

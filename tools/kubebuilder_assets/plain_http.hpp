@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::assets {
 

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::local {
 

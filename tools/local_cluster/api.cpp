@@ -5,7 +5,7 @@
 
 #include <chrono>
 
-#include "actors/http_client/client.hpp"
+#include "actors/net/client/client.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 
 namespace shoal::local {

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::local {
 

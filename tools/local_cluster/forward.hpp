@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::local {
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "actors/http_client/client.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/net/client/client.hpp"
+#include "schema/base/result.hpp"
 #include "tools/local_cluster/plan.hpp"
 
 namespace shoal::local {

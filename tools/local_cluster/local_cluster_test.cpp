@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/vocab/ipv4.hpp"
+#include "schema/base/ipv4.hpp"
 #include "tools/local_cluster/addresses.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"
 #include "tools/local_cluster/launch.hpp"

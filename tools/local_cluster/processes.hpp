@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::local {
 

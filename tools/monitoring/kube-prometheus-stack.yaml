@@ -1,4 +1,4 @@
-# Values for the Helm chart kube-prometheus-stack on a shoal cluster. See docs/monitoring.md.
+# Values for the Helm chart kube-prometheus-stack on a shoal cluster. See docs/how-to/monitoring.md.
 
 # These programs are parts of shoald. Disabling them also removes their alerts and dashboards.
 kubeControllerManager: {enabled: false}

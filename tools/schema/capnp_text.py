@@ -20,7 +20,7 @@ def render(facts, known, types):
     homes = sorted({home for struct in structs for home in struct.imports})
     prefix = facts.types[types[0]]["openapiName"].rpartition(".")[0]
     lines = [f"@0x{secrets.randbits(64) | 1 << 63:016x};", "", 'using Api = import "/schema/api.capnp";']
-    lines += [f'using {alias(home)} = import "{home}.capnp";' for home in homes]
+    lines += [f'using {alias(home)} = import "/schema/kinds/{home}.capnp";' for home in homes]
     package = [f'group = "{served_group}",', f'version = "{version}",', f'openapi = "{prefix}");']
     lines += ["", wrapped(f'$Api.package(namespace = "{group}",', package, " " * 4)]
     return "\n".join(lines) + "\n" + "".join("\n" + struct.text for struct in structs)

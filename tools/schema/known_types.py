@@ -10,8 +10,8 @@ NAMED = re.compile(r'\$Api\.openapiName\("(?P<name>[^"]*)"\)')
 class KnownTypes:
     def __init__(self, folder, facts):
         self._facts = facts
-        self._home = {}  # OpenAPI name -> (file's stem, struct)
-        for path in sorted(folder.glob("*.capnp")):
+        self._home = {}  # OpenAPI name -> (path below the folder, without its suffix; struct)
+        for path in sorted(folder.rglob("*.capnp")):
             text = path.read_text(encoding="utf-8")
             package = PACKAGE.search(text)
             if not package:
@@ -20,13 +20,13 @@ class KnownTypes:
             for struct in STRUCT.finditer(text):
                 named = NAMED.search(struct.group("rest"))
                 name = named.group("name") if named else f"{prefix}.{struct.group('name')}"
-                self._home[name] = (path.stem, struct.group("name"))
+                self._home[name] = (path.relative_to(folder).with_suffix("").as_posix(), struct.group("name"))
 
     def __contains__(self, name):
         return self._facts.types[name]["openapiName"] in self._home
 
     def home(self, name):
-        """(file, struct), for `using Pod = import "pod.capnp"` and `Pod.PodTemplateSpec`."""
+        """(file, struct), for `using Pod = import "/schema/kinds/core/pod.capnp"` and `Pod.PodTemplateSpec`."""
         row = self._facts.types[name]
         if row["openapiName"] not in self._home:
             raise SystemExit(f"import_kinds: {name} is not described yet: import it first, into a file of "
@@ -34,6 +34,6 @@ class KnownTypes:
         return self._home[row["openapiName"]]
 
 
-def alias(stem):
-    """volume_drivers -> VolumeDrivers"""
-    return "".join(part.capitalize() for part in stem.split("_"))
+def alias(home):
+    """core/volume_drivers -> VolumeDrivers"""
+    return "".join(part.capitalize() for part in home.rpartition("/")[2].split("_"))

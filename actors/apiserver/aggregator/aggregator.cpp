@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/request_id.hpp"
 #include "actors/apiserver/streams/sessions.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::aggregator {
 namespace {

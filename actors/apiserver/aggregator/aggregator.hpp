@@ -11,7 +11,7 @@
 #include "actors/apiserver/aggregator/rules/api_services.hpp"
 #include "actors/apiserver/aggregator/rules/merged_discovery.hpp"
 #include "actors/apiserver/server/extensions.hpp"
-#include "actors/http_client/proxy.hpp"
+#include "actors/net/client/proxy.hpp"
 
 namespace shoal::aggregator {
 

@@ -1,7 +1,7 @@
 #include "actors/apiserver/aggregator/availability_actor.hpp"
 
-#include "actors/controllers/admit.hpp"
-#include "schema/json/parse.hpp"
+#include "actors/controllers/framework/admit.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::aggregator {
 namespace {

@@ -1,6 +1,6 @@
 #include "actors/apiserver/aggregator/front_proxy.hpp"
 
-#include "actors/apiserver/http/uri.hpp"
+#include "actors/net/http/uri.hpp"
 
 namespace shoal::aggregator {
 namespace {

@@ -9,9 +9,9 @@
 #include <mutex>
 #include <optional>
 
-#include "actors/apiserver/auth/caller.hpp"
-#include "actors/apiserver/http/message.hpp"
-#include "actors/apiserver/tls/authority.hpp"
+#include "actors/access/auth/caller.hpp"
+#include "actors/net/http/message.hpp"
+#include "actors/net/tls/authority.hpp"
 
 namespace shoal::aggregator {
 

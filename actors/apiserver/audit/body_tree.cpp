@@ -1,14 +1,14 @@
 #include "actors/apiserver/audit/body_tree.hpp"
 
-#include "schema/descriptor/box.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/codec/protobuf/envelope.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
+#include "schema/codec/protobuf/wire.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/protobuf/envelope.hpp"
-#include "schema/protobuf/protobuf.hpp"
-#include "schema/protobuf/wire.hpp"
-#include "schema/walk/json_encode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/walk/json_encode.hpp"
 
 namespace shoal::api {
 namespace {

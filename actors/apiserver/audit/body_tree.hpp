@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

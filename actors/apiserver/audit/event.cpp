@@ -1,8 +1,8 @@
 #include "actors/apiserver/audit/event.hpp"
 
 #include "actors/apiserver/audit/body_tree.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/values/time.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/values/time.hpp"
 
 namespace shoal::api {
 namespace {

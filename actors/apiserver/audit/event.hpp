@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/access/auth/audit_trail.hpp"
 #include "actors/apiserver/audit/policy.hpp"
-#include "actors/apiserver/audit/trail.hpp"
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::api {
 

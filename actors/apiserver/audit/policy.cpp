@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/apiserver/settings/settings.hpp"
-#include "schema/walk/names.hpp"
+#include "schema/codec/settings/settings.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::api {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/apiserver/authorization/attributes.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/access/authorization/attributes.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::api {
 

@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "schema/json/writer.hpp"
-#include "schema/vocab/sha256.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "actors/apiserver/discovery/discovery.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 

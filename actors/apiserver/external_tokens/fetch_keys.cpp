@@ -1,7 +1,7 @@
 #include "actors/apiserver/external_tokens/oidc_provider.hpp"
-#include "actors/apiserver/webhook/destination.hpp"
-#include "actors/http_client/client.hpp"
-#include "schema/json/parse.hpp"
+#include "actors/net/client/client.hpp"
+#include "actors/writes/webhook/destination.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::api {
 namespace {

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/oidc/jwt_authenticator.hpp"
-#include "actors/apiserver/tls/jwt.hpp"
-#include "schema/vocab/executor.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/net/tls/jwt.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::api {
 

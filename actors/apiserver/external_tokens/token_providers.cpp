@@ -1,6 +1,6 @@
 #include "actors/apiserver/external_tokens/token_providers.hpp"
 
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::api {
 

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/external_tokens/oidc_provider.hpp"
 #include "actors/apiserver/external_tokens/token_webhook.hpp"
 

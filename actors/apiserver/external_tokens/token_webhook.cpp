@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/tls/token.hpp"
-#include "actors/apiserver/webhook/destination.hpp"
-#include "actors/http_client/client.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "actors/net/client/client.hpp"
+#include "actors/net/tls/token.hpp"
+#include "actors/writes/webhook/destination.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 namespace {

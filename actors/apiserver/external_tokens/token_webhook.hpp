@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/external_tokens/webhook_config.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::http {
 class Client;

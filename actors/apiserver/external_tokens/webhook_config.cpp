@@ -1,7 +1,7 @@
 #include "actors/apiserver/external_tokens/webhook_config.hpp"
 
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::api {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/apiserver/tls/certificate.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/net/tls/certificate.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::api {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "schema/vocab/check.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/check.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::fairness {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "actors/apiserver/fairness/level_limits.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::fairness {
 

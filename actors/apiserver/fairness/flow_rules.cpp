@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/objects/key.hpp"
-#include "schema/kinds/flowcontrol.hpp"
+#include "schema/kinds/flowcontrol/flowcontrol.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::fairness {
 namespace {

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/apiserver/auth/caller.hpp"
+#include "actors/access/auth/caller.hpp"
+#include "actors/access/request/target.hpp"
 #include "actors/apiserver/fairness/level_limits.hpp"
-#include "actors/apiserver/request/target.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::flowcontrol {
 struct FlowSchema;

@@ -2,8 +2,8 @@
 #include <set>
 
 #include "actors/apiserver/oidc/jwt_authenticator.hpp"
-#include "actors/apiserver/settings/settings.hpp"
 #include "schema/cel/check.hpp"
+#include "schema/codec/settings/settings.hpp"
 
 namespace shoal::api {
 namespace {

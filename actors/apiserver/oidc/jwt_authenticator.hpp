@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "actors/apiserver/auth/caller.hpp"
+#include "actors/access/auth/caller.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "schema/cel/expression.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
 
 namespace shoal::api {
 

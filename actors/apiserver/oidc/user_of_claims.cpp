@@ -1,8 +1,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/oidc/jwt_authenticator.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/cel/evaluate.hpp"
-#include "schema/json/parse.hpp"
 
 namespace shoal::api {
 namespace {

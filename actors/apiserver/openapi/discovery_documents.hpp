@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/json/writer.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/openapi/message_table.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/protobuf/wire.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/protobuf/wire.hpp"
 
 namespace shoal::api {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

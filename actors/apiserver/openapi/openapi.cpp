@@ -9,7 +9,7 @@
 #include "actors/apiserver/openapi/paths.hpp"
 #include "actors/apiserver/openapi/schemas.hpp"
 #include "actors/apiserver/openapi/swagger_document.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/kinds/kinds.hpp"
 
 namespace shoal::api {

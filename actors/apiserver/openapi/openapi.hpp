@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "schema/base/json/value.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/value.hpp"
 #include "schema/kinds/kind_table.hpp"
 
 namespace shoal::api {

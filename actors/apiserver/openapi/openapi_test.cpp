@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/kinds/kinds.hpp"
 
 namespace shoal::api {

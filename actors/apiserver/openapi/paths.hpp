@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "schema/descriptor/descriptor.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::api {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "schema/custom/openapi.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
 
 namespace shoal::api {
 namespace {

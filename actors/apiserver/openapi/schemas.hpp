@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "schema/base/json/writer.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/descriptor/descriptor.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::api {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Derives documents of OpenAPI 2 (Swagger) from those of OpenAPI 3. Older clients read them. Pure.
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

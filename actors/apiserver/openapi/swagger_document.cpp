@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/apiserver/openapi/document_message.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 namespace {

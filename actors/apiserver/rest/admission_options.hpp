@@ -1,10 +1,10 @@
 #pragma once
 // The options of a write as admission plugins see them. Pure.
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/apiserver/request/options.hpp"
+#include "actors/access/request/options.hpp"
 #include "actors/apiserver/rest/call.hpp"
-#include "schema/json/value.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

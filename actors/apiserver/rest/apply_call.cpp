@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/managed_fields.hpp"
-#include "actors/apiserver/registry/metadata_rules.hpp"
-#include "actors/apiserver/registry/versions.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "actors/objects/codec.hpp"
+#include "actors/writes/registry/managed_fields.hpp"
+#include "actors/writes/registry/metadata_rules.hpp"
+#include "actors/writes/registry/versions.hpp"
 #include "schema/apply/last_applied.hpp"
-#include "schema/kinds/behaviour.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/behaviour.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 // Server-side apply requests: PATCH with the type application/apply-patch+yaml. Pure.
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/apiserver/request/options.hpp"
+#include "actors/access/request/options.hpp"
 #include "actors/apiserver/rest/call.hpp"
-#include "schema/json/value.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

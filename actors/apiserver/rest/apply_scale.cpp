@@ -2,17 +2,17 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/scale.hpp"
-#include "actors/apiserver/registry/versions.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "actors/objects/codec.hpp"
+#include "actors/writes/registry/scale.hpp"
+#include "actors/writes/registry/versions.hpp"
 #include "schema/apply/struct_rules.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/kinds/autoscaling.hpp"
-#include "schema/walk/access_path.hpp"
+#include "schema/kinds/autoscaling/autoscaling.hpp"
+#include "schema/model/walk/access_path.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,23 +2,23 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
-#include "actors/objects/codec.hpp"
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/protobuf/envelope.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/descriptor/equal.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/behaviour.hpp"
+#include "schema/kinds/common/behaviour.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/common/size_limits.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/kinds/size_limits.hpp"
-#include "schema/protobuf/envelope.hpp"
-#include "schema/protobuf/protobuf.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/validate.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/model/descriptor/equal.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/validate.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

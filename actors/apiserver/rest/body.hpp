@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/apiserver/request/negotiate.hpp"
-#include "actors/apiserver/request/options.hpp"
-#include "schema/descriptor/box.hpp"
-#include "schema/json/value.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/access/request/negotiate.hpp"
+#include "actors/access/request/options.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::api {
 

@@ -8,13 +8,13 @@
 #include <utility>
 #include <vector>
 
-#include "actors/apiserver/auth/caller.hpp"
-#include "actors/apiserver/request/negotiate.hpp"
-#include "actors/apiserver/request/target.hpp"
-#include "schema/descriptor/descriptor.hpp"
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/status.hpp"
+#include "actors/access/auth/caller.hpp"
+#include "actors/access/request/negotiate.hpp"
+#include "actors/access/request/target.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/status.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 
 namespace shoal::http {
 struct Request;

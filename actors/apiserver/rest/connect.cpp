@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/admission/admission.hpp"
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/apiserver/request/errors.hpp"
-#include "actors/objects/read_check.hpp"
-#include "schema/kinds/container.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/stream_options.hpp"
+#include "actors/access/request/errors.hpp"
+#include "actors/writes/admission/admission.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/kinds/core/container.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/stream_options.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {

@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "actors/apiserver/rest/call.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::core {
 struct Pod;

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "actors/access/request/errors.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::api {
 namespace {

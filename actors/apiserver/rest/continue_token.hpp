@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::api {
 

@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "actors/apiserver/rest/testing.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 namespace {

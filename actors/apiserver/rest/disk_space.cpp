@@ -1,8 +1,8 @@
 #include "actors/apiserver/rest/disk_space.hpp"
 
-#include "actors/objects/key.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::api {
 namespace {

@@ -3,7 +3,7 @@
 // deletes, compactions and Raft's own records never meet a full disk. Pure.
 
 #include "actors/apiserver/rest/call.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 

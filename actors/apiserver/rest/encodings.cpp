@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "actors/apiserver/rest/print.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/versions.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/versions.hpp"
 
 namespace shoal::api {
 namespace {

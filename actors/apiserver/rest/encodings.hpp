@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "schema/descriptor/descriptor.hpp"
-#include "schema/vocab/bytes.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/model/descriptor/descriptor.hpp"
 #include "storage/store/object.hpp"
 
 namespace shoal::objects {

@@ -1,19 +1,19 @@
 // Evictions: deletions of pods that respect PodDisruptionBudgets. The transaction that deletes the
 // pod also counts the disruption in the budget, so two evictions cannot both use the last one.
-// A Deployment can ask that its pods are moved instead (actors/objects/pod_move.hpp).
+// A Deployment can ask that its pods are moved instead (storage/objects/pod_move.hpp).
 
-#include "actors/apiserver/registry/managed_fields.hpp"
-#include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/disruption.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/pod_status.hpp"
-#include "schema/kinds/policy.hpp"
-#include "schema/walk/select.hpp"
+#include "actors/writes/registry/managed_fields.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/kinds/admission/policy.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/pod_status.hpp"
+#include "schema/kinds/policy/disruption.hpp"
+#include "schema/model/walk/select.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::api {
 namespace {

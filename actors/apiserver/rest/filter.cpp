@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
-#include "actors/objects/codec.hpp"
+#include "actors/access/request/errors.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/walk/access_path.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/model/walk/access_path.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 // Filter decides which objects a list or watch returns, based on the request's selectors. Pure.
 
-#include "actors/apiserver/request/options.hpp"
-#include "schema/descriptor/box.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/walk/select.hpp"
+#include "actors/access/request/options.hpp"
+#include "schema/base/result.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/walk/select.hpp"
 
 namespace shoal::api {
 

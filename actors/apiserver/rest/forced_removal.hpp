@@ -3,8 +3,8 @@
 // ignoreStoreReadErrorWithClusterBreakingPotential. Finalizers, preconditions and admission are
 // skipped, so it needs the verb unsafe-delete-ignore-read-errors besides delete. Pure.
 
-#include "actors/apiserver/registry/write.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/writes/registry/write.hpp"
 
 namespace shoal::api {
 

@@ -1,9 +1,9 @@
 #pragma once
 // Finds the TokenReviews that need an OpenID Connect provider or the webhook. Pure.
 
-#include "actors/apiserver/registry/admission/write_context.hpp"
 #include "actors/apiserver/rest/call.hpp"
-#include "actors/objects/view.hpp"
+#include "actors/writes/admission/write_context.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 

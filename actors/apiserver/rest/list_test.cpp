@@ -3,9 +3,9 @@
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/testing.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/patch/patch.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/patch/patch.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::api {
 namespace {

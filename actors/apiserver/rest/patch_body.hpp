@@ -1,9 +1,9 @@
 #pragma once
 // Reads and applies patches, except for server-side apply, and reads the result as an object. Pure.
 
-#include "actors/apiserver/request/negotiate.hpp"
+#include "actors/access/request/negotiate.hpp"
 #include "actors/apiserver/rest/body.hpp"
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::api {
 

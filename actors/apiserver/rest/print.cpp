@@ -1,17 +1,17 @@
 #include "actors/apiserver/rest/print.hpp"
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/table/table.hpp"
-#include "actors/objects/codec.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/protobuf/envelope.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
+#include "schema/codec/protobuf/wire.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/protobuf/envelope.hpp"
-#include "schema/protobuf/protobuf.hpp"
-#include "schema/protobuf/wire.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

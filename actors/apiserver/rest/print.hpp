@@ -7,8 +7,8 @@
 
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/table/table.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 

@@ -2,16 +2,16 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/apiserver/table/table.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/daemon_set.hpp"
+#include "schema/codec/protobuf/envelope.hpp"
+#include "schema/codec/protobuf/protobuf.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/protobuf/envelope.hpp"
-#include "schema/protobuf/protobuf.hpp"
-#include "schema/walk/select.hpp"
+#include "schema/model/walk/select.hpp"
 
 namespace shoal::api {
 namespace {

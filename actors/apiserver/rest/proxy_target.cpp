@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
-#include "schema/kinds/discovery.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/service.hpp"
-#include "schema/vocab/ipv4.hpp"
+#include "schema/base/ipv4.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 
 namespace shoal::api {
 namespace {

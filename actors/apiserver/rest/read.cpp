@@ -2,14 +2,14 @@
 
 #include <map>
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/continue_token.hpp"
 #include "actors/apiserver/rest/filter.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/read_check.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,10 +2,10 @@
 // Answers reads of one object or a list from a view. Pure. The caller must first make sure that the
 // view is new enough, according to freshness().
 
-#include "actors/apiserver/request/options.hpp"
+#include "actors/access/request/options.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/encodings.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::api {

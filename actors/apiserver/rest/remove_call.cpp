@@ -1,13 +1,13 @@
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/request/errors.hpp"
-#include "actors/apiserver/request/query.hpp"
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/request/errors.hpp"
+#include "actors/access/request/query.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/forced_removal.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/read_check.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
-#include "actors/objects/codec.hpp"
+#include "actors/access/request/errors.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

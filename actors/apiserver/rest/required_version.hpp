@@ -1,8 +1,8 @@
 #pragma once
 // Kinds whose updates must say which version of the object they replace. Pure.
 
-#include "actors/objects/view.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 

@@ -2,15 +2,15 @@
 
 #include <utility>
 
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/registry/managed_fields.hpp"
+#include "actors/access/authorization/authorizer.hpp"
 #include "actors/apiserver/rest/token_calls.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/kinds/authorization.hpp"
-#include "schema/kinds/paths.hpp"
-#include "schema/kinds/rbac.hpp"
-#include "schema/kinds/review.hpp"
-#include "schema/walk/validate.hpp"
+#include "actors/writes/registry/managed_fields.hpp"
+#include "schema/kinds/authorization/authorization.hpp"
+#include "schema/kinds/authorization/review.hpp"
+#include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/rbac/rbac.hpp"
+#include "schema/model/walk/validate.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,8 +2,8 @@
 // Kinds that are only a question to the server: the answer is in the status of the object that is
 // returned, and nothing is stored. Pure.
 
-#include "actors/apiserver/registry/write.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/writes/registry/write.hpp"
 
 namespace shoal::api {
 

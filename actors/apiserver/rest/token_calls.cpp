@@ -2,19 +2,19 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/authorization/node_authorizer.hpp"
-#include "actors/apiserver/registry/managed_fields.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/access/authorization/node_authorizer.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/foreign_token.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/writes/registry/managed_fields.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/common/rules.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/rules.hpp"
-#include "schema/walk/defaults.hpp"
+#include "schema/model/walk/defaults.hpp"
 
 namespace shoal::api {
 namespace {

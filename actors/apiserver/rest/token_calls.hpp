@@ -2,10 +2,10 @@
 // Requests about tokens: TokenRequest, the subresource `token` of ServiceAccounts, and TokenReview.
 // Pure.
 
-#include "actors/apiserver/registry/write.hpp"
 #include "actors/apiserver/rest/call.hpp"
-#include "schema/kinds/authentication.hpp"
-#include "schema/kinds/review.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/kinds/authentication/authentication.hpp"
+#include "schema/kinds/authorization/review.hpp"
 
 namespace shoal::api {
 

@@ -4,12 +4,12 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/auth/tokens.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "actors/apiserver/rest/testing.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::api {
 namespace {

@@ -3,9 +3,9 @@
 
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/testing.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/versions.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/versions.hpp"
 
 namespace shoal::api {
 namespace {

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/registry/metadata_rules.hpp"
-#include "actors/apiserver/registry/scale.hpp"
-#include "actors/apiserver/registry/write_steps.hpp"
+#include "actors/access/authorization/authorizer.hpp"
 #include "actors/apiserver/rest/admission_options.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/body.hpp"
@@ -17,13 +14,16 @@
 #include "actors/apiserver/rest/reviews.hpp"
 #include "actors/apiserver/rest/token_calls.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
-#include "actors/apiserver/webhook/inquiry.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/read_check.hpp"
+#include "actors/writes/registry/metadata_rules.hpp"
+#include "actors/writes/registry/scale.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/patch/patch.hpp"
+#include "schema/model/patch/patch.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/read_check.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::api {

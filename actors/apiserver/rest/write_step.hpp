@@ -12,11 +12,11 @@
 #include <variant>
 #include <vector>
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/apiserver/request/options.hpp"
+#include "actors/access/request/options.hpp"
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/filter.hpp"
+#include "actors/writes/registry/write.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/outcome.hpp"
 

@@ -2,12 +2,12 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/registry/write_steps.hpp"
 #include "actors/apiserver/rest/testing.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,4 +1,5 @@
 # The shell of the API server: from an HTTP request to a step's answer. Reads are answered where they
 # arrive, writes and watches by actors.
-shoal_module(apiserver LINKS vocab actor kinds request auth authorization audit audit_log discovery openapi registry rest yaml table objects webhook webhook_client replica metrics
-             replica_actor http_server api_streams flow_gate ACTOR_LINKS supervision_actor flow_gate_actor)
+shoal_module(apiserver
+             LINKS base actor kinds request auth authorization audit audit_log discovery openapi registry rest yaml
+               table objects webhook webhook_client replica metrics http_server api_streams flow_gate supervision)

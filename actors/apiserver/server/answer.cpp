@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
 #include "actors/apiserver/rest/print.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/yaml/print.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/codec/yaml/print.hpp"
 
 namespace shoal::api {
 namespace {

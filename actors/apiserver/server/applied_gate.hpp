@@ -8,8 +8,8 @@
 #include <mutex>
 #include <vector>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::api {
 

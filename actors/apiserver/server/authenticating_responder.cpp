@@ -1,8 +1,8 @@
 #include "actors/apiserver/server/authenticating_responder.hpp"
 
-#include "actors/apiserver/auth/bearer_token.hpp"
-#include "actors/apiserver/auth/client_trust.hpp"
-#include "actors/apiserver/auth/external_tokens.hpp"
+#include "actors/access/auth/bearer_token.hpp"
+#include "actors/access/auth/client_trust.hpp"
+#include "actors/access/auth/external_tokens.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/streams/websocket_reads.hpp"
 

@@ -6,10 +6,10 @@
 #include <memory>
 #include <vector>
 
-#include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/server/request_actor.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_actor.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::api {
 

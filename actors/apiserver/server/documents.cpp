@@ -1,15 +1,15 @@
 // The documents that clients request to find out which resources exist.
 
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/discovery/discovery.hpp"
 #include "actors/apiserver/openapi/openapi.hpp"
-#include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/server/openid.hpp"
 #include "actors/apiserver/server/responder.hpp"
 #include "actors/apiserver/server/unstored.hpp"
+#include "schema/base/metrics/metrics.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/kinds/apiextensions.hpp"
-#include "schema/kinds/custom_schema.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/apiextensions/custom_schema.hpp"
 
 namespace shoal::api {
 namespace {

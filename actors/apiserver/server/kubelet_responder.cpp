@@ -1,7 +1,7 @@
 #include "actors/apiserver/server/kubelet_responder.hpp"
 
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 
 namespace shoal::api {

@@ -1,13 +1,13 @@
 #include "actors/apiserver/server/live_objects.hpp"
 
-#include "actors/apiserver/registry/admission/admission.hpp"
 #include "actors/apiserver/rest/filter.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/apiserver/server/resolve.hpp"
-#include "schema/json/parse.hpp"
+#include "actors/writes/admission/admission.hpp"
+#include "schema/base/json/parse.hpp"
 #include "schema/kinds/live.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::api {
 namespace {

@@ -3,7 +3,7 @@
 #include <array>
 #include <atomic>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
 
 namespace shoal::api {
 namespace {

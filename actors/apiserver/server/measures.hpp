@@ -5,11 +5,11 @@
 
 #include <memory>
 
-#include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/encodings.hpp"
-#include "schema/metrics/metrics.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::api {
 

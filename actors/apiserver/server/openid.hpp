@@ -4,7 +4,7 @@
 #include <optional>
 #include <string_view>
 
-#include "actors/apiserver/auth/tokens.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "actors/apiserver/rest/call.hpp"
 
 namespace shoal::api {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
-#include "schema/json/extent.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/json/extent.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 namespace {

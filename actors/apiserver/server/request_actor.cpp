@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/auth/external_tokens.hpp"
-#include "actors/apiserver/http/exchange.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/auth/external_tokens.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/apply_call.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/disk_space.hpp"
@@ -15,7 +14,8 @@
 #include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/apiserver/server/resolve.hpp"
 #include "actors/apiserver/server/unstored.hpp"
-#include "actors/apiserver/webhook/client/ask_all.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 
 namespace shoal::api {

@@ -7,9 +7,9 @@
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/apiserver/server/testing.hpp"
-#include "actors/apiserver/webhook/hooks.hpp"
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
+#include "actors/writes/webhook/hooks.hpp"
 
 namespace shoal::api {
 namespace {

@@ -3,8 +3,8 @@
 #include <cinttypes>
 #include <cstdio>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
-#include "schema/vocab/random.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::api {
 namespace {

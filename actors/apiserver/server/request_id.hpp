@@ -8,8 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::api {
 

@@ -2,19 +2,19 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/audit/trail.hpp"
-#include "actors/apiserver/authorization/impersonation.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/auth/audit_trail.hpp"
+#include "actors/access/authorization/impersonation.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/setup.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/read_check.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/values/time.hpp"
-#include "schema/walk/names.hpp"
-#include "schema/walk/validate.hpp"
+#include "schema/model/values/time.hpp"
+#include "schema/model/walk/names.hpp"
+#include "schema/model/walk/validate.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "actors/apiserver/rest/call.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::api {
 

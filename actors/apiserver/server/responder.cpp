@@ -1,10 +1,10 @@
 #include "actors/apiserver/server/responder.hpp"
 
+#include "actors/access/auth/bearer_token.hpp"
+#include "actors/access/authorization/impersonation.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/audit/log/audit_log.hpp"
-#include "actors/apiserver/auth/bearer_token.hpp"
-#include "actors/apiserver/authorization/impersonation.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
-#include "actors/apiserver/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/read.hpp"

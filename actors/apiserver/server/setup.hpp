@@ -8,16 +8,16 @@
 #include <optional>
 #include <string>
 
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/registry/admission/write_context.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/encodings.hpp"
 #include "actors/apiserver/server/health.hpp"
 #include "actors/apiserver/server/request_id.hpp"
-#include "actors/apiserver/webhook/inquiry.hpp"
-#include "actors/objects/view.hpp"
+#include "actors/writes/admission/write_context.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/actor/ref.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/proposer_actor.hpp"
 #include "storage/replica/raft_actor.hpp"

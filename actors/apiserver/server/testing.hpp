@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/apiserver/http/exchange.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::api::testing {
 

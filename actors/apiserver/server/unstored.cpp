@@ -1,10 +1,10 @@
 #include "actors/apiserver/server/unstored.hpp"
 
-#include "actors/apiserver/http/exchange.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/extensions.hpp"
 #include "actors/apiserver/server/live_objects.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,11 +1,11 @@
 #include "actors/apiserver/server/watch_actor.hpp"
 
-#include "actors/apiserver/http/exchange.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/measures.hpp"
-#include "actors/apiserver/webhook/client/ask_all.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 
 namespace shoal::api {

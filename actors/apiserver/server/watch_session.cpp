@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/print.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/read_check.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::api {
 namespace {

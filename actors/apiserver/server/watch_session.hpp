@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/request/options.hpp"
+#include "actors/access/request/options.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/filter.hpp"
-#include "actors/objects/view.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::api {

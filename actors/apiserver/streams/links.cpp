@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
 
 namespace shoal::streams {
 namespace {

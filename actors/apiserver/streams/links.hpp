@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/http/exchange.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::streams {
 

@@ -1,6 +1,6 @@
 #include "actors/apiserver/streams/remote_command.hpp"
 
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 
 namespace shoal::streams {
 namespace {

@@ -6,9 +6,9 @@
 
 #include <array>
 
-#include "actors/apiserver/http/websocket.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/streams/spdy.hpp"
+#include "actors/net/http/websocket.hpp"
 
 namespace shoal::streams {
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/http/uri.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/apiserver/streams/links.hpp"
 #include "actors/apiserver/streams/remote_command.hpp"
-#include "actors/apiserver/webhook/destination.hpp"
+#include "actors/net/http/uri.hpp"
+#include "actors/writes/webhook/destination.hpp"
 
 namespace shoal::streams {
 namespace {

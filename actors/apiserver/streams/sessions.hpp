@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/apiserver/rest/connect.hpp"
-#include "actors/http_client/proxy.hpp"
+#include "actors/net/client/proxy.hpp"
 
 namespace shoal::streams {
 

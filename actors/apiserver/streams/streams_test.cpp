@@ -2,7 +2,7 @@
 
 #include "actors/apiserver/streams/links.hpp"
 #include "actors/apiserver/streams/remote_command.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::streams {
 namespace {

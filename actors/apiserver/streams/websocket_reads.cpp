@@ -1,7 +1,7 @@
 #include "actors/apiserver/streams/websocket_reads.hpp"
 
-#include "actors/apiserver/http/websocket.hpp"
-#include "actors/apiserver/tls/token.hpp"
+#include "actors/net/http/websocket.hpp"
+#include "actors/net/tls/token.hpp"
 
 namespace shoal::streams {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::streams {
 

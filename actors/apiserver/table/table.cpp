@@ -1,10 +1,10 @@
 #include "actors/apiserver/table/table.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "schema/kinds/behaviour.hpp"
-#include "schema/kinds/behaviours/pod_cells.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/kinds/common/behaviour.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/kinds/core/pod_cells.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,14 +1,14 @@
 #pragma once
 // Tables of the group meta.k8s.io: what `kubectl get` prints. The kind's schema and behaviour
-// describe the columns (schema/kinds/cells.hpp). Pure; ages are relative to `now`.
+// describe the columns (schema/kinds/common/cells.hpp). Pure; ages are relative to `now`.
 
 #include <cstdint>
 #include <span>
 #include <string>
 
-#include "schema/descriptor/box.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/base/time.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::meta {
 struct ObjectMeta;

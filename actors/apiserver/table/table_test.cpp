@@ -9,11 +9,11 @@
 #include <fstream>
 #include <sstream>
 
-#include "schema/json/parse.hpp"
-#include "schema/kinds/cells.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/values/time.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/model/values/time.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::api {
 namespace {

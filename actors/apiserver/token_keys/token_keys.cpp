@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/apiserver/tls/token.hpp"
 #include "actors/apiserver/token_keys/verified_tokens.hpp"
-#include "schema/json/writer.hpp"
+#include "actors/net/tls/token.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::api {
 namespace {

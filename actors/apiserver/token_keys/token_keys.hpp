@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/tls/jwt.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/net/tls/jwt.hpp"
 
 namespace shoal::api {
 

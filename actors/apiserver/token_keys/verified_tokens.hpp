@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/apiserver/auth/token_claims.hpp"
-#include "actors/apiserver/tls/jwt.hpp"
+#include "actors/access/auth/token_claims.hpp"
+#include "actors/net/tls/jwt.hpp"
 
 namespace shoal::api {
 

@@ -2,11 +2,11 @@
 
 #include <filesystem>
 
-#include "actors/apiserver/tls/pem_file.hpp"
-#include "actors/apiserver/tls/token.hpp"
-#include "actors/keys/envelope.hpp"
-#include "actors/keys/node_keys.hpp"
-#include "actors/keys/rotation.hpp"
+#include "actors/cluster/keys/envelope.hpp"
+#include "actors/cluster/keys/node_keys.hpp"
+#include "actors/cluster/keys/rotation.hpp"
+#include "actors/net/tls/pem_file.hpp"
+#include "actors/net/tls/token.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {

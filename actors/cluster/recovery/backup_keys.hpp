@@ -1,13 +1,14 @@
 #pragma once
-// The keys of a cluster in a backup (docs/formats.md). They are sealed for a *recovery key*, a
-// P-256 key that the administrator keeps away from the cluster and from its backups. Saving needs
-// only the public half, so a machine that makes backups cannot open them. The seal also covers the
-// digest of the state: the recovery key reveals any change of the file. Secrets are never logged.
+// The keys of a cluster in a backup (docs/internals/formats.md). They are sealed for a *recovery
+// key*, a P-256 key that the administrator keeps away from the cluster and from its backups. Saving
+// needs only the public half, so a machine that makes backups cannot open them. The seal also
+// covers the digest of the state: the recovery key reveals any change of the file. Secrets are
+// never logged.
 
 #include <string>
 
-#include "actors/apiserver/tls/key.hpp"
-#include "actors/cluster/identity.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/net/tls/key.hpp"
 #include "storage/archive/archive.hpp"
 
 namespace shoal::cluster {

@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/link.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/link.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/engine/engine.hpp"
 
 namespace shoal::cluster {

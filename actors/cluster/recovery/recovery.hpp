@@ -18,12 +18,12 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/tls/key.hpp"
 #include "actors/cluster/recovery/new_epoch.hpp"
 #include "actors/cluster/rules/member.hpp"
-#include "actors/link/client_link.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/net/link/client_link.hpp"
+#include "actors/net/tls/key.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/archive/archive.hpp"
 #include "storage/raft/types.hpp"
 

@@ -13,9 +13,9 @@
 #include <fstream>
 #include <map>
 
-#include "actors/cluster/identity.hpp"
-#include "actors/link/node_key.hpp"
-#include "schema/vocab/random.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/net/link/node_key.hpp"
+#include "schema/base/random.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 #include "storage/log/log_store.hpp"

@@ -4,14 +4,14 @@
 #include <filesystem>
 #include <fstream>
 
+#include "actors/cluster/keys/key_set.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
-#include "actors/keys/key_set.hpp"
-#include "actors/objects/sealing/sealing.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
+#include "storage/objects/sealing/sealing.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -6,9 +6,9 @@
 #include <cstring>
 #include <filesystem>
 
-#include "actors/apiserver/tls/pem_file.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/stopped_disk.hpp"
+#include "actors/net/tls/pem_file.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <string>
 
-#include "actors/cluster/identity.hpp"
+#include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/recovery/new_epoch.hpp"
 #include "storage/store/state_store.hpp"
 

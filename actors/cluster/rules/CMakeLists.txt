@@ -1,4 +1,6 @@
 # The decisions of the cluster's layer: who is a member and votes, who is dead, who hosts what; and the
 # forms of what is stored and said about it.
-shoal_module(cluster_rules PURE LINKS vocab raft raft_codec disk_pressure store log feature_level kinds objects json
-             cluster_message planted EXTERNAL fmt)
+shoal_module(cluster_rules PURE
+             LINKS base raft raft_codec disk_pressure store log feature_level kinds objects json cluster_message
+               planted
+             EXTERNAL fmt)

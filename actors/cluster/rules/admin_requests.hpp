@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "schema/vocab/peer_frame.hpp"
+#include "schema/base/peer_frame.hpp"
 
 namespace shoal::cluster {
 

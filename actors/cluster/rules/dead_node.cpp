@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/kinds/affinity.hpp"
+#include "schema/kinds/core/affinity.hpp"
 
 namespace shoal::cluster {
 namespace {

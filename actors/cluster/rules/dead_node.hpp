@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "schema/kinds/node.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::cluster {
 

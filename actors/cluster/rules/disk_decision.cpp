@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/message_io.hpp"
-#include "schema/internal/cluster.capnp.h"
+#include "schema/messages/cluster.capnp.h"
 
 namespace shoal::cluster {
 namespace {

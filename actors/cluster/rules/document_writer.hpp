@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/json/writer.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::cluster {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/document_writer.hpp"
-#include "schema/vocab/actor_path.hpp"
+#include "schema/base/actor_path.hpp"
 
 namespace shoal::cluster {
 namespace {

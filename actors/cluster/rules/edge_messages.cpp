@@ -1,7 +1,7 @@
 #include "actors/cluster/rules/edge_messages.hpp"
 
 #include "actors/cluster/rules/message_io.hpp"
-#include "schema/internal/cluster.capnp.h"
+#include "schema/messages/cluster.capnp.h"
 #include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {

@@ -1,9 +1,9 @@
 #pragma once
-// The messages between an edge node and replicas (schema/internal/cluster.capnp describes their
+// The messages between an edge node and replicas (schema/messages/cluster.capnp describes their
 // fields). Decoding accepts any input and returns an error if it is malformed. Pure.
 
-#include "schema/vocab/link.hpp"
-#include "schema/vocab/peer_frame.hpp"
+#include "schema/base/link.hpp"
+#include "schema/base/peer_frame.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::cluster {

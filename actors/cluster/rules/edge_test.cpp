@@ -3,7 +3,7 @@
 #include "actors/cluster/rules/death.hpp"
 #include "actors/cluster/rules/edge_messages.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -15,7 +15,7 @@ inline constexpr Duration join_token_life = std::chrono::hours(24);  // the defa
 inline constexpr Duration join_token_life_max = std::chrono::hours(24 * 365);
 inline constexpr size_t join_tokens_max = 1024;   // that are valid at the same time
 inline constexpr size_t tokens_dropped_max = 64;  // in one transaction
-// The object that every rotation of keys changes (actors/keys).
+// The object that every rotation of keys changes (actors/cluster/keys).
 inline constexpr std::string_view keys_record_key = "shoal.dev/keys/cluster";
 
 // What a machine may become. `node` includes the other two. An edge node has the cluster's keys but

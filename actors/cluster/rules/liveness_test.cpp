@@ -9,9 +9,9 @@
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/stall.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/core.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/testing.hpp"
 
 namespace shoal::cluster {

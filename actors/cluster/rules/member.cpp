@@ -4,7 +4,7 @@
 
 #include "actors/cluster/rules/member_io.hpp"
 #include "actors/cluster/rules/message_io.hpp"
-#include "schema/vocab/ipv4.hpp"
+#include "schema/base/ipv4.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/link.hpp"
+#include "schema/base/link.hpp"
 #include "storage/log/level/feature_level.hpp"
 #include "storage/store/snapshot.hpp"
 

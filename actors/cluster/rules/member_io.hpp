@@ -2,7 +2,7 @@
 // Encodes a member as part of a larger message. For the .cpp files of this folder only.
 
 #include "actors/cluster/rules/member.hpp"
-#include "schema/internal/cluster.capnp.h"
+#include "schema/messages/cluster.capnp.h"
 
 namespace shoal::cluster {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::cluster::io {
 

@@ -5,9 +5,9 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/document_writer.hpp"
 #include "actors/cluster/rules/former_member.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/core.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::cluster {

@@ -18,9 +18,9 @@
 #include <vector>
 
 #include "actors/cluster/rules/member.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/log/transaction.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::cluster {
 

@@ -2,7 +2,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/message_io.hpp"
-#include "schema/internal/cluster.capnp.h"
+#include "schema/messages/cluster.capnp.h"
 #include "storage/store/effect_hash.hpp"
 
 namespace shoal::cluster {

@@ -1,16 +1,16 @@
 #pragma once
 // The messages between nodes, except those of Raft: their values and the payloads of their frames
-// (schema/vocab/peer_frame.hpp). Decoding accepts any input and returns an error if it is
+// (schema/base/peer_frame.hpp). Decoding accepts any input and returns an error if it is
 // malformed. Pure.
 
 #include <string>
 #include <vector>
 
 #include "actors/cluster/rules/state_hashes.hpp"
-#include "schema/vocab/bytes.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 #include "storage/store/outcome.hpp"
 
 namespace shoal::cluster {

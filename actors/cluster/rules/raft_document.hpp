@@ -7,7 +7,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 #include "storage/raft/raft.hpp"
 
 namespace shoal::cluster {

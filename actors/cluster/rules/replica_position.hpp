@@ -1,13 +1,13 @@
 #pragma once
 // Compares the positions of replicas, and decides what to do with a *held* replica, which has
-// stopped applying entries because the next one crashes it (docs/operations.md, "An entry that
-// kills"). Pure.
+// stopped applying entries because the next one crashes it (docs/how-to/operations.md, "An entry
+// that kills"). Pure.
 
 #include <optional>
 #include <vector>
 
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/status.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::cluster {

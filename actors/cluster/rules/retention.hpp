@@ -6,7 +6,7 @@
 #include <deque>
 #include <vector>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/snapshot.hpp"
 #include "storage/store/watch_window.hpp"

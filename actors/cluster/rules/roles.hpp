@@ -22,7 +22,7 @@
 #include <optional>
 
 #include "actors/cluster/rules/member.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 #include "storage/raft/raft.hpp"
 
 namespace shoal::cluster {

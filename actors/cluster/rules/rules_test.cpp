@@ -7,7 +7,7 @@
 #include "actors/cluster/rules/join.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/roles.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::cluster {
 namespace {

@@ -7,7 +7,7 @@
 // - An edge node may do what its API server and its agent need. It takes no part in Raft.
 
 #include "actors/cluster/rules/member.hpp"
-#include "schema/vocab/peer_frame.hpp"
+#include "schema/base/peer_frame.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::cluster {

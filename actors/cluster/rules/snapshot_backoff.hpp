@@ -3,8 +3,8 @@
 // start again immediately. Instead, they are told to wait before the first part is written, and the
 // problem is logged only once. Pure; not thread safe.
 
-#include "schema/vocab/status.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/status.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::cluster {
 

@@ -6,7 +6,7 @@
 
 #include <cstddef>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::cluster {
 

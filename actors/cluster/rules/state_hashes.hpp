@@ -7,7 +7,7 @@
 #include <map>
 #include <optional>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::cluster {

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "actors/cluster/rules/roles.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::cluster {
 namespace {

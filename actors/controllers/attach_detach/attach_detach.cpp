@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/objects/outline.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {

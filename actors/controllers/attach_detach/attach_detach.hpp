@@ -7,8 +7,8 @@
 // node has added the volume to volumesInUse meanwhile.
 
 #include "actors/controllers/attach_detach/csi_volume.hpp"
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/node.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/persistent_volume/local_path.hpp"
-#include "schema/vocab/sha256.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,9 +1,9 @@
 #pragma once
 // The names and facts of a CSI volume on which the controller and the nodes must agree. Pure.
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/controllers/autoscaler/behavior.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/apiregistration.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/apiregistration/apiregistration.hpp"
 
 namespace shoal::controllers {
 namespace {

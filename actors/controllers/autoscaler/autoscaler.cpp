@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/scale.hpp"
-#include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/apiserver/request/errors.hpp"
+#include "actors/access/request/errors.hpp"
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
 #include "actors/controllers/autoscaler/behavior.hpp"
 #include "actors/controllers/autoscaler/recommendation.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/objects/versions.hpp"
-#include "schema/kinds/autoscaling.hpp"
-#include "schema/walk/access_path.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
+#include "actors/writes/registry/scale.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/kinds/autoscaling/autoscaling.hpp"
+#include "schema/model/walk/access_path.hpp"
+#include "storage/objects/versions.hpp"
 
 namespace shoal::controllers {
 namespace {

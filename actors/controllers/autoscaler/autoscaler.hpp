@@ -4,10 +4,10 @@
 // them (behavior.hpp), and scales the target, which may be of any kind with a scale subresource.
 // The target and the status of the autoscaler change in one transaction. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "schema/kinds/autoscaling_v2.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v2.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

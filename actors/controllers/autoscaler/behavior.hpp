@@ -6,8 +6,8 @@
 
 #include <map>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/autoscaling_v2.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 
 namespace shoal::controllers {
 

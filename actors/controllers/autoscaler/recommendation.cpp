@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "actors/controllers/autoscaler/adapter_metrics.hpp"
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,10 +3,10 @@
 // without a usable sample are assumed to oppose the change: they count as idle for scaling up, and
 // as busy for scaling down. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/usage/usage.hpp"
-#include "schema/kinds/autoscaling_v2.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v2.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "actors/controllers/service_account/service_account.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/discovery.hpp"
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

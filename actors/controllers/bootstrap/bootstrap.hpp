@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/apiserver/registry/service_ranges.hpp"
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/vocab/result.hpp"
+#include "actors/writes/registry/service_ranges.hpp"
+#include "schema/base/result.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

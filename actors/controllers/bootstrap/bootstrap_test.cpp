@@ -2,12 +2,12 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/admit.hpp"
+#include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/testing/model.hpp"
-#include "actors/supervision/system.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/discovery.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/runtime/supervision/system.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 
 namespace shoal::controllers {
 namespace {

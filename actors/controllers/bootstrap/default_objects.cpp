@@ -2,15 +2,15 @@
 
 #include "actors/controllers/bootstrap/default_roles.hpp"
 #include "actors/controllers/bootstrap/default_texts.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/apiregistration.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/flowcontrol.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/apiregistration/apiregistration.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/flowcontrol/flowcontrol.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

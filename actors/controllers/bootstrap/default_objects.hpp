@@ -5,9 +5,9 @@
 
 #include <vector>
 
-#include "actors/apiserver/registry/service_ranges.hpp"
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
+#include "actors/writes/registry/service_ranges.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

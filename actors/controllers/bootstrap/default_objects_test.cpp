@@ -2,15 +2,15 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/apiserver/authorization/policy_rules.hpp"
-#include "actors/controllers/admit.hpp"
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/authorization/policy_rules.hpp"
 #include "actors/controllers/bootstrap/bootstrap.hpp"
+#include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/testing/model.hpp"
-#include "actors/supervision/system.hpp"
-#include "schema/kinds/flowcontrol.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/runtime/supervision/system.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/flowcontrol/flowcontrol.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/authorization/policy_rules.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/operation.hpp"
+#include "actors/access/authorization/policy_rules.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

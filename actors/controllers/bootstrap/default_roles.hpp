@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "actors/objects/plan.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::controllers {
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <optional>
 
-#include "actors/apiserver/auth/certificate_order.hpp"
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/apiserver/authorization/authorizer.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/rbac.hpp"
+#include "actors/access/auth/certificate_order.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/access/authorization/authorizer.hpp"
+#include "schema/kinds/rbac/rbac.hpp"
 #include "schema/pkix/signing_request.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

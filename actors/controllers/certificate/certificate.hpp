@@ -7,8 +7,8 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/certificates.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/certificates/certificates.hpp"
 
 namespace shoal::controllers {
 

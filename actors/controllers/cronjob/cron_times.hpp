@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 
-#include "schema/kinds/cron_schedule.hpp"
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/batch/cron_schedule.hpp"
 
 namespace shoal::controllers {
 

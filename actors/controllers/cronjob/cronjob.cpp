@@ -4,9 +4,9 @@
 
 #include "actors/controllers/cronjob/cron_times.hpp"
 #include "actors/controllers/cronjob/job_history.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/seconds.hpp"
-#include "actors/objects/operation.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/seconds.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/kinds/batch.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

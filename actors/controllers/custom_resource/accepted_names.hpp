@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/kinds/apiextensions.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
 
 namespace shoal::controllers {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/custom_definition.hpp"
+#include "schema/kinds/apiextensions/custom_definition.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
 #include "actors/controllers/custom_resource/accepted_names.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/garbage_collector/garbage_collector.hpp"
 
 namespace shoal::controllers {

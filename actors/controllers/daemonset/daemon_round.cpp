@@ -4,9 +4,9 @@
 #include <map>
 #include <tuple>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/controllers/churn_backoff.hpp"
 #include "actors/controllers/daemonset/daemon_round.hpp"
-#include "actors/controllers/new_pod.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_keepers.hpp"
-#include "actors/controllers/slow_start.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/outline.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/new_pod.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,10 +4,10 @@
 // the pods are replaced on a few nodes at a time: by default the old pod stops first, with maxSurge
 // the new one starts first. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/revisions/history.hpp"
-#include "schema/kinds/daemon_set.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 

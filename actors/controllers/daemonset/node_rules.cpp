@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/scheduler/pod_class.hpp"
-#include "schema/kinds/daemon_set.hpp"
-#include "schema/kinds/node.hpp"
+#include "actors/scheduler/model/pod_class.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 

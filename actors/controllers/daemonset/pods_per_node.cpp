@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "actors/controllers/daemonset/daemon_round.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/replacement_delay.hpp"
-#include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/replacement_delay.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/controllers/daemonset/daemon_round.hpp"
-#include "actors/controllers/node_census.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "actors/controllers/deployment/rollout.hpp"
-#include "actors/controllers/name_hash.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/controllers/framework/name_hash.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,9 +4,9 @@
 // a hash of the content. A change is therefore a new template and is rolled out, while old pods
 // keep the old values. The Deployment owns the copies; unused ones are deleted. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "schema/kinds/apps.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "schema/kinds/apps/apps.hpp"
 
 namespace shoal::controllers {
 

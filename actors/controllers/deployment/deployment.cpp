@@ -4,12 +4,12 @@
 
 #include "actors/controllers/deployment/rollback.hpp"
 #include "actors/controllers/deployment/rollout.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/stable_pods.hpp"
-#include "actors/objects/outline.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -8,10 +8,10 @@
 
 #include <map>
 
-#include "actors/controllers/controller.hpp"
 #include "actors/controllers/deployment/config_copies.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/controllers/deployment/template_hash.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 
 namespace shoal::controllers {
 namespace {

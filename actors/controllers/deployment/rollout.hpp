@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/apps.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/apps/apps.hpp"
 
 namespace shoal::controllers {
 

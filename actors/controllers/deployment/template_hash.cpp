@@ -1,7 +1,7 @@
 #include "actors/controllers/deployment/template_hash.hpp"
 
-#include "actors/controllers/name_hash.hpp"
-#include "schema/message/message.hpp"
+#include "actors/controllers/framework/name_hash.hpp"
+#include "schema/codec/capnp/message.hpp"
 
 namespace shoal::controllers {
 namespace {

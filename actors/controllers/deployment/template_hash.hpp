@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_removal.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_removal.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,9 +2,9 @@
 // DeviceTaintController deletes the pods of a ResourceClaim if one of its devices has a NoExecute
 // taint that the claim does not tolerate, or whose toleration has expired. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/resource.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/resource/resource.hpp"
 
 namespace shoal::controllers {
 

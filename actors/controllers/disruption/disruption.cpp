@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/walk/access_path.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/model/walk/access_path.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/disruption.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/policy/disruption.hpp"
 
 namespace shoal::controllers {
 

@@ -3,7 +3,7 @@
 #include "actors/controllers/endpoint_slice/slice_groups.hpp"
 #include "actors/controllers/endpoint_slice/slice_names.hpp"
 #include "actors/controllers/endpoint_slice/slice_plan.hpp"
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {
 namespace {

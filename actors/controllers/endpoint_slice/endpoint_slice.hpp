@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/controllers/endpoint_slice/service_pods.hpp"
-#include "schema/kinds/discovery.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 
 namespace shoal::controllers {
 

@@ -4,7 +4,7 @@
 
 #include "actors/controllers/endpoint_slice/port_groups.hpp"
 #include "actors/controllers/endpoint_slice/slice_names.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

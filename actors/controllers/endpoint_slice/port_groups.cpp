@@ -1,6 +1,6 @@
 #include "actors/controllers/endpoint_slice/port_groups.hpp"
 
-#include "schema/kinds/container.hpp"
+#include "schema/kinds/core/container.hpp"
 
 namespace shoal::controllers {
 

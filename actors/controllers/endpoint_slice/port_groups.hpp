@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <mutex>
 
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 // Finds the Services of a pod without reading all Services of its namespace. Thread safe.
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/meta.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "actors/controllers/endpoint_slice/service_index.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/objects/outline.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "schema/kinds/node.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/outline.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/controllers/endpoint_slice/slice_names.hpp"
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {
 namespace {

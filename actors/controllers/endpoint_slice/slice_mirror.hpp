@@ -4,9 +4,9 @@
 // selector, whose EndpointSlices have a controller of their own. The garbage collector deletes the
 // slices of a deleted Endpoints object. Pure.
 
-#include "actors/controllers/controller.hpp"
 #include "actors/controllers/endpoint_slice/slice_plan.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/service.hpp"
 
 namespace shoal::controllers {
 

@@ -1,7 +1,7 @@
 #include "actors/controllers/endpoint_slice/slice_plan.hpp"
 
-#include "actors/controllers/slow_start.hpp"
-#include "actors/objects/operation.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "actors/controllers/endpoint_slice/slice_groups.hpp"
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/kinds/discovery.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

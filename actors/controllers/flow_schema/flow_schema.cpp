@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,8 +2,8 @@
 // FlowSchemaController maintains the condition Dangling of each FlowSchema. It is True if the
 // schema has no effect because its priority level does not exist. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/flowcontrol.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/flowcontrol/flowcontrol.hpp"
 
 namespace shoal::controllers {
 

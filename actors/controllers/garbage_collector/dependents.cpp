@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
+#include "actors/writes/registry/write.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
 

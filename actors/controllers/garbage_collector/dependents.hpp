@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/kinds/meta.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

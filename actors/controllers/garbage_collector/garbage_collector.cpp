@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/controllers/checked_look.hpp"
+#include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/garbage_collector/wakes.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/read_check.hpp"
-#include "schema/kinds/apiextensions.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/core/core.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::controllers {
 namespace {

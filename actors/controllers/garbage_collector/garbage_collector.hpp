@@ -12,7 +12,7 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/garbage_collector/situation.hpp"
 
 namespace shoal::controllers {

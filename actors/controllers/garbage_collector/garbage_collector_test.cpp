@@ -2,11 +2,11 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/controllers/checked_look.hpp"
+#include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/testing/model.hpp"
 #include "actors/controllers/testing/story.hpp"
-#include "actors/supervision/system.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/runtime/supervision/system.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/apiserver/registry/write.hpp"
+#include "actors/writes/registry/write.hpp"
 
 namespace shoal::controllers {
 namespace {

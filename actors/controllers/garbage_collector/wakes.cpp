@@ -1,9 +1,9 @@
 #include "actors/controllers/garbage_collector/wakes.hpp"
 
 #include "actors/controllers/garbage_collector/situation.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 
 namespace shoal::controllers {
 

@@ -2,18 +2,18 @@
 
 #include <algorithm>
 
-#include "actors/objects/operation.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/node_label.hpp"
 #include "actors/routing/reuse.hpp"
 #include "actors/routing/serving_nodes.hpp"
 #include "actors/routing/table.hpp"
+#include "schema/base/json/writer.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,7 +2,7 @@
 // Writes the status of the GatewayClasses, Gateways and HTTPRoutes that shoal is responsible for.
 // Conditions and parents of other controllers are kept. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 
 namespace shoal::controllers {
 

@@ -1,10 +1,10 @@
 #include "actors/controllers/ingress/ingress.hpp"
 
-#include "actors/objects/operation.hpp"
 #include "actors/routing/hosts.hpp"
 #include "actors/routing/serving_nodes.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/node.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,8 +2,8 @@
 // Writes the addresses of the ready nodes that serve Ingresses into their status, and reports the
 // parts of an Ingress that have no effect. Does nothing if no node serves Ingresses. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/networking.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::controllers {
 

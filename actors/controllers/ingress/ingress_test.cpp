@@ -6,7 +6,7 @@
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/table.hpp"
-#include "schema/walk/fuzz.hpp"
+#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 
 namespace shoal::controllers {
 namespace {

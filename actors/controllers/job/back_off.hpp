@@ -1,7 +1,7 @@
 #pragma once
 // How long a Job waits before it replaces failed pods. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/job/job_pods.hpp"
 
 namespace shoal::controllers {

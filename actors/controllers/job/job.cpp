@@ -1,8 +1,8 @@
 #include "actors/controllers/job/job.hpp"
 
+#include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/job/job_plan.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

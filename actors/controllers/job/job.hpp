@@ -2,7 +2,7 @@
 // JobController runs pods until enough of them have succeeded or too many have failed, and deletes
 // the finished Job when spec.ttlSecondsAfterFinished has passed. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/job/job_pods.hpp"
 
 namespace shoal::controllers {

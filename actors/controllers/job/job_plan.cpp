@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/controllers/churn_backoff.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/seconds.hpp"
 #include "actors/controllers/job/policies.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/seconds.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

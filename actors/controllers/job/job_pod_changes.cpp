@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/job/back_off.hpp"
 #include "actors/controllers/job/policies.hpp"
-#include "actors/controllers/ownership.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
-#include "actors/controllers/slow_start.hpp"
 
 namespace shoal::controllers {
 namespace {

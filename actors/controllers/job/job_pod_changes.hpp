@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "actors/controllers/framework/new_pod.hpp"
 #include "actors/controllers/job/job_progress.hpp"
-#include "actors/controllers/new_pod.hpp"
 
 namespace shoal::controllers {
 

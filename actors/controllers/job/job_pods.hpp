@@ -5,11 +5,11 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/kinds/batch.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

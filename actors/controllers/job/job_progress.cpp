@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/job/policies.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,8 +1,8 @@
 #include "actors/controllers/job/orphan_pods.hpp"
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/outline.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {

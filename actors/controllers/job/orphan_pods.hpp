@@ -6,9 +6,9 @@
 // It looks at single pods after a change, and at all pods of a namespace when its shard starts and
 // when the namespace changes. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/job/job_pods.hpp"
-#include "schema/kinds/core.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 

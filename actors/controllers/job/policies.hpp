@@ -5,8 +5,8 @@
 #include <string>
 
 #include "actors/controllers/job/index_set.hpp"
-#include "schema/kinds/batch.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

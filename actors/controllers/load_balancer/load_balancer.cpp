@@ -4,11 +4,11 @@
 #include <set>
 #include <sstream>
 
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/vocab/ipv4.hpp"
-#include "schema/vocab/sha256.hpp"
+#include "schema/base/ipv4.hpp"
+#include "schema/base/sha256.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -5,9 +5,9 @@
 
 #include <map>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::controllers {
 

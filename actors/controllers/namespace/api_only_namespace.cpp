@@ -1,8 +1,8 @@
 #include "actors/controllers/namespace/api_only_namespace.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "actors/controllers/namespace/deletion_conditions.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/operation.hpp"
+#include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/pod.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/operation.hpp"
 #include "storage/store/key.hpp"
 
 namespace shoal::controllers {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 

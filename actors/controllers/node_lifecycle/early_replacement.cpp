@@ -2,17 +2,17 @@
 
 #include <algorithm>
 
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/objects/outline.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/lease_bound.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/replication.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/replication.hpp"
+#include "storage/objects/outline.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

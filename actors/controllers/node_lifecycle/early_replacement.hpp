@@ -9,8 +9,8 @@
 #include <map>
 #include <vector>
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

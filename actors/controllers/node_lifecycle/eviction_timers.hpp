@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/node.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/controllers/node_census.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/vocab/time.hpp"
+#include "actors/controllers/framework/node_census.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::controllers {
 

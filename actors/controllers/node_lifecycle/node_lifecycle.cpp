@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/node_liveness.hpp"
-#include "actors/controllers/lease_expiry.hpp"
+#include "actors/controllers/framework/lease_expiry.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_removal.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
+#include "actors/controllers/framework/stale_address.hpp"
 #include "actors/controllers/node_lifecycle/eviction_timers.hpp"
 #include "actors/controllers/node_lifecycle/node_condition.hpp"
 #include "actors/controllers/node_lifecycle/toleration.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_removal.hpp"
-#include "actors/controllers/stable_pods.hpp"
-#include "actors/controllers/stale_address.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/pod_move.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/pod_move.hpp"
 #include "storage/planted/planted.hpp"
 
 namespace shoal::controllers {

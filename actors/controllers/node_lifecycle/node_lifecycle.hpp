@@ -24,11 +24,11 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "actors/controllers/node_census.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/framework/node_census.hpp"
 #include "actors/controllers/node_lifecycle/early_replacement.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

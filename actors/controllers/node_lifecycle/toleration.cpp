@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/controllers/seconds.hpp"
-#include "schema/kinds/tolerations.hpp"
+#include "actors/controllers/framework/seconds.hpp"
+#include "schema/kinds/core/tolerations.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "schema/kinds/affinity.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/affinity.hpp"
 
 namespace shoal::controllers {
 

@@ -1,6 +1,6 @@
 #include "actors/controllers/persistent_volume/binder.hpp"
 
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 
 namespace shoal::controllers {

@@ -3,9 +3,9 @@
 // both sides in one transaction. If no volume fits, it asks the provisioner of the claim's class
 // for one, with the annotations that Kubernetes uses. Provisioners delete their own volumes. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal::controllers {
 

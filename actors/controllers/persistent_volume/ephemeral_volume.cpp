@@ -1,7 +1,7 @@
 #include "actors/controllers/persistent_volume/ephemeral_volume.hpp"
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/objects/outline.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "storage/objects/outline.hpp"
 
 namespace shoal::controllers {
 namespace {

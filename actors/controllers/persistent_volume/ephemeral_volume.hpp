@@ -2,9 +2,9 @@
 // Creates a claim for each generic ephemeral volume of a pod. The pod owns the claim, so the
 // garbage collector deletes it with the pod. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "schema/kinds/core.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/binder.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 

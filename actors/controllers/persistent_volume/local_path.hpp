@@ -4,10 +4,10 @@
 // that in an annotation. When the volume is being deleted, the node deletes the folder and removes
 // a finalizer. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal::controllers {
 

@@ -1,9 +1,9 @@
 #pragma once
 // The relations between pods, claims and volumes. Pure.
 
-#include "actors/controllers/pod_facts.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

@@ -1,3 +1,2 @@
 # Pods whose node is gone.
-shoal_module(pod_garbage PURE LINKS controllers objects kinds
-             TEST_LINKS controllers_testing)
+shoal_module(pod_garbage PURE LINKS controllers objects kinds TEST_LINKS controllers_testing)

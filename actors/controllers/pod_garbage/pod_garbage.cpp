@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "actors/controllers/lease_expiry.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_removal.hpp"
-#include "actors/controllers/stable_pods.hpp"
-#include "actors/controllers/stale_address.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/outline.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "schema/kinds/node.hpp"
+#include "actors/controllers/framework/lease_expiry.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_removal.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
+#include "actors/controllers/framework/stale_address.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/outline.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -7,10 +7,10 @@
 #include <map>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "actors/controllers/node_census.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/framework/node_census.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 
 namespace shoal::controllers {
 

@@ -4,9 +4,9 @@
 
 #include <vector>
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <tuple>
 
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <vector>
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/values/string_map.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/model/values/string_map.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

@@ -1,10 +1,10 @@
 #include "actors/controllers/replicaset/moves.hpp"
 
-#include "actors/controllers/node_census.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_removal.hpp"
-#include "actors/controllers/stable_pods.hpp"
-#include "actors/objects/pod_move.hpp"
+#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_removal.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

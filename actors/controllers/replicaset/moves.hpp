@@ -1,5 +1,5 @@
 #pragma once
-// Carries out the moves of a ReplicaSet's pods (actors/objects/pod_move.hpp). Pure.
+// Carries out the moves of a ReplicaSet's pods (storage/objects/pod_move.hpp). Pure.
 
 #include "actors/controllers/replicaset/replicaset.hpp"
 

@@ -3,18 +3,18 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/controllers/churn_backoff.hpp"
-#include "actors/controllers/new_pod.hpp"
-#include "actors/controllers/node_census.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_keepers.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
+#include "actors/controllers/framework/new_pod.hpp"
+#include "actors/controllers/framework/node_census.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/creation_back_off.hpp"
 #include "actors/controllers/replicaset/deletion_order.hpp"
 #include "actors/controllers/replicaset/moves.hpp"
-#include "actors/controllers/slow_start.hpp"
-#include "actors/objects/outline.hpp"
-#include "actors/objects/pod_move.hpp"
+#include "storage/objects/outline.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::controllers {
 namespace {

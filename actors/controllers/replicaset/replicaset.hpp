@@ -7,10 +7,10 @@
 // thousands of transactions with one log entry anyway, and one refused pod must not block the
 // others. After refusals, the controller starts slowly (slow_start.hpp).
 
-#include "actors/controllers/controller.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/replicaset/replication.hpp"
-#include "actors/controllers/slow_start.hpp"
 #include "actors/controllers/testing/story.hpp"
 
 namespace shoal::controllers {

@@ -1,6 +1,6 @@
 #include "actors/controllers/replicaset/replication.hpp"
 
-#include "actors/controllers/pod_keepers.hpp"
+#include "actors/controllers/framework/pod_keepers.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,7 +3,7 @@
 // predecessor of ReplicaSet. It describes them as ReplicaSets, and does the same for them. Pure.
 
 #include "actors/controllers/replicaset/replicaset.hpp"
-#include "schema/kinds/replication.hpp"
+#include "schema/kinds/core/replication.hpp"
 
 namespace shoal::controllers {
 

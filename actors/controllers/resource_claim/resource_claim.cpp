@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/controllers/name_hash.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/controllers/slow_start.hpp"
+#include "actors/controllers/framework/name_hash.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,9 +2,9 @@
 // The controllers of ResourceClaims. Neither has pods as its primary objects, so that pods without
 // claims cost nothing. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/resource.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/resource/resource.hpp"
 
 namespace shoal::controllers {
 

@@ -1,1 +1,3 @@
-shoal_module(resource_quota_controller PURE LINKS controllers kinds objects admission TEST_LINKS controllers_testing rest)
+shoal_module(resource_quota_controller PURE
+             LINKS controllers kinds objects admission
+             TEST_LINKS controllers_testing rest)

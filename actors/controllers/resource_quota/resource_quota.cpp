@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/admission/quota_usage.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/writes/admission/quota_usage.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/quota.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/quota.hpp"
 
 namespace shoal::controllers {
 

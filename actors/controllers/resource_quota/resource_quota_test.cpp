@@ -4,7 +4,7 @@
 
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/controllers/testing/story.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/apiserver/registry/versions.hpp"
-#include "actors/controllers/name_hash.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "schema/json/go_print.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/kinds/rules.hpp"
-#include "schema/walk/defaults.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "actors/controllers/framework/name_hash.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/writes/registry/versions.hpp"
+#include "schema/base/json/go_print.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/kinds/common/rules.hpp"
+#include "schema/model/walk/defaults.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::controllers {
 namespace {

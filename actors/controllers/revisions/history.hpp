@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/daemon_set.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
 
 namespace shoal::controllers {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/objects/operation.hpp"
-#include "schema/walk/select.hpp"
+#include "schema/model/walk/select.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,8 +2,8 @@
 // RoleAggregationController writes the rules of each ClusterRole with an aggregationRule: those of
 // all ClusterRoles that its selectors match. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/rbac.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/rbac/rbac.hpp"
 
 namespace shoal::controllers {
 

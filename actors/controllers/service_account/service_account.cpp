@@ -1,6 +1,6 @@
 #include "actors/controllers/service_account/service_account.hpp"
 
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/service_ranges.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/service.hpp"
+#include "actors/writes/registry/service_ranges.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,8 +3,8 @@
 // can get addresses from its ranges. A finalizer keeps the object while Services depend on it.
 // Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/networking.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/networking/networking.hpp"
 
 namespace shoal::controllers {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/kinds/stateful_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers {
 

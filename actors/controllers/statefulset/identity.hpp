@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "schema/kinds/stateful_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
 
 namespace shoal::controllers {
 

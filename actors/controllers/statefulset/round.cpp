@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/slow_start.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 
 namespace shoal::controllers {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/churn_backoff.hpp"
+#include "actors/controllers/framework/churn_backoff.hpp"
 #include "actors/controllers/statefulset/statefulset.hpp"
 
 namespace shoal::controllers {

@@ -1,12 +1,12 @@
 #include "actors/controllers/statefulset/statefulset.hpp"
 
-#include "actors/controllers/new_pod.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_keepers.hpp"
-#include "actors/controllers/slow_start.hpp"
+#include "actors/controllers/framework/new_pod.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_keepers.hpp"
+#include "actors/controllers/framework/slow_start.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

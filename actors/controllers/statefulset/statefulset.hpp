@@ -4,10 +4,10 @@
 // replaced only after its node has confirmed its end and the old object is gone. Like Kubernetes,
 // it creates and deletes pods one after another, or all at once with the policy Parallel. Pure.
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/revisions/history.hpp"
 #include "actors/controllers/statefulset/claims.hpp"
-#include "schema/kinds/stateful_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
 
 namespace shoal::controllers {
 

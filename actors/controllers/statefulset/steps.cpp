@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/controllers/new_pod.hpp"
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/controllers/replacement_delay.hpp"
-#include "actors/controllers/stable_pods.hpp"
+#include "actors/controllers/framework/new_pod.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/controllers/framework/replacement_delay.hpp"
+#include "actors/controllers/framework/stable_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"
 #include "actors/controllers/statefulset/round.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/shoal_annotations.hpp"
+#include "schema/kinds/common/shoal_annotations.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

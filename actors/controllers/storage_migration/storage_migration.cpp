@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "actors/objects/key.hpp"
-#include "actors/objects/operation.hpp"
-#include "actors/objects/versions.hpp"
 #include "schema/kinds/kinds.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/operation.hpp"
+#include "storage/objects/versions.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -3,9 +3,9 @@
 // are stored in an earlier version again, and then removes the earlier versions from
 // status.storedVersions. Built-in kinds have only one stored form, so there is nothing to do. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/apiextensions.hpp"
-#include "schema/kinds/storage_migration.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/apiextensions/apiextensions.hpp"
+#include "schema/kinds/storage/storage_migration.hpp"
 
 namespace shoal::controllers {
 

@@ -1,33 +1,12 @@
 # The list of controllers a cluster runs, and what is demanded of every one of them. Pure.
 shoal_module(controller_table PURE
-             LINKS controllers
-                   attach_detach
-                   autoscaler_controller
-                   certificate_controller
-                   cronjob_controller
-                   custom_resource_controller
-                   daemonset_controller
-                   deployment_controller
-                   disruption_controller
-                   endpoint_slice
-                   flow_schema_controller
-                   garbage_collector
-                   ingress_controller
-                   job_controller
-                   load_balancer_controller
-                   namespace_controller
-                   node_lifecycle
-                   persistent_volume
-                   pod_garbage
-                   replicaset_controller
-                   resource_claim_controller device_taint_controller
-                   resource_quota_controller
-                   role_aggregation
-                   service_account_controller
-                   service_cidr_controller
-                   statefulset_controller
-                   storage_migration_controller
-                   token_secret_controller
-                   volume_protection
-             TEST_LINKS controllers_testing TEST_EXTERNAL jemalloc)
+             LINKS controllers attach_detach autoscaler_controller certificate_controller cronjob_controller
+               custom_resource_controller daemonset_controller deployment_controller disruption_controller
+               endpoint_slice flow_schema_controller garbage_collector ingress_controller job_controller
+               load_balancer_controller namespace_controller node_lifecycle persistent_volume pod_garbage
+               replicaset_controller resource_claim_controller device_taint_controller resource_quota_controller
+               role_aggregation service_account_controller service_cidr_controller statefulset_controller
+               storage_migration_controller token_secret_controller volume_protection
+             TEST_LINKS controllers_testing
+             TEST_EXTERNAL jemalloc)
 set_tests_properties(controller_table_test PROPERTIES TIMEOUT 2400 COST 150)

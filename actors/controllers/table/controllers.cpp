@@ -37,7 +37,7 @@
 #include "actors/controllers/storage_migration/storage_migration.hpp"
 #include "actors/controllers/token_secret/token_secret.hpp"
 #include "actors/controllers/volume_protection/volume_protection.hpp"
-#include "schema/kinds/lease_bound.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 // The table of controllers. It is used by the node's supervision tree and by tests that apply to
-// every controller. docs/adding-a-controller.md explains how to add one. Pure, thread safe.
+// every controller. docs/how-to/adding-a-controller.md explains how to add one. Pure, thread safe.
 
 #include <span>
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 
 namespace shoal::controllers {
 

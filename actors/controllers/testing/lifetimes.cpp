@@ -3,11 +3,11 @@
 
 #include <sstream>
 
-#include "actors/apiserver/registry/write.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/properties.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/kinds/meta.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

@@ -1,10 +1,10 @@
 #include "actors/controllers/testing/model.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/rules.hpp"
-#include "schema/walk/defaults.hpp"
+#include "schema/kinds/common/rules.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/model/walk/defaults.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

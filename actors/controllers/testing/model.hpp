@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "actors/apiserver/registry/write.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/vocab/random.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "schema/base/random.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::controllers::testing {

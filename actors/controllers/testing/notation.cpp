@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cctype>
 
-#include "actors/objects/codec.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/values/time.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/model/values/time.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

@@ -14,10 +14,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
-#include "schema/json/value.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/json/value.hpp"
+#include "schema/base/result.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::controllers::testing {
 

@@ -1,15 +1,15 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/controllers/controller.hpp"
+#include "actors/controllers/framework/controller.hpp"
 #include "actors/controllers/testing/notation.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/autoscaling.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/values/time.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/autoscaling/autoscaling.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/model/values/time.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

@@ -5,9 +5,9 @@
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/properties.hpp"
 #include "actors/controllers/testing/story.hpp"
-#include "actors/objects/codec.hpp"
+#include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/kinds/meta.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

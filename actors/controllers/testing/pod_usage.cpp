@@ -1,7 +1,7 @@
 #include "actors/controllers/testing/world.hpp"
 #include "actors/usage/usage.hpp"
-#include "schema/kinds/autoscaling_v2.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v2.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers::testing {
 

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

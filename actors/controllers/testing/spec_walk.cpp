@@ -4,10 +4,10 @@
 
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/properties.hpp"
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

@@ -1,14 +1,14 @@
 // The commands of stories.
 
-#include "actors/controllers/admit.hpp"
-#include "actors/controllers/checked_look.hpp"
+#include "actors/controllers/framework/admit.hpp"
+#include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/controllers/testing/notation.hpp"
 #include "actors/controllers/testing/story.hpp"
-#include "actors/objects/codec.hpp"
-#include "schema/kinds/meta.hpp"
-#include "schema/patch/patch.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/meta.hpp"
+#include "schema/model/patch/patch.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "actors/controllers/admit.hpp"
+#include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/testing/notation.hpp"
 
 namespace shoal::controllers::testing {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/auth/certificate_order.hpp"
-#include "actors/apiserver/auth/tokens.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/scheduler/match.hpp"
-#include "schema/kinds/pod.hpp"
+#include "actors/access/auth/certificate_order.hpp"
+#include "actors/access/auth/tokens.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
+#include "actors/scheduler/model/match.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::controllers::testing {
 namespace {

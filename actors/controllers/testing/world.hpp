@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/controllers/controllers_tree.hpp"
+#include "actors/controllers/runner/controllers_tree.hpp"
 #include "actors/controllers/testing/model.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/system.hpp"
 
 namespace shoal::controllers::testing {
 

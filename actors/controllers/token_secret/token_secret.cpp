@@ -1,8 +1,8 @@
 #include "actors/controllers/token_secret/token_secret.hpp"
 
-#include "actors/apiserver/auth/tokens.hpp"
+#include "actors/access/auth/tokens.hpp"
 #include "actors/controllers/service_account/service_account.hpp"
-#include "actors/objects/operation.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

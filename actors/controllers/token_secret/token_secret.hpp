@@ -5,8 +5,8 @@
 
 #include <vector>
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/core.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
 

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ownership.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_index.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
-#include "actors/controllers/pod_index.hpp"
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::controllers {
 namespace {

@@ -4,9 +4,9 @@
 // a claim when no pod on a node uses it any more, from a volume when it is not bound to a claim,
 // and from a class when no volume or claim refers to it. Pure.
 
-#include "actors/controllers/controller.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "actors/controllers/framework/controller.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal::controllers {
 

@@ -1,2 +1,2 @@
 # Reads a KubeSchedulerConfiguration.
-shoal_module(scheduler_config PURE LINKS vocab scheduler settings)
+shoal_module(scheduler_config PURE LINKS base scheduler settings)

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/settings/settings.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
+#include "schema/codec/settings/settings.hpp"
 
 namespace shoal::scheduler {
 namespace {

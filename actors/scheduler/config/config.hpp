@@ -1,11 +1,11 @@
 #pragma once
 // Reads the profiles from a KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1.
-// docs/scheduler.md lists the supported fields. Pure.
+// docs/reference/scheduler.md lists the supported fields. Pure.
 
 #include <memory>
 #include <string_view>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::scheduler {
 

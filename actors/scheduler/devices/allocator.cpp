@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <span>
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 
 namespace shoal::scheduler {
 namespace {

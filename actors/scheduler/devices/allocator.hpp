@@ -2,7 +2,7 @@
 // Chooses devices for all requests of a pod on one node, by a search with backtracking. Pure.
 
 #include "actors/scheduler/devices/offers.hpp"
-#include "actors/scheduler/plugins/plugin.hpp"
+#include "actors/scheduler/model/plugin.hpp"
 
 namespace shoal::scheduler {
 

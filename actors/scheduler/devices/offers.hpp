@@ -3,8 +3,8 @@
 // Both refer to the objects of an Inventory, and are valid until it changes. Pure.
 
 #include "actors/scheduler/devices/selector.hpp"
-#include "actors/scheduler/node_state.hpp"
-#include "schema/kinds/resource.hpp"
+#include "actors/scheduler/model/node_state.hpp"
+#include "schema/kinds/resource/resource.hpp"
 
 namespace shoal::scheduler {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/objects/key.hpp"
-#include "schema/kinds/resource.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/kinds/resource/resource.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::scheduler {
 namespace {

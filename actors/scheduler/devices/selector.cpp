@@ -1,10 +1,10 @@
 #include "actors/scheduler/devices/selector.hpp"
 
+#include "schema/base/sha256.hpp"
 #include "schema/cel/domain_map.hpp"
 #include "schema/cel/evaluate.hpp"
 #include "schema/cel/opaque.hpp"
-#include "schema/kinds/resource.hpp"
-#include "schema/vocab/sha256.hpp"
+#include "schema/kinds/resource/resource.hpp"
 
 namespace shoal::scheduler {
 namespace {

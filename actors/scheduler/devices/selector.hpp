@@ -1,7 +1,7 @@
 #pragma once
 // Selector evaluates the CEL expression of a device selector. Pure.
 
-#include "actors/scheduler/devices/inventory.hpp"
+#include "actors/scheduler/model/inventory.hpp"
 #include "schema/cel/expression.hpp"
 
 namespace shoal::scheduler {

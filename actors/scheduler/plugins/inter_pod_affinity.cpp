@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/scheduler/affinity_term.hpp"
+#include "actors/scheduler/model/affinity_term.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

@@ -1,6 +1,6 @@
 // nodeSelector and node affinity: the nodes a pod requires, and those it prefers.
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

@@ -1,6 +1,6 @@
 // Two pods cannot use the same host port of a node.
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

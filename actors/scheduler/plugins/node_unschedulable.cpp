@@ -1,6 +1,6 @@
 // A cordoned node accepts only pods that tolerate the taint node.kubernetes.io/unschedulable.
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

@@ -2,8 +2,8 @@
 // addition to those of its other pods. The limits are in the node's CSINode object.
 
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal::scheduler {
 namespace {

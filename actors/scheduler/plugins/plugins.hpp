@@ -1,8 +1,8 @@
 #pragma once
 // All filters, scores and relations. Each is defined in the file with its name. Pure.
 
-#include "actors/scheduler/plugins/plugin.hpp"
-#include "actors/scheduler/schedule.hpp"
+#include "actors/scheduler/model/decision.hpp"
+#include "actors/scheduler/model/plugin.hpp"
 
 namespace shoal::scheduler {
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/scheduler/affinity_term.hpp"
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/affinity_term.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

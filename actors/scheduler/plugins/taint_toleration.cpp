@@ -1,6 +1,6 @@
 // Taints refuse pods that do not tolerate them. A node that is not ready has such a taint.
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 
 namespace shoal::scheduler {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/scheduler/match.hpp"
+#include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "schema/kinds/persistent_volume.hpp"
-#include "schema/kinds/storage.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/storage/storage.hpp"
 
 namespace shoal::scheduler {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/scheduler/plugins/plugins.hpp"
-#include "schema/kinds/persistent_volume.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
 
 namespace shoal::scheduler {
 namespace {

@@ -4,14 +4,14 @@
 #include <map>
 #include <sstream>
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
-#include "actors/objects/pod_move.hpp"
-#include "actors/scheduler/pod_class.hpp"
+#include "actors/scheduler/model/pod_class.hpp"
+#include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/kinds.hpp"
-#include "schema/walk/defaults.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/model/walk/defaults.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/pod_move.hpp"
 
 namespace shoal::scheduler::testing {
 namespace {

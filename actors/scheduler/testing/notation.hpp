@@ -8,10 +8,10 @@
 
 #include <string_view>
 
-#include "schema/descriptor/box.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/model/descriptor/box.hpp"
 
 namespace shoal::scheduler::testing {
 

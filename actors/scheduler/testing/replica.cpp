@@ -1,9 +1,9 @@
 #include "actors/scheduler/testing/replica.hpp"
 
-#include "actors/objects/codec.hpp"
-#include "actors/objects/key.hpp"
 #include "actors/scheduler/testing/notation.hpp"
-#include "schema/walk/defaults.hpp"
+#include "schema/model/walk/defaults.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::scheduler::testing {
 

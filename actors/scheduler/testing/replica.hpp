@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
-#include "actors/scheduler/scheduler_actor.hpp"
+#include "actors/scheduler/runner/scheduler_actor.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::scheduler::testing {

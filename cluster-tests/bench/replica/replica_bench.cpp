@@ -13,8 +13,8 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/supervision/supervisor.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/raft/codec.hpp"
 #include "storage/replica/disk.hpp"

@@ -17,7 +17,7 @@
 
 #include "cluster-tests/sim/checkers/api_history.hpp"
 #include "cluster-tests/sim/checkers/violations.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::sim {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/violations.hpp"
-#include "schema/vocab/ids.hpp"
+#include "schema/base/ids.hpp"
 
 namespace shoal::sim {
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/violations.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cluster-tests/sim/checkers/violations.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/apiserver/tls/token.hpp"
-#include "actors/cluster/join_key.hpp"
+#include "actors/cluster/identity/join_key.hpp"
+#include "actors/net/tls/token.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
 #include "cluster-tests/sim/checkers/api_answers.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::sim {
 

@@ -2,10 +2,10 @@
 
 #include <charconv>
 
-#include "actors/objects/key.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/core.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::sim {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "actors/apiserver/http/message.hpp"
-#include "actors/objects/view.hpp"
+#include "actors/net/http/message.hpp"
 #include "cluster-tests/sim/checkers/api_watch.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::sim {
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -2,16 +2,16 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
-#include "actors/objects/key.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "cluster-tests/sim/harness/rollouts.hpp"
-#include "schema/kinds/apps.hpp"
-#include "schema/kinds/batch.hpp"
-#include "schema/kinds/daemon_set.hpp"
-#include "schema/kinds/discovery.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/stateful_set.hpp"
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+#include "storage/objects/key.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::sim {

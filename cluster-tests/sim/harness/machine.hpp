@@ -6,9 +6,9 @@
 #include <memory>
 
 #include "cluster-tests/sim/harness/event_loop.hpp"
-#include "schema/vocab/executor.hpp"
-#include "schema/vocab/random.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/base/random.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::sim {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/cluster/snapshot_feeds.hpp"
+#include "actors/cluster/snapshots/snapshot_feeds.hpp"
 
 namespace shoal::sim {
 namespace {

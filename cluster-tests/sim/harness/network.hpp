@@ -1,9 +1,9 @@
 #pragma once
 // Network: the paths between the machines, and the connections that exist over them. Links of a
-// node (schema/vocab/link.hpp) are made for each life of its process. A path may delay, lose,
+// node (schema/base/link.hpp) are made for each life of its process. A path may delay, lose,
 // duplicate and reorder frames.
 //
-// Connections behave like those of actors/link. When a process dies, they are closed and then
+// Connections behave like those of actors/net/link. When a process dies, they are closed and then
 // refused. When a path is blocked or a machine is silent, frames wait as they do in TCP; the
 // receiver suspects its peer after suspect_after and closes the connection after close_after. Each
 // end of a connection notices this by itself.
@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "cluster-tests/sim/harness/event_loop.hpp"
-#include "schema/vocab/link.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/link.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::sim {
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/apps.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/apps/apps.hpp"
 
 namespace shoal::sim {
 namespace {

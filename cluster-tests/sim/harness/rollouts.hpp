@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
 #include "cluster-tests/sim/checkers/deployments.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::sim {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "actors/objects/key.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/walk/json_encode.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::sim {
 namespace {

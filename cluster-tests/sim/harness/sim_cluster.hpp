@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/objects/view.hpp"
 #include "cluster-tests/sim/checkers/replicas.hpp"
 #include "cluster-tests/sim/harness/sim_node.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::sim {
 

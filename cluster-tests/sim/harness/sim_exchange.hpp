@@ -5,7 +5,7 @@
 #include <functional>
 #include <vector>
 
-#include "actors/apiserver/http/exchange.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::sim {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/edge_roles.hpp"
-#include "actors/supervision/supervisor.hpp"
-#include "schema/vocab/check.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/base/check.hpp"
 #include "storage/engine/discarding/discarding_engine.hpp"
 #include "storage/planted/planted.hpp"
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/cluster/cluster.hpp"
-#include "actors/supervision/system.hpp"
+#include "actors/cluster/context/cluster.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "cluster-tests/sim/harness/machine.hpp"
 #include "cluster-tests/sim/harness/network.hpp"
 #include "cluster-tests/sim/harness/node_services.hpp"

@@ -6,15 +6,15 @@
 #include <algorithm>
 #include <set>
 
-#include "actors/controllers/ownership.hpp"
-#include "actors/controllers/pod_facts.hpp"
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/framework/pod_facts.hpp"
 #include "cluster-tests/sim/checkers/pod_lifetimes.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
-#include "schema/kinds/batch.hpp"
-#include "schema/kinds/daemon_set.hpp"
-#include "schema/kinds/discovery.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/stateful_set.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/apps/stateful_set.hpp"
+#include "schema/kinds/batch/batch.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
 
 namespace shoal::sim {
 

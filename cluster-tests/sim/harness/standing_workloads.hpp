@@ -8,7 +8,7 @@
 #include <string>
 
 #include "cluster-tests/sim/harness/send_request.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::sim {
 

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "schema/kinds/certificates.hpp"
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/node.hpp"
-#include "schema/kinds/signer_name.hpp"
+#include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/common/signer_name.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 

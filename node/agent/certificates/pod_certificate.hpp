@@ -3,10 +3,10 @@
 // source has one PodCertificateRequest with a fixed name, which a renewal replaces and which is
 // deleted with the pod. Pure; used by one thread.
 
-#include "actors/objects/plan.hpp"
-#include "actors/objects/view.hpp"
 #include "node/agent/certificates/pod_key.hpp"
 #include "node/agent/lifecycle/sources.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::certificates {
 struct PodCertificateRequest;

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "actors/apiserver/tls/authority.hpp"
-#include "schema/kinds/certificates.hpp"
+#include "actors/net/tls/authority.hpp"
+#include "schema/kinds/certificates/certificates.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <openssl/rsa.h>
 #include <openssl/x509.h>
 
-#include "actors/apiserver/tls/openssl_types.hpp"
+#include "actors/net/tls/openssl_types.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::agent {
 

@@ -2,10 +2,10 @@
 
 #include <set>
 
-#include "actors/apiserver/tls/certificate.hpp"
-#include "schema/kinds/certificates.hpp"
+#include "actors/net/tls/certificate.hpp"
+#include "schema/kinds/certificates/certificates.hpp"
+#include "schema/model/walk/select.hpp"
 #include "schema/pkix/der.hpp"
-#include "schema/walk/select.hpp"
 
 namespace shoal::agent {
 namespace {

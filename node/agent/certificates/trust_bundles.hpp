@@ -1,8 +1,8 @@
 #pragma once
 // Computes the file of a clusterTrustBundle volume source. Pure.
 
-#include "actors/objects/view.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::agent {
 

@@ -7,9 +7,9 @@
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/network/testing/check_story.hpp"
 #include "node/runtime/cgroup_driver.hpp"
-#include "schema/kinds/behaviours/pod_qos.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/core/pod_qos.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -6,8 +6,9 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/qos.hpp"
-#include "schema/kinds/pod_checks.hpp"
-#include "schema/kinds/tolerations.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod_checks.hpp"
+#include "schema/kinds/core/tolerations.hpp"
 
 namespace shoal::agent {
 namespace {

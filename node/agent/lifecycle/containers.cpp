@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/kinds/restart_rules.hpp"
+#include "schema/kinds/core/restart_rules.hpp"
 
 namespace shoal::agent {
 namespace {

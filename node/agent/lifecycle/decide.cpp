@@ -1,12 +1,12 @@
 #include <algorithm>
 
-#include "actors/controllers/seconds.hpp"
+#include "actors/controllers/framework/seconds.hpp"
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/lifecycle/removed_pod.hpp"
 #include "node/agent/lifecycle/resize.hpp"
 #include "node/agent/lifecycle/status.hpp"
-#include "schema/kinds/lease_bound.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::agent {
 namespace {

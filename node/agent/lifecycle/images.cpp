@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/containers.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/walk/json_decode.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "node/runtime/state.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/status.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/status.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

@@ -9,8 +9,8 @@
 
 #include "node/agent/lifecycle/memory.hpp"
 #include "node/runtime/state.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/time.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

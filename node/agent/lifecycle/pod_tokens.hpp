@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::agent {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/resize.hpp"
-#include "schema/kinds/lease_bound.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "node/runtime/state.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

@@ -1,7 +1,7 @@
 #include "node/agent/lifecycle/requirements.hpp"
 
-#include "schema/kinds/container.hpp"
-#include "schema/kinds/pod_fields.hpp"
+#include "schema/kinds/core/container.hpp"
+#include "schema/kinds/core/pod_fields.hpp"
 
 namespace shoal::agent {
 

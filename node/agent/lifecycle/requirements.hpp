@@ -1,9 +1,9 @@
 #pragma once
 // Finds the security fields of a pod that not every runtime can apply. A runtime that lacks one of
-// them refuses the pod; see docs/pod-security.md. Pure.
+// them refuses the pod; see docs/reference/pod-security.md. Pure.
 
 #include "node/runtime/spec.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

@@ -3,8 +3,8 @@
 // asked for: user, groups, capabilities, privileges. Pure.
 
 #include "node/runtime/spec.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

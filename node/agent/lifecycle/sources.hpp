@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/kinds/service.hpp"
-#include "schema/values/quantity.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "schema/model/values/quantity.hpp"
 
 namespace shoal::agent {
 

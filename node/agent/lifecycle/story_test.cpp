@@ -28,8 +28,8 @@
 
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/status.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
 namespace {

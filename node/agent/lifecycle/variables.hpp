@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "node/runtime/spec.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::agent {
 

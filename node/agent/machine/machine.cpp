@@ -18,7 +18,7 @@
 #include "node/agent/volumes/volume_writer.hpp"
 #include "node/disk_reserve/disk_reserve.hpp"
 #include "node/runtime/cgroups/pod_cgroups.hpp"
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

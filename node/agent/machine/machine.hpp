@@ -4,8 +4,8 @@
 
 #include "node/agent/eviction/victims.hpp"
 #include "node/runtime/cgroup_driver.hpp"
+#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/runtime.hpp"
-#include "node/shim/host/cgroup.hpp"
 
 namespace shoal::agent {
 

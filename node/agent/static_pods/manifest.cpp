@@ -3,17 +3,18 @@
 #include <fmt/format.h>
 #include <xxhash.h>
 
-#include "actors/apiserver/authorization/node_references.hpp"
-#include "actors/apiserver/registry/write_steps.hpp"
-#include "actors/objects/operation.hpp"
+#include "actors/access/authorization/node_references.hpp"
+#include "actors/writes/registry/write_steps.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
-#include "schema/json/writer.hpp"
-#include "schema/kinds/behaviours/pod_qos.hpp"
-#include "schema/kinds/lease_bound.hpp"
-#include "schema/kinds/pod_checks.hpp"
-#include "schema/kinds/rules_of.hpp"
-#include "schema/walk/json_decode.hpp"
-#include "schema/yaml/yaml.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/kinds/core/lease_bound.hpp"
+#include "schema/kinds/core/pod_checks.hpp"
+#include "schema/kinds/core/pod_qos.hpp"
+#include "schema/kinds/core/validation.hpp"
+#include "schema/model/walk/json_decode.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::agent {
 namespace {

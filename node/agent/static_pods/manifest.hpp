@@ -3,8 +3,8 @@
 
 #include <optional>
 
-#include "actors/objects/plan.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::agent {
 

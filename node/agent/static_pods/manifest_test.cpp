@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "schema/kinds/behaviour.hpp"
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
+#include "schema/kinds/common/behaviour.hpp"
 
 namespace shoal::agent {
 namespace {

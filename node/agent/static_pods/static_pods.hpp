@@ -8,9 +8,9 @@
 #include <optional>
 #include <vector>
 
-#include "schema/kinds/pod.hpp"
-#include "schema/vocab/ids.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/ids.hpp"
+#include "schema/base/result.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 

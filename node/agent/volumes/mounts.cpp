@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::agent {
 namespace {

@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "node/shim/host/files.hpp"
-#include "schema/vocab/random.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::agent {
 namespace {

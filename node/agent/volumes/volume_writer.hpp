@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/agent/lifecycle/volume_files.hpp"
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::agent {
 

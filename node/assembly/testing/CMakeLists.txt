@@ -1,2 +1,2 @@
 # A whole node in this process, for tests.
-shoal_module(assembly_testing LINKS assembly assembly_actor http_client options EXTERNAL fmt)
+shoal_module(assembly_testing LINKS assembly http_client options EXTERNAL fmt)

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/http_client/client.hpp"
+#include "actors/net/client/client.hpp"
 #include "node/assembly/node.hpp"
 
 namespace shoal::node {

@@ -4,7 +4,7 @@
 
 #include "node/network/dns/zone.hpp"
 #include "node/network/testing/check_story.hpp"
-#include "schema/walk/fuzz.hpp"
+#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::dns {
 namespace {

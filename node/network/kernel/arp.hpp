@@ -7,7 +7,7 @@
 #include <memory>
 #include <set>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::network {
 

@@ -6,7 +6,7 @@
 
 #include "node/network/rules/addresses.hpp"
 #include "node/network/rules/table.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::network {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/vocab/ipv4.hpp"
+#include "schema/base/ipv4.hpp"
 
 namespace shoal::network {
 

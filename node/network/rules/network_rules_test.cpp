@@ -1,10 +1,10 @@
 #include "actors/cluster/rules/member.hpp"
-#include "actors/objects/read_check.hpp"
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "node/network/testing/check_story.hpp"
-#include "schema/kinds/pod.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/read_check.hpp"
 
 namespace shoal::network {
 namespace {

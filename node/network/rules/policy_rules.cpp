@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
-#include "schema/kinds/core.hpp"
-#include "schema/kinds/networking.hpp"
-#include "schema/kinds/pod.hpp"
-#include "schema/walk/select.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/networking/networking.hpp"
+#include "schema/model/walk/select.hpp"
 
 namespace shoal::network {
 namespace {

@@ -5,9 +5,9 @@
 #include <map>
 #include <set>
 
-#include "actors/objects/view.hpp"
 #include "node/network/rules/addresses.hpp"
 #include "node/network/rules/table.hpp"
+#include "storage/objects/view.hpp"
 
 namespace shoal::network {
 

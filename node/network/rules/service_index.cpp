@@ -1,7 +1,7 @@
 #include "node/network/rules/service_index.hpp"
 
-#include "actors/objects/key.hpp"
-#include "schema/kinds/discovery.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+#include "storage/objects/key.hpp"
 
 namespace shoal::network {
 namespace {

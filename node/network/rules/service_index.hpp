@@ -5,9 +5,9 @@
 #include <map>
 #include <set>
 
-#include "actors/objects/view.hpp"
 #include "node/network/rules/addresses.hpp"
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "storage/objects/view.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::network {

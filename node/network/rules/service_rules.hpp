@@ -1,7 +1,7 @@
 #pragma once
 // ServiceRules computes the nftables table `shoal` of a node, which translates the addresses of
-// Services and masquerades traffic that leaves the cluster. docs/networking.md explains its layout.
-// Pure; not thread safe.
+// Services and masquerades traffic that leaves the cluster. docs/reference/networking.md explains
+// its layout. Pure; not thread safe.
 
 #include "node/network/rules/frontends.hpp"
 #include "node/network/rules/table.hpp"

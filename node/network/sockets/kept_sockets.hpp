@@ -7,7 +7,7 @@
 #include <set>
 
 #include "node/network/rules/addresses.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::network {
 

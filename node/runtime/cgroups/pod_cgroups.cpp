@@ -8,9 +8,9 @@
 #include <cstring>
 #include <filesystem>
 
-#include "node/shim/host/cgroup.hpp"
-#include "node/shim/host/files.hpp"
-#include "schema/vocab/result.hpp"
+#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -3,8 +3,8 @@
 // empty, nothing happens. Slices are changed through systemd, which would otherwise overwrite their
 // limits. Calls block, for at most 10 seconds for each request to systemd. Thread safe.
 
-#include "node/shim/protocol/cgroup_layout.hpp"
-#include "schema/vocab/status.hpp"
+#include "node/runtime/shim_protocol/cgroup_layout.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::runtime {
 

@@ -5,8 +5,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "actors/http_client/grpc.hpp"
-#include "schema/json/parse.hpp"
+#include "actors/net/grpc/grpc.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

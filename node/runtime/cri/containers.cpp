@@ -6,10 +6,10 @@
 #include <cstring>
 
 #include "node/runtime/cri/pods.hpp"
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/log_format.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
-#include "node/shim/host/files.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -2,7 +2,7 @@
 // The CRI runtime runs containers from images, through containerd. The driver finds sandboxes and
 // containers by their labels, so either program can restart at any time. Its files are in
 // <pods_dir>/<uid>/cri/. This process must share the mount, network and PID namespaces of
-// containerd. See docs/containers.md.
+// containerd. See docs/reference/containers.md.
 
 #include <memory>
 #include <string>

@@ -2,7 +2,7 @@
 
 #include <sys/statvfs.h>
 
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::runtime::cri {
 

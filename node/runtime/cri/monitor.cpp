@@ -6,7 +6,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "node/shim/host/log_files.hpp"
+#include "node/runtime/host/log_files.hpp"
 
 namespace shoal::runtime::cri {
 

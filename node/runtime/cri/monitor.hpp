@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "node/runtime/cri/pods.hpp"
-#include "node/shim/host/files.hpp"
+#include "node/runtime/host/files.hpp"
 
 namespace shoal::runtime::cri {
 

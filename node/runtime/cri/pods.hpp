@@ -7,7 +7,7 @@
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
-#include "node/shim/host/cgroup.hpp"
+#include "node/runtime/host/cgroup.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -9,9 +9,9 @@
 
 #include "node/runtime/cgroups/pod_cgroups.hpp"
 #include "node/runtime/cri/pods.hpp"
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/hosts_file.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
-#include "node/shim/host/files.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -6,9 +6,9 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "node/shim/host/files.hpp"
-#include "node/shim/host/log_files.hpp"
-#include "schema/vocab/result.hpp"
+#include "node/runtime/host/files.hpp"
+#include "node/runtime/host/log_files.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -9,7 +9,7 @@
 
 #include <string>
 
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::runtime {
 

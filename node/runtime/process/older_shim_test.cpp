@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "node/runtime/process/runtime_fixture.hpp"
-#include "node/shim/protocol/protocol.hpp"
+#include "node/runtime/shim_protocol/protocol.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -13,8 +13,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/records.hpp"
-#include "node/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -9,11 +9,11 @@
 #include <filesystem>
 #include <set>
 
+#include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/logs/read_log.hpp"
 #include "node/runtime/process/process_driver.hpp"
 #include "node/runtime/process/records.hpp"
 #include "node/runtime/protections.hpp"
-#include "node/shim/host/cgroup.hpp"
 
 namespace shoal::runtime {
 namespace {

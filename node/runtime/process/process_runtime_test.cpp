@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <fstream>
 
+#include "node/runtime/host/log_files.hpp"
 #include "node/runtime/process/runtime_fixture.hpp"
-#include "node/shim/host/log_files.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <map>
 
-#include "node/shim/host/files.hpp"
-#include "node/shim/protocol/protocol.hpp"
+#include "node/runtime/host/files.hpp"
+#include "node/runtime/shim_protocol/protocol.hpp"
 
 namespace shoal::runtime {
 namespace {

@@ -11,9 +11,9 @@
 #include <fstream>
 #include <future>
 
+#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "node/shim/host/cgroup.hpp"
-#include "node/shim/host/files.hpp"
 
 namespace shoal::runtime {
 

@@ -7,9 +7,9 @@
 #include <map>
 #include <string>
 
+#include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "node/shim/host/files.hpp"
-#include "node/shim/protocol/protocol.hpp"
+#include "node/runtime/shim_protocol/protocol.hpp"
 
 namespace shoal::runtime {
 

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "schema/metrics/metrics.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/metrics/metrics.hpp"
+#include "schema/base/time.hpp"
 #include "storage/engine/engine.hpp"
 
 namespace shoal::engine {

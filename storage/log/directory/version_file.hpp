@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 #include "storage/log/level/feature_level.hpp"
 
 namespace shoal::log {

@@ -1,2 +1,2 @@
 # Which feature levels a program knows; apart because the data directory's VERSION names one too.
-shoal_module(feature_level PURE LINKS vocab EXTERNAL fmt)
+shoal_module(feature_level PURE LINKS base EXTERNAL fmt)

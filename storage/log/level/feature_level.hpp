@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "schema/vocab/status.hpp"
+#include "schema/base/status.hpp"
 
 namespace shoal::log {
 

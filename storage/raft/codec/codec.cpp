@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "schema/internal/raft.capnp.h"
+#include "schema/messages/raft.capnp.h"
 
 namespace shoal::raft {
 

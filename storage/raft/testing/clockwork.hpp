@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/raft/testing/network.hpp"
 
 namespace shoal::raft::testing {

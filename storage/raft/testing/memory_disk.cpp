@@ -1,6 +1,6 @@
 #include "storage/raft/testing/memory_disk.hpp"
 
-#include "schema/vocab/check.hpp"
+#include "schema/base/check.hpp"
 
 namespace shoal::raft::testing {
 

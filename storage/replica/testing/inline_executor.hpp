@@ -1,7 +1,7 @@
 #pragma once
 // An executor without a thread: post() runs the job immediately.
 
-#include "schema/vocab/executor.hpp"
+#include "schema/base/executor.hpp"
 
 namespace shoal::replica::testing {
 

@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "schema/vocab/executor.hpp"
+#include "schema/base/executor.hpp"
 
 namespace shoal::replica::testing {
 

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 #include "storage/store/store.hpp"
 
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/objects/operation.hpp"
-#include "schema/kinds/service.hpp"
+#include "schema/kinds/core/service.hpp"
+#include "storage/objects/operation.hpp"
 
 namespace shoal::aggregator {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <map>
 
-#include "actors/apiserver/webhook/destination.hpp"
-#include "actors/objects/plan.hpp"
-#include "schema/kinds/apiregistration.hpp"
+#include "actors/writes/webhook/destination.hpp"
+#include "schema/kinds/apiregistration/apiregistration.hpp"
+#include "storage/objects/plan.hpp"
 
 namespace shoal::aggregator {
 

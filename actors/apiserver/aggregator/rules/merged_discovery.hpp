@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "schema/json/value.hpp"
+#include "schema/base/json/value.hpp"
 
 namespace shoal::aggregator {
 

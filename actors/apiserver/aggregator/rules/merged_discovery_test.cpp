@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::aggregator {
 namespace {

@@ -1,7 +1,7 @@
 #include "actors/apiserver/audit/log/audit_log.hpp"
 
-#include "actors/apiserver/http/exchange.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::api {
 namespace {

@@ -4,9 +4,9 @@
 #include <atomic>
 
 #include "actors/apiserver/audit/log/audit_log.hpp"
-#include "actors/apiserver/http/forwarding_exchange.hpp"
 #include "actors/apiserver/rest/call.hpp"
-#include "schema/walk/names.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/model/walk/names.hpp"
 
 namespace shoal::api {
 namespace {

@@ -1,7 +1,7 @@
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 
 #include "actors/apiserver/fairness/gate/flow_series.hpp"
-#include "actors/apiserver/http/forwarding_exchange.hpp"
+#include "actors/net/http/forwarding_exchange.hpp"
 
 namespace shoal::fairness {
 namespace {

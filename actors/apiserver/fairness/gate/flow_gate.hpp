@@ -12,8 +12,8 @@
 #include "actors/apiserver/fairness/dispatcher.hpp"
 #include "actors/apiserver/fairness/flow_rules.hpp"
 #include "actors/apiserver/fairness/gate/queues_actor.hpp"
-#include "actors/apiserver/http/exchange.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/net/http/exchange.hpp"
 
 namespace shoal::metrics {
 class Registry;

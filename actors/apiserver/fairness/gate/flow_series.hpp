@@ -3,7 +3,7 @@
 // request does not have to look them up. Thread safe. The registry must outlive it.
 
 #include "actors/apiserver/fairness/flow_rules.hpp"
-#include "schema/metrics/metrics.hpp"
+#include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::fairness {
 

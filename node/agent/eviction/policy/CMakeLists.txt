@@ -1,2 +1,2 @@
 # A module of its own, so that the flags of shoald do not depend on the kinds.
-shoal_module(resource_policy PURE LINKS vocab values)
+shoal_module(resource_policy PURE LINKS base values)

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "schema/values/quantity.hpp"
+#include "schema/model/values/quantity.hpp"
 
 namespace shoal::agent {
 namespace {

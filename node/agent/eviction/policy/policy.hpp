@@ -4,8 +4,8 @@
 #include <map>
 #include <string>
 
-#include "schema/vocab/result.hpp"
-#include "schema/vocab/time.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
 
 namespace shoal::agent {
 

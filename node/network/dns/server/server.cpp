@@ -16,7 +16,7 @@
 #include <mutex>
 #include <thread>
 
-#include "schema/vocab/random.hpp"
+#include "schema/base/random.hpp"
 
 namespace shoal::dns {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "node/network/dns/zone.hpp"
 #include "node/network/sockets/kept_sockets.hpp"
-#include "schema/vocab/result.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::dns {
 

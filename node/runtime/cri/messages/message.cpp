@@ -1,6 +1,6 @@
 #include "node/runtime/cri/messages/message.hpp"
 
-#include "schema/protobuf/wire.hpp"
+#include "schema/codec/protobuf/wire.hpp"
 
 namespace shoal::runtime::cri {
 

@@ -2,9 +2,9 @@
 
 #include <charconv>
 
-#include "node/shim/protocol/cgroup_layout.hpp"
-#include "schema/json/parse.hpp"
-#include "schema/json/writer.hpp"
+#include "node/runtime/shim_protocol/cgroup_layout.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/json/writer.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/runtime/cri/messages/requests.hpp"
-#include "schema/json/parse.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::runtime::cri {
 namespace {

@@ -1,0 +1,49 @@
+#pragma once
+// TokenClaims: what a service account's token says, as in Kubernetes. The tokens are JSON Web
+// Tokens; this is the part that is signed. Pure.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "schema/base/result.hpp"
+
+namespace shoal::api {
+
+// The issuer of tokens that are stored in Secrets. They do not expire.
+inline constexpr std::string_view legacy_issuer = "kubernetes/serviceaccount";
+
+// An object that a token refers to. Another object with the same name has another uid.
+struct TokenObject {
+  std::string name;
+  std::string uid;
+  bool operator==(const TokenObject&) const = default;
+};
+
+struct TokenClaims {
+  std::string issuer;
+  std::string subject;                 // system:serviceaccount:NAMESPACE:NAME
+  std::string id;                      // a UUID, which audit logs show
+  std::vector<std::string> audiences;  // may be empty only for tokens of legacy_issuer
+  // Unix time in seconds; 0: not set.
+  int64_t issued = 0;
+  int64_t not_before = 0;
+  int64_t expires = 0;
+  int64_t warn_after = 0;  // when the token should have been replaced by a new one
+  std::string namespace_;
+  TokenObject account;
+  // The token is valid only as long as these exist. With a pod, `node` is only information.
+  std::optional<TokenObject> pod, secret, node;
+  bool operator==(const TokenClaims&) const = default;
+};
+
+std::string print_claims(const TokenClaims& claims);
+// Ignores claims that it does not know. Code::unauthorized: the text is malformed.
+Result<TokenClaims> read_claims(std::string_view json);
+
+// The name under which a service account sends requests.
+std::string account_user(std::string_view namespace_, std::string_view name);
+
+}  // namespace shoal::api

@@ -1,2 +1,0 @@
-# Who is asking, and whether they may. Pure: tokens and certificates arrive verified as values.
-shoal_module(auth PURE LINKS vocab request json kinds objects)

@@ -1,0 +1,2 @@
+# The API metrics.k8s.io, which `kubectl top` reads.
+shoal_module(metrics_api LINKS base json kinds objects request rest usage actor supervision)

@@ -1,0 +1,41 @@
+#pragma once
+// MetricsActor answers requests for metrics.k8s.io. It asks the nodes for samples only while
+// clients ask it, and at most once a second. A rate needs two samples, so a request after a long
+// pause takes a second.
+
+#include <functional>
+
+#include "actors/apiserver/metrics_api/metrics_api.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::usage {
+
+struct MetricsSetup {
+  std::function<objects::View()> view;
+  std::function<void(Reply<Samples>)> collect;  // of all namespaces, from all nodes
+};
+
+struct ReadMetrics {
+  api::Call call;
+  std::function<void(api::Answer)> done;
+};
+struct TakeSamples {};
+
+class MetricsActor final : public Actor<MetricsActor, ReadMetrics, TakeSamples> {
+ public:
+  MetricsActor(Context& context, MetricsSetup setup) : Actor(context), setup_(std::move(setup)) {}
+  void on(const ReadMetrics& m);
+  void on(const TakeSamples&);
+
+ private:
+  void add_round(Result<Samples> samples);
+  void answer(const ReadMetrics& m) const;
+
+  const MetricsSetup setup_;
+  std::vector<ReadMetrics> waiting_;  // not empty exactly while samples are being taken
+  std::vector<Samples> rounds_;       // at most two, the older one first
+  MonoTime sampled_{};                // the end of the last round
+  Measurement measured_;
+};
+
+}  // namespace shoal::usage

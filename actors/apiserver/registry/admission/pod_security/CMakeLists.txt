@@ -1,2 +1,0 @@
-# The Pod Security Standards: what a pod may do at the levels baseline and restricted. Pure.
-shoal_module(pod_security PURE LINKS vocab descriptor kinds TEST_LINKS yaml walk)

@@ -1,2 +1,0 @@
-# What a request asks for, read from its path, query and headers. Pure.
-shoal_module(request PURE LINKS vocab descriptor json)

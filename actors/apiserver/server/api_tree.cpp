@@ -1,0 +1,30 @@
+#include "actors/apiserver/fairness/gate/flow_gate.hpp"
+#include "actors/apiserver/server/api_tree.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+
+namespace shoal::api {
+namespace {
+
+constexpr size_t watch_letters_max = 65536;
+
+}  // namespace
+
+ApiActors make_api_actors() {
+  ApiActors actors;
+  for (size_t i = 0; i < request_actors; ++i) actors.requests.push_back(make_ref<RequestActor>());
+  actors.watches = make_ref<WatchActor>(watch_letters_max);
+  return actors;
+}
+
+ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup) {
+  std::vector<ActorSpec> children;
+  for (size_t i = 0; i < actors.requests.size(); ++i)
+    children.push_back(worker<RequestActor>("requests-" + std::to_string(i), actors.requests[i],
+                                            setup, actors.watches));
+  children.push_back(worker<WatchActor>("watches", actors.watches, setup));
+  if (const auto& gate = setup->flow_gate)
+    children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));
+  return supervisor("api", {}, std::move(children));
+}
+
+}  // namespace shoal::api

@@ -1,0 +1,38 @@
+// The part of RequestActor that admits requests for exec, attach, portforward and proxy. Once a
+// connection is handed over, it depends neither on this actor nor on the leader.
+
+#include "actors/access/request/errors.hpp"
+#include "actors/apiserver/rest/connect.hpp"
+#include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/server/request_actor.hpp"
+#include "actors/apiserver/server/resolve.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
+
+namespace shoal::api {
+
+void RequestActor::connect(const DoRead& m) {
+  if (!setup_->connect) return respond(*m.exchange, status_answer(no_such_resource(), {}));
+  if (const auto still = standstill())
+    return respond(*m.exchange, status_answer({Code::unavailable, still->why}, {}));
+  when_current({context().now() + request_timeout, [this, m](Status status) {
+                  // The permission may have been revoked while the request waited.
+                  Call call = m.call;
+                  if (status.ok()) status = authorize(call, [this] { return setup_->view(); });
+                  if (!status.ok()) return respond(*m.exchange, status_answer(status, {}));
+                  admit_connection(m, write_context(call), setup_->view());
+                }});
+}
+
+void RequestActor::admit_connection(const DoRead& m, const WriteContext& admission,
+                                    const objects::View& view) {
+  const auto connection = plan_connect(m.call, view, admission);
+  if (admission.inquiry && admission.inquiry->is_waiting())
+    return webhook::ask_all(setup_->webhooks.asker, admission.inquiry, context().reentry(),
+                            [this, m, admission, view] { admit_connection(m, admission, view); });
+  if (!connection.ok())
+    return respond(*m.exchange, refusal_answer(connection.status(), {}, admission));
+  setup_->connect(m.call, *connection, with_warnings(connection->warnings, m.exchange));
+}
+
+}  // namespace shoal::api

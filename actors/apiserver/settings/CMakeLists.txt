@@ -1,2 +1,0 @@
-# Reads the configuration files of the API server.
-shoal_module(settings PURE LINKS vocab json yaml)

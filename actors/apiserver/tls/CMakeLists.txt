@@ -1,2 +1,0 @@
-# Certificates, keys, tokens: everything that calls OpenSSL outside a socket.
-shoal_module(tls LINKS vocab EXTERNAL openssl simdjson fmt)

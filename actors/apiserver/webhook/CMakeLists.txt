@@ -1,4 +1,0 @@
-# Admission webhooks: which requests they see, what they are asked, and what their answers mean. Pure.
-shoal_module(webhook PURE LINKS vocab descriptor kinds custom_kinds json patch walk cel objects request auth authorization
-             TEST_LINKS rest)
-shoal_subfolders()

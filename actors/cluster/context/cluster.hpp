@@ -1,0 +1,187 @@
+#pragma once
+// Cluster connects a node with the other members. It knows the members, manages the links to them
+// and what they carry (Raft messages, writes for the leader, snapshots, requests for views), and
+// provides the actors that manage membership, detect dead nodes and place controller shards. shoald
+// sets up a node in this order:
+//
+//    1. log   = LogStore::open(rocks(DATA/log), random id)         the member id is part of the log
+//    2. identity = cluster::enter_cluster({...})                   reads, creates or joins; blocks
+//    3. disk  = Disk::create({..., first_membership = identity.first_membership,
+//                  on_applied  = [&](const store::Applied& a) { cluster->applied(a); ...others },
+//                  on_replaced = [&] { cluster->replaced(); ...others }})
+//    4. refs  = make_ref<RaftActor>(), make_ref<ProposerActor>()   before the actors run
+//    5. cluster = Cluster::create({...})                           opens the peer port
+//    6. RaftSetup.peers = &cluster->peers()
+//       RaftSetup.on_leader = [&](const LeaderChanged& c) { proposer.send(c);
+//                                                           cluster->leader_changed(c); }
+//       ProposerSetup.submit = [&](auto t) { return cluster->submit(std::move(t)); }
+//    7. system->run(): raft, proposer, supervisor("cluster", {}, cluster->actors()), ...
+//    8. to stop: first cluster->close(), which closes the links, then the system, then the disk
+//
+// Thread safe. Functions never block, except create() and close(). Callbacks run on any thread and
+// must return quickly.
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/rules/retention.hpp"
+#include "actors/cluster/rules/roles.hpp"
+#include "actors/cluster/rules/state_hashes.hpp"
+#include "actors/runtime/supervision/tree.hpp"
+#include "schema/actor/actor_spec.hpp"
+#include "schema/base/executor.hpp"
+#include "schema/base/link.hpp"
+#include "schema/base/peer_frame.hpp"
+#include "storage/disk_pressure/disk_pressure.hpp"
+#include "storage/replica/disk.hpp"
+#include "storage/replica/proposer_actor.hpp"
+#include "storage/replica/raft_actor.hpp"
+
+namespace shoal::cluster {
+
+// Starts and stops the controllers of shards on this node. Called by one actor, in order. After a
+// restart, the actor calls start again for shards that are already running, which must have no
+// effect. If `shards` is empty, the controllers call hosts() themselves.
+struct ShardHost {
+  std::vector<std::string> shards;  // all shards of the cluster, such as "deployments-0"
+  std::function<void(const std::string& shard)> start;
+  std::function<void(const std::string& shard)> stop;
+};
+
+struct ClusterSetup {
+  Identity identity;
+  Member self;  // as passed to enter_cluster(), with_known_role()
+  std::string listen_host = "0.0.0.0";
+  uint16_t listen_port = 0;  // 0: any, for tests; then self.port is set to it
+  // Where some member may listen, besides the addresses in replicated state (--join); port 0: none.
+  PeerAddress seed;
+  std::string data_dir;  // join-token is written here by the founder ("": not written)
+  bool init = false;     // the node runs with --init, see keep_cluster_note()
+  // DATA/identity, where the members are kept for a node that lost its log ("": not kept).
+  std::string identity_dir;
+  const Clock* clock = nullptr;
+  replica::Disk* disk = nullptr;
+  Ref<replica::RaftActor::Mail> raft;
+  replica::ProposerRef proposer;
+  replica::Leadership* leadership = nullptr;
+  ShardHost shards;
+  Duration spread_after = cluster::spread_after;
+  Retention retention;
+  // Reports the cluster's feature level to a witness, which cannot read it from its own state.
+  // Called on the links' thread.
+  std::function<void(uint32_t level)> on_feature_level;
+  // Returns this node's actors for the view of all actors in the cluster. Paths begin with the
+  // node's name.
+  std::function<std::vector<ActorView>()> tree;
+  std::function<Status(const std::string& path)> kill;
+  // Answers a question about the resources that this node's pods use (actors/usage/usage.hpp).
+  std::function<void(const Bytes& question, Reply<Bytes>)> usage = [](const Bytes&,
+                                                                      Reply<Bytes> reply) {
+    reply.answer(Status(Code::unavailable, "this node runs no pods"));
+  };
+  // Called if this replica's state must not be used any more. It must then be rebuilt from other
+  // members, after a restart of the process. Called at most once, from any thread.
+  std::function<void(const std::string& why)> rebuild;
+  // Ends the process, because the cluster goes on without this node. Not set: nobody is asked.
+  std::function<void(const Status& why)> end_membership;
+  // Called when this node has got or lost its replica, after the members were saved with its new
+  // role. The process must restart. May be called repeatedly, from any thread.
+  std::function<void(bool edge)> change_role = [](bool) {};
+  // Carries out a step of `shoal rotate` (actors/cluster/keys). Not set on a witness.
+  std::function<void(std::string step, Reply<Bytes> reply)> rotate;
+  // Returns the current value of Secrets::rotated_keys, for a node that joins.
+  std::function<std::string()> rotated_keys = [] { return std::string(); };
+  // Returns the newest data key. Not set: keys are never rotated, so it is that of `identity`.
+  std::function<std::string()> data_key;
+  // Replies when this node has applied everything that was committed at the time of the call.
+  std::function<void(Reply<Done>)> catch_up = [](Reply<Done> reply) { reply.answer(Done{}); };
+  // Answers PeerFrame::kubeconfig. Not set on a witness.
+  std::function<Result<std::string>(std::string_view request)> kubeconfig;
+  // Kills this process soon, so that an answer can still be sent. Not set on a witness.
+  std::function<void()> kill_process;
+  // Number of entries between two state hashes that are compared.
+  uint64_t hash_every = state_hash_every;
+  // Logs problems that require an action. `log` receives all other messages.
+  std::function<void(const std::string& line)> alarm = [](const std::string&) {};
+  std::function<void(const std::string& line)> log = [](const std::string&) {};
+  metrics::Registry* metrics = nullptr;  // may be null
+  // Returns the free space on the disk with this member's log and state; null: always enough.
+  std::function<disk_pressure::DiskSpace()> disk_space;
+  disk_pressure::DiskLimits disk_limits;
+  // For the simulator. If null, uses real links and a thread that reads snapshots.
+  std::function<Result<std::unique_ptr<Links>>(LinkCallbacks)> make_links;
+  std::function<std::unique_ptr<Executor>()> make_snapshot_reader;
+};
+
+// The state of a replica that has stopped applying entries because the next one crashes it.
+struct Held {
+  LogIndex at;  // 0: it applies entries normally
+  // Its state includes everything that clients may have been told (see rules/replica_position.hpp).
+  bool readable = false;
+};
+
+class Cluster {
+ public:
+  [[nodiscard]] static Result<std::unique_ptr<Cluster>> create(ClusterSetup setup);
+  virtual ~Cluster() = default;
+  virtual void close() = 0;
+  virtual uint16_t port() const = 0;
+
+  // For Raft and the proposer.
+  virtual replica::PeerSender& peers() = 0;
+  virtual bool submit(std::vector<Bytes> transactions) = 0;  // false: no leader is known
+  virtual void leader_changed(const replica::LeaderChanged& change) = 0;
+  // Called on the executor that applies entries, when the new state can be read.
+  virtual void applied(const store::Applied& applied) = 0;
+  virtual void replaced() = 0;
+
+  // Returns actors for the node's tree: "members" (manages members and voters), "watch" (declares
+  // nodes dead or stalled), "placement" (starts controller shards) and "disk" (reports free space).
+  // A witness and an edge node have only the first and the last.
+  virtual std::vector<ActorSpec> actors() = 0;
+  // Returns the actor that an edge node runs instead of RaftActor.
+  virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
+
+  // All members, sorted by name. The node's own record contains its range of pod addresses.
+  virtual Members members() const = 0;
+  virtual bool connected(const NodeName& node) const = 0;
+
+  // Whether this node should host the shard now. For controllers that ask instead of being started.
+  // They ask again after every applied change.
+  virtual bool hosts(std::string_view shard) const = 0;
+
+  // Which other members' disks are too full to create objects, as disk_pressure::refusal takes it;
+  // empty: none.
+  virtual std::string full_disks() const = 0;
+
+  // Creates a join token that is valid for `life`. The text is a secret.
+  virtual void make_join_token(Duration life, Reply<std::string> reply) = 0;
+  // Answers a request of the shoal command that came through the API (rules/admin_requests.hpp).
+  // The caller must have checked that `user` is an administrator.
+  virtual void administer(const std::string& user, PeerFrame type, Bytes payload,
+                          Reply<Bytes> reply) = 0;
+  // Removes a member permanently: first its record, then its place in the Raft group. The others
+  // remove a voter with a joint configuration change.
+  virtual void leave(const NodeName& node, Reply<Done> reply) = 0;
+
+  virtual Held held() const = 0;
+
+  // These return the resources of shoal.dev/v1alpha1 as JSON documents of a List. Nodes that do not
+  // answer within a second are missing in the list of actors, and are shown as not connected in the
+  // list of peers.
+  virtual void list_peers(Reply<std::string> reply) = 0;
+  virtual void list_actors(Reply<std::string> reply) = 0;
+  // Returns the answers of ClusterSetup::usage on this node and on all that answer within a second.
+  virtual void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) = 0;
+  // The state of Raft on every node that answers, and on this node alone.
+  virtual void list_raft(Reply<std::string> reply) = 0;
+  virtual void raft_status(Reply<std::string> reply) = 0;
+  // `name` is the name in the list: the actor's path with ':' instead of '/'. Returns not_found if
+  // there is no such actor or if its node does not answer.
+  virtual void kill_actor(const std::string& name, Reply<Done> reply) = 0;
+};
+
+}  // namespace shoal::cluster

@@ -1,0 +1,283 @@
+#include "actors/cluster/context/cluster_context.hpp"
+
+#include "actors/cluster/rules/edge_messages.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/senders.hpp"
+
+namespace shoal::cluster {
+
+void Core::open(std::unique_ptr<Links> links) {
+  {
+    std::unique_lock lock(links_mutex_);
+    links_ = std::move(links);
+  }
+  const auto members = directory.members();
+  for (const auto& [other, member] : *members) remember(member);
+  if (setup.seed.port) suggest(setup.seed);
+}
+
+void Core::suggest(const PeerAddress& place) const {
+  std::shared_lock lock(links_mutex_);
+  if (links_) links_->suggest(place);
+}
+
+std::unique_ptr<Links> Core::close() {
+  std::unique_lock lock(links_mutex_);
+  return std::move(links_);
+}
+
+// A member that has never been observed counts as silent from now on, because it may have died
+// before this node started.
+void Core::remember(const Member& member) {
+  if (member.name == name()) return;
+  {
+    std::shared_lock lock(links_mutex_);
+    if (!links_) return;
+    if (!has_link_to(member)) return links_->forget(member.name);
+    links_->remember(member.address());
+  }
+  if (!peer_observations.known(name(), member.name))
+    see(member.name, is_up(member.name) ? PeerHealth::alive : PeerHealth::silent,
+        setup.clock->mono());
+}
+
+void Core::refresh() {
+  const auto state = snapshot();
+  auto now = members_of(state);
+  // There is no replicated state yet, so keep the list received when joining.
+  if (now.empty()) return;
+  for (const auto& other : unreadable_members(state)) {
+    setup.log("cluster: the member record of " + other + " cannot be decoded, so the voters " +
+              "do not change; start that node, or run `shoal raft remove " + other + "`");
+    if (auto last = directory.find(other)) now.emplace(other, std::move(*last));
+  }
+  {
+    std::lock_guard lock(heard_mutex_);
+    // The list received from another member is newer than this replica's state.
+    if (state.revision() < heard_) return;
+    follow(std::move(now));
+  }
+  const auto members = directory.members();
+  for (const auto& [other, member] : *members)
+    if (member.witness || leads()) send_members(member);
+}
+
+void Core::send_members(const Member& to) const {
+  if (!role_allows(setup.self, PeerFrame::members) || to.name == name() || !is_up(to.name)) return;
+  const auto state = snapshot();
+  if (!unreadable_members(state).empty()) return;  // the receiver would forget them
+  (void)send(to.name, PeerFrame::members,
+             encode(MemberList{members_of(state), state.revision(), state.feature_level()}),
+             // If this fails, it is sent again after a reconnect or the next change.
+             LinkClass::bulk);
+}
+
+void Core::receive_members(const Bytes& payload) {
+  auto told = decode_member_list(payload);
+  if (!told.ok() || !told->all.contains(name())) return;
+  if (witness() && setup.on_feature_level && told->feature_level)
+    setup.on_feature_level(told->feature_level);
+  if (!witness() && told->as_of <= snapshot().revision()) return;
+  std::lock_guard lock(heard_mutex_);
+  if (told->as_of <= heard_) return;
+  heard_ = told->as_of;
+  follow(std::move(told->all));
+}
+
+void Core::send_addresses(const NodeName& to) const {
+  Members told;
+  auto add = [&](const NodeName& of, const PeerAddress& at) {
+    auto member = directory.find(of);
+    if (!member) return;
+    member->host = at.host;
+    member->port = at.port;
+    told[of] = std::move(*member);
+  };
+  {
+    std::lock_guard lock(moved_mutex_);
+    for (const auto& [of, at] : moved_)
+      if (of != to) add(of, at);
+  }
+  add(name(), setup.self.address());
+  (void)send(to, PeerFrame::addresses, encode(told), LinkClass::control);  // again when it is up
+}
+
+void Core::receive_addresses(const NodeName& from, const Bytes& payload) {
+  const auto told = decode_members(payload);
+  if (!told.ok()) return;
+  bool news = false;
+  for (const auto& [of, said] : *told) {
+    const auto member = directory.find(of);
+    if (!member || of == name() || said.port == 0 || !has_link_to(*member)) continue;
+    const bool moved = said.address() != member->address();
+    if (moved) suggest(said.address());
+    if (of == from) news = note_moved(said.address(), moved);
+  }
+  // Only what a member says of itself is passed on: old addresses can't go in circles.
+  if (!news) return;
+  const auto members = directory.members();
+  for (const auto& [other, member] : *members)
+    if (other != name() && other != from && is_up(other)) send_addresses(other);
+}
+
+bool Core::note_moved(const PeerAddress& at, bool moved) {
+  std::lock_guard lock(moved_mutex_);
+  if (!moved) return moved_.erase(at.name), false;
+  auto& known = moved_[at.name];
+  return std::exchange(known, at) != at;
+}
+
+void Core::send_disk_report(const NodeName& to) const {
+  const auto said = disks.said();
+  const auto own = said.find(name());
+  if (to == name() || own == said.end()) return;
+  // If this fails, it is sent again after a reconnect.
+  (void)send(to, PeerFrame::disk, encode(own->second), LinkClass::control);
+}
+
+void Core::receive_disk_report(const NodeName& from, const Bytes& payload) {
+  auto report = decode_disk_report(payload);
+  if (report.ok() && directory.find(from) && disks.note(from, *report) && notify_actors)
+    notify_actors();
+}
+
+void Core::follow(Members now) {
+  // A replica that is catching up passes through roles that it had earlier.
+  if (auto own = now.find(name());
+      own != now.end() && own->second.role_changes < setup.self.role_changes) {
+    own->second.edge = edge();
+    own->second.role_changes = setup.self.role_changes;
+  }
+  auto news = directory.set(std::move(now), name());
+  for (const auto& gone : news.forget) {
+    std::shared_lock lock(links_mutex_);
+    if (links_) links_->forget(gone);
+    peer_observations.forget(gone);
+    disks.forget(gone);
+    std::lock_guard moved(moved_mutex_);
+    moved_.erase(gone);
+  }
+  for (const auto& member : news.remember) remember(member);
+  if (notify_actors) notify_actors();
+}
+
+void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
+  if (edge() || !peer_observations.note(name(), peer, health, since)) return;
+  const Bytes observation = encode(Observation{peer, health});
+  const auto members = directory.members();
+  // The peer is told too. If it becomes leader, it must know since when this node hears a majority.
+  for (const auto& [other, member] : *members)
+    if (other != name() && !member.edge)
+      (void)send(other, PeerFrame::observation, observation, LinkClass::control);
+  if (notify_actors) notify_actors();
+}
+
+void Core::receive_unheard(const NodeName& from, const std::vector<Observation>& unheard) {
+  const auto members = directory.members();
+  if (const auto sender = members->find(from); sender == members->end() || sender->second.edge)
+    return;
+  std::map<NodeName, PeerHealth> health;  // a missing peer gets the first value, `alive`
+  for (const auto& observation : unheard) health[observation.peer] = observation.health;
+  const MonoTime now = setup.clock->mono();
+  bool changed = false;
+  for (const auto& [peer, member] : *members)
+    if (peer != from) changed |= peer_observations.note(from, peer, health[peer], now);
+  if (changed && notify_actors) notify_actors();
+}
+
+void Core::beats_began() const {
+  std::shared_lock lock(links_mutex_);
+  if (links_) links_->beats_began();
+}
+
+bool Core::is_up(const NodeName& node, LinkClass lane) const {
+  std::shared_lock lock(links_mutex_);
+  return node == name() || (links_ && links_->is_up(node, lane));
+}
+
+std::set<NodeName> Core::linked_replicas() const {
+  std::set<NodeName> linked;
+  const auto members = directory.members();
+  for (const auto& [other, member] : *members)
+    if (member.has_replica() && is_up(other) && is_up(other, LinkClass::bulk)) linked.insert(other);
+  return linked;
+}
+
+Sent Core::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const {
+  Frame frame;
+  frame.type = static_cast<uint32_t>(type);
+  frame.payload = std::move(payload);
+  std::shared_lock lock(links_mutex_);
+  return links_ ? links_->send(to, std::move(frame), lane) : Sent::refused_down;
+}
+
+void Core::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane,
+                   Duration deadline, std::function<void(Result<Frame>)> done) const {
+  const auto members = directory.members();
+  NodeName next = to;
+  if (auto found = members->find(to); found != members->end() && !has_link_to(found->second)) {
+    next = choose_upstream(*members, setup.self, linked_replicas());
+    if (next.empty()) return done(Status(Code::unavailable, "this node reaches no replica"));
+    payload = encode(Relayed{to, std::exchange(type, PeerFrame::relay), lane, payload});
+  }
+  Frame frame;
+  frame.type = static_cast<uint32_t>(type);
+  frame.payload = std::move(payload);
+  {
+    std::shared_lock lock(links_mutex_);
+    if (links_) return links_->request(next, std::move(frame), lane, deadline, std::move(done));
+  }
+  done(Status(Code::unavailable, "this node is stopping"));
+}
+
+void Core::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
+                        std::function<void(Result<Bytes>)> done) const {
+  {
+    std::shared_lock lock(links_mutex_);
+    if (links_) return links_->join(at, pin, std::move(request), deadline, std::move(done));
+  }
+  done(Status(Code::unavailable, "this node is stopping"));
+}
+
+void Core::respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
+                   LinkClass lane) const {
+  std::shared_lock lock(links_mutex_);
+  if (links_) links_->respond(to, request, std::move(answer), lane);
+}
+
+void Core::refuse(const NodeName& from, const Frame& frame) {
+  const Status why(Code::forbidden, "the role of " + from + " does not allow messages of type " +
+                                        std::to_string(frame.type));
+  if (frame.kind == FrameKind::request) respond(from, frame, why, LinkClass::control);
+  std::unique_lock lock(refused_mutex_);
+  if (!refused_.emplace(from, frame.type).second) return;
+  lock.unlock();
+  setup.log("cluster: refused a message: " + why.message());
+}
+
+void Core::propose(log::Transaction transaction, Duration timeout,
+                   std::function<void(Result<store::Outcome>)> done) const {
+  transaction.user = "system:shoal:cluster";
+  replica::Propose message;
+  message.transaction = std::move(transaction);
+  message.timeout = timeout;
+  message.reply = Reply<store::Outcome>(std::move(done));
+  // If this fails, the reply is destroyed and reports the error.
+  (void)setup.proposer.send(std::move(message));
+}
+
+void put_member(log::Transaction& transaction, const Member& member,
+                const store::ObjectPtr& before) {
+  auto key = member_key(member.name);
+  if (before)
+    transaction.guards.push_back(log::guard::AtRevision{key, before->revision});
+  else
+    transaction.guards.push_back(log::guard::Absent{key});
+  log::Write write;
+  write.key = key;
+  write.uid = pin_text(member.pin).substr(0, 32);
+  write.body = encode(member);
+  transaction.writes.push_back(std::move(write));
+}
+
+}  // namespace shoal::cluster

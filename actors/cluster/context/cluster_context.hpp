@@ -1,0 +1,127 @@
+#pragma once
+// Core contains what the parts of a node's Cluster share. There is one per node. Parts and
+// callbacks hold a shared pointer to it, so it still exists when a late answer arrives. For this
+// folder only. Thread safe.
+
+#include <memory>
+#include <mutex>
+#include <set>
+#include <shared_mutex>
+
+#include "actors/cluster/context/cluster.hpp"
+#include "actors/cluster/context/directory.hpp"
+#include "actors/cluster/context/disk_reports.hpp"
+#include "actors/cluster/context/hash_exchange.hpp"
+#include "actors/cluster/context/live_snapshot.hpp"
+#include "actors/cluster/context/peer_observations.hpp"
+#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/net/link/links.hpp"
+#include "schema/base/peer_frame.hpp"
+
+namespace shoal::cluster {
+
+struct Core {
+  explicit Core(ClusterSetup s)
+      : setup(std::move(s)), directory(setup.identity.known), hashes(setup.metrics) {}
+
+  ClusterSetup setup;
+  Directory directory;
+  PeerObservations peer_observations;
+  DiskReportTable disks;
+  LiveExports exports;
+  HashExchange hashes;
+  std::atomic<bool> readable{false};  // of a replica that has stopped applying entries, see Held
+  // The last entry that Cluster::applied() was called for. It is behind the store's index while the
+  // applier waits for the disk.
+  std::atomic<uint64_t> notified{0};
+  // Called when the members or their observed states have changed. Set before anything runs.
+  std::function<void()> notify_actors;
+  // Sends transactions to the leader, without this node's proposer. Returns false if no leader is
+  // known. Set before anything runs.
+  std::function<bool(std::vector<Bytes> transactions)> submit;
+  // Runs a job on the thread that reads snapshots. Set before anything runs.
+  std::function<void(std::function<void()> job)> read_later;
+
+  const NodeName& name() const { return setup.self.name; }
+  store::Snapshot snapshot() const { return setup.disk->store().snapshot(); }
+  bool leads() const { return setup.leadership->leader() == setup.self.id; }
+  bool witness() const { return setup.self.witness; }
+  bool edge() const { return setup.self.edge; }
+  bool founder() const { return !setup.identity.first_membership.voters.empty(); }
+
+  // The links of this node. There are none before open() and after close(). The caller of close()
+  // must destroy the links without holding a lock, because this waits for callbacks that may call
+  // functions of this class.
+  void open(std::unique_ptr<Links> links);
+  std::unique_ptr<Links> close();
+  bool is_up(const NodeName& node, LinkClass lane = LinkClass::control) const;
+  // Edge nodes have no links to each other. request() reaches them through a replica.
+  bool has_link_to(const Member& member) const { return !edge() || !member.edge; }
+  std::set<NodeName> linked_replicas() const;  // those whose connections are both up
+  void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
+               LinkClass lane) const;
+  // Drops a frame that its sender may not send, and answers it with `forbidden` if it is a request.
+  void refuse(const NodeName& from, const Frame& frame);
+  void beats_began() const;  // call this when LinkCallbacks::beat has something to send
+  // Records what this node observes about a peer, and informs all others if it has changed.
+  void see(const NodeName& peer, PeerHealth health, MonoTime since);
+  // Replaces all observations of another member: it hears everybody except these.
+  void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
+
+  // Reads the members from the replicated state again and updates the links.
+  void refresh();
+  // Members tell each other who the members are. This is for nodes whose own state does not say so:
+  // a witness has no state, and a replica that was disconnected may not know the current leader. A
+  // node uses the newest list it has received until its own state is as new.
+  void send_members(const Member& to) const;
+  void receive_members(const Bytes& payload);
+  // Members that have moved are found again without a leader: each tells its neighbours where it
+  // listens, and which of its other neighbours have moved.
+  void send_addresses(const NodeName& to) const;
+  void receive_addresses(const NodeName& from, const Bytes& payload);
+  // Send and receive reports about free disk space.
+  void send_disk_report(const NodeName& to) const;
+  void receive_disk_report(const NodeName& from, const Bytes& payload);
+  Sent send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const;
+  void request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane, Duration deadline,
+               std::function<void(Result<Frame>)> done) const;
+  // Like Links::join(): for a node that may not know this one.
+  void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
+                    std::function<void(Result<Bytes>)> done) const;
+  // Proposes a transaction through this node's proposer. `done` gets the outcome after this replica
+  // has applied it.
+  void propose(log::Transaction transaction, Duration timeout,
+               std::function<void(Result<store::Outcome>)> done) const;
+
+ private:
+  void remember(const Member& member);
+  // True when this is news.
+  bool note_moved(const PeerAddress& at, bool moved);
+  void suggest(const PeerAddress& place) const;
+  void follow(Members members);
+  mutable std::mutex heard_mutex_;
+  Revision heard_;  // the revision of the newest list of members received
+  mutable std::mutex moved_mutex_;
+  // Members that say that they listen elsewhere than replicated state has it.
+  std::map<NodeName, PeerAddress> moved_;
+  std::mutex refused_mutex_;
+  std::set<std::pair<NodeName, uint32_t>> refused_;  // senders and frame types that were logged
+  mutable std::shared_mutex links_mutex_;
+  std::unique_ptr<Links> links_;
+};
+using CorePtr = std::shared_ptr<Core>;
+
+inline constexpr Duration write_timeout = std::chrono::seconds(5);
+inline constexpr Duration status_deadline =
+    std::chrono::seconds(1);  // for an answer of the local RaftActor
+
+inline Status no_replica_here() {
+  return {Code::unavailable, "this is an edge node; ask a node with a replica"};
+}
+
+// Adds a write of the member's record to the transaction, with a guard for the stored object
+// `before`, which is null for a new member.
+void put_member(log::Transaction& transaction, const Member& member,
+                const store::ObjectPtr& before);
+
+}  // namespace shoal::cluster

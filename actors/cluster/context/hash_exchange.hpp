@@ -1,0 +1,39 @@
+#pragma once
+// HashExchange exchanges hashes of the state with other members. If this replica's state is wrong,
+// it requests a rebuild. Thread safe. For this folder only.
+
+#include <atomic>
+#include <mutex>
+
+#include "actors/cluster/rules/state_hashes.hpp"
+#include "schema/base/bytes.hpp"
+#include "schema/base/metrics/metrics.hpp"
+
+namespace shoal::cluster {
+
+struct Core;
+
+class HashExchange {
+ public:
+  explicit HashExchange(metrics::Registry* registry);  // may be null
+
+  // Called after each applied entry, on the executor that applies entries.
+  void applied(const Core& core, StateHash hash);
+  void hear(const Core& core, MemberId from, const Bytes& payload);
+  // Sends this replica's hashes to a node that has just connected and may have missed them.
+  void send_own(const Core& core, const NodeName& to) const;
+
+ private:
+  void judge(const Core& core);
+  void count(const std::deque<StateHash>& hashes, StateHash other);
+  std::deque<StateHash> own(const Core& core) const;
+
+  mutable std::mutex mutex_;
+  StateHashes reported_;
+  LogIndex disputed_;  // newest entry for which a dispute was logged
+  std::atomic<bool> wrong_{false};
+  metrics::Counter* compared_ = nullptr;
+  metrics::Counter* differing_ = nullptr;
+};
+
+}  // namespace shoal::cluster

@@ -1,0 +1,107 @@
+#include "actors/cluster/context/live_snapshot.hpp"
+
+#include "actors/cluster/context/cluster_context.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+// The keys are read after the state, so they can decrypt all of it.
+Bytes current_secrets(const Core& core) {
+  Secrets secrets = core.setup.identity.secrets;
+  if (core.setup.rotated_keys) secrets.rotated_keys = core.setup.rotated_keys();
+  return encode(secrets);
+}
+
+// Runs on the thread that reads snapshots.
+Result<Bytes> read_part(Core& core, const NodeName& client, uint64_t id, uint64_t number) {
+  auto source = core.exports.find(id, client, core.setup.clock->mono());
+  if (!source)
+    return Status(Code::gone, "the snapshot was closed because it was not read in time; try again");
+  auto part = source->chunk(number);
+  if (!part.ok() || part->empty()) core.exports.close(id);
+  if (!part.ok()) return part.status();
+  const auto& head = source->head();
+  const Bytes secrets = part->empty() ? current_secrets(core) : Bytes();
+  return encode(SnapshotPart{id, head.applied, head.term, std::move(*part), secrets});
+}
+
+void begin(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
+  auto id = core->exports.reserve(client, core->setup.clock->mono());
+  if (!id.ok()) return reply.answer(id.status());
+  core->setup.disk->export_snapshot([core, client, reply,
+                                     id = *id](Result<replica::Disk::Exported> exported) {
+    if (!exported.ok()) {
+      core->exports.close(id);
+      return reply.answer(exported.status());
+    }
+    core->exports.fill(id, std::move(exported->source));
+    core->read_later([core, client, reply, id] { reply.answer(read_part(*core, client, id, 0)); });
+  });
+}
+
+// A backup contains the writes that other nodes have acknowledged. If the node cannot catch up, its
+// state may still be the newest that is left.
+void begin_when_current(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
+  if (core->setup.leadership->leader() == MemberId{} || core->setup.disk->held_at())
+    return begin(core, client, reply);
+  core->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(core, client, reply); }));
+}
+
+}  // namespace
+
+Result<uint64_t> LiveExports::reserve(const NodeName& client, MonoTime now) {
+  std::lock_guard lock(mutex_);
+  expire(now);
+  if (open_.size() >= live_exports_max)
+    return Status(Code::too_many_requests, "other snapshots are being read; try again in a minute");
+  open_.emplace(++last_, Open{client, nullptr, now});
+  count_ = open_.size();
+  return last_;
+}
+
+void LiveExports::fill(uint64_t id, Source source) {
+  std::lock_guard lock(mutex_);
+  if (auto found = open_.find(id); found != open_.end()) found->second.source = std::move(source);
+}
+
+LiveExports::Source LiveExports::find(uint64_t id, const NodeName& client, MonoTime now) {
+  std::lock_guard lock(mutex_);
+  expire(now);
+  auto found = open_.find(id);
+  if (found == open_.end() || found->second.client != client) return nullptr;
+  found->second.used = now;
+  return found->second.source;
+}
+
+void LiveExports::close(uint64_t id) {
+  std::lock_guard lock(mutex_);
+  open_.erase(id);
+  count_ = open_.size();
+}
+
+void LiveExports::written(MonoTime now) {
+  if (count_.load(std::memory_order_relaxed) == 0) return;
+  std::lock_guard lock(mutex_);
+  expire(now);
+}
+
+void LiveExports::expire(MonoTime now) {
+  std::erase_if(open_,
+                [now](const auto& open) { return open.second.used + live_export_idle_max < now; });
+  count_ = open_.size();
+}
+
+void read_snapshot(const CorePtr& core, const NodeName& client, const Bytes& request,
+                   Reply<Bytes> reply) {
+  if (core->witness())
+    return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
+  if (core->edge()) return reply.answer(no_replica_here());
+  auto ask = decode_snapshot_request(request);
+  if (!ask.ok()) return reply.answer(ask.status());
+  if (!ask->export_id) return begin_when_current(core, client, reply);
+  core->read_later([core, client, reply, ask = *ask] {
+    reply.answer(read_part(*core, client, ask.export_id, ask.number));
+  });
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,44 @@
+#pragma once
+// EdgeService answers the requests that edge nodes send to this replica. It passes on only entries
+// that this replica has applied, so an edge node never shows a write before a replica does. It
+// keeps at most one waiting request for each member. Thread safe. For this folder only.
+
+#include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/edge_messages.hpp"
+
+namespace shoal::cluster {
+
+// Size of the entries in one answer; it always contains at least one.
+inline constexpr size_t changes_bytes_max = 1u << 20;
+
+class EdgeService {
+ public:
+  explicit EdgeService(CorePtr core);
+
+  // Handles PeerFrame::changes, read_index and relay.
+  void take(const NodeName& from, Frame frame);
+  // Call this after an entry was applied or a snapshot was installed.
+  void advance(store::SnapshotHead position);
+  // Answers waiting requests. Call this when the leader has changed.
+  void wake();
+  // Drops the waiting request of a member whose link has ended.
+  void forget(const NodeName& member);
+
+ private:
+  struct Waiting {
+    Frame frame;
+    ChangesRequest request;
+  };
+  void take_changes(const NodeName& from, const Frame& frame);
+  void take_read_index(const NodeName& from, const Frame& frame);
+  void take_relay(const NodeName& from, const Frame& frame);
+  bool has_news(const ChangesRequest& request) const;  // requires mutex_
+  void answer(const NodeName& to, const Waiting& waiting);
+
+  CorePtr core_;
+  std::mutex mutex_;
+  store::SnapshotHead position_;  // the last applied entry
+  std::map<NodeName, Waiting> waiting_;
+};
+
+}  // namespace shoal::cluster

@@ -1,0 +1,209 @@
+#include "actors/cluster/edge/upstream_actor.hpp"
+
+#include <algorithm>
+
+#include "actors/cluster/rules/edge_roles.hpp"
+#include "storage/raft/codec.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr Duration upstream_check_every = std::chrono::milliseconds(400);
+constexpr Duration upstream_deadline = std::chrono::seconds(10);  // for one request
+constexpr Duration forwarded_read_deadline = std::chrono::milliseconds(500);
+constexpr Duration upstream_retry_first = std::chrono::milliseconds(2);
+constexpr Duration upstream_retry_max = std::chrono::milliseconds(200);
+
+}  // namespace
+
+Status UpstreamActor::start() {
+  auto opened = [this](const Status& status) {
+    if (!status.ok()) context().die("the state cannot be opened: " + status.message());
+    choose();
+    check();
+  };
+  core_->setup.disk->open(context().generation(), [back = context().reentry(),
+                                                   opened](const Result<raft::Start>& start) {
+    back.post([opened, status = start.status()] { opened(status); }, "opened");
+  });
+  return {};
+}
+
+// `then` runs in this incarnation of the actor.
+void UpstreamActor::ask(const NodeName& to, PeerFrame type, Bytes payload, Duration deadline,
+                        std::function<void(Result<Bytes>)> then) {
+  const auto lane = type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control;
+  core_->request(to, type, std::move(payload), lane, deadline,
+                 [back = context().reentry(), then = std::move(then)](const Result<Frame>& answer) {
+                   auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
+                   back.post([then, bytes = std::move(bytes)] { then(bytes); }, "answer");
+                 });
+}
+
+NodeName UpstreamActor::best_upstream() const {
+  auto candidates = core_->linked_replicas();
+  for (const auto& name : failed_) candidates.erase(name);
+  return choose_upstream(*core_->directory.members(), core_->setup.self, candidates);
+}
+
+void UpstreamActor::choose() {
+  if (best_upstream().empty()) failed_.clear();
+  const NodeName before = std::exchange(upstream_, best_upstream());
+  if (upstream_.empty()) return leave("");
+  if (upstream_ != before) core_->setup.log("event=upstream node=" + upstream_);
+  healthy_at_ = context().now();
+  poll();
+}
+
+void UpstreamActor::leave(const std::string& why) {
+  if (!upstream_.empty()) {
+    core_->setup.log("cluster: stopped following " + upstream_ + ": " + why);
+    failed_.insert(upstream_);
+  }
+  ++poll_;
+  polling_ = false;
+  retry_after_ = std::clamp(2 * retry_after_, upstream_retry_first, upstream_retry_max);
+  context().later(
+      retry_after_, [this] { choose(); }, "choose");
+}
+
+void UpstreamActor::poll() {
+  polling_ = true;
+  const ChangesRequest request{applied(), leader_, term_};
+  ask(upstream_, PeerFrame::changes, encode(request), upstream_deadline,
+      [this, request, number = ++poll_](const Result<Bytes>& bytes) {
+        if (number != poll_) return;
+        polling_ = false;
+        // The cluster is idle. check() detects an upstream that hangs.
+        if (bytes.status().code() == Code::timeout) return poll();
+        auto answer = bytes.ok() ? decode_changes_answer(*bytes, request.applied) : bytes.status();
+        answer.ok() ? take(std::move(*answer)) : leave(answer.status().message());
+      });
+}
+
+void UpstreamActor::take(ChangesAnswer answer) {
+  leader_ = answer.leader;
+  term_ = answer.term;
+  publish_leader();
+  if (answer.needs_snapshot) return fetch_snapshot(0);
+  if (answer.entries.empty()) return poll();
+  core_->setup.disk->apply(context().generation(), std::move(answer.entries),
+                           std::move(answer.group), [back = context().reentry(), this](LogIndex) {
+                             back.post([this] { advanced(); }, "applied");
+                           });
+}
+
+// The upstream sends the parts as it does to a new replica, and Transport receives them.
+void UpstreamActor::fetch_snapshot(uint64_t parts_seen) {
+  const FeedRequest request{core_->setup.self.id, applied().next(), parts_seen};
+  ask(upstream_, PeerFrame::snapshot_feed, encode(request), upstream_deadline,
+      [this](const Result<Bytes>& bytes) {
+        const auto progress = bytes.ok() ? decode_feed_progress(*bytes) : bytes.status();
+        if (!progress.ok()) return leave(progress.status().message());
+        progress->done ? install(progress->meta) : fetch_snapshot(progress->taken);
+      });
+}
+
+void UpstreamActor::install(const Bytes& meta) {
+  auto& disk = *core_->setup.disk;
+  const auto snapshot = raft::decode_snapshot_meta(meta);
+  if (!snapshot.ok() || snapshot->index <= applied() || !disk.staged(*snapshot))
+    return leave("its snapshot is incomplete or too old");
+  raft::Save save;
+  save.token = 1;
+  save.snapshot = *snapshot;
+  // After an error, the disk ends the process.
+  disk.write(context().generation(), std::move(save),
+             [back = context().reentry(), this](const Status& status) {
+               if (status.ok()) back.post([this] { advanced(); }, "installed");
+             });
+}
+
+void UpstreamActor::advanced() {
+  note_healthy();
+  publish_leader();  // the leader may be a member that was unknown before
+  poll();
+}
+
+void UpstreamActor::note_healthy() {
+  healthy_at_ = context().now();
+  timeout_ = upstream_timeout;
+  retry_after_ = {};
+  failed_.clear();
+}
+
+// An upstream that is cut off or cannot apply entries looks like an idle one. A read index tells
+// them apart.
+void UpstreamActor::check() {
+  context().later(
+      upstream_check_every, [this] { check(); }, "check");
+  publish_leader();
+  // The upstream is not blamed for a pause of this node.
+  const MonoTime now = context().now();
+  if (now - std::exchange(checked_at_, now) > upstream_check_every + pause_min) healthy_at_ = now;
+  if (!polling_) return;
+  if (now - healthy_at_ > timeout_) {
+    timeout_ = std::min(2 * timeout_, upstream_timeout_max);
+    return leave("it is behind the leader, or no leader answers");
+  }
+  // Without this, all edge nodes would stay with the replica that they have reached first.
+  if (std::exchange(links_changed_, false) && best_upstream() != upstream_) choose();
+  if (!reading_) on(replica::ReadIndex{});
+}
+
+void UpstreamActor::link_changed() {
+  links_changed_ = true;
+  publish_leader();
+}
+
+// Like a follower, an edge node has no leader while it cannot reach it.
+void UpstreamActor::publish_leader() {
+  const auto member = core_->directory.find(leader_);
+  const bool reached = member && member->name != core_->name() && core_->is_up(member->name);
+  const MemberId leader = reached ? leader_ : MemberId{};
+  auto& leadership = *core_->setup.leadership;
+  if (leadership.leader() == leader && leadership.term() == term_) return;
+  leadership.set(leader, term_);
+  core_->setup.proposer.send_unbounded(replica::LeaderChanged{leader, term_, false});
+}
+
+void UpstreamActor::on(const replica::ReadIndex& m) {
+  if (reads_.size() >= forwarded_reads_max)
+    return m.reply.answer(Status(Code::too_many_requests, "too many reads wait for the leader"));
+  reads_.push_back(m.reply);
+  forward_reads();
+}
+
+// The leader must take its commit index after a read has begun, so a read never joins a request
+// that was already sent.
+void UpstreamActor::forward_reads() {
+  if (reading_ || reads_.empty()) return;
+  auto finish = [this, reads = std::exchange(reads_, {})](const Result<Bytes>& bytes) {
+    reading_ = false;
+    auto index = bytes.ok() ? decode_read_index(*bytes) : bytes.status();
+    if (!index.ok()) index = Status(Code::unavailable, index.status().message());
+    if (index.ok() && *index <= applied()) note_healthy();
+    for (const auto& read : reads) read.answer(index);
+    forward_reads();
+  };
+  const auto leader = core_->directory.find(core_->setup.leadership->leader());
+  if (!leader) return finish(Status(Code::unavailable, "no leader is known"));
+  reading_ = true;
+  ask(leader->name, PeerFrame::read_index, {}, forwarded_read_deadline, std::move(finish));
+}
+
+void UpstreamActor::on(const replica::GetStatus& m) {
+  raft::RaftStatus status;
+  status.id = core_->setup.self.id;
+  status.leader = core_->setup.leadership->leader();
+  status.term = term_;
+  status.last = status.committed = status.applied = applied();
+  status.first = status.last.next();
+  if (const auto group = core_->setup.disk->log().snapshot()) {
+    status.membership = group->membership;
+    status.membership_index = group->membership_index;
+  }
+  m.reply.answer(status);
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,38 @@
+#pragma once
+// The disk actor: looks at the free space on this member's disk, tells the others when it changes,
+// and draws the conclusion from what all said (rules/disk_decision.hpp). While the disk is low on
+// space it has the log and the state shrink, and while it is critical it has raft give way. It
+// holds nothing that the next look would not find again.
+
+#include <optional>
+
+#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/cluster_context.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::cluster {
+
+// Something may have changed; check the disks now.
+struct LookAtDisks {};
+
+class DiskActor final : public Actor<DiskActor, LookAtDisks> {
+ public:
+  DiskActor(Context& context, CorePtr core);
+  Status start() override;
+  void on(const LookAtDisks& m);
+
+ private:
+  void look();
+  void look_at_own();
+  void judge(const raft::RaftStatus& status);
+  void conclude(const DiskDecision& decision);
+
+  CorePtr core_;
+  CheckTimer rounds_;
+  MonoTime free_disk_space_next_{};
+  bool asking_ = false;  // for an answer with Raft's status
+  // The last instruction to Raft. Empty after a restart of this actor.
+  std::optional<bool> yielded_leadership_;
+};
+
+}  // namespace shoal::cluster

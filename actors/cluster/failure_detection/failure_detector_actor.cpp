@@ -1,0 +1,224 @@
+#include "actors/cluster/failure_detection/failure_detector_actor.hpp"
+
+#include "storage/log/leader_shard.hpp"
+#include "storage/planted/planted.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr Duration watch_round = std::chrono::milliseconds(200);
+constexpr Duration watch_soon = std::chrono::milliseconds(20);
+constexpr Duration member_ask_gap = watch_round / 2;
+constexpr Duration member_ask_deadline = std::chrono::seconds(2);
+// The leader's verdict about itself must reach the log before its term ends.
+constexpr Duration hand_over_delay = std::chrono::milliseconds(100);
+constexpr Duration hand_over_gap = std::chrono::seconds(1);
+constexpr Duration disk_probe_gap = std::chrono::seconds(2);
+constexpr Duration write_backoff_first = std::chrono::milliseconds(50);
+constexpr Duration write_backoff_max = std::chrono::seconds(1);
+constexpr Duration write_backoff_reset = std::chrono::seconds(2);  // without a write
+constexpr size_t verdicts_in_flight_max = 128;
+constexpr size_t node_cache_bytes_max = 4u << 20;
+
+static_assert(2 * watch_round < pause_min);
+
+struct StoredMembers {
+  static constexpr std::string_view sources[] = {members_prefix};
+  static StoredMembers derive(const objects::View& view) { return {members_of(view.snapshot())}; }
+  Members all;
+};
+
+// Returns the line for the log. Every node logs stalls itself (placement_actor.hpp).
+std::string describe_write(const NodeName& host, const Member* stored, const Member* wanted) {
+  const std::string node = "cluster: node " + host;
+  if (!stored) return node + " is no longer a member, so it is not ready";
+  if (stored->dead == wanted->dead) return "";
+  return node + (wanted->dead ? " is declared dead" : " is back");
+}
+
+}  // namespace
+
+WatchActor::WatchActor(Context& context, CorePtr core)
+    : Actor(context),
+      core_(std::move(core)),
+      cache_(std::make_shared<objects::Cache>(node_cache_bytes_max)),
+      rounds_(context, watch_soon, watch_round, [this] { look(); }) {}
+
+Status WatchActor::start() {
+  rounds_.begin();
+  return {};
+}
+
+void WatchActor::on(const LookAtDeaths&) {
+  look();
+}
+
+void WatchActor::look() {
+  const MonoTime now = context().now();
+  // All actors that poll do so at multiples of their period, so that the process wakes up less.
+  rounds_.look_at(now + watch_round - now.time_since_epoch() % watch_round);
+  const MonoTime running_since = core_->peer_observations.note_running(now);
+  if (!core_->leads()) return tenure_.reset();
+  if (tenure_ && tenure_->term != core_->setup.leadership->term()) tenure_.reset();
+  if (tenure_ && tenure_->leader.running_since != running_since) {
+    tenure_->leader.running_since = running_since;
+    tenure_->stalls = StallDetector();
+  }
+  if (tenure_) judge();
+  if (std::exchange(asking_raft_, true)) return;
+  core_->setup.raft.send_unbounded(replica::GetStatus{
+      reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
+        asking_raft_ = false;
+        if (status.ok()) take_status(*status);
+      })});
+}
+
+// The role and the term come from one answer, so a verdict never gets the term of a successor.
+void WatchActor::take_status(const raft::RaftStatus& status) {
+  if (status.role != raft::Role::leader) return tenure_.reset();
+  if (!tenure_ || tenure_->term != status.term) {
+    const MonoTime running_since = core_->peer_observations.running_since(context().now());
+    tenure_ = Tenure{status.term, {core_->name(), {}, running_since}};
+    rounds_.soon();
+  }
+  tenure_->leader.group = status.membership;
+  tenure_->stalls.note_committed(status.committed, context().now());
+}
+
+void WatchActor::judge() {
+  const MonoTime now = context().now();
+  tenure_->stalls.note_applied(core_->name(), LogIndex{core_->notified.load()}, now);
+  const objects::View view(core_->snapshot(), cache_);
+  const auto stored = view.derived<StoredMembers>();
+  const Members& members = stored->all;
+  const auto deaths = decide_deaths(members, core_->peer_observations.seen(), tenure_->leader, now);
+  const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
+  Members wanted = members;
+  for (const auto& name : deaths.dead) wanted.at(name).dead = true;
+  for (const auto& name : deaths.back) wanted.at(name).dead = false;
+  for (const auto& name : stalls.stalled) wanted.at(name).stalled = true;
+  for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
+  reconcile(view, members, wanted);
+  if (stalls.stalled.contains(core_->name())) hand_over(members, stalls.keeping_up);
+  std::erase_if(tenure_->asked,
+                [&](const auto& each) { return now - each.second >= member_ask_gap; });
+  for (const auto& name : stalls.ask) ask(name);
+  // Observations are sent when they change, and that message may have been lost.
+  if (deaths.disputed || !deaths.suspected.empty())
+    for (const auto& [name, member] : members)
+      if (!member.dead && !member.edge) ask(name);
+  if (!deaths.ask_again) return;
+  probe_disks();
+  rounds_.look_at(*deaths.ask_again);
+}
+
+// Asks a member for its position in the log, and for the members that it does not hear.
+void WatchActor::ask(const NodeName& name) {
+  if (name == core_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
+  core_->request(name, PeerFrame::status, {}, LinkClass::control, member_ask_deadline,
+                 [back = context().reentry(), core = core_, this, name](Result<Frame> answer) {
+                   if (!answer.ok()) return;
+                   const auto status = decode_node_status(answer->payload);
+                   if (!status.ok()) return;
+                   core->receive_unheard(name, status->unheard);
+                   back.post(
+                       [this, name, index = status->notified] {
+                         if (tenure_) tenure_->stalls.note_applied(name, index, context().now());
+                       },
+                       "position");
+                 });
+}
+
+// In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace
+// period of a suspected node, so that working controllers take over its pods when it is dead.
+void WatchActor::probe_disks() {
+  if (context().now() - tenure_->probed < disk_probe_gap) return;
+  tenure_->probed = context().now();
+  core_->propose({}, write_timeout, [](const auto&) {});
+}
+
+// A leader that does not apply the log decides about an old state.
+void WatchActor::hand_over(const Members& members, const std::vector<NodeName>& keeping_up) {
+  if (context().now() - tenure_->handed_over < hand_over_gap) return;
+  const auto successor = std::ranges::find_if(keeping_up, [&](const NodeName& name) {
+    return tenure_->leader.group.is_voter(members.at(name).id);
+  });
+  if (successor == keeping_up.end()) return;
+  tenure_->handed_over = context().now();
+  core_->setup.log("event=leader_stalled successor=" + *successor);
+  context().later(
+      hand_over_delay,
+      [this, to = members.at(*successor).id] {
+        core_->setup.raft.send_unbounded(replica::TransferLeadership{to, {}});
+      },
+      "hand over");
+}
+
+void WatchActor::reconcile(const objects::View& view, const Members& stored,
+                           const Members& wanted) {
+  std::erase_if(tenure_->writes, [&](const auto& each) {
+    return !each.second.in_flight && context().now() - each.second.ended >= write_backoff_reset;
+  });
+  auto outdated = nodes_.outdated(view, wanted, core_->name());
+  for (const auto& [name, member] : wanted) {
+    auto nodes = outdated.extract(name);
+    if (nodes.empty() && member == stored.at(name)) continue;
+    write(view, name, &stored.at(name), &member,
+          nodes.empty() ? OutdatedNodes{state_of(member), {}} : std::move(nodes.mapped()));
+  }
+  for (auto& [host, nodes] : outdated) write(view, host, nullptr, nullptr, std::move(nodes));
+}
+
+// `stored` and `wanted` are null if the host is no longer a member.
+void WatchActor::write(const objects::View& view, const NodeName& host, const Member* stored,
+                       const Member* wanted, OutdatedNodes outdated) {
+  const bool verdict = stored && *stored != *wanted;
+  const bool lost = outdated.host == HostState::lost;
+  if (planted::on(planted::Bug::verdict_after_own_pause) && lost && !verdict) return;
+  const auto in_flight = std::ranges::count_if(
+      tenure_->writes, [](const auto& each) { return each.second.in_flight; });
+  if (static_cast<size_t>(in_flight) >= verdicts_in_flight_max) return;
+  Writes& writes = tenure_->writes[host];
+  if (writes.in_flight) return;
+  const MonoTime due = writes.ended + (verdict ? write_backoff_first : writes.backoff);
+  if (due > context().now()) return rounds_.look_at(due);
+  // A Node that keeps changing must not delay the verdict.
+  if (verdict && writes.failed) outdated.nodes.clear();
+  auto transaction = correct_nodes(view, host, outdated, context().wall(), context().random());
+  // The backoff grows while the same Nodes are corrected again, because a client undoes that.
+  const bool advances = verdict || transaction.guards.size() < outdated.nodes.size();
+  writes.backoff = advances
+                       ? write_backoff_first
+                       : std::clamp(2 * writes.backoff, write_backoff_first, write_backoff_max);
+  const auto record = view.snapshot().get(member_key(host));
+  if (verdict)
+    put_member(transaction, *wanted, record);
+  else if (record)
+    transaction.guards.push_back(log::guard::AtRevision{record->key, record->revision});
+  else
+    transaction.guards.push_back(log::guard::Absent{member_key(host)});
+  // Writes of the dead node are refused from now on, also if its Node needs no change.
+  if (verdict && lost && (outdated.nodes.empty() || outdated.nodes.front() != host))
+    transaction.records.push_back(
+        log::record::NodeEpochRaise{host, view.snapshot().node_epoch(host).next()});
+  propose(host, std::move(transaction), describe_write(host, stored, wanted));
+}
+
+void WatchActor::propose(const NodeName& host, log::Transaction transaction, std::string line) {
+  if (!planted::on(planted::Bug::verdict_after_own_pause))
+    transaction.guards.push_back(log::in_term(tenure_->term));
+  tenure_->writes[host].in_flight = true;
+  auto reply = reply_here<store::Outcome>(
+      2 * write_timeout, [this, host, line = std::move(line)](Result<store::Outcome> outcome) {
+        const bool committed = outcome.ok() && outcome->committed();
+        if (committed && !line.empty()) core_->setup.log(line);
+        if (!tenure_) return;
+        Writes& writes = tenure_->writes[host];
+        writes = {false, !committed, context().now(), writes.backoff};
+        rounds_.soon();
+      });
+  core_->propose(std::move(transaction), write_timeout,
+                 [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+}
+
+}  // namespace shoal::cluster

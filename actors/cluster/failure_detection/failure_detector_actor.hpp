@@ -1,0 +1,66 @@
+#pragma once
+// WatchActor decides on the leader which members are dead (rules/death.hpp) or stalled
+// (rules/stall.hpp), and makes the member records and the Node objects say so
+// (rules/node_liveness.hpp). Every round starts from the replicated state, so it also repairs what
+// earlier leaders or clients have left. Each transaction concerns one member and its Nodes, and is
+// guarded by the term in which it was decided.
+//
+// The rounds run on every replica, because a node that becomes leader must know when it was paused.
+
+#include <map>
+
+#include "actors/cluster/context/check_rounds.hpp"
+#include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/node_liveness.hpp"
+#include "actors/cluster/rules/stall.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::cluster {
+
+struct LookAtDeaths {};
+
+class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
+ public:
+  WatchActor(Context& context, CorePtr core);
+  Status start() override;
+  void on(const LookAtDeaths& m);
+
+ private:
+  // The recent transactions about one member.
+  struct Writes {
+    bool in_flight = false;
+    bool failed = false;  // the last one
+    MonoTime ended{};
+    Duration backoff{};  // before the next one that only corrects Nodes
+  };
+  // What this node has learned as the leader of one term, since its last pause.
+  struct Tenure {
+    Term term;
+    ObservingLeader leader;
+    StallDetector stalls = StallDetector();
+    std::map<NodeName, Writes> writes = {};
+    std::map<NodeName, MonoTime> asked = {};
+    MonoTime handed_over{};
+    MonoTime probed{};
+  };
+
+  void look();
+  void take_status(const raft::RaftStatus& status);
+  void judge();
+  void ask(const NodeName& name);
+  void probe_disks();
+  void hand_over(const Members& members, const std::vector<NodeName>& keeping_up);
+  void reconcile(const objects::View& view, const Members& stored, const Members& wanted);
+  void write(const objects::View& view, const NodeName& host, const Member* stored,
+             const Member* wanted, OutdatedNodes outdated);
+  void propose(const NodeName& host, log::Transaction transaction, std::string line);
+
+  CorePtr core_;
+  std::shared_ptr<objects::Cache> cache_;
+  NodeLiveness nodes_;
+  std::optional<Tenure> tenure_;
+  bool asking_raft_ = false;
+  CheckTimer rounds_;
+};
+
+}  // namespace shoal::cluster

@@ -1,0 +1,113 @@
+#include "actors/cluster/identity/ask_to_join.hpp"
+
+#include <future>
+#include <thread>
+
+#include "actors/cluster/identity/join_key.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr Duration try_again_first = std::chrono::milliseconds(100);  // doubles ...
+constexpr Duration try_again_max = std::chrono::seconds(1);           // ... up to this
+constexpr Duration one_try_max = std::chrono::seconds(5);
+
+Result<Bytes> one_try(Links& links, const PeerAddress& peer, const KeyPin& pin,
+                      const Bytes& request) {
+  auto answer = std::make_shared<std::promise<Result<Bytes>>>();
+  auto future = answer->get_future();
+  links.join(peer, pin, request, one_try_max,
+             [answer](Result<Bytes> result) { answer->set_value(std::move(result)); });
+  if (future.wait_for(one_try_max + std::chrono::seconds(1)) != std::future_status::ready)
+    return Status(Code::unavailable, "no answer in time");
+  return future.get();
+}
+
+// Returns the member at this address, or one that a witness there names. Whoever answers is not
+// trusted yet, so the question does not contain the secret.
+Result<MemberAddress> find_certified(Links& links, const PeerAddress& at, const JoinToken& token,
+                                     const Bytes& question, bool follow_witness) {
+  SHOAL_ASSIGN(const auto answer, one_try(links, at, "", question));
+  SHOAL_ASSIGN(const auto introduction, decode_introduction(answer));
+  if (is_certified(introduction, token)) return MemberAddress{at, {introduction.pin}};
+  Result<MemberAddress> found =
+      Status(Code::forbidden, "the node at " + at.host + ":" + std::to_string(at.port) +
+                                  " cannot prove that it belongs to the cluster of the join token");
+  if (!follow_witness) return found;
+  for (const PeerAddress& other : introduction.others) {
+    found = find_certified(links, other, token, question, false);
+    if (found.status().code() != Code::unavailable) break;
+  }
+  return found;
+}
+
+// The key at an address may belong to any of several members, so all of them are tried.
+Result<Bytes> try_address(Links& links, const MemberAddress& address, const Bytes& request) {
+  Status last(Code::unavailable, "the key of the node at this address is unknown");
+  for (const KeyPin& pin : address.pins) {
+    auto answer = one_try(links, address.at, pin, request);
+    // Only if the key does not match, the next one can help.
+    if (answer.ok() || answer.status().code() != Code::not_found) return answer;
+    last = answer.status();
+  }
+  return last;
+}
+
+// A refusal is returned only if no other member accepts the node.
+Result<Bytes> try_addresses(Links& links, const std::vector<MemberAddress>& addresses,
+                            const Bytes& request) {
+  Status refused, away;
+  for (const MemberAddress& address : addresses) {
+    auto answer = try_address(links, address, request);
+    if (answer.ok()) return answer;
+    (answer.status().code() == Code::unavailable ? away : refused) = answer.status();
+  }
+  return away.ok() ? refused : away;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name, const std::string& cluster,
+                                                const NodeKey& key) {
+  LinkOptions link;
+  link.name = name;
+  link.cluster = cluster;
+  link.key = key;
+  LinkCallbacks callbacks;
+  callbacks.on_frame = [](const NodeName&, Frame) {};
+  callbacks.on_up = [](const NodeName&, LinkClass) {};
+  callbacks.on_down = [](const NodeName&, LinkClass, LinkDown, const std::string&) {};
+  callbacks.is_pinned = [](const KeyPin&) { return NodeName(); };
+  return make_links(std::move(link), std::move(callbacks));
+}
+
+Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, const Clock& clock) {
+  SHOAL_ASSIGN(auto links, asking_links(options.self.name, options.token.cluster, key));
+  JoinRequest said{options.token.id, options.token.secret, options.self, {}};
+  said.member.pin = key.pin;
+  const Bytes request = encode(said);
+  if (request.size() > join_token_max)
+    return Status(Code::too_large, "this node's name and addresses are too long to join with");
+  const Bytes question = encode(JoinRequest{said.token_id, "", said.member, {}, true});
+  auto addresses = options.addresses;
+  const auto attempt = [&]() -> Result<Bytes> {
+    for (MemberAddress& address : addresses) {
+      if (!address.pins.empty()) continue;
+      SHOAL_ASSIGN(address, find_certified(*links, address.at, options.token, question, true));
+    }
+    return try_addresses(*links, addresses, request);
+  };
+  const MonoTime until = clock.mono() + options.timeout;
+  std::string last;
+  for (Duration pause = try_again_first;; pause = std::min(pause * 2, try_again_max)) {
+    auto answer = attempt();
+    if (answer.ok()) return decode_join_answer(*answer);
+    if (answer.status().code() != Code::unavailable) return answer.status();
+    if (clock.mono() >= until) return answer.status();
+    if (options.log && std::exchange(last, answer.status().message()) != answer.status().message())
+      options.log("cluster: cannot join yet: " + answer.status().message());
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,38 @@
+#pragma once
+// The joining node's side of a join. Sends its token, or only its key, to members until one of them
+// accepts it or the time is over. Blocks; used only while a node starts.
+
+#include <vector>
+
+#include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/rules/join.hpp"
+#include "actors/net/link/links.hpp"
+
+namespace shoal::cluster {
+
+// The address of a member, and the keys that may answer there. Without keys, the member must first
+// prove that it has the join key of the token.
+struct MemberAddress {
+  PeerAddress at;
+  std::vector<KeyPin> pins;
+};
+
+struct JoinOptions {
+  Member self;
+  JoinToken token;  // without id and secret, the node identifies itself only with its key
+  std::vector<MemberAddress> addresses;
+  Duration timeout{};
+  std::function<void(const std::string& line)> log;  // told why it still waits; may be null
+};
+
+// Returns unavailable if nobody answered in time or if no member that answered has a leader.
+// Otherwise returns the reason for the refusal.
+[[nodiscard]] Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key,
+                                             const Clock& clock);
+
+// Returns temporary links for a node that is not a member yet.
+[[nodiscard]] Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name,
+                                                              const std::string& cluster,
+                                                              const NodeKey& key);
+
+}  // namespace shoal::cluster

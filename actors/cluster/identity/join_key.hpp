@@ -1,0 +1,27 @@
+#pragma once
+// JoinKey lets a member prove to a new node that it belongs to the cluster. It is derived from the
+// newest data key, so every member except a witness has it, whenever that member joined, and it
+// changes when keys are rotated. Immutable, thread safe.
+
+#include "actors/cluster/rules/join.hpp"
+#include "actors/net/tls/key.hpp"
+
+namespace shoal::cluster {
+
+class JoinKey {
+ public:
+  [[nodiscard]] static Result<JoinKey> of(std::string_view data_key);
+  // The hash of the public key, as tokens contain it.
+  std::string issuer() const;
+  // Certifies that the key `pin` is that of a member.
+  [[nodiscard]] Result<Introduction> introduce(const std::string& cluster, const KeyPin& pin) const;
+
+ private:
+  explicit JoinKey(tls::PrivateKey key) : key_(std::move(key)) {}
+  tls::PrivateKey key_;
+};
+
+// Whether the join key that issued the token has certified introduction.pin.
+bool is_certified(const Introduction& introduction, const JoinToken& token);
+
+}  // namespace shoal::cluster

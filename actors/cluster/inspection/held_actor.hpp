@@ -1,0 +1,29 @@
+#pragma once
+// HeldActor runs if this replica has stopped applying entries because the next one crashes it. It
+// asks the other members for their positions. If one of them has applied the entry, this replica is
+// rebuilt from it. If a quorum has stopped at the same entry, reads of this replica are allowed. It
+// never skips an entry by itself.
+
+#include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/replica_position.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::cluster {
+
+struct LookAtPositions {};
+
+class HeldActor final : public Actor<HeldActor, LookAtPositions> {
+ public:
+  HeldActor(Context& context, CorePtr core) : Actor(context), core_(std::move(core)) {}
+  Status start() override;
+  void on(const LookAtPositions& m);
+
+ private:
+  void look();
+  void look_later();
+  void judge(LogIndex held, const std::vector<ReplicaPosition>& reachable,
+             const raft::Membership& group);
+  CorePtr core_;
+};
+
+}  // namespace shoal::cluster

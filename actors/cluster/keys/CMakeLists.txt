@@ -1,0 +1,5 @@
+# The data key and the certificate authority of a cluster, and their rotation.
+shoal_module(keys
+             LINKS base actor cluster_rules json keys_message log sealing store tls
+             EXTERNAL openssl
+             TEST_LINKS rest)

@@ -1,0 +1,53 @@
+#pragma once
+// KeysActor carries out rotations of keys. On every node, it publishes the node's public key and
+// puts new keys into use. On the leader, it also distributes them and encrypts Secrets again. All
+// progress is in the replicated state, so another incarnation or another leader continues the work.
+
+#include "actors/cluster/keys/node_keys.hpp"
+#include "schema/actor/actor.hpp"
+#include "storage/log/transaction.hpp"
+#include "storage/store/outcome.hpp"
+
+namespace shoal::keys {
+
+struct KeysSetup {
+  NodeName node;
+  std::shared_ptr<const NodeKeys> keys;
+  std::function<store::Snapshot()> state;
+  std::function<bool()> leads;
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  // Saves changed keys and renews certificates. If it returns false, it is called again later.
+  std::function<bool(const KeySet&)> install;
+};
+
+// `step` is "status", or a step of plan_step(). The answer is status_json().
+struct Rotate {
+  std::string step;
+  Reply<Bytes> reply;
+};
+struct CheckKeys {};
+
+class KeysActor final : public Actor<KeysActor, Rotate, CheckKeys> {
+ public:
+  KeysActor(Context& context, std::shared_ptr<const KeysSetup> setup)
+      : Actor(context), setup_(std::move(setup)) {}
+  Status start() override;
+  void on(const Rotate& m);
+  void on(const CheckKeys&);
+
+ private:
+  void rotate(const Rotate& m, int tries_left);
+  void answer_status(const Reply<Bytes>& reply);
+  void install();
+  log::Transaction next_work();
+  log::Transaction next_secrets(const store::Snapshot& state, const KeySet& keys);
+
+  std::shared_ptr<const KeysSetup> setup_;
+  uint64_t installed_ = 0;  // generation of the keys
+  uint64_t checks_while_inactive_ = 0;
+  std::string cursor_;  // the last Secret of the previous batch
+  // The generation of the keys and the last change of a Secret when no Secret was outdated.
+  std::pair<uint64_t, Revision> encrypted_;
+};
+
+}  // namespace shoal::keys

@@ -1,0 +1,167 @@
+#include <gtest/gtest.h>
+
+#include "actors/apiserver/rest/testing.hpp"
+#include "actors/cluster/keys/envelope.hpp"
+#include "actors/cluster/keys/node_keys.hpp"
+#include "actors/cluster/keys/rotation.hpp"
+#include "actors/cluster/rules/member.hpp"
+#include "storage/store/held_body.hpp"
+
+namespace shoal::keys {
+namespace {
+
+const KeySet first_keys{
+    .data_keys = {std::string(32, 'k')}, .authorities = {{"old", "key"}}, .token_keys = {"old"}};
+
+class Rotation : public ::testing::Test {
+ protected:
+  Rotation() { replica.cache()->use(n1); }
+  store::Snapshot state() { return replica.store().snapshot(); }
+  bool commit(log::Transaction work) {
+    return !work.writes.empty() && replica.commit(std::move(work)).committed();
+  }
+  std::shared_ptr<NodeKeys> node_with(const KeySet& known) {
+    return std::make_shared<NodeKeys>(known, *tls::PrivateKey::generate(),
+                                      [this] { return state(); });
+  }
+  std::shared_ptr<NodeKeys> join(const NodeName& name, bool publishes = true) {
+    auto node = node_with(first_keys);
+    const cluster::Member member{name, MemberId{1}, pin_of(node->public_key()), "127.0.0.1", 1};
+    commit({.writes = {{.key = cluster::member_key(name), .uid = name, .body = encode(member)}}});
+    if (publishes) commit(plan_publication(state(), name, node->public_key()));
+    return node;
+  }
+  Result<log::Transaction> plan(std::string_view step) {
+    return plan_step(state(), *n1->current(), step, replica.context().now);
+  }
+  void distribute() {
+    while (commit(plan_distribution(state(), *n1->current()))) continue;
+  }
+  void rotate() {
+    ASSERT_TRUE(commit(*plan("data-key")));
+    distribute();
+  }
+  log::Transaction batch() { return plan_encryption(state(), *n1->current(), ""); }
+  void create(const std::string& name) {
+    replica.write(api::testing::call("POST", secrets, R"({"metadata":{"name":")" + name + "\"}}"));
+  }
+  bool reads(const objects::Keyring& keyring, const std::string& name) {
+    const auto secret = state().get("/secrets/default/" + name);
+    return keyring.open(secret->key, store::body_of(*secret).view()).ok();
+  }
+
+  const std::string secrets = "/api/v1/namespaces/default/secrets";
+  api::testing::Log replica;
+  std::shared_ptr<NodeKeys> n1 = join("n1");
+};
+
+TEST_F(Rotation, a_removed_node_cannot_read_secrets_afterwards) {
+  const auto removed = join("n2");
+  create("a");
+  commit({.writes = {{.key = cluster::member_key("n2"), .uid = "n2"}}});
+  rotate();
+  EXPECT_TRUE(reads(*removed, "a"));
+  ASSERT_TRUE(commit(batch()));
+  EXPECT_FALSE(reads(*removed, "a"));
+  EXPECT_TRUE(reads(*n1, "a"));
+  EXPECT_TRUE(commit(plan_cleanup(state())));
+  EXPECT_FALSE(commit(plan_cleanup(state())));
+}
+
+TEST_F(Rotation, a_node_that_missed_several_rotations_gets_all_keys) {
+  const auto away = join("n2");
+  for (const char* name : {"a", "b"}) rotate(), create(name);
+  EXPECT_TRUE(reads(*away, "a") && reads(*away, "b"));
+}
+
+TEST_F(Rotation, a_new_key_is_not_used_before_a_node_that_joined_meanwhile_has_it) {
+  const auto planned = plan("ca start");
+  const auto late = join("n2", false);
+  ASSERT_TRUE(commit(*planned));
+  distribute();
+  create("a");
+  EXPECT_TRUE(reads(*late, "a"));
+  EXPECT_NE(status_json(state(), *n1->current()).find(R"("waitsFor":["n2"])"), std::string::npos);
+  EXPECT_EQ(plan("ca switch").status().code(), Code::conflict);
+  EXPECT_FALSE(plan_step(state(), *late->current(), "data-key", {}).ok());
+  commit(plan_publication(state(), "n2", late->public_key()));
+  distribute();
+  ASSERT_TRUE(commit(batch()));
+  EXPECT_TRUE(reads(*late, "a"));
+}
+
+TEST_F(Rotation, outdated_plans_are_refused) {
+  for (size_t i = 0; i <= batch_secrets_max; ++i) create(std::to_string(i));
+  const auto concurrent = plan("data-key");
+  rotate();
+  EXPECT_FALSE(commit(*concurrent));
+  const auto planned = batch();
+  EXPECT_EQ(planned.writes.size(), batch_secrets_max);
+  replica.write(api::testing::call("PATCH", secrets + "/0", R"({"stringData":{"a":"b"}})"));
+  EXPECT_FALSE(commit(planned));
+}
+
+TEST_F(Rotation, replaying_old_entries_does_not_bring_back_a_retired_authority) {
+  commit(*plan("ca start"));
+  distribute();
+  const auto early = state();
+  EXPECT_EQ(plan("ca finish").status().code(), Code::conflict);
+  commit(*plan("ca switch"));
+  commit(*plan("ca finish"));
+  const NodeKeys joined(*n1->current(), *tls::PrivateKey::generate(), [&] { return early; });
+  ASSERT_EQ(joined.current()->authorities.size(), 1u);
+  EXPECT_NE(joined.current()->trusted_pem(), "old");
+}
+
+TEST_F(Rotation, the_token_key_is_replaced_with_the_authority) {
+  const auto signer = [&] { return n1->current()->token_keys.at(n1->current()->signer); };
+  commit(*plan("ca start"));
+  distribute();
+  EXPECT_EQ(signer(), "old");
+  commit(*plan("ca switch"));
+  EXPECT_NE(signer(), "old");
+  EXPECT_EQ(n1->current()->token_keys, (std::vector<std::string>{"old", signer()}));
+  commit(*plan("ca finish"));
+  EXPECT_EQ(n1->current()->token_keys, std::vector{signer()});
+}
+
+TEST_F(Rotation, replacing_all_keys_also_ends_those_of_an_unfinished_rotation) {
+  commit(*plan("ca start"));
+  const auto stolen = n1->current();
+  ASSERT_TRUE(commit(*plan("all")));
+  const auto now = n1->current();
+  ASSERT_EQ(now->authorities.size(), 1u);
+  EXPECT_EQ(stolen->trusted_pem().find(now->trusted_pem()), std::string::npos);
+  EXPECT_EQ(std::ranges::count(stolen->token_keys, now->token_keys.at(now->signer)), 0);
+  EXPECT_EQ(std::ranges::count(stolen->data_keys, now->data_keys.front()), 0);
+}
+
+TEST_F(Rotation, keys_of_another_history_do_not_hide_those_of_a_restored_state) {
+  rotate();
+  KeySet other = *n1->current();
+  other.data_keys = {std::string(32, 'x'), other.data_keys.front()};
+  EXPECT_EQ(node_with(other)->current()->data_keys.back(), first_keys.data_keys.front());
+}
+
+TEST(KeyFormats, any_damage_is_refused_or_harmless) {
+  const auto key = *tls::PrivateKey::generate();
+  const std::string envelope = *seal_envelope(key.public_key(), "secret");
+  EXPECT_EQ(*open_envelope(key, envelope), "secret");
+  EXPECT_FALSE(open_envelope(*tls::PrivateKey::generate(), envelope).ok());
+  const auto damaged = [](const std::string& bytes) {
+    std::vector<std::string> all;
+    for (size_t i = 0; i < bytes.size(); ++i) {
+      all.push_back(bytes.substr(0, i));
+      for (const char bits : {'\x01', '\xff'}) all.emplace_back(bytes)[i] ^= bits;
+    }
+    return all;
+  };
+  for (const auto& bytes : damaged(envelope)) EXPECT_FALSE(open_envelope(key, bytes).ok());
+  for (const auto& bytes : damaged(encode(first_keys))) {
+    const auto keys = decode_key_set(bytes);
+    EXPECT_TRUE(!keys.ok() || keys->keyring(keys->active));
+  }
+}
+
+}  // namespace
+}  // namespace shoal::keys

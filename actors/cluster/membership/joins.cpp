@@ -1,0 +1,217 @@
+#include "actors/cluster/membership/joins.hpp"
+
+#include "actors/cluster/membership/tokens.hpp"
+#include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/net/tls/token.hpp"
+#include "storage/store/held_body.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr int claim_tries_max = 8;
+
+// A witness does not get secrets that it does not need.
+JoinAnswer answer_of(const Core& core, bool witness) {
+  const Secrets& secrets = core.setup.identity.secrets;
+  if (witness)
+    return {secrets.cluster, secrets.ca_certificate_pem, {}, {}, {}, members_of(core.snapshot())};
+  return {secrets.cluster,          secrets.ca_certificate_pem,
+          secrets.ca_key_pem,       secrets.service_account_key_pem,
+          secrets.data_key,         members_of(core.snapshot()),
+          core.setup.rotated_keys()};
+}
+
+// The feature level may be raised before the transaction is applied, above what the new member's
+// program supports.
+void put_level_guard(log::Transaction& transaction, const store::Snapshot& snapshot,
+                     const Member& member) {
+  const log::Guard guard = log::guard::LevelAtMost{member.levels().highest};
+  if (log::level_of(guard) <= snapshot.feature_level()) transaction.guards.push_back(guard);
+}
+
+// Writes the record and reserves a range of pod addresses in one transaction. A witness needs no
+// range, because it runs no pods.
+Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& member) {
+  if (member.witness) {
+    log::Transaction transaction;
+    member.pod_cidr.clear();
+    put_level_guard(transaction, snapshot, member);
+    put_member(transaction, member, snapshot.get(member_key(member.name)));
+    return transaction;
+  }
+  auto range = choose_pod_cidr(snapshot, member.name, member.pod_cidr);
+  if (!range) {
+    return Status(Code::conflict, member.pod_cidr.empty()
+                                      ? "all ranges of pod addresses are taken"
+                                      : "the pod range " + member.pod_cidr + " is another node's");
+  }
+  member.pod_cidr = *range;
+  log::Transaction transaction;
+  put_level_guard(transaction, snapshot, member);
+  transaction.guards.push_back(log::guard::Claim{std::string(pod_cidr_pool), *range, member.name});
+  put_member(transaction, member, snapshot.get(member_key(member.name)));
+  return transaction;
+}
+
+bool stands(const store::Snapshot& snapshot, const Member& member) {
+  auto object = snapshot.get(member_key(member.name));
+  auto stored =
+      object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
+  return stored.ok() && *stored == member;
+}
+
+// A machine that was installed anew has another key and asks for the name it had. It goes on asking
+// (unavailable), so that it joins once the old member was removed.
+Status name_is_taken(const Core& core, const NodeName& name, const Status& why) {
+  return {Code::unavailable, why.message() + "; if that node is gone for good, run this on " +
+                                 core.name() +
+                                 ", and the new one joins by itself: shoal raft remove " + name +
+                                 " --data-dir " + core.setup.data_dir};
+}
+
+void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::string hash,
+                  int tries_left, JoinDone done) {
+  const auto snapshot = core->snapshot();
+  const auto validity = token_validity(*core);
+  if (!validity.ok()) return done(validity.status());
+  auto member = admit(snapshot, request, pin, hash, *validity);
+  if (member.status().code() == Code::already_exists)
+    return done(name_is_taken(*core, request.member.name, member.status()));
+  if (!member.ok()) return done(member.status());
+  const bool witness = member->witness;
+  if (stands(snapshot, *member)) return done(encode(answer_of(*core, witness)));
+  auto transaction = registration(snapshot, *member);
+  if (!transaction.ok()) return done(transaction.status());
+  if (!request.token_id.empty()) guard_by_token(*transaction, snapshot, request.token_id);
+  core->propose(std::move(*transaction), write_timeout,
+                [core, request = std::move(request), pin, hash = std::move(hash), tries_left,
+                 witness, done = std::move(done)](Result<store::Outcome> outcome) mutable {
+                  if (!outcome.ok())
+                    return done(Status(Code::unavailable,
+                                       "no leader confirms the "
+                                       "join; try again"));
+                  if (outcome->committed()) return done(encode(answer_of(*core, witness)));
+                  // Another node has taken the range, or the token has ended in the meantime.
+                  if (tries_left == 0) return done(store::to_status(*outcome));
+                  write_record(core, std::move(request), std::move(pin), std::move(hash),
+                               tries_left - 1, std::move(done));
+                });
+}
+
+// A restored node may start under another name. Its old record goes first, so that it then
+// registers like the founder of a cluster.
+void drop_former_name(const CorePtr& core, const store::Snapshot& snapshot, const Member& former) {
+  const auto object = snapshot.get(member_key(former.name));
+  log::Transaction transaction;
+  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.writes.push_back({.key = object->key, .uid = object->uid});
+  if (!former.pod_cidr.empty())
+    transaction.records.push_back(
+        log::record::Release{std::string(pod_cidr_pool), former.pod_cidr, former.name});
+  core->propose(std::move(transaction), write_timeout, [](auto) {});
+}
+
+Result<Bytes> introduce_self(const Core& core) {
+  SHOAL_ASSIGN(const auto key, join_key_of(core));
+  const Identity& identity = core.setup.identity;
+  SHOAL_ASSIGN(const auto introduction, key.introduce(identity.secrets.cluster, identity.key.pin));
+  return encode(introduction);
+}
+
+// Checks the token first, so that the new node learns why an old one does not work.
+Result<Bytes> introduce_to_new_node(const Core& core, const std::string& token_id) {
+  const auto snapshot = core.snapshot();
+  SHOAL_ASSIGN(const auto validity, token_validity(core));
+  SHOAL_TRY(valid_token(snapshot, token_id, validity));
+  return introduce_self(core);
+}
+
+void answer_membership(const CorePtr& core, const JoinRequest& request, JoinDone done) {
+  if (request.wants_introduction) return done(introduce_self(*core));
+  const auto snapshot = core->snapshot();
+  if (auto ended = judge_cluster_epoch(snapshot, request); !ended.ok()) return done(ended);
+  if (judge_removal(snapshot, request).ok()) return done(Bytes());
+  // The node may just have joined through another member.
+  core->setup.catch_up(Reply<Done>([core, request, done](const Result<Done>& current) {
+    if (!current.ok()) return done(Status(Code::unavailable, "no leader confirms the members"));
+    const Status removed = judge_removal(core->snapshot(), request);
+    done(removed.ok() ? Result<Bytes>(Bytes()) : removed);
+  }));
+}
+
+Result<Bytes> answer_as_witness(const Core& core, const JoinRequest& request) {
+  Introduction introduction;
+  const auto members = core.directory.members();
+  for (const auto& [name, member] : *members)
+    if (member.has_replica() && core.is_up(name) &&
+        introduction.others.size() < introduced_others_max)
+      introduction.others.push_back(member.address());
+  if (request.wants_introduction && !introduction.others.empty()) return encode(introduction);
+  return Status(Code::unavailable, "this is a witness; ask a node with a replica");
+}
+
+}  // namespace
+
+void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done) {
+  auto request = decode_join_request(hello.token);
+  if (!request.ok()) return done(request.status());
+  if (core->witness()) return done(answer_as_witness(*core, *request));
+  if (request->asks_membership) return answer_membership(core, *request, std::move(done));
+  // The token may just have been created or revoked through another node.
+  core->setup.catch_up(Reply<Done>([core, request = std::move(*request), pin = hello.pin,
+                                    done = std::move(done)](const Result<Done>& current) {
+    if (!current.ok())
+      return done(Status(Code::unavailable, "no leader confirms the join; try again"));
+    if (request.wants_introduction) return done(introduce_to_new_node(*core, request.token_id));
+    write_record(core, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
+  }));
+}
+
+bool register_self(const CorePtr& core) {
+  const auto snapshot = core->snapshot();
+  const auto known = members_of(snapshot);
+  Member self = with_known_role(core->setup.self, known);
+  self.pin = core->setup.identity.key.pin;
+  auto mine = known.find(self.name);
+  if (mine == known.end() && snapshot.get(member_key(self.name))) {
+    // The record cannot be decoded, and this node knows what it should contain.
+    if (const auto last = core->directory.find(self.name)) self.pod_cidr = last->pod_cidr;
+  } else if (mine == known.end()) {
+    if (const auto* former = find_member(known, self.id); former && known.size() == 1) {
+      drop_former_name(core, snapshot, *former);
+      return false;
+    }
+    // Only the first member of a cluster adds itself. A member that was removed must not return
+    // this way.
+    if (!known.empty() || !core->founder()) return !known.empty();
+    if (!core->leads()) return false;
+  } else {
+    if (mine->second.id != self.id || mine->second.pin != self.pin) return true;
+    self.pod_cidr = mine->second.pod_cidr;
+    self.generation = mine->second.generation;
+    self.dead = mine->second.dead;  // changed only by the leader
+    self.stalled = mine->second.stalled;
+    if (mine->second == self) return true;
+  }
+  auto transaction = registration(snapshot, self);
+  if (transaction.ok())
+    core->propose(std::move(*transaction), write_timeout, [](auto) {});
+  else
+    core->setup.log("cluster: cannot register this node: " + transaction.status().message());
+  return false;
+}
+
+void note_program(const CorePtr& core, const NodeName& from, const Bytes& payload) {
+  const auto object = core->snapshot().get(member_key(from));
+  auto stored =
+      object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
+  const auto said = decode_member(payload);
+  if (!said.ok() || !stored.ok() || said->id != stored->id) return;
+  if (said->levels() == stored->levels()) return;
+  stored->set_levels(said->levels());
+  log::Transaction transaction;
+  put_member(transaction, *stored, object);
+  core->propose(std::move(transaction), write_timeout, [](auto) {});
+}
+
+}  // namespace shoal::cluster

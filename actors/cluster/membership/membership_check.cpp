@@ -1,0 +1,92 @@
+#include "actors/cluster/identity/cluster_epoch.hpp"
+#include "actors/cluster/membership/membership_check.hpp"
+#include "actors/cluster/membership/tokens.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+constexpr Duration cut_off_after = std::chrono::seconds(3);  // longer than an election
+constexpr Duration membership_ask_gap = std::chrono::milliseconds(1500);
+constexpr Duration membership_ask_gap_served = std::chrono::seconds(10);
+constexpr Duration membership_ask_deadline = std::chrono::seconds(5);
+constexpr Duration membership_alarm_gap = std::chrono::minutes(1);
+
+}  // namespace
+
+MembershipCheck::MembershipCheck(Context& context, CorePtr core)
+    : context_(context), core_(std::move(core)), asked_at_(context.now()) {}
+
+// Witnesses and edge nodes do not campaign, so they do not forget a lost leader.
+bool MembershipCheck::is_served() const {
+  if (!core_->setup.self.has_replica()) return !core_->linked_replicas().empty();
+  return core_->setup.leadership->leader() != MemberId{};
+}
+
+// The node at --join has neither a name nor a key here.
+std::vector<Member> MembershipCheck::members_to_ask() const {
+  const PeerAddress& seed = core_->setup.seed;
+  bool seed_is_member = false;
+  std::vector<Member> unlinked;
+  const auto members = core_->directory.members();
+  for (const auto& [name, member] : *members) {
+    seed_is_member |= member.host == seed.host && member.port == seed.port;
+    if (member.has_replica() && !core_->is_up(name)) unlinked.push_back(member);
+  }
+  if (seed.port && !seed_is_member && !unlinked.empty())
+    unlinked.push_back({.host = seed.host, .port = seed.port});
+  return unlinked;
+}
+
+void MembershipCheck::look() {
+  const ClusterSetup& setup = core_->setup;
+  if (!setup.end_membership) return;
+  const MonoTime now = context_.now();
+  const bool served = is_served();
+  if (served) cut_off_since_.reset();
+  if (!served && !cut_off_since_) cut_off_since_ = now;
+  if (served && !setup.self.has_replica()) return;  // there may be a thousand edge nodes
+  if (now - asked_at_ < (served ? membership_ask_gap_served : membership_ask_gap)) return;
+  asked_at_ = now;
+  const auto members = members_to_ask();
+  if (members.empty()) return;
+  MembershipQuestion question{setup.self, {}, setup.identity.secrets.cluster};
+  question.self.pin = setup.identity.key.pin;
+  if (!core_->witness()) {
+    if (const auto state = core_->snapshot(); state.applied())
+      question.epoch = std::max(ClusterEpoch{1}, state.cluster_epoch());
+    if (const auto key = join_key_of(*core_); key.ok()) question.issuer = key->issuer();
+  }
+  question.send = [core = core_](const auto& at, const auto& pin, Bytes request, auto done) {
+    core->ask_stranger(at, pin, std::move(request), membership_ask_deadline, std::move(done));
+  };
+  for (const Member& member : members)
+    ask_membership(question, member.address(), member.pin,
+                   [back = context_.reentry(), this, member](const Status& answer) {
+                     back.post([this, member, answer] { take(member, answer); }, "membership");
+                   });
+}
+
+void MembershipCheck::take(const Member& asked, const Status& answer) {
+  const bool ended = answer.code() == Code::gone;
+  if (!ended && (answer.code() != Code::unauthorized || asked.name.empty())) return;
+  const MonoTime now = context_.now();
+  if (ended && !is_served()) {
+    if (cut_off_since_ && now - *cut_off_since_ >= cut_off_after)
+      core_->setup.end_membership(answer);
+    return;
+  }
+  const std::string event = ended ? "second_cluster" : "stranger_at_member_address";
+  const auto [last, first] = alarmed_at_.try_emplace(event, now);
+  if (!first && now - last->second < membership_alarm_gap) return;
+  last->second = now;
+  const std::string remedy =
+      ended ? "the node there was restored or recovered without this one, so two clusters run; "
+              "stop that node, or all nodes of this cluster"
+            : "the node there is not " + asked.name +
+                  " and lacks the keys of this cluster; if a backup was restored there, stop this "
+                  "node; if it has created a new cluster by mistake, let it join this one";
+  core_->setup.alarm("event=" + event + " address=" + asked.host + ":" +
+                     std::to_string(asked.port) + " remedy=\"" + remedy + "\"");
+}
+
+}  // namespace shoal::cluster

@@ -1,0 +1,23 @@
+#pragma once
+// Creates, lists and revokes join tokens. Every member except a witness can do this. Thread safe.
+// For this folder only.
+
+#include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/identity/join_key.hpp"
+
+namespace shoal::cluster {
+
+// Take the snapshot of the state before these calls: the key is then at least as new as the state.
+[[nodiscard]] Result<JoinKey> join_key_of(const Core& core);
+[[nodiscard]] Result<TokenValidity> token_validity(const Core& core);
+
+// Creates a token and stores its hash. Answers with its text, which is a secret.
+void make_token(const CorePtr& core, Duration lifetime, JoinRole role, Reply<std::string> reply);
+
+// Answers PeerFrame::join_tokens:
+//   create ROLE SECONDS   {"token":..,"id":..,"role":..,"expires":..,"join":"HOST:PORT"}
+//   list                  [{"id":..,"role":..,"expires":..}]
+//   revoke ID             nothing
+void serve_tokens(const CorePtr& core, const Bytes& request, Reply<Bytes> reply);
+
+}  // namespace shoal::cluster

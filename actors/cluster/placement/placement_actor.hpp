@@ -1,0 +1,34 @@
+#pragma once
+// PlacementActor starts and stops the controllers of the shards that this node hosts. hosts()
+// distributes the shards over all members that are neither declared dead nor stalled. A shard may
+// run on two nodes for a short time. Its epoch is raised at every start, so only the newer one can
+// write.
+//
+// It also logs when a member stalls or recovers. The leader cannot do that alone, because its own
+// disk may be the one that hangs.
+
+#include <set>
+
+#include "actors/cluster/context/cluster_context.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::cluster {
+
+struct LookAtPlacement {};
+
+class PlacementActor final : public Actor<PlacementActor, LookAtPlacement> {
+ public:
+  PlacementActor(Context& context, CorePtr core) : Actor(context), core_(std::move(core)) {}
+  Status start() override;
+  void on(const LookAtPlacement& m);
+
+ private:
+  void log_stalls(const Members& members);
+
+  CorePtr core_;
+  std::set<std::string> running_;  // the shards started by this incarnation
+  std::set<NodeName> stalled_;
+  bool first_look_ = true;
+};
+
+}  // namespace shoal::cluster

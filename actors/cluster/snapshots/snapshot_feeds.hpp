@@ -1,0 +1,56 @@
+#pragma once
+// SnapshotFeeds sends this node's state to members that need a snapshot. It does so as the leader
+// or on behalf of the leader. Parts are sent in order, and rules/snapshot_window.hpp limits how
+// many are in flight. There is at most one transfer (feed) to each member. A transfer fails if a
+// part is not accepted in time; the total time is not limited. Its result is kept until it is
+// requested. Thread safe. For this folder only.
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "actors/cluster/context/cluster_context.hpp"
+
+namespace shoal::cluster {
+
+inline constexpr Duration chunk_deadline = std::chrono::seconds(10);
+// How long a transfer waits for a link to the receiver, which may have just started.
+inline constexpr Duration feed_link_timeout = std::chrono::seconds(2);
+inline constexpr uint64_t only_the_end = UINT64_MAX;
+
+class SnapshotFeeds : public std::enable_shared_from_this<SnapshotFeeds> {
+ public:
+  explicit SnapshotFeeds(CorePtr core) : core_(std::move(core)) {}
+
+  using Callback = std::function<void(Result<FeedProgress>)>;
+  // Starts a transfer to ask.receiver or, if ask.seen > 0, follows the current one. Calls
+  // `callback` when more than ask.seen parts were accepted or when the transfer has ended.
+  // `callback` runs on the thread that reads snapshots; it is not called if this node stops.
+  void follow(const FeedRequest& ask, Callback callback);
+  // Handles a request by another member. The answer is FeedProgress.
+  void take_ask(const NodeName& from, const Frame& frame);
+  // A link to this member is available, so waiting transfers can start.
+  void reached(const NodeName& peer);
+  // Closes open snapshots. Call this after the thread that reads snapshots has ended.
+  void close() { feeds_.clear(); }
+
+ private:
+  struct Feed;
+  using FeedPtr = std::shared_ptr<Feed>;
+  // The following functions run on the thread that reads snapshots.
+  void follow_here(const FeedRequest& ask, Callback callback);
+  void begin(const FeedPtr& feed);
+  void exported(const FeedPtr& feed, Result<replica::Disk::Exported> exported);
+  void read_on(const FeedPtr& feed);
+  void read_chunk(const FeedPtr& feed);
+  void answered(const FeedPtr& feed, const Status& taken);
+  bool gave_up(Feed& feed);
+  void forget_ended();
+  void end(Feed& feed, Status status);
+  void send_progress(Feed& feed);
+
+  CorePtr core_;
+  std::map<MemberId, FeedPtr> feeds_;  // by receiver
+};
+
+}  // namespace shoal::cluster

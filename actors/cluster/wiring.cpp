@@ -1,0 +1,338 @@
+#include "actors/cluster/context/cluster.hpp"
+
+#include "actors/cluster/edge/edge_service.hpp"
+#include "actors/cluster/edge/upstream_actor.hpp"
+#include "actors/cluster/failure_detection/disk_actor.hpp"
+#include "actors/cluster/failure_detection/failure_detector_actor.hpp"
+#include "actors/cluster/inspection/clients.hpp"
+#include "actors/cluster/inspection/held_actor.hpp"
+#include "actors/cluster/inspection/views.hpp"
+#include "actors/cluster/membership/joins.hpp"
+#include "actors/cluster/membership/members_actor.hpp"
+#include "actors/cluster/membership/removal.hpp"
+#include "actors/cluster/membership/tokens.hpp"
+#include "actors/cluster/placement/placement_actor.hpp"
+#include "actors/cluster/retention_actor.hpp"
+#include "actors/cluster/rules/placement.hpp"
+#include "actors/cluster/rules/senders.hpp"
+#include "actors/cluster/rules/upgrade.hpp"
+#include "actors/cluster/transport.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+// Notifications carry no data, so a few waiting ones are enough.
+constexpr size_t notifications_waiting_max = 64;
+constexpr size_t control_queue_bytes = size_t{32} << 20;
+
+class RealCluster final : public Cluster {
+ public:
+  explicit RealCluster(ClusterSetup setup)
+      : core_(std::make_shared<Core>(std::move(setup))),
+        transport_(std::make_shared<Transport>(core_)),
+        edges_(std::make_shared<EdgeService>(core_)),
+        members_(make_ref<MembersActor>(notifications_waiting_max)),
+        watch_(make_ref<WatchActor>(notifications_waiting_max)),
+        placement_(make_ref<PlacementActor>(notifications_waiting_max)),
+        disk_(make_ref<DiskActor>(notifications_waiting_max)),
+        retention_(make_ref<RetentionActor>(notifications_waiting_max)) {
+    core_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
+      if (auto transport = weak.lock()) transport->on_reader(std::move(job));
+    };
+    core_->submit = [weak = std::weak_ptr(transport_)](std::vector<Bytes> transactions) {
+      auto transport = weak.lock();
+      return transport && transport->submit(std::move(transactions));
+    };
+    core_->notify_actors = [members = members_, watch = watch_, placement = placement_,
+                            disk = disk_, retention = retention_,
+                            has_replica = core_->setup.self.has_replica()] {
+      // If a mailbox is full, it already contains the same message.
+      (void)members.send(LookAtMembers{});
+      (void)disk.send(LookAtDisks{});
+      if (!has_replica) return;
+      (void)watch.send(LookAtDeaths{});
+      (void)placement.send(LookAtPlacement{});
+      (void)retention.send(LookAtRetention{});
+    };
+  }
+  ~RealCluster() override { close(); }
+
+  Status open();
+  void close() override {
+    core_->close().reset();
+    transport_->close();
+  }
+  uint16_t port() const override { return port_; }
+
+  replica::PeerSender& peers() override { return *transport_; }
+  bool submit(std::vector<Bytes> transactions) override {
+    return transport_->submit(std::move(transactions));
+  }
+  void leader_changed(const replica::LeaderChanged&) override {
+    edges_->wake();
+    core_->notify_actors();
+  }
+  void applied(const store::Applied& applied) override;
+  void replaced() override {
+    core_->notified = core_->setup.disk->store().applied().value;
+    if (const auto meta = core_->setup.disk->log().snapshot())
+      edges_->advance({meta->index, meta->term});
+    core_->refresh();
+  }
+
+  std::vector<ActorSpec> actors() override {
+    std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, core_),
+                                 worker<DiskActor>("disk", disk_, core_)};
+    if (!core_->setup.self.has_replica()) return specs;
+    specs.push_back(worker<WatchActor>("watch", watch_, core_));
+    specs.push_back(worker<PlacementActor>("placement", placement_, core_));
+    specs.push_back(worker<RetentionActor>("retention", retention_, core_));
+    // A replica can only be found to be held when it starts.
+    if (core_->setup.disk->held_at())
+      specs.push_back(worker<HeldActor>("held", make_ref<HeldActor>(), core_));
+    return specs;
+  }
+  ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
+    return worker<UpstreamActor>("upstream", std::move(mailbox), core_);
+  }
+
+  Members members() const override { return *core_->directory.members(); }
+  bool connected(const NodeName& node) const override { return core_->is_up(node); }
+
+  bool hosts(std::string_view shard) const override {
+    const auto members = core_->directory.members();
+    if (!members->contains(core_->name())) return false;
+    return host_of(shard, shard_hosts(*members)) == core_->name();
+  }
+  std::string full_disks() const override { return core_->disks.full_disks(); }
+  void make_join_token(Duration lifetime, Reply<std::string> reply) override {
+    make_token(core_, lifetime, JoinRole::node, std::move(reply));
+  }
+  void administer(const std::string& user, PeerFrame type, Bytes payload,
+                  Reply<Bytes> reply) override {
+    serve_request(core_, "api/" + user, type, payload, std::move(reply));
+  }
+  void leave(const NodeName& node, Reply<Done> reply) override;
+  Held held() const override { return {core_->setup.disk->held_at(), core_->readable}; }
+  void list_peers(Reply<std::string> reply) override { cluster::list_peers(core_, reply); }
+  void list_actors(Reply<std::string> reply) override { cluster::list_actors(core_, reply); }
+  void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) override {
+    cluster::ask_usage(core_, question, reply);
+  }
+  void list_raft(Reply<std::string> reply) override { cluster::list_raft(core_, reply); }
+  void raft_status(Reply<std::string> reply) override { cluster::raft_status(core_, reply); }
+  void kill_actor(const std::string& name, Reply<Done> reply) override {
+    cluster::kill_actor(core_, name, reply);
+  }
+
+ private:
+  LinkCallbacks callbacks();
+  CorePtr core_;
+  std::shared_ptr<Transport> transport_;
+  std::shared_ptr<EdgeService> edges_;
+  Ref<MembersActor::Mail> members_;
+  Ref<WatchActor::Mail> watch_;
+  Ref<PlacementActor::Mail> placement_;
+  Ref<DiskActor::Mail> disk_;
+  Ref<RetentionActor::Mail> retention_;
+  uint16_t port_ = 0;
+};
+
+// Handles incoming frames. Payloads are decoded on the links' thread, because they are small. Only
+// the parts of snapshots are large and are passed on.
+struct Inbox {
+  CorePtr core;
+  std::shared_ptr<Transport> transport;
+  std::shared_ptr<EdgeService> edges;
+
+  void take(const NodeName& from, const Frame& frame) const {
+    auto type = peer_frame(frame.type);
+    if (!type) return;
+    if (const auto sender = core->directory.find(from); !sender || !role_allows(*sender, *type))
+      return core->refuse(from, frame);
+    switch (*type) {
+      case PeerFrame::raft:
+        return transport->take_raft(from, frame);
+      case PeerFrame::submit:
+        return transport->take_submit(frame.payload);
+      case PeerFrame::observation:
+        return observe(from, frame.payload);
+      case PeerFrame::snapshot_chunk:
+        return transport->take_chunk(from, frame);
+      case PeerFrame::snapshot_feed:
+        return transport->take_feed_request(from, frame);
+      case PeerFrame::status:
+        return core->respond(from, frame, local_status(*core), LinkClass::control);
+      case PeerFrame::actor_tree:
+        return core->respond(from, frame, local_tree(*core), LinkClass::bulk);
+      case PeerFrame::pod_usage:
+        return answer_usage(core, from, frame);
+      case PeerFrame::actor_kill: {
+        const auto& kill = core->setup.kill;
+        auto status = kill ? kill(std::string(frame.payload.view()))
+                           : Status(Code::unavailable, "no actor can be killed here");
+        return answer(from, frame, LinkClass::control, status);
+      }
+      case PeerFrame::raft_status:
+        return answer_raft_status(core, from, frame);
+      case PeerFrame::disk:
+        return core->receive_disk_report(from, frame.payload);
+      case PeerFrame::members:
+        return core->receive_members(frame.payload);
+      case PeerFrame::addresses:
+        return core->receive_addresses(from, frame.payload);
+      case PeerFrame::state_hashes:
+        if (const auto member = core->directory.find(from); member && !member->witness)
+          core->hashes.hear(*core, member->id, frame.payload);
+        return;
+      case PeerFrame::program:
+        return note_program(core, from, frame.payload);
+      case PeerFrame::changes:
+      case PeerFrame::read_index:
+      case PeerFrame::relay:
+        return edges->take(from, frame);
+      case PeerFrame::propose:
+      case PeerFrame::snapshot_read:
+      case PeerFrame::skip:
+      case PeerFrame::rotate:
+      case PeerFrame::join_tokens:
+      case PeerFrame::kubeconfig:
+      case PeerFrame::kill_process:
+      case PeerFrame::remove_member:
+        return;  // role_allows() has refused them
+    }
+  }
+  void answer(const NodeName& from, const Frame& frame, LinkClass lane, Status status) const {
+    if (status.ok())
+      core->respond(from, frame, Bytes(), lane);
+    else
+      core->respond(from, frame, status, lane);
+  }
+  void observe(const NodeName& from, const Bytes& payload) const {
+    auto observation = decode_observation(payload);
+    if (!observation.ok() || !core->directory.find(observation->peer)) return;
+    if (core->peer_observations.note(from, observation->peer, observation->health,
+                                     core->setup.clock->mono()))
+      core->notify_actors();
+  }
+  void up(const NodeName& peer, LinkClass lane) const {
+    const auto member = core->directory.find(peer);
+    // Sent when either lane comes up, because both are needed.
+    if (member) core->send_members(*member);
+    transport->link_up(peer);
+    if (lane != LinkClass::control) return;
+    transport->peer_reached(peer);
+    core->see(peer, PeerHealth::alive, core->setup.clock->mono());
+    core->send_addresses(peer);
+    core->send_disk_report(peer);
+    // The peer may have missed hashes that this node sent earlier.
+    if (member && !member->witness) core->hashes.send_own(*core, peer);
+    if (member && member->edge) return;
+    for (const auto& [of, observers] : core->peer_observations.seen()) {
+      auto mine = observers.find(core->name());
+      if (mine != observers.end())
+        (void)core->send(peer, PeerFrame::observation, encode(Observation{of, mine->second.health}),
+                         LinkClass::control);
+    }
+    // Parts of a snapshot that were sent over the broken link are lost.
+    if (member) core->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
+  }
+  void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
+    if (lane != LinkClass::control) return edges->forget(peer);
+    if (why == LinkDown::forgotten) return;
+    core->setup.log("cluster: link to " + peer + ": " + text);
+    bool refused = why == LinkDown::peer_refused;
+    if (refused)
+      transport->peer_refused(peer);  // must be first, because an election may depend on it
+    else
+      transport->peer_lost(peer);
+    core->see(peer, refused ? PeerHealth::refused : PeerHealth::silent, core->setup.clock->mono());
+  }
+};
+
+LinkCallbacks RealCluster::callbacks() {
+  auto inbox = std::make_shared<const Inbox>(Inbox{core_, transport_, edges_});
+  auto core = core_;
+  LinkCallbacks callbacks;
+  callbacks.on_frame = [inbox](const NodeName& from, const Frame& frame) {
+    inbox->take(from, frame);
+  };
+  callbacks.on_client = [core](const NodeName& client, Frame frame) {
+    serve_client(core, client, std::move(frame));
+  };
+  callbacks.on_up = [inbox](const NodeName& peer, LinkClass lane) { inbox->up(peer, lane); };
+  callbacks.on_down = [inbox](const NodeName& peer, LinkClass lane, LinkDown why,
+                              const std::string& text) { inbox->down(peer, lane, why, text); };
+  callbacks.on_suspect = [core](const NodeName& peer, bool suspected, Duration silence) {
+    auto now = core->setup.clock->mono();
+    core->see(peer, suspected ? PeerHealth::silent : PeerHealth::alive,
+              suspected ? now - silence : now);
+  };
+  callbacks.beat = [transport = transport_](const NodeName& peer) { return transport->beat(peer); };
+  callbacks.is_pinned = [core](const KeyPin& pin) { return core->directory.owner_of(pin); };
+  callbacks.on_join = [core](const JoinHello& hello, JoinDone done) {
+    if (core->setup.disk->held_at())
+      return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
+    if (core->edge() && !core->snapshot().applied()) return done(no_replica_here());
+    let_join(core, hello, std::move(done));
+  };
+  return callbacks;
+}
+
+Status RealCluster::open() {
+  const auto& setup = core_->setup;
+  core_->notified = setup.disk->store().applied().value;
+  if (setup.make_links) {
+    SHOAL_ASSIGN(auto links, setup.make_links(callbacks()));
+    core_->open(std::move(links));
+    core_->refresh();
+    return {};
+  }
+  LinkOptions options;
+  options.name = setup.self.name;
+  options.cluster = setup.identity.secrets.cluster;
+  options.key = setup.identity.key;
+  options.listen_host = setup.listen_host;
+  options.listen_port = setup.listen_port;
+  options.control_queue_bytes_max = control_queue_bytes;
+  options.log = setup.log;
+  options.metrics = setup.metrics;
+  SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
+  port_ = links->port();
+  if (!setup.self.port) core_->setup.self.port = port_;
+  if (!setup.identity_dir.empty())
+    if (auto kept = keep_address(setup.identity_dir, {core_->name(), setup.listen_host, port_});
+        !kept.ok())
+      setup.log("cluster: the shoal command cannot find this node: " + kept.message());
+  core_->open(std::move(links));
+  core_->refresh();
+  return {};
+}
+
+void RealCluster::applied(const store::Applied& applied) {
+  core_->notified = applied.index.value;
+  // Several entries may become visible together. Edge nodes get them with the last one.
+  if (applied.index == core_->setup.disk->store().applied())
+    edges_->advance({applied.index, applied.term});
+  core_->hashes.applied(*core_, {applied.index, applied.state_hash});
+  if (core_->exports.open() > 0) core_->exports.written(core_->setup.clock->mono());
+  for (const auto& change : applied.changes) {
+    const auto& object = change.after ? change.after : change.before;
+    if (object->key.starts_with(members_prefix)) return core_->refresh();
+    if (object->key == level_hold_key) core_->notify_actors();
+  }
+}
+
+void RealCluster::leave(const NodeName& node, Reply<Done> reply) {
+  remove_member(*core_, node, Removal::leaves, std::move(reply));
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Cluster>> Cluster::create(ClusterSetup setup) {
+  auto cluster = std::make_unique<RealCluster>(std::move(setup));
+  SHOAL_TRY(cluster->open());
+  return std::unique_ptr<Cluster>(std::move(cluster));
+}
+
+}  // namespace shoal::cluster

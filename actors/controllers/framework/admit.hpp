@@ -1,0 +1,44 @@
+#pragma once
+// Turns a controller's plan into transactions, one for each unit. The operations pass through the
+// same admission as client requests. Pure: the time and the seed for generated names are part of
+// the context.
+
+#include <string>
+#include <vector>
+
+#include "actors/controllers/framework/controller.hpp"
+#include "actors/controllers/framework/event_aggregator.hpp"
+#include "actors/writes/registry/write.hpp"
+#include "storage/log/transaction.hpp"
+
+namespace shoal::controllers {
+
+// The service account that the controller writes as.
+api::Caller caller_of(const ControllerRow& row);
+// The name under which managed fields record its changes. Some controllers are part of the API
+// server in Kubernetes.
+std::string_view manager_of(const ControllerRow& row);
+
+struct Proposal {
+  std::string why;
+  log::Transaction transaction;          // origin and sequence are set by the proposer
+  std::vector<objects::Report> reports;  // become Events once the transaction is committed
+  About target = {};                     // set if a report is about_target
+};
+
+struct Admitted {
+  std::vector<Proposal> proposals;
+  // Results of units that need no proposal: units that would change nothing (counted as committed)
+  // and units that admission refused.
+  LastPlan settled;
+};
+
+// If answers of webhooks are missing, the result is incomplete, and the inquiry of the context has
+// questions. All operations of a unit share one transaction. A unit that writes the same object
+// twice is refused.
+Admitted admit(const api::WriteContext& context, const objects::View& view,
+               const objects::Plan& plan);
+
+void add_refusal(LastPlan& last, std::string why, Status status);
+
+}  // namespace shoal::controllers

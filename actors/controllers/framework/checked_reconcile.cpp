@@ -1,0 +1,28 @@
+#include "actors/controllers/framework/checked_reconcile.hpp"
+
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+// The change that repairs or deletes the object may not wake anybody, because it cannot be decoded.
+constexpr Duration unreadable_retry = std::chrono::seconds(10);
+
+}  // namespace
+
+objects::Plan checked_look(const ControllerRow& row, const objects::View& view,
+                           const ObjectName& object, const Inputs& inputs) {
+  const objects::ReadCheck reads;
+  auto plan = row.look(view, object, inputs);
+  if (reads.ok()) return plan;
+  objects::Plan instead;
+  report_unreadable(reads.status(), instead);
+  return instead;
+}
+
+void report_unreadable(const Status& failure, objects::Plan& plan) {
+  plan.reports.push_back({true, "StorageReadError", failure.message()});
+  plan.look_again = std::min(plan.look_again.value_or(unreadable_retry), unreadable_retry);
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,16 @@
+#pragma once
+// Reconciles one object, unless the controller reads something that cannot be decoded. Its plan
+// would then rest on the belief that this object is absent: an owner is gone, a namespace is empty.
+// Such a plan is replaced by a warning Event, and the object is reconciled again later. Pure.
+
+#include "actors/controllers/framework/controller.hpp"
+
+namespace shoal::controllers {
+
+objects::Plan checked_look(const ControllerRow& row, const objects::View& view,
+                           const ObjectName& object, const Inputs& inputs);
+
+// Adds the Event and the retry for a failed read to a plan.
+void report_unreadable(const Status& failure, objects::Plan& plan);
+
+}  // namespace shoal::controllers

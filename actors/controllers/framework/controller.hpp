@@ -1,0 +1,171 @@
+#pragma once
+// The interface of a controller. A controller is one small struct of pure functions:
+//
+//   struct ReplicaSetController {
+//     static constexpr std::string_view name = "replicaset";
+//     using Primary = apps::ReplicaSet;
+//     struct Observed { … };                     // everything the decision needs, at one revision
+//     static Observed observe(const objects::View& view, const ObjectName& object);
+//     static objects::Plan reconcile(const Observed& observed, const Inputs& inputs);
+//     static std::vector<Watch> watches();       // other kinds whose changes matter
+//   };
+//
+// and one row of the table in table/controllers.cpp. A plan depends only on a view, the time and a
+// seed. The actors (controller_actor, workload_actor) take the view, call these functions and carry
+// out the plan.
+//
+// What a controller may rely on:
+//  - It looks at every primary object when its shard starts, when the object or something it
+//  watches has
+//    changed, and when its own `look_again` is due. Looks may be merged, repeated or come late;
+//    only what *is* counts. An object that is gone is looked at once more: observe() must stand
+//    that.
+//  - No look is made for an object while units of its last plan have no outcome, and the next
+//  look's view
+//    includes what was committed. So there is nothing to remember between two looks but since when
+//    facts hold, which Inputs::times does.
+//  - A unit is guarded by the view it was planned on: what was changed since refuses it.
+
+#include <compare>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/controllers/framework/fact_times.hpp"
+#include "schema/base/result.hpp"
+#include "schema/base/time.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::api {
+struct Tokens;
+}
+namespace shoal::meta {
+struct ObjectMeta;
+}
+namespace shoal::usage {
+struct Table;
+}
+
+namespace shoal::controllers {
+
+// Names a primary object, which may or may not exist. Ordered by kind, namespace and name, never by
+// address.
+struct ObjectName {
+  schema::KindPtr kind;
+  std::string namespace_;  // the namespace; empty for cluster-scoped objects
+  std::string name;
+
+  // "default/web"; also the path of the object's actor below its controller's.
+  std::string path() const;
+  bool operator==(const ObjectName& other) const { return (*this <=> other) == 0; }
+  std::strong_ordering operator<=>(const ObjectName& other) const;
+};
+
+// The result of the object's last plan. Empty after a restart of the shard.
+struct Refused {
+  std::string why;  // why the unit was planned
+  Status status;
+};
+inline constexpr size_t refused_kept_max = 8;  // further reasons are only counted
+struct LastPlan {
+  uint32_t committed = 0;  // units
+  uint32_t refused = 0;
+  std::vector<Refused> reasons;  // at most refused_kept_max, the first ones
+};
+
+// The flags of a node that concern the pods of dead nodes.
+struct FailoverTimes {
+  Duration default_toleration = std::chrono::minutes(5);  // of the taint `unreachable`
+  Duration early_replacement = std::chrono::seconds(3);   // after a node was declared dead
+};
+
+// A report of a unit with this `field` is not about the plan's object, but about the object that
+// the unit's first operation changes.
+inline constexpr const char* about_target = "(target)";
+
+// Everything a decision may depend on besides the observed objects.
+struct Inputs {
+  WallTime now{};
+  uint64_t seed = 0;  // differs for every look; used to generate names
+  LastPlan last;
+  // For everything that waits: timestamps of objects are never compared with `now`. Never null.
+  FactTimes* times = nullptr;
+  const api::Tokens* tokens = nullptr;  // issues tokens of service accounts; null: there are none
+  const usage::Table* usage = nullptr;  // what the pods of autoscalers use; null: not measured
+  FailoverTimes failover = {};
+  // Since when this node has been running with a leader. max(): it has none now.
+  WallTime leader_since = WallTime::min();
+};
+
+// A change as watches report it. `before` is null for a new object, `after` for a deleted one.
+// Pods are outlines (storage/objects/outline.hpp), because most nodes see every change of every
+// pod.
+struct ObjectChange {
+  schema::KindPtr kind;
+  objects::BoxPtr before, after;
+  // Returns the same change with all fields. Unset if no field is missing.
+  std::function<ObjectChange()> whole = {};
+  // The metadata of `after`, or of `before` if the object was deleted.
+  const meta::ObjectMeta& metadata() const;
+};
+
+// A kind whose changes matter (null: all kinds, with those that CustomResourceDefinitions define),
+// and a function that adds the primary objects that must be looked at
+// because of a change to `out`. Without `wakes`, this is the object's controller (the
+// ownerReference with controller: true) before and after the change.
+struct Watch {
+  using Wakes = void (*)(const ObjectChange& seen, const objects::View& view,
+                         std::vector<ObjectName>& out);
+  const schema::Kind* kind = nullptr;
+  Wakes wakes = nullptr;
+};
+template <class T>
+Watch watch(Watch::Wakes wakes = nullptr) {
+  return {&objects::View::kind_of<T>(), wakes};
+}
+
+// A controller with its type erased, as stored in the table and run by the actors.
+struct ControllerRow {
+  // "deployment"; part of actor paths, of shard names and of the service account's name.
+  std::string_view name;
+  uint32_t shards = 1;
+  std::vector<const schema::Kind*> primaries;
+  std::vector<Watch> watches;
+  objects::Plan (*look)(const objects::View& view, const ObjectName& object, const Inputs& inputs);
+
+  // system:serviceaccount:kube-system:deployment-controller
+  std::string user() const;
+  std::string shard(uint32_t number) const;    // deployment-0
+  store::Resources watched_resources() const;  // kinds whose changes may require a look
+  bool watches_every_kind() const;
+};
+
+// Returns the objects that must be looked at because of this change, primary objects included;
+// sorted, without duplicates.
+std::vector<ObjectName> woken_by(const ControllerRow& row, const ObjectChange& seen,
+                                 const objects::View& view);
+// Returns the kind of the object with this key. If it is a custom resource whose definition has
+// been deleted, the result can only be used to read its metadata.
+schema::KindPtr kind_of_key(const objects::View& view, std::string_view key);
+// Returns all existing primary objects, in order.
+std::vector<ObjectName> all_primaries(const ControllerRow& row, const objects::View& view);
+
+template <class C>
+ControllerRow row() {
+  ControllerRow made;
+  made.name = C::name;
+  if constexpr (requires { C::primaries(); }) {
+    made.primaries = C::primaries();  // controllers with several primary kinds
+  } else {
+    made.primaries = {&objects::View::kind_of<typename C::Primary>()};
+  }
+  made.watches = C::watches();
+  made.look = [](const objects::View& view, const ObjectName& object, const Inputs& inputs) {
+    return C::reconcile(C::observe(view, object), inputs);
+  };
+  return made;
+}
+
+}  // namespace shoal::controllers

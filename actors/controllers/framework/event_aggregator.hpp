@@ -1,0 +1,80 @@
+#pragma once
+// EventAggregator: what decisions report, on its way to core/v1 Events. They have an eventTime, as
+// newer clients of Kubernetes write them. The same report about the same object is one Event with a
+// series that counts; many different messages of one reason become a combined Event; an object that
+// reports without end is cut short. Events are written beside the work, never in its way: what does
+// not get through is lost. Bounded; pure, time is an input.
+
+#include <deque>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::controllers {
+
+// The object that an Event is about.
+struct About {
+  std::string api_version, kind, namespace_, name;
+  Uid uid;
+};
+
+struct EventBounds {
+  size_t kept_max = 4096;     // Events remembered
+  uint32_t similar_max = 10;  // different messages with the same reason, before they are combined
+  Duration similar_for = std::chrono::minutes(10);
+  // Reports about one object at once; afterwards one in each `refill`.
+  uint32_t burst_max = 25;
+  Duration refill = std::chrono::minutes(5);
+};
+
+class EventAggregator {
+ public:
+  // `host` is the reporting instance. With `of_machine`, for components that belong to a machine
+  // such as the kubelet, it is also the Event's source host.
+  EventAggregator(std::string component, std::string host, EventBounds bounds = {},
+                  bool of_machine = false);
+
+  void note(const About& about, const objects::Report& report, WallTime now, MonoTime mono);
+  bool empty() const { return pending_.empty(); }
+
+  // Returns the next Events to write, based on `view`: at most units_max units with one Event each.
+  objects::Plan take(const objects::View& view, size_t units_max);
+
+ private:
+  struct Line {
+    About about;
+    objects::Report report;
+    std::string name;  // the Event's name
+    WallTime first{}, last{};
+    uint32_t count = 0;
+    bool pending = false;
+  };
+  struct Budget {
+    double tokens = 0;
+    MonoTime at{};
+  };
+  struct Similar {
+    uint32_t messages = 0;
+    MonoTime at{};
+  };
+  bool allowed(const Uid& uid, MonoTime now);
+  std::string line_key(const About& about, objects::Report& report, MonoTime now);
+  WallTime distinct(WallTime now);
+  void forget_oldest();
+  objects::Unit unit_of(const objects::View& view, const Line& line) const;
+
+  std::string component_, host_;
+  EventBounds bounds_;
+  bool of_machine_;
+  std::map<std::string, Line> lines_;
+  std::deque<std::string> order_;    // of lines_, oldest first
+  std::deque<std::string> pending_;  // keys of lines_
+  std::map<Uid, Budget> budgets_;
+  std::map<std::string, Similar> similar_;
+  WallTime last_time_{};  // given to a line
+};
+
+}  // namespace shoal::controllers

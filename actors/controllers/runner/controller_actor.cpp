@@ -1,0 +1,217 @@
+#include "actors/controllers/runner/controller_actor.hpp"
+
+#include "actors/controllers/runner/queue_measures.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+// Errors after which the transaction may be in the log, or may still get there.
+bool is_unknown(const Status& status) {
+  return status.code() == Code::timeout || status.code() == Code::unavailable;
+}
+
+}  // namespace
+
+ControllerActor::ControllerActor(Context& context, World world)
+    : Actor(context),
+      world_(std::move(world)),
+      shard_(world_.row->shard(world_.shard)),
+      queue_(world_.setup->bounds.queue),
+      events_(std::string(world_.row->name) + "-controller", world_.setup->node) {
+  if (auto* registry = world_.setup->metrics)
+    measures_ = std::make_unique<QueueMeasures>(*registry, world_.row->name);
+}
+ControllerActor::~ControllerActor() = default;
+
+void ControllerActor::measure() {
+  if (!measures_) return;
+  // Objects that only wait for a timer are no backlog.
+  const auto due = queue_.next_due();
+  const bool only_timers = due && *due > context().now();
+  measures_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
+}
+
+// Starts as many looks as allowed, and sets a timer for the next one that becomes due.
+void ControllerActor::pump() {
+  measure();
+  if (phase_ != Phase::hosting) return;
+  const auto names = queue_.take(context().now());
+  if (measures_)
+    for (auto waited : queue_.waited()) measures_->took(waited);
+  measure();
+  for (const auto& name : names) look_at(name);
+  auto due = queue_.next_due();
+  if (!due || (pump_at_ && *pump_at_ <= *due)) return;
+  pump_at_ = *due;
+  auto delay = std::max(Duration(0), *due - context().now());
+  context().later(
+      delay,
+      [this] {
+        pump_at_.reset();
+        pump();
+      },
+      "due");
+}
+
+void ControllerActor::look_at(const ObjectName& name) {
+  LookAt request;
+  request.at_least = std::max({seen_, committed_, world_.setup->view().revision()});
+  if (request.at_least > seen_) looked_ahead_[name] = request.at_least;
+  if (auto found = last_.find(name); found != last_.end()) {
+    request.last = std::move(found->second);
+    last_.erase(found);
+  }
+  if (auto found = times_.find(name); found != times_.end()) {
+    request.times = std::move(found->second);
+    times_.erase(found);
+  }
+  request.first_look = unseen_.contains(name);
+  request.leader_since = check_leader();
+  auto round = round_;
+  request.reply = reply_here<LookPtr>(world_.setup->bounds.look_deadline,
+                                      [this, name, round](Result<LookPtr> result) {
+                                        if (round == round_) looked(name, std::move(result));
+                                      });
+  jobs_[name] = {};
+  jobs_[name].began = context().now();
+  // If the mailbox is full, the message is destroyed, and its reply reports the error.
+  (void)workload(name).send(std::move(request));
+}
+
+WorkloadRef ControllerActor::workload(const ObjectName& name) {
+  auto [at, fresh] = world_.workloads->try_emplace(name);
+  at->second.second = context().now();
+  if (!fresh) return at->second.first;
+  auto ref = make_ref<WorkloadActor>();
+  at->second.first = ref;
+  bool many = world_.row->primaries.size() > 1;
+  std::string id = (many ? std::string(name.kind->plural) + "/" : "") + name.path();
+  auto spec = worker<WorkloadActor>(id, ref, world_.setup, world_.row, name);
+  Reply<Done> started([ref, back = context().reentry(), this, name](Result<Done> result) {
+    if (result.ok()) return;
+    ref.mailbox()->close();  // the actor never ran: senders of waiting messages get an error
+    back.post([this, name] { world_.workloads->erase(name); }, "not started");
+  });
+  (void)world_.supervisor.send(StartChild{std::move(spec), started});
+  return ref;
+}
+
+void ControllerActor::looked(const ObjectName& name, Result<LookPtr> result) {
+  auto found = jobs_.find(name);
+  if (found == jobs_.end()) return;
+  if (!result.ok()) {
+    unseen_.insert(name);  // what was remembered is lost
+    return finish(name, true);
+  }
+  Look& look = **result;
+  unseen_.erase(name);
+  if (!look.about.uid.empty() && !look.times.empty()) times_[name] = std::move(look.times);
+  Job& job = found->second;
+  job.about = look.about;
+  job.look_again = look.look_again;
+  job.last = std::move(look.settled);
+  for (auto& proposal : look.proposals) job.waiting.push_back(std::move(proposal));
+  if (!job.about.uid.empty()) {
+    for (const auto& report : look.reports)
+      events_.note(job.about, report, context().wall(), context().now());
+    write_events_later();
+  }
+  if (job.waiting.empty()) return finish(name, job.last.refused > 0);
+  proposing_.add(name, job.waiting.size());
+  propose_waiting();
+}
+
+void ControllerActor::propose_waiting() {
+  while (!proposing_.empty() && in_flight_ < world_.setup->bounds.units_in_flight_max) {
+    const ObjectName name = proposing_.take();
+    auto found = jobs_.find(name);
+    if (found == jobs_.end() || found->second.waiting.empty()) continue;
+    Job& job = found->second;
+    Proposal next = std::move(job.waiting.front());
+    job.waiting.pop_front();
+    Unit unit{name, std::move(next.why), std::move(next.reports), written_keys(next.transaction),
+              std::move(next.target)};
+    if (may_propose(unit, next.transaction)) {
+      ++job.in_flight;
+      propose(std::make_shared<const Unit>(std::move(unit)), std::move(next.transaction));
+    } else {
+      finish_if_done(name);
+    }
+  }
+}
+
+// If it returns false, the object will be looked at again as soon as the result can be different.
+bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& transaction) {
+  if (is_overtaken(transaction, world_.setup->view().snapshot())) {
+    queue_.add(unit.name, context().now());
+    return false;
+  }
+  return under_way_.begin(unit.name, unit.keys);
+}
+
+void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction) {
+  ++in_flight_;
+  transaction.guards.push_back(log::guard::AtShardEpoch{shard_, epoch_});
+  auto round = round_;
+  auto reply = reply_here<store::Outcome>(
+      world_.setup->bounds.outcome_deadline,
+      [this, unit = std::move(unit), round](Result<store::Outcome> result) {
+        if (round == round_) outcome(*unit, std::move(result));
+      });
+  world_.setup->propose(std::move(transaction), std::move(reply));
+}
+
+void ControllerActor::outcome(const Unit& unit, Result<store::Outcome> result) {
+  if (!result.ok() && is_unknown(result.status())) return lose();
+  if (result.ok() && result->refusal == store::Refusal::shard_epoch) return lose();
+  --in_flight_;
+  if (result.ok() && result->committed()) committed_ = std::max(committed_, result->last);
+  for (const auto& name : under_way_.end(unit.keys)) queue_.add(name, context().now());
+  if (auto found = jobs_.find(unit.name); found != jobs_.end()) {
+    note_outcome(found->second, unit, result);
+    finish_if_done(unit.name);
+  }
+  propose_waiting();
+  pump();
+}
+
+void ControllerActor::note_outcome(Job& job, const Unit& unit,
+                                   const Result<store::Outcome>& result) {
+  --job.in_flight;
+  if (!result.ok() || !result->committed()) {
+    add_refusal(job.last, unit.why, result.ok() ? store::to_status(*result) : result.status());
+    return;
+  }
+  ++job.last.committed;
+  for (auto report : unit.reports) {
+    const bool of_target = report.field == about_target;
+    if (of_target) report.field.clear();
+    events_.note(of_target ? unit.target : job.about, report, context().wall(), context().now());
+  }
+  write_events_later();
+}
+
+void ControllerActor::finish_if_done(const ObjectName& name) {
+  auto found = jobs_.find(name);
+  if (found == jobs_.end()) return;
+  const Job& job = found->second;
+  if (job.in_flight == 0 && job.waiting.empty()) finish(name, job.last.refused > 0);
+}
+
+void ControllerActor::finish(const ObjectName& name, bool failed) {
+  auto found = jobs_.find(name);
+  if (found == jobs_.end()) return;
+  Job job = std::move(found->second);
+  jobs_.erase(found);
+  if (measures_) measures_->worked(context().now() - job.began, failed);
+  const bool progress = job.last.committed > 0;
+  WorkQueue::Done done{failed, progress, job.look_again, context().random().next()};
+  // Looks at the object again, because the plan's changes may call for another step and may not
+  // have been read yet.
+  if (progress && !failed) queue_.add(name, context().now());
+  if (failed || progress) last_[name] = std::move(job.last);
+  queue_.done(name, context().now(), done);
+  pump();
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,132 @@
+#pragma once
+// ControllerActor runs one shard of one controller. While this node hosts the shard, the actor
+// 1. raises the shard's epoch with a log entry and waits until the local replica includes it. From
+//    then on, everything a previous host committed is part of that state, and its later writes are
+//    refused;
+// 2. looks at every primary object, and afterwards at the objects affected by changes. A workload
+//    actor does the work for each object;
+// 3. proposes the resulting units, guarded by the epoch, and keeps track of each until its outcome
+//    is known. A unit is not proposed if one of its objects has changed since, or if another unit
+//    that writes the same object has no outcome yet. The object is looked at again instead.
+//
+// The actor may be killed at any point: the next incarnation starts with step 1. The actor also
+// returns to step 1 when the outcome of a proposal is unknown or when the epoch guard refused it.
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "actors/controllers/framework/pending_writes.hpp"
+#include "actors/controllers/framework/plan_order.hpp"
+#include "actors/controllers/runner/workload_actor.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::controllers {
+
+class QueueMeasures;
+
+// The actors of the objects, by name, with the time of their last use. The map outlives
+// incarnations of the controller, as the actors do.
+using Workloads = std::map<ObjectName, std::pair<WorkloadRef, MonoTime>>;
+
+class ControllerActor final : public Actor<ControllerActor, Changed> {
+ public:
+  struct World {
+    std::shared_ptr<const ControllersSetup> setup;
+    std::shared_ptr<const ControllerRow> row;
+    uint32_t shard = 0;
+    SupervisorRef supervisor;  // of the workload actors
+    std::shared_ptr<Workloads> workloads;
+  };
+  ControllerActor(Context& context, World world);
+  ~ControllerActor() override;
+  Status start() override;
+  void on(const Changed&);
+
+ private:
+  // An object that is being looked at or has units without an outcome.
+  struct Job {
+    About about;
+    std::deque<Proposal> waiting;
+    size_t in_flight = 0;
+    MonoTime began{};
+    LastPlan last;
+    std::optional<Duration> look_again;
+  };
+  // A unit that was proposed and has no outcome yet.
+  struct Unit {
+    ObjectName name;  // the object it was planned for
+    std::string why;
+    std::vector<objects::Report> reports;
+    std::vector<std::string> keys;  // the keys it writes
+    About target;
+  };
+  enum class Phase : uint8_t { idle, raising, hosting };
+
+  // controller_epoch.cpp: taking over and losing the shard, and reading changes
+  void poll();
+  void check_host();
+  MonoTime check_leader();
+  void raise_epoch();
+  void hosting_if_included();
+  void lose();
+  void look_at_everything(const objects::View& view);
+  void read_changes();
+  void wake(const store::Change& change, const objects::View& view);
+  schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
+
+  // controller_actor.cpp: looks, proposals and outcomes
+  void pump();
+  void look_at(const ObjectName& name);
+  WorkloadRef workload(const ObjectName& name);
+  void looked(const ObjectName& name, Result<LookPtr> result);
+  void propose_waiting();
+  bool may_propose(const Unit& unit, const log::Transaction& transaction);
+  void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction);
+  void outcome(const Unit& unit, Result<store::Outcome> result);
+  void note_outcome(Job& job, const Unit& unit, const Result<store::Outcome>& result);
+  void finish_if_done(const ObjectName& name);
+  void finish(const ObjectName& name, bool failed);
+  void passivate();
+  void write_events();
+  void write_events_later();
+  bool mine(const ObjectName& name) const;
+  void measure();
+
+  World world_;
+  std::string shard_;
+  Phase phase_ = Phase::idle;
+  // Counts periods of hosting; answers to requests of an earlier one are ignored.
+  uint64_t round_ = 0;
+  ShardEpoch epoch_;
+  MonoTime leader_seen_ = context().now();  // the last check that found a leader
+  // The end of the last outage. The start of the process may be the end of a power cut.
+  MonoTime leader_since_ = context().generation() == 1 ? leader_seen_ : MonoTime::min();
+  Revision seen_;                            // all changes up to here have been read
+  Revision committed_;                       // the newest revision committed by this actor
+  // Objects whose last look included changes after seen_, and up to which revision. Under load,
+  // changes are read late, and each of them would cause another look.
+  std::map<ObjectName, Revision> looked_ahead_;
+  WorkQueue queue_;
+  std::map<ObjectName, Job> jobs_;
+  std::map<ObjectName, LastPlan> last_;    // of failed objects, until they are looked at again
+  std::map<ObjectName, FactTimes> times_;  // of objects about which something is remembered
+  std::set<ObjectName> unseen_;            // not looked at since this node hosts the shard
+  PlanOrder proposing_;                    // jobs with waiting proposals
+  size_t in_flight_ = 0;
+  PendingWrites under_way_;
+  std::optional<MonoTime> pump_at_;
+  EventAggregator events_;
+  bool writing_events_ = false;              // the timer for writing Events is set
+  std::unique_ptr<QueueMeasures> measures_;  // null without a metrics registry
+  store::Resources watched_resources_;       // the kinds to read changes of
+  std::map<std::string, const schema::Kind*, std::less<>> kinds_;  // watched kinds, by key prefix
+};
+
+// Notifications carry no data, so a few waiting ones are enough; more are dropped.
+inline constexpr size_t controller_letters_max = 16;
+
+}  // namespace shoal::controllers

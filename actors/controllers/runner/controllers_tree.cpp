@@ -1,0 +1,38 @@
+#include "actors/controllers/framework/pod_index.hpp"
+#include "actors/controllers/runner/controller_actor.hpp"
+#include "actors/controllers/runner/controllers_tree.hpp"
+
+namespace shoal::controllers {
+
+void ControllersTree::changed(const store::Resources& of) const {
+  // If the mailbox is full, it already contains this message.
+  for (const auto& shard : shards)
+    if (shard.watched_resources.meet(of)) (void)shard.ref.send(Changed{});
+}
+
+ControllersTree controllers_tree(std::span<const ControllerRow> rows,
+                                 std::shared_ptr<const ControllersSetup> setup) {
+  index_pods(setup->cache, setup->changes);
+  ControllersTree tree;
+  std::vector<ActorSpec> branches;
+  for (const auto& row : rows) {
+    auto supervised = make_supervisor_ref();
+    auto shared = std::make_shared<const ControllerRow>(row);
+    std::vector<ActorSpec> shells;
+    for (uint32_t shard = 0; shard < row.shards; ++shard) {
+      auto ref = make_ref<ControllerActor>(controller_letters_max);
+      tree.shards.push_back({ref, row.watched_resources()});
+      ControllerActor::World world{setup, shared, shard, supervised, std::make_shared<Workloads>()};
+      shells.push_back(worker<ControllerActor>("shard-" + std::to_string(shard), ref, world));
+    }
+    SupervisorFlags flags;
+    // With an ordered strategy, each start or stop would look at all workload actors.
+    flags.strategy = Strategy::simple_one_for_one;
+    branches.push_back(
+        supervisor(std::string(row.name), flags, std::move(shells), std::move(supervised)));
+  }
+  tree.spec = supervisor("controllers", {.strategy = Strategy::one_for_one}, std::move(branches));
+  return tree;
+}
+
+}  // namespace shoal::controllers

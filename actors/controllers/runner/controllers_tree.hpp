@@ -1,0 +1,34 @@
+#pragma once
+// The controllers' branch of a node's supervision tree:
+//   n1/controllers/deployment/shard-0        the ControllerActor of the shard
+//   n1/controllers/deployment/default/web    the WorkloadActor of one object
+// A controller that fails repeatedly is degraded alone; the other controllers keep running.
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "actors/controllers/runner/messages.hpp"
+#include "schema/actor/actor_spec.hpp"
+
+namespace shoal::controllers {
+
+using ControllerRef = Ref<std::variant<Changed>>;
+
+struct ControllersTree {
+  ActorSpec spec;  // the supervisor "controllers", to be added to the node's tree
+  struct Shard {
+    ControllerRef ref;
+    store::Resources watched_resources;
+  };
+  std::vector<Shard> shards;
+
+  // Notifies the shards that watch these kinds. Call it after the local replica has applied changes
+  // of them, and (for all kinds) after the placement of shards has changed.
+  void changed(const store::Resources& of = store::Resources::all()) const;
+};
+
+ControllersTree controllers_tree(std::span<const ControllerRow> rows,
+                                 std::shared_ptr<const ControllersSetup> setup);
+
+}  // namespace shoal::controllers

@@ -1,0 +1,102 @@
+#pragma once
+// The messages between the actors of a controller, and their configuration. Plain values.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/controllers/framework/admit.hpp"
+#include "actors/controllers/framework/event_aggregator.hpp"
+#include "actors/controllers/framework/work_queue.hpp"
+#include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/actor/reply.hpp"
+#include "storage/store/outcome.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::metrics {
+class Registry;
+}
+
+namespace shoal::controllers {
+
+struct ControllerBounds {
+  QueueBounds queue;
+  size_t units_in_flight_max = 512;  // proposals of one shard that have no outcome yet
+  size_t changes_max = 1024;         // changes read in one step
+  // Above this number, idle workload actors are stopped without waiting for passivate_after.
+  size_t workloads_max = 1024;
+  Duration passivate_after = std::chrono::seconds(30);
+  // A controller checks for changes at least this often, so a lost notification costs no more than
+  // this delay.
+  Duration poll = std::chrono::milliseconds(500);
+  // Includes the time in which webhooks answer. Each of them can take 30 seconds, and is asked
+  // about a part of the plan at a time. A look that takes longer would never succeed. The end of
+  // the workload actor is noticed at once.
+  Duration look_deadline = std::chrono::minutes(10);
+  Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
+  // A time without a leader, or a pause of this process, restarts the timers of evictions if it is
+  // longer than this. An ordinary election is shorter.
+  Duration outage_min = std::chrono::milliseconds(1500);
+  Duration write_events_every = std::chrono::seconds(1);
+  size_t events_at_once_max = 64;
+};
+
+// What the controllers of a node need from the rest of the node. The functions may be called from
+// any thread and must not block. The setup outlives all actors that use it.
+struct ControllersSetup {
+  NodeName node;
+  // The newest state of the local replica.
+  std::function<objects::View()> view;
+  std::shared_ptr<objects::Cache> cache;
+  // The local replica's WatchWindow::changes_of.
+  std::function<Result<store::Changes>(store::Resources wanted, Revision after,
+                                       size_t looked_at_max)>
+      changes;
+  // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
+  // The error `timeout` or `unavailable` means that the outcome will never be known; after any
+  // other error the transaction was not written to the log.
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  // Whether this node should host the shard ("deployment-0") according to the current placement.
+  std::function<bool(std::string_view shard)> hosts;
+  api::DisabledPlugins disabled_plugins;
+  // Whether this node knows a leader now. Unset: it always does.
+  std::function<bool()> has_leader;
+  Duration not_ready_toleration = std::chrono::minutes(5);
+  Duration unreachable_toleration = std::chrono::minutes(5);
+  Duration early_replacement = FailoverTimes().early_replacement;
+  webhook::Webhooks webhooks;
+  std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
+  // The latest measurement of pods, or null if this node cannot measure them.
+  std::function<std::shared_ptr<const usage::Table>()> usage = [] { return nullptr; };
+  ControllerBounds bounds;
+  metrics::Registry* metrics = nullptr;  // may be null
+};
+
+// The local replica or the placement of shards has changed. The message may be lost, merged or
+// repeated.
+struct Changed {};
+
+// The result of one look.
+struct Look {
+  About about;  // empty if the object no longer exists
+  std::vector<Proposal> proposals;
+  LastPlan settled;
+  std::vector<objects::Report> reports;
+  std::optional<Duration> look_again;
+  FactTimes times;
+};
+using LookPtr = std::shared_ptr<Look>;
+
+// Sent to a workload actor. The view it uses includes everything up to `at_least`.
+struct LookAt {
+  Revision at_least;
+  LastPlan last;
+  FactTimes times;          // as the last look left them
+  bool first_look = false;  // since this node hosts the shard
+  Reply<LookPtr> reply;
+  MonoTime leader_since = MonoTime::min();  // see Inputs
+};
+
+}  // namespace shoal::controllers

@@ -1,0 +1,106 @@
+#include "actors/controllers/runner/workload_actor.hpp"
+
+#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/writes/webhook/client/ask_all.hpp"
+#include "storage/objects/key.hpp"
+
+namespace shoal::controllers {
+namespace {
+
+// The replica is at most a moment behind the changes that the controller has read.
+constexpr Duration view_retry = 2ms;
+
+// A reconcile reads all pods of its object. To do so for each change of one of them would take a
+// time that grows with the square of their number. After a reconcile, an object therefore rests for
+// a multiple of the time that it took, and the changes meanwhile are handled together.
+constexpr int rest_factor = 20;
+constexpr Duration rest_max = 1s;
+// A plan with this many units was worth its reconcile, and is usually followed by another one.
+constexpr size_t large_plan_units = 250;
+
+About about(const ObjectName& name, const objects::View& view) {
+  const auto& kind = *name.kind;
+  const auto object = view.snapshot().get(objects::key_of(kind, name.namespace_, name.name));
+  if (!object) return {};
+  return {std::string(kind.api_version), std::string(kind.kind), name.namespace_, name.name,
+          object->uid};
+}
+
+}  // namespace
+
+WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const ControllersSetup> setup,
+                             std::shared_ptr<const ControllerRow> row, ObjectName name)
+    : Actor(context), setup_(std::move(setup)), row_(std::move(row)), name_(std::move(name)) {}
+
+void WorkloadActor::on(const LookAt& m) {
+  if (const auto rest = rests_until_ - context().now(); rest > Duration::zero()) {
+    send_later(rest, m);
+    return;
+  }
+  objects::View view = setup_->view();
+  if (view.revision() < m.at_least) {
+    send_later(view_retry, m);
+    return;
+  }
+  look(view, m);
+}
+
+// A plan on its way through admission.
+struct WorkloadActor::Planned {
+  objects::View view;
+  objects::Plan plan;
+  api::WriteContext context;
+  LookPtr look = std::make_shared<Look>();
+  Reply<LookPtr> reply;
+};
+
+void WorkloadActor::look(const objects::View& view, const LookAt& request) {
+  auto planned = std::make_shared<Planned>(Planned{view, {}, {}});
+  planned->reply = request.reply;
+  Look& look = *planned->look;
+  look.about = about(name_, view);
+  look.times = request.times;
+  const auto usage = setup_->usage();
+  Inputs inputs{context().wall(), context().random().next(), request.last,
+                &look.times,      setup_->tokens.get(),      usage.get()};
+  inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
+  if (request.leader_since == MonoTime::max())
+    inputs.leader_since = WallTime::max();
+  else if (request.leader_since != MonoTime::min())
+    inputs.leader_since = inputs.now - (context().now() - request.leader_since);
+  look.times.begin_look(inputs.now, context().now(), request.first_look);
+  const MonoTime began = context().now();
+  planned->plan = checked_look(*row_, view, name_, inputs);
+  // A single slow reconcile may only mean that the thread was preempted.
+  const Duration cost = context().now() - began;
+  if (planned->plan.units.size() < large_plan_units)
+    rests_until_ = began + cost + std::min(rest_factor * std::min(cost, last_cost_), rest_max);
+  last_cost_ = cost;
+
+  api::WriteContext& write = planned->context;
+  write.caller = caller_of(*row_);
+  write.manager.name = manager_of(*row_);
+  write.now = inputs.now;
+  write.seed = context().random().next();
+  write.disabled_plugins = setup_->disabled_plugins;
+  write.not_ready_toleration = setup_->not_ready_toleration;
+  write.unreachable_toleration = setup_->unreachable_toleration;
+  write.inquiry = setup_->webhooks.new_inquiry();
+  admit_plan(planned);
+}
+
+void WorkloadActor::admit_plan(const std::shared_ptr<Planned>& planned) {
+  const auto& inquiry = planned->context.inquiry;
+  Admitted admitted = admit(planned->context, planned->view, planned->plan);
+  if (inquiry && inquiry->is_waiting())
+    return webhook::ask_all(setup_->webhooks.asker, inquiry, context().reentry(),
+                            [this, planned] { admit_plan(planned); });
+  Look& look = *planned->look;
+  look.proposals = std::move(admitted.proposals);
+  look.settled = std::move(admitted.settled);
+  look.reports = std::move(planned->plan.reports);
+  look.look_again = planned->plan.look_again;
+  planned->reply.answer(planned->look);
+}
+
+}  // namespace shoal::controllers

@@ -1,0 +1,35 @@
+#pragma once
+// WorkloadActor looks at one primary object of a controller when it is asked to: it takes the
+// newest view, calls the controller's functions, passes the plan through admission, which may have
+// to wait for webhooks, and replies with the result. It keeps no state, so it may be killed at any
+// time and is stopped when idle. If looking at an object crashes the actor repeatedly, only this
+// object's actor is degraded.
+
+#include <memory>
+
+#include "actors/controllers/runner/messages.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::controllers {
+
+class WorkloadActor final : public Actor<WorkloadActor, LookAt> {
+ public:
+  WorkloadActor(Context& context, std::shared_ptr<const ControllersSetup> setup,
+                std::shared_ptr<const ControllerRow> row, ObjectName name);
+  void on(const LookAt& m);
+
+ private:
+  struct Planned;
+  void look(const objects::View& view, const LookAt& request);
+  void admit_plan(const std::shared_ptr<Planned>& planned);
+
+  std::shared_ptr<const ControllersSetup> setup_;
+  std::shared_ptr<const ControllerRow> row_;
+  ObjectName name_;
+  Duration last_cost_{};  // of the last reconcile
+  MonoTime rests_until_{};
+};
+
+using WorkloadRef = Ref<WorkloadActor::Mail>;
+
+}  // namespace shoal::controllers

@@ -1,2 +1,0 @@
-# HTTPS/1.1 client, reverse proxy, probes, gRPC, and the TCP forwarder that gives a local cluster one address.
-shoal_module(http_client LINKS vocab tls http_server EXTERNAL asio openssl nghttp2 fmt TEST_LINKS http_server)

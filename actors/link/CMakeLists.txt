@@ -1,2 +1,0 @@
-# Links between nodes: TLS, pins, two connections per peer, credit, evidence of death.
-shoal_module(link LINKS vocab link_message data_directory metrics EXTERNAL asio openssl capnp)

@@ -1,0 +1,238 @@
+#include "actors/net/client/client_connection.hpp"
+
+#include <boost/asio/connect.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/write.hpp>
+
+namespace shoal::http {
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+namespace {
+
+constexpr size_t read_bytes = 64 * 1024;
+constexpr int keep_alive_s = 10;
+
+class SocketClient final : public ClientConnection,
+                           public std::enable_shared_from_this<SocketClient> {
+ public:
+  SocketClient(std::shared_ptr<IoLoop> loop, std::shared_ptr<const TlsContext> tls)
+      : loop_(std::move(loop)), resolver_(loop_->context()), socket_(loop_->context()) {
+    if (tls) channel_ = std::make_unique<TlsChannel>(std::move(tls));
+  }
+
+  void set_events(ConnectionEvents events) override { events_ = std::move(events); }
+  void open(const std::string& host, uint16_t port) override;
+  void send(std::string_view bytes) override;
+  void hold(bool held) override;
+  void close() override;
+  bool is_open() const override { return open_; }
+  std::optional<Duration> silence() override;
+  Duration since_last_packet() override;
+  void probe_often(bool often) override;
+
+ private:
+  void connect(const tcp::resolver::results_type& endpoints);
+  void on_connected();
+  std::optional<tcp_info> tcp_state();
+  void wait_readable();
+  void on_readable();
+  void take(std::string_view bytes);
+  void opened();
+  void write();
+  void written();
+  void end(Status status);
+  void fail(const char* doing, const error_code& error);
+
+  const std::shared_ptr<IoLoop> loop_;
+  tcp::resolver resolver_;
+  tcp::socket socket_;
+  std::unique_ptr<TlsChannel> channel_;
+  ConnectionEvents events_;
+  std::string output_;   // not yet passed to the socket
+  std::string writing_;  // being written by the socket
+  int probe_interval_s_ = 0;
+  bool open_ = false;
+  bool closed_ = false;
+  bool held_ = false;
+  bool is_held() const { return held_ && open_; }  // a handshake is not held up
+  bool waiting_ = false;                           // for the socket to become readable
+};
+
+void SocketClient::fail(const char* doing, const error_code& error) {
+  end(Status(Code::unavailable, std::string(doing) + ": " + error.message()));
+}
+
+void SocketClient::open(const std::string& host, uint16_t port) {
+  error_code error;
+  auto address = asio::ip::make_address(host, error);
+  if (!error) {
+    tcp::endpoint endpoint(address, port);
+    return connect(tcp::resolver::results_type::create(endpoint, host, std::to_string(port)));
+  }
+  resolver_.async_resolve(host, std::to_string(port),
+                          [self = shared_from_this()](error_code e, auto endpoints) {
+                            if (e) return self->fail("resolve", e);
+                            if (!self->closed_) self->connect(endpoints);
+                          });
+}
+
+void SocketClient::connect(const tcp::resolver::results_type& endpoints) {
+  asio::async_connect(socket_, endpoints,
+                      [self = shared_from_this()](error_code error, const tcp::endpoint&) {
+                        if (self->closed_) return;
+                        if (error) return self->fail("connect", error);
+                        self->on_connected();
+                      });
+}
+
+void SocketClient::on_connected() {
+  error_code ignored;
+  socket_.non_blocking(true, ignored);
+  socket_.set_option(tcp::no_delay(true), ignored);
+  // Otherwise, a quiet stream would never notice that the server's machine is gone.
+  socket_.set_option(tcp::socket::keep_alive(true), ignored);
+  probe_often(false);
+  wait_readable();
+  if (channel_) return take({});  // the client begins the TLS handshake
+  opened();
+}
+
+void SocketClient::probe_often(bool often) {
+  const int seconds = often ? 1 : keep_alive_s;
+  if (std::exchange(probe_interval_s_, seconds) == seconds) return;
+  // Setting the idle time may send a probe at once, and the next one follows after the interval.
+  for (const int option : {TCP_KEEPINTVL, TCP_KEEPIDLE})
+    setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &seconds, sizeof seconds);
+}
+
+std::optional<tcp_info> SocketClient::tcp_state() {
+  tcp_info state{};
+  socklen_t size = sizeof state;
+  if (getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &state, &size) != 0)
+    return std::nullopt;
+  return state;
+}
+
+std::optional<Duration> SocketClient::silence() {
+  const auto state = tcp_state();
+  if (!state) return std::nullopt;
+  if (state->tcpi_state == TCP_SYN_SENT) return Duration::max();
+  // One probe may be lost, and Linux limits the rate at which it answers them.
+  if (state->tcpi_unacked == 0 && state->tcpi_probes < 2) return std::nullopt;
+  return std::chrono::milliseconds(state->tcpi_last_ack_recv);
+}
+
+Duration SocketClient::since_last_packet() {
+  const auto state = tcp_state();
+  if (!state || state->tcpi_state == TCP_SYN_SENT) return Duration::max();
+  return std::chrono::milliseconds(std::min(state->tcpi_last_ack_recv, state->tcpi_last_data_recv));
+}
+
+void SocketClient::opened() {
+  open_ = true;
+  auto on_open = events_.on_open;
+  if (on_open) on_open();
+}
+
+void SocketClient::hold(bool held) {
+  held_ = held;
+  if (!held_ && open_) wait_readable();
+}
+
+void SocketClient::wait_readable() {
+  if (is_held() || std::exchange(waiting_, true)) return;
+  socket_.async_wait(tcp::socket::wait_read, [self = shared_from_this()](error_code error) {
+    self->waiting_ = false;
+    if (self->closed_) return;
+    if (error) return self->fail("read", error);
+    if (!self->is_held()) self->on_readable();
+  });
+}
+
+void SocketClient::on_readable() {
+  thread_local std::string buffer(read_bytes, '\0');
+  error_code error;
+  size_t size = socket_.read_some(asio::buffer(buffer), error);
+  if (error == asio::error::would_block) return wait_readable();
+  if (error) return fail("read", error);
+  take({buffer.data(), size});
+  if (!closed_) wait_readable();
+}
+
+void SocketClient::take(std::string_view bytes) {
+  auto self = shared_from_this();  // a callback may release the last other reference
+  auto on_bytes = [this](std::string_view data) {
+    auto event = events_.on_bytes;
+    if (event && !data.empty()) event(data);
+  };
+  if (!channel_) return on_bytes(bytes);
+  std::string plain;
+  Status status = channel_->receive(bytes, plain, output_);
+  write();
+  if (status.ok() && channel_->established() && !open_) opened();
+  if (!closed_) on_bytes(plain);
+  if (!status.ok()) return end(status);
+  if (channel_->ended()) end(Status(Code::unavailable, "the server closed the connection"));
+}
+
+void SocketClient::send(std::string_view bytes) {
+  if (closed_) return;
+  if (!channel_) {
+    output_ += bytes;
+  } else if (Status status = channel_->send(bytes, output_); !status.ok()) {
+    return end(status);
+  }
+  write();
+}
+
+void SocketClient::write() {
+  if (closed_ || output_.empty() || !writing_.empty()) return;
+  writing_.swap(output_);
+  asio::async_write(socket_, asio::buffer(writing_),
+                    [self = shared_from_this()](error_code error, size_t) {
+                      self->writing_.clear();
+                      // Ignore errors here: a server that refuses an upload has already sent its
+                      // response, and reading it gives the result.
+                      if (!error) self->written();
+                    });
+}
+
+void SocketClient::written() {
+  if (!output_.empty()) return write();
+  const auto on_sent = events_.on_sent;
+  if (on_sent && !closed_) on_sent();
+}
+
+void SocketClient::end(Status status) {
+  if (closed_) return;
+  auto on_end = events_.on_end;
+  close();
+  if (on_end) on_end(std::move(status));
+}
+
+void SocketClient::close() {
+  if (std::exchange(closed_, true)) return;
+  open_ = false;
+  error_code ignored;
+  resolver_.cancel();
+  if (channel_ && writing_.empty() && socket_.is_open()) {
+    std::string farewell;
+    channel_->close(farewell);
+    socket_.write_some(asio::buffer(farewell), ignored);
+  }
+  socket_.close(ignored);
+  // The events are cleared later, because one of them may have called this function.
+  loop_->post([self = shared_from_this()] { self->events_ = {}; });
+}
+
+}  // namespace
+
+std::shared_ptr<ClientConnection> make_client_connection(std::shared_ptr<IoLoop> loop,
+                                                         std::shared_ptr<const TlsContext> tls) {
+  return std::make_shared<SocketClient>(std::move(loop), std::move(tls));
+}
+
+}  // namespace shoal::http

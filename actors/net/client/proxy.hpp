@@ -1,0 +1,56 @@
+#pragma once
+// Proxy is a reverse proxy: it sends a request to another server and streams the response to a
+// client of this one. If the other server switches protocols (status 101), bytes flow in both
+// directions. A side that does not read stops the other side, so a session uses bounded memory. A
+// response that breaks on the way ends in a failure, never in a complete body.
+//
+// Thread safe. Owns one I/O thread, which starts with the first request, and reuses connections.
+
+#include <functional>
+#include <memory>
+
+#include "actors/net/client/client.hpp"
+#include "actors/net/http/exchange.hpp"
+
+namespace shoal::http {
+
+// Further requests fail with too_many_requests. Half of the connections of a server stay available.
+inline constexpr size_t proxy_sessions_max = 2048;
+// For a response without an upgrade, such as a watch or a log.
+inline constexpr Duration proxy_response_timeout = std::chrono::hours(4);
+
+// Returns the request as it is passed on. It has no headers that belong to the client's connection,
+// except those of an upgrade, and none that state an identity: Authorization, Impersonate-* and
+// X-Remote-*. The client's address is appended to X-Forwarded-For.
+ClientRequest forwarded_request(const Request& request);
+
+// A request that a Proxy forwards. Thread safe.
+class Forwarding {
+ public:
+  virtual ~Forwarding() = default;
+  virtual void suspect_machine() = 0;  // see Call
+};
+
+class Proxy {
+ public:
+  Proxy();
+  ~Proxy();  // closes
+
+  // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
+  // client disconnects, the request is cancelled. The result expires after the request has ended.
+  std::weak_ptr<Forwarding> forward(ClientOptions server, ClientRequest request,
+                                    std::shared_ptr<Exchange> client,
+                                    std::function<void(const Status&)> on_unreachable);
+  // Like Client::send, with the connections of the proxy. `done` must not block.
+  void send(ClientOptions server, ClientRequest request,
+            std::function<void(Result<Response>)> done);
+  // Ends all requests and waits for their callbacks. Later requests fail at once. Must not be
+  // called from a callback.
+  void close();
+
+ private:
+  class Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace shoal::http

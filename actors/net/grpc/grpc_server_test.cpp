@@ -1,0 +1,31 @@
+// cluster-tests/containers/device_plugins_test.py calls the server with an independent client.
+
+#include "actors/net/grpc/grpc_server.hpp"
+
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+namespace shoal::http {
+namespace {
+
+TEST(GrpcServerCalls, are_answered_unless_they_are_too_large) {
+  const std::string path = testing::TempDir() + "shoal-grpc-" + std::to_string(getpid());
+  auto server = GrpcServer::listen(path, [](const std::string& method, const std::string& request) {
+    if (method != "/Echo") return GrpcAnswer{GrpcCode::unimplemented, "no such method"};
+    return GrpcAnswer{.response = request};
+  });
+  ASSERT_TRUE(server.ok()) << server.status().message();
+  const auto call = [&](const char* method, const std::string& request) -> std::string {
+    const auto answer = call_grpc(
+        {.host = path, .method = method, .request = request, .timeout = std::chrono::minutes(1)});
+    return answer.ok() ? answer->response + answer->error : answer.status().message();
+  };
+  EXPECT_EQ(call("/Echo", std::string(grpc_request_bytes_max, 'x')), "the connection broke");
+  EXPECT_EQ(call("/Echo", "hello"), "hello");
+  EXPECT_EQ(call("/Echo", ""), "");
+  EXPECT_EQ(call("/Other", ""), "no such method");
+  unlink(path.c_str());
+}
+
+}  // namespace
+}  // namespace shoal::http

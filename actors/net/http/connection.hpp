@@ -1,0 +1,35 @@
+#pragma once
+// Connection owns one accepted socket with its TLS channel and its protocol. It belongs to its I/O
+// thread; only the server creates it. It transfers bytes and closes the socket; the Protocol
+// interprets them.
+
+#include <functional>
+#include <memory>
+
+#include "actors/net/http/protocol.hpp"
+#include "actors/net/http/tls_channel.hpp"
+
+namespace shoal::http {
+
+class Connection {
+ public:
+  virtual ~Connection() = default;
+  virtual void start() = 0;
+  virtual void tick(MonoTime now) = 0;
+  // Returns the time of the last output. Returns nothing while a request is being answered, and
+  // while a new client has had no time to send one.
+  virtual std::optional<MonoTime> idle_since(MonoTime now) const = 0;
+  // Whether an idle connection has received a part of a request.
+  virtual bool receiving() const = 0;
+  virtual void shut_down() = 0;  // finishes open requests first
+  virtual void close() = 0;      // at once
+};
+
+// Takes ownership of `descriptor`, a connected TCP socket. Without `tls`, the connection is not
+// encrypted. `on_closed` is called once, on the I/O thread.
+std::shared_ptr<Connection> make_connection(int descriptor, bool ipv6,
+                                            std::shared_ptr<ConnectionContext> context,
+                                            std::shared_ptr<const TlsContext> tls,
+                                            std::function<void(Connection*)> on_closed);
+
+}  // namespace shoal::http

@@ -1,0 +1,59 @@
+#pragma once
+// Exchange is used to answer one request; Responder receives the requests of a server. These two
+// interfaces connect the HTTP server with the API server. Tests can replace either side.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/net/http/message.hpp"
+#include "schema/base/bytes.hpp"
+
+namespace shoal::http {
+
+// Answers one request in one of two ways: call respond() once; or call start() once, write() any
+// number of times and finish(). Calls in a wrong order, and calls after the client has
+// disconnected, do nothing. If all references are dropped without an answer, the client gets status
+// 500, or its stream is reset if the response had started. Thread safe.
+//
+// start() with status 101 upgrades an HTTP/1.1 connection to another protocol. From then on,
+// write() sends bytes without framing, and on_input() receives the bytes of the client.
+class Exchange {
+ public:
+  virtual ~Exchange() = default;
+
+  virtual void respond(Response response) = 0;
+
+  virtual void start(int status, Headers headers) = 0;
+  // Returns false if the client has disconnected or if the stream's buffer is over its limit. The
+  // chunk was then not accepted.
+  virtual bool write(Bytes chunk) = 0;
+  virtual void finish() = 0;
+  // Ends the stream such that the client sees an error and not a complete body.
+  virtual void abort() = 0;
+  virtual size_t buffered() const = 0;  // bytes accepted but not yet passed to the kernel
+  virtual bool closed() const = 0;
+  // `callback` is called once, on the I/O thread, when the stream has ended for any reason,
+  // including finish(). If the stream has already ended, it is called at once.
+  virtual void on_close(std::function<void()> callback) = 0;
+  // After a write was refused, `callback` is called on the I/O thread when the buffer falls below
+  // half of its limit.
+  virtual void on_drained(std::function<void()> callback) = 0;
+
+  // Call this before an upgrade. Afterwards, `callback` gets the bytes of the client, in order and
+  // one call at a time. It must not block. An exchange that cannot be upgraded has no input.
+  virtual void on_input(std::function<void(std::string_view)> /*callback*/) {}
+  // While input is held, nothing more is read from the client. Earlier input is still delivered.
+  virtual void hold_input(bool /*held*/) {}
+};
+
+class Responder {
+ public:
+  virtual ~Responder() = default;
+  // Called on an I/O thread and must not block. The answer can be given immediately, or later from
+  // any thread.
+  virtual void handle(Request&& request, std::shared_ptr<Exchange> exchange) = 0;
+};
+
+}  // namespace shoal::http

@@ -1,0 +1,24 @@
+#pragma once
+// Compresses and decompresses gzip in memory, with a limit on the size. Pure.
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "schema/base/bytes.hpp"
+#include "schema/base/result.hpp"
+
+namespace shoal::http {
+
+// Responses of at least this size are compressed if the client accepts it, as in Kubernetes.
+constexpr size_t gzip_bytes_min = 128 * 1024;
+
+bool accepts_gzip(std::string_view accept_encoding);
+// Compresses a text that consists of several pieces. The result is in pieces too, so that a long
+// text needs no large buffer.
+Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain);
+// Returns too_large if the plain text is longer than the limit, and bad_request if the input is not
+// valid gzip.
+Result<Bytes> gunzip(std::string_view packed, size_t plain_bytes_max);
+
+}  // namespace shoal::http

@@ -1,0 +1,30 @@
+#pragma once
+// IncomingRequest collects the body of a request that is not complete yet. Its sender is not
+// authenticated, so its memory counts against limits of the connection and of the whole server.
+// Used only on the I/O thread of the connection, whose context must outlive it.
+
+#include <string>
+
+#include "actors/net/http/protocol.hpp"
+
+namespace shoal::http {
+
+class IncomingRequest {
+ public:
+  explicit IncomingRequest(ConnectionContext& context) : context_(context) {}
+  IncomingRequest(const IncomingRequest&) = delete;
+  ~IncomingRequest() { clear(); }
+
+  // Counts memory that the caller keeps. Both functions return false if a limit is reached.
+  [[nodiscard]] bool reserve(size_t bytes);
+  [[nodiscard]] bool append(std::string_view piece);
+  const std::string& body() const { return body_; }
+  void clear();  // also frees the memory
+
+ private:
+  ConnectionContext& context_;
+  std::string body_;
+  size_t reserved_ = 0;
+};
+
+}  // namespace shoal::http

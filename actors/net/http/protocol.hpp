@@ -1,0 +1,66 @@
+#pragma once
+// Protocol handles the HTTP messages of one connection. It has no socket: input and the time are
+// passed in, output is pulled. Implemented for HTTP/1.1 and HTTP/2 and tested without a network.
+// Used only on one I/O thread.
+
+#include <atomic>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/net/http/exchange.hpp"
+#include "actors/net/http/io_loop.hpp"
+#include "actors/net/http/server.hpp"
+#include "schema/base/time.hpp"
+
+namespace shoal::http {
+
+// What all requests of a connection share.
+struct ConnectionContext {
+  std::shared_ptr<IoLoop> loop;
+  std::shared_ptr<Responder> responder;
+  ServerLimits limits;
+  std::optional<tls::Identity> peer;
+  std::string peer_error;
+  std::string remote_address;
+  uint16_t remote_port = 0;
+  bool tls = false;
+  // Memory of the incomplete requests of this connection, and of all connections.
+  size_t incoming_bytes = 0;
+  std::shared_ptr<std::atomic<size_t>> server_incoming_bytes =
+      std::make_shared<std::atomic<size_t>>();
+  std::function<void()> wake;        // there is output; call pull() soon
+  std::function<void()> on_request;  // updates a counter
+  std::function<void()> on_refused;
+};
+
+class Protocol {
+ public:
+  virtual ~Protocol() = default;
+  virtual void receive(std::string_view bytes, MonoTime now) = 0;
+  // Appends output until `out` contains `bytes_max` bytes or nothing is left.
+  virtual void pull(std::string& out, size_t bytes_max, MonoTime now) = 0;
+  // Checks the timeouts.
+  virtual void tick(MonoTime now) = 0;
+  // Accepts no new requests; the connection ends when the open ones have finished.
+  virtual void shut_down() = 0;
+  // False while input that the client sent ahead fills its buffer, or while input is held.
+  virtual bool wants_input() const = 0;
+  // Whether the connection has switched to another protocol (status 101).
+  virtual bool upgraded() const { return false; }
+  // Whether a request is being answered. An incomplete request does not count.
+  virtual bool answering() const = 0;
+  // Whether a part of a request has arrived. Meaningful only while none is being answered.
+  virtual bool receiving() const = 0;
+  // The connection should be closed after the output has been sent.
+  virtual bool done() const = 0;
+  // Call this when the socket is closed. Ends all streams.
+  virtual void disconnected() = 0;
+};
+
+std::unique_ptr<Protocol> make_h1_protocol(std::shared_ptr<ConnectionContext> context,
+                                           MonoTime now);
+std::unique_ptr<Protocol> make_h2_protocol(std::shared_ptr<ConnectionContext> context,
+                                           MonoTime now);
+
+}  // namespace shoal::http

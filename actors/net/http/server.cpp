@@ -1,0 +1,309 @@
+#include "actors/net/http/server.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <condition_variable>
+#include <future>
+#include <map>
+#include <mutex>
+#include <vector>
+
+#include "actors/net/http/connection.hpp"
+
+namespace shoal::http {
+namespace asio = boost::asio;
+using asio::ip::tcp;
+using boost::system::error_code;
+
+namespace {
+constexpr Duration accept_retry = std::chrono::milliseconds(100);
+}
+
+// A loop with its connections. Used only on that loop once it is running.
+struct Shard {
+  std::shared_ptr<IoLoop> loop = std::make_shared<IoLoop>();
+  asio::steady_timer timer{loop->context()};
+  std::map<Connection*, std::shared_ptr<Connection>> connections;
+  std::map<Connection*, MonoTime> close_at;  // of those that are being disconnected
+};
+
+class Server::Impl : public std::enable_shared_from_this<Impl> {
+ public:
+  Impl(ServerOptions options, std::shared_ptr<Responder> responder)
+      : options_(std::move(options)), responder_(std::move(responder)) {}
+
+  Status listen();
+  void run();
+  uint16_t port() const { return port_; }
+  Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
+  void disconnect_clients(Duration drain);
+  ServerCounters counters() const;
+  void stop(Duration drain);
+
+ private:
+  bool full() const { return open_ >= options_.limits.connections_max; }
+  void accept();
+  void adopt(Shard& shard, tcp::socket socket);
+  void tick(Shard& shard);
+  void make_room(Shard& shard);
+  Duration tick_every() const;
+  std::shared_ptr<ConnectionContext> new_context(const Shard& shard, const tcp::endpoint& peer);
+  void on_closed(Shard& shard, Connection* connection);
+  void on_each_loop(const std::function<void(Shard&)>& job);
+
+  const ServerOptions options_;
+  const std::shared_ptr<Responder> responder_;
+  std::vector<std::unique_ptr<Shard>> shards_;
+  std::unique_ptr<tcp::acceptor> acceptor_;
+  std::unique_ptr<asio::steady_timer> accept_timer_;
+  uint16_t port_ = 0;
+  size_t next_shard_ = 0;
+  bool accepting_ = false;  // used on the first loop
+
+  std::mutex mutex_;  // guards tls_ and the wait for open connections
+  std::condition_variable all_closed_;
+  std::shared_ptr<const TlsContext> tls_;
+  std::shared_ptr<std::atomic<size_t>> incoming_bytes_ = std::make_shared<std::atomic<size_t>>();
+  std::atomic<bool> stopping_{false};
+  std::atomic<uint64_t> accepted_{0}, open_{0}, requests_{0}, refused_{0};
+};
+
+Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
+                                     const std::string& client_ca_pem) {
+  SHOAL_ASSIGN(auto context, TlsContext::server(certificate, client_ca_pem));
+  std::lock_guard lock(mutex_);
+  tls_ = std::move(context);
+  return Status();
+}
+
+Status Server::Impl::listen() {
+  tls_ = options_.tls;
+  if (!options_.plain && !tls_)
+    SHOAL_TRY(set_certificate(options_.certificate, options_.client_ca_pem));
+  for (size_t i = 0; i < std::max<size_t>(1, options_.io_threads); ++i) {
+    shards_.push_back(std::make_unique<Shard>());
+  }
+  error_code error;
+  auto address = asio::ip::make_address(options_.address, error);
+  if (error) return Status(Code::bad_request, "not an IP address: " + options_.address);
+  tcp::endpoint endpoint(address, options_.port);
+  acceptor_ = std::make_unique<tcp::acceptor>(shards_[0]->loop->context());
+  accept_timer_ = std::make_unique<asio::steady_timer>(shards_[0]->loop->context());
+  if (options_.listener >= 0) {
+    acceptor_->assign(tcp::v4(), options_.listener, error);
+  } else {
+    acceptor_->open(endpoint.protocol(), error);
+    if (!error) acceptor_->set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) acceptor_->bind(endpoint, error);
+    if (!error) acceptor_->listen(asio::socket_base::max_listen_connections, error);
+  }
+  if (error) {
+    return Status(Code::unavailable, "listening on " + options_.address + ":" +
+                                         std::to_string(options_.port) + ": " + error.message());
+  }
+  port_ = acceptor_->local_endpoint(error).port();
+  return Status();
+}
+
+void Server::Impl::run() {
+  for (auto& shard : shards_) {
+    shard->loop->run_in_thread("http-io");
+    shard->loop->post([self = shared_from_this(), &shard = *shard] { self->tick(shard); });
+  }
+  shards_[0]->loop->post([self = shared_from_this()] { self->accept(); });
+}
+
+void Server::Impl::accept() {
+  if (accepting_ || stopping_ || full()) return;
+  accepting_ = true;
+  Shard& shard = *shards_[next_shard_++ % shards_.size()];
+  acceptor_->async_accept(shard.loop->context(), [self = shared_from_this(), &shard](
+                                                     error_code error, tcp::socket socket) {
+    self->accepting_ = false;
+    if (self->stopping_) return;
+    if (error) {
+      // Probably out of file descriptors. Closed connections will release some.
+      self->accept_timer_->expires_after(accept_retry);
+      self->accept_timer_->async_wait([self](error_code e) {
+        if (!e) self->accept();
+      });
+      return;
+    }
+    ++self->accepted_;
+    ++self->open_;
+    auto moved = std::make_shared<tcp::socket>(std::move(socket));
+    shard.loop->post([self, &shard, moved] { self->adopt(shard, std::move(*moved)); });
+    self->accept();
+  });
+}
+
+std::shared_ptr<ConnectionContext> Server::Impl::new_context(const Shard& shard,
+                                                             const tcp::endpoint& peer) {
+  auto context = std::make_shared<ConnectionContext>();
+  context->loop = shard.loop;
+  context->responder = responder_;
+  context->limits = options_.limits;
+  context->remote_address = peer.address().to_string();
+  context->remote_port = peer.port();
+  context->tls = !options_.plain;
+  context->server_incoming_bytes = incoming_bytes_;
+  context->on_request = [this] { ++requests_; };
+  context->on_refused = [this] { ++refused_; };
+  return context;
+}
+
+void Server::Impl::adopt(Shard& shard, tcp::socket socket) {
+  error_code error;
+  tcp::endpoint peer = socket.remote_endpoint(error);
+  int descriptor = error ? -1 : socket.release(error);
+  if (error || stopping_) {
+    on_closed(shard, nullptr);
+    return;
+  }
+  std::shared_ptr<const TlsContext> tls;
+  {
+    std::lock_guard lock(mutex_);
+    tls = tls_;
+  }
+  auto connection =
+      make_connection(descriptor, peer.address().is_v6(), new_context(shard, peer), std::move(tls),
+                      [weak = weak_from_this(), &shard](Connection* closed) {
+                        if (auto self = weak.lock()) self->on_closed(shard, closed);
+                      });
+  shard.connections.emplace(connection.get(), connection);
+  connection->start();
+  make_room(shard);
+}
+
+// A full server closes the connection that has been idle for the longest time, so that idle clients
+// cannot keep new ones out. Connections with an incomplete request are closed last.
+void Server::Impl::make_room(Shard& shard) {
+  if (!full()) return;
+  const MonoTime now = shard.loop->now();
+  std::pair lowest(true, MonoTime::max());
+  Connection* chosen = nullptr;
+  for (const auto& [connection, owner] : shard.connections) {
+    const auto since = connection->idle_since(now);
+    if (!since) continue;
+    if (const std::pair rank(connection->receiving(), *since); rank < lowest) {
+      lowest = rank;
+      chosen = connection;
+    }
+  }
+  if (chosen) chosen->close();
+}
+
+void Server::Impl::on_closed(Shard& shard, Connection* connection) {
+  shard.close_at.erase(connection);
+  if (auto node = shard.connections.extract(connection)) {
+    // The connection is calling this function, so it is destroyed later.
+    shard.loop->post([last = std::move(node.mapped())] {});
+  }
+  bool was_full = open_-- >= options_.limits.connections_max;
+  if (was_full) shards_[0]->loop->post([self = shared_from_this()] { self->accept(); });
+  std::lock_guard lock(mutex_);
+  all_closed_.notify_all();
+}
+
+Duration Server::Impl::tick_every() const {
+  const ServerLimits& limits = options_.limits;
+  Duration least = std::min({limits.handshake_timeout, limits.header_timeout, limits.body_timeout,
+                             limits.idle_timeout, limits.write_timeout});
+  return std::clamp<Duration>(least / 4, std::chrono::milliseconds(10), std::chrono::seconds(1));
+}
+
+void Server::Impl::tick(Shard& shard) {
+  if (stopping_) return;
+  MonoTime now = shard.loop->now();
+  auto connections = shard.connections;  // a copy, because tick() may close a connection
+  for (const auto& [key, connection] : connections) connection->tick(now);
+  for (const auto& [connection, deadline] : std::map(shard.close_at))
+    if (now >= deadline) connection->close();
+  make_room(shard);
+  shard.timer.expires_after(tick_every());
+  shard.timer.async_wait([weak = weak_from_this(), &shard](error_code error) {
+    auto self = weak.lock();
+    if (!error && self) self->tick(shard);
+  });
+}
+
+void Server::Impl::disconnect_clients(Duration drain) {
+  for (auto& shard : shards_)
+    shard->loop->post([self = shared_from_this(), &shard = *shard, drain] {
+      for (const auto& [key, connection] : std::map(shard.connections)) {
+        shard.close_at.emplace(key, shard.loop->now() + drain);
+        connection->shut_down();
+      }
+    });
+}
+
+ServerCounters Server::Impl::counters() const {
+  return {accepted_.load(), open_.load(), requests_.load(), refused_.load()};
+}
+
+void Server::Impl::on_each_loop(const std::function<void(Shard&)>& job) {
+  for (auto& shard : shards_) {
+    std::promise<void> done;
+    shard->loop->post([&] {
+      job(*shard);
+      done.set_value();
+    });
+    done.get_future().wait();
+  }
+}
+
+void Server::Impl::stop(Duration drain) {
+  if (stopping_.exchange(true)) return;
+  on_each_loop([this](Shard& shard) {
+    if (&shard == shards_[0].get()) {
+      error_code ignored;
+      acceptor_->close(ignored);
+      accept_timer_->cancel();
+    }
+    shard.timer.cancel();
+    auto connections = shard.connections;
+    for (const auto& [key, connection] : connections) connection->shut_down();
+  });
+  {
+    std::unique_lock lock(mutex_);
+    all_closed_.wait_for(lock, drain, [this] { return open_ == 0; });
+  }
+  on_each_loop([](Shard& shard) {
+    auto connections = shard.connections;
+    for (const auto& [key, connection] : connections) connection->close();
+  });
+  for (auto& shard : shards_) shard->loop->stop();
+}
+
+Result<std::unique_ptr<Server>> Server::start(ServerOptions options,
+                                              std::shared_ptr<Responder> responder) {
+  auto impl = std::make_shared<Impl>(std::move(options), std::move(responder));
+  SHOAL_TRY(impl->listen());
+  impl->run();
+  return std::unique_ptr<Server>(new Server(std::move(impl)));
+}
+
+Server::Server(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Server::~Server() {
+  stop(Duration::zero());
+}
+uint16_t Server::port() const {
+  return impl_->port();
+}
+void Server::disconnect_clients(Duration drain) {
+  impl_->disconnect_clients(drain);
+}
+ServerCounters Server::counters() const {
+  return impl_->counters();
+}
+void Server::stop(Duration drain) {
+  impl_->stop(drain);
+}
+Status Server::set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem) {
+  return impl_->set_certificate(certificate, client_ca_pem);
+}
+
+}  // namespace shoal::http

@@ -1,0 +1,244 @@
+#include "actors/net/http/stream.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "actors/net/http/gzip.hpp"
+
+namespace shoal::http {
+namespace {
+
+std::optional<size_t> announced_size(const Headers& headers) {
+  const auto text = headers.find("content-length");
+  size_t size = 0;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), size);
+  return error == std::errc() && end == text.end() ? std::optional(size) : std::nullopt;
+}
+
+}  // namespace
+
+Stream::Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
+               const Request& request)
+    : loop_(std::move(loop)),
+      host_(host),
+      buffer_bytes_(buffer_bytes),
+      gzip_(accepts_gzip(request.headers.find("accept-encoding"))),
+      head_request_(request.method == "HEAD") {}
+
+std::shared_ptr<Exchange> Stream::caller_end() {
+  return {this, [self = shared_from_this()](Exchange*) { self->abandon(); }};
+}
+
+void Stream::wake() {
+  if (loop_->here()) {
+    if (host_) host_->on_ready(*this);
+    return;
+  }
+  {
+    std::lock_guard lock(mutex_);
+    if (woken_ || closed_) return;
+    woken_ = true;
+  }
+  loop_->post([self = shared_from_this()] {
+    {
+      std::lock_guard lock(self->mutex_);
+      self->woken_ = false;
+    }
+    if (self->host_) self->host_->on_ready(*self);
+  });
+}
+
+void Stream::pack(Response& response) const {
+  if (!gzip_ || response.body_size() < gzip_bytes_min) return;
+  if (response.headers.has("content-encoding")) return;
+  response.rest.insert(response.rest.begin(), std::exchange(response.body, {}));
+  auto packed = gzip(response.rest);
+  if (!packed) return;  // send the uncompressed body instead
+  response.rest = std::move(packed).value();
+  response.headers.add("content-encoding", "gzip");
+  response.headers.add("vary", "Accept-Encoding");
+}
+
+void Stream::respond(Response response) {
+  pack(response);
+  bool bodiless = head_request_ || response.status == 204 || response.status == 304;
+  {
+    std::lock_guard lock(mutex_);
+    if (state_ != State::unanswered || closed_) return;
+    state_ = State::finished;
+    const size_t size = response.body_size();
+    head_ = Head{response.status, std::move(response.headers), size, bodiless};
+    if (!bodiless) {
+      buffered_ += size;
+      if (!response.body.empty()) chunks_.push_back(std::move(response.body));
+      for (Bytes& piece : response.rest)
+        if (!piece.empty()) chunks_.push_back(std::move(piece));
+    }
+  }
+  wake();
+}
+
+void Stream::start(int status, Headers headers) {
+  const auto size = status == 101 ? std::nullopt : announced_size(headers);
+  {
+    std::lock_guard lock(mutex_);
+    if (state_ != State::unanswered || closed_) return;
+    state_ = State::started;
+    bool bodiless = head_request_ || status == 204 || status == 304;
+    head_ = Head{status, std::move(headers), size, bodiless};
+  }
+  wake();
+}
+
+bool Stream::write(Bytes chunk) {
+  {
+    std::lock_guard lock(mutex_);
+    if (state_ != State::started || closed_) return false;
+    // A single chunk may exceed the limit if nothing else is buffered. Otherwise it could never be
+    // sent.
+    if (buffered_ > 0 && buffered_ + chunk.size() > buffer_bytes_) {
+      refused_ = true;
+      return false;
+    }
+    if (chunk.empty() || head_request_) return true;
+    buffered_ += chunk.size();
+    chunks_.push_back(std::move(chunk));
+  }
+  wake();
+  return true;
+}
+
+void Stream::finish() {
+  {
+    std::lock_guard lock(mutex_);
+    if (state_ != State::started || closed_) return;
+    state_ = State::finished;
+  }
+  wake();
+}
+
+void Stream::abort() {
+  {
+    std::lock_guard lock(mutex_);
+    if (closed_) return;
+    state_ = State::aborted;
+    chunks_.clear();
+    buffered_ = 0;
+  }
+  wake();
+}
+
+void Stream::abandon() {
+  bool unanswered = false;
+  bool open = false;
+  {
+    std::lock_guard lock(mutex_);
+    unanswered = state_ == State::unanswered;
+    open = state_ == State::started;
+  }
+  if (unanswered) respond(Response{500, {}, Bytes::copy("the request was dropped\n")});
+  if (open) abort();
+}
+
+size_t Stream::buffered() const {
+  std::lock_guard lock(mutex_);
+  return buffered_;
+}
+
+bool Stream::closed() const {
+  std::lock_guard lock(mutex_);
+  return closed_;
+}
+
+void Stream::on_close(std::function<void()> callback) {
+  {
+    std::lock_guard lock(mutex_);
+    if (!closed_) {
+      on_close_.push_back(std::move(callback));
+      return;
+    }
+  }
+  callback();
+}
+
+void Stream::on_drained(std::function<void()> callback) {
+  std::lock_guard lock(mutex_);
+  if (!closed_) on_drained_ = std::move(callback);
+}
+
+void Stream::on_input(std::function<void(std::string_view)> callback) {
+  std::lock_guard lock(mutex_);
+  if (!closed_) on_input_ = std::move(callback);
+}
+
+void Stream::hold_input(bool held) {
+  if (input_held_.exchange(held) && !held) wake();
+}
+
+std::optional<Stream::Head> Stream::take_head() {
+  std::lock_guard lock(mutex_);
+  return std::exchange(head_, std::nullopt);
+}
+
+Bytes Stream::take(size_t bytes_max) {
+  Bytes taken;
+  std::function<void()> drained;
+  {
+    std::lock_guard lock(mutex_);
+    if (chunks_.empty()) return taken;
+    Bytes& front = chunks_.front();
+    size_t size = std::min(bytes_max, front.size());
+    taken = front.slice(0, size);
+    if (size == front.size()) {
+      chunks_.pop_front();
+    } else {
+      front = front.slice(size, front.size() - size);
+    }
+    buffered_ -= size;
+    if (refused_ && buffered_ <= buffer_bytes_ / 2) {
+      refused_ = false;
+      drained = on_drained_;
+    }
+  }
+  // Called later, because the protocol is still running this function.
+  if (drained) loop_->post(std::move(drained));
+  return taken;
+}
+
+bool Stream::at_end() const {
+  std::lock_guard lock(mutex_);
+  return state_ == State::finished && chunks_.empty();
+}
+
+bool Stream::aborted() const {
+  std::lock_guard lock(mutex_);
+  return state_ == State::aborted;
+}
+
+void Stream::receive(std::string_view bytes) {
+  std::unique_lock lock(mutex_);
+  const auto callback = on_input_;
+  lock.unlock();
+  if (callback) callback(bytes);
+}
+
+void Stream::close() {
+  host_ = nullptr;
+  std::vector<std::function<void()>> callbacks;
+  // Destroyed after the lock is released, because they may own state of the caller.
+  std::function<void(std::string_view)> input;
+  std::function<void()> drained;
+  {
+    std::lock_guard lock(mutex_);
+    if (closed_) return;
+    closed_ = true;
+    chunks_.clear();
+    buffered_ = 0;
+    callbacks.swap(on_close_);
+    drained.swap(on_drained_);
+    input.swap(on_input_);
+  }
+  for (auto& callback : callbacks) callback();
+}
+
+}  // namespace shoal::http

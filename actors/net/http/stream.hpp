@@ -1,0 +1,91 @@
+#pragma once
+// Stream implements Exchange. It connects the caller, on any thread, with the protocol on the I/O
+// thread. The caller fills a bounded queue, and the protocol sends from it as fast as the client
+// reads.
+
+#include <atomic>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "actors/net/http/exchange.hpp"
+#include "actors/net/http/io_loop.hpp"
+
+namespace shoal::http {
+
+class Stream;
+
+// The protocol that a stream belongs to. Called on its I/O thread.
+class StreamHost {
+ public:
+  virtual ~StreamHost() = default;
+  // There is a header, a chunk, an end or an abort to send.
+  virtual void on_ready(Stream& stream) = 0;
+};
+
+class Stream final : public Exchange, public std::enable_shared_from_this<Stream> {
+ public:
+  Stream(std::shared_ptr<IoLoop> loop, StreamHost* host, size_t buffer_bytes,
+         const Request& request);
+
+  // Returns the object for the caller. If it is dropped without an answer, the stream answers with
+  // status 500 or is reset.
+  std::shared_ptr<Exchange> caller_end();
+
+  void respond(Response response) override;
+  void start(int status, Headers headers) override;
+  bool write(Bytes chunk) override;
+  void finish() override;
+  void abort() override;
+  size_t buffered() const override;
+  bool closed() const override;
+  void on_close(std::function<void()> callback) override;
+  void on_drained(std::function<void()> callback) override;
+  void on_input(std::function<void(std::string_view)> callback) override;
+  void hold_input(bool held) override;
+
+  // The following functions are for the protocol, on the I/O thread only.
+  struct Head {
+    int status = 0;
+    Headers headers;
+    std::optional<size_t> size;  // known if the body is complete
+    bool bodiless = false;       // HEAD, 204, 304
+  };
+  std::optional<Head> take_head();  // returned once
+  Bytes take(size_t bytes_max);     // empty if nothing waits
+  bool at_end() const;              // finished, and everything was taken
+  bool aborted() const;
+  void receive(std::string_view bytes);  // passes on input after an upgrade
+  bool input_held() const { return input_held_; }
+  void close();    // calls the on_close callbacks and forgets the host
+  int32_t id = 0;  // the stream's id in HTTP/2
+
+ private:
+  enum class State : uint8_t { unanswered, started, finished, aborted };
+  void wake();
+  void abandon();
+  void pack(Response& response) const;
+
+  const std::shared_ptr<IoLoop> loop_;
+  StreamHost* host_;  // used on the I/O thread only; null once closed
+  const size_t buffer_bytes_;
+  const bool gzip_;
+  const bool head_request_;
+  std::atomic<bool> input_held_ = false;
+
+  mutable std::mutex mutex_;  // guards all members below
+  State state_ = State::unanswered;
+  bool closed_ = false;
+  bool woken_ = false;
+  bool refused_ = false;  // a write was refused, so on_drained must be called
+  std::optional<Head> head_;
+  std::deque<Bytes> chunks_;
+  size_t buffered_ = 0;
+  std::vector<std::function<void()>> on_close_;
+  std::function<void()> on_drained_;
+  std::function<void(std::string_view)> on_input_;
+};
+
+}  // namespace shoal::http

@@ -1,0 +1,100 @@
+#pragma once
+// Connection is a TLS connection that transfers messages with a length prefix. It knows nothing
+// about peers or frames. It is used only on the I/O thread and keeps itself alive until it is
+// closed. For this folder only, because it includes Asio.
+//
+// Format of a message: {u32 length of the body, u8 type, 3 zero bytes, body}, little-endian.
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/context.hpp>
+#include <boost/asio/ssl/stream.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "schema/base/bytes.hpp"
+#include "schema/base/link.hpp"
+
+namespace shoal::link {
+
+namespace asio = boost::asio;
+using Tcp = asio::ip::tcp;
+
+enum class Wire : uint8_t { hello = 1, answer, frame, part, credit, heartbeat };
+
+constexpr size_t wire_header_bytes = 8;
+constexpr size_t stranger_message_max = 8192;     // before the Hello was accepted
+constexpr size_t chunk_bytes = 256 * 1024;        // larger frames are split into parts
+constexpr size_t peer_message_max = chunk_bytes;  // after the Hello was accepted
+constexpr size_t write_buffer_max = 256 * 1024;   // small messages are collected up to this size
+constexpr size_t read_buffer_bytes = 64 * 1024;
+
+class Connection : public std::enable_shared_from_this<Connection> {
+ public:
+  enum class CloseReason : uint8_t { local, closed, refused, protocol, silent };
+  struct Events {
+    std::function<void()> on_ready;  // TLS is established and pin() is set
+    std::function<void(Wire, Bytes)> on_message;
+    std::function<void()> on_writable;  // the write buffer has space again
+    // Called once, as the last callback.
+    std::function<void(CloseReason, const std::string&)> on_closed;
+  };
+
+  Connection(asio::io_context& io, asio::ssl::context& tls, Duration handshake_max);
+  // May be called from within one of the callbacks it replaces.
+  void set_events(Events events) { events_ = std::make_shared<Events>(std::move(events)); }
+  void connect(const Tcp::endpoint& to);
+  void accept(Tcp::socket socket);
+  // Call this after the handshake: ends its deadline and allows messages up to `message_max`.
+  void trust(size_t message_max);
+  void allow(size_t message_max) { message_max_ = message_max; }
+
+  void write(Wire type, std::string_view head, std::string_view body = {});
+  bool writable() const { return open_ && pending_.size() < write_buffer_max; }
+  // Whether anything was written since the last call of this function.
+  bool wrote() { return std::exchange(wrote_, false); }
+  bool heard_anything() const { return heard_; }
+  // For an accepted connection: whether the other side has sent its first TLS message.
+  bool began_tls() { return SSL_get_state(stream_.native_handle()) != TLS_ST_BEFORE; }
+  // Sends what was written, then closes.
+  void close_after_write(CloseReason why, std::string text);
+  void close(CloseReason why, std::string text);
+
+  const KeyPin& pin() const { return pin_; }
+  const std::string& remote() const { return remote_; }
+  // When it was made, in the order of all connections of this process.
+  asio::steady_timer::time_point began() const { return began_; }
+
+ private:
+  void tune();
+  void handshake(asio::ssl::stream_base::handshake_type type);
+  void read();
+  void parse();
+  void flush();
+
+  asio::ssl::stream<Tcp::socket> stream_;
+  asio::steady_timer deadline_;
+  Duration handshake_max_;
+  std::shared_ptr<Events> events_ = std::make_shared<Events>();
+  KeyPin pin_;
+  std::string remote_;
+  std::string received_;
+  size_t parsed_ = 0;
+  std::string pending_;  // to be written next
+  std::string writing_;
+  size_t message_max_ = stranger_message_max;
+  const asio::steady_timer::time_point began_ = asio::steady_timer::clock_type::now();
+  bool open_ = false;
+  bool closed_ = false;
+  bool heard_ = false;
+  bool wrote_ = false;
+  bool close_when_written_ = false;
+  CloseReason close_reason_ = CloseReason::local;
+  std::string last_text_;
+};
+
+}  // namespace shoal::link

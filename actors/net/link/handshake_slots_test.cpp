@@ -1,0 +1,31 @@
+#include "actors/net/link/handshake_slots.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal::link {
+namespace {
+
+TEST(HandshakeSlots, the_source_with_the_most_connections_loses_its_oldest) {
+  const Handshake open[] = {{"a", true, 4s}, {"b", false, 1ms}, {"b", false, 2ms}};
+  EXPECT_EQ(choose_displaced(open, "c"), 2u);
+}
+
+TEST(HandshakeSlots, a_source_cannot_displace_a_source_with_fewer_connections) {
+  const Handshake open[] = {{"a", true, 4s}, {"b", false, 1ms}, {"b", false, 2ms}};
+  EXPECT_EQ(choose_displaced(open, "b"), std::nullopt);
+}
+
+TEST(HandshakeSlots, silent_and_stalled_connections_make_room_for_their_own_source) {
+  const Handshake silent[] = {{"a", false, 9ms}, {"a", true, 1ms}};
+  EXPECT_EQ(choose_displaced(silent, "a"), 1u);
+  const Handshake stalled[] = {{"a", false, handshake_grace}, {"a", false, 1ms}};
+  EXPECT_EQ(choose_displaced(stalled, "a"), 0u);
+}
+
+TEST(HandshakeSlots, many_nodes_that_connect_at_once_do_not_displace_each_other) {
+  const Handshake open[] = {{"a", false, 9ms}, {"b", false, 1ms}};
+  EXPECT_EQ(choose_displaced(open, "c"), std::nullopt);
+}
+
+}  // namespace
+}  // namespace shoal::link

@@ -1,0 +1,90 @@
+#pragma once
+// Lane is one of the two connections to a peer. It contains the queue of frames to send, the flow
+// control in both directions, and parts of incomplete frames. queue() is thread safe; everything
+// else is for the I/O thread.
+
+#include <atomic>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "actors/net/link/connection.hpp"
+
+namespace shoal::metrics {
+class Gauge;
+}
+
+namespace shoal::link {
+
+// Grants the sender new credit when received frames have been handled. It outlives its connection,
+// because frames may do so.
+class CreditAccount : public std::enable_shared_from_this<CreditAccount> {
+ public:
+  CreditAccount(asio::io_context& io, std::weak_ptr<Connection> to, size_t window)
+      : io_(&io), to_(std::move(to)), report_at_(window / 8) {}
+  std::shared_ptr<const void> token(size_t bytes);  // grants the credit when it is destroyed
+  void close();
+
+ private:
+  void give_back(size_t bytes);
+  std::mutex mutex_;
+  asio::io_context* io_;
+  std::weak_ptr<Connection> to_;
+  const size_t report_at_;
+  size_t handled_ = 0;
+};
+
+class Lane {
+ public:
+  Lane(asio::io_context& io, size_t queue_bytes_max, size_t window, size_t frame_bytes_max)
+      : io_(io),
+        queue_bytes_max_(queue_bytes_max),
+        window_(window),
+        frame_bytes_max_(frame_bytes_max) {}
+
+  // Adds a frame to the queue. Thread safe. If `schedule` is set to true, the caller must post a
+  // call of flush().
+  Sent queue(const Frame& frame, bool& schedule);
+  bool up() const { return up_; }
+  // Call this before anything is queued. The gauge must outlive the lane.
+  void show_queue(metrics::Gauge& gauge) { shown_ = &gauge; }
+
+  void attach(std::shared_ptr<Connection> connection);
+  void detach();
+  const std::shared_ptr<Connection>& connection() const { return connection_; }
+  void flush();
+  void credit(const Bytes& message);
+  // Returns a frame if this message completes it, or nothing if more parts follow. After an error,
+  // the connection must be closed.
+  Result<std::optional<Frame>> receive(Wire type, Bytes message);
+
+ private:
+  struct Queued {
+    std::string head;
+    Bytes payload;
+    size_t sent = 0;
+    size_t size() const { return head.size() + payload.size(); }
+  };
+  void send_part(Queued& item);
+  void count_queued(size_t bytes);
+
+  asio::io_context& io_;
+  const size_t queue_bytes_max_;
+  const size_t window_;
+  const size_t frame_bytes_max_;
+  std::atomic<bool> up_{false};
+
+  std::mutex mutex_;
+  std::deque<Queued> queue_;
+  size_t queued_bytes_ = 0;
+  metrics::Gauge* shown_ = nullptr;
+  bool flush_posted_ = false;
+
+  std::shared_ptr<Connection> connection_;
+  std::shared_ptr<CreditAccount> account_;
+  size_t outstanding_ = 0;  // bytes that were sent and not handled by the peer yet
+  std::string parts_;
+};
+
+}  // namespace shoal::link

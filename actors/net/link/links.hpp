@@ -1,0 +1,59 @@
+#pragma once
+// The real Links: TLS 1.3 over TCP, one io thread. Both sides prove their long-lived key; whose key
+// it is, the layer above says. Both nodes of a pair connect when there is no connection, the one
+// with the smaller name first (peer.hpp). When a control connection ends, both ask the other's port
+// at once whether anybody listens there.
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/net/link/node_key.hpp"
+#include "actors/net/link/suspicion.hpp"
+#include "schema/base/link.hpp"
+
+namespace shoal::metrics {
+class Registry;
+}
+
+namespace shoal {
+
+struct LinkOptions {
+  NodeName name;
+  std::string cluster;
+  NodeKey key;
+  std::string listen_host = "127.0.0.1";
+  uint16_t listen_port = 0;  // 0: any free port, see RealLinks::port()
+
+  link::SuspicionOptions suspicion;
+  Duration silence_max = 3s;    // without a message for this long, the control connection is closed
+  Duration handshake_max = 5s;  // for TLS and Hello together
+  Duration reconnect_first = 2ms;  // doubles ...
+  Duration reconnect_max = 1s;     // ... up to this
+  Duration second_waits = 500ms;   // so much longer, of two nodes, the one with the greater name
+  size_t frame_bytes_max = size_t{64} << 20;
+  size_t control_queue_bytes_max = size_t{8} << 20;  // data waiting to be sent, for each peer
+  size_t bulk_queue_bytes_max = size_t{32} << 20;
+  size_t control_window_bytes = size_t{4} << 20;  // data sent but not handled by the peer yet
+  size_t bulk_window_bytes = size_t{8} << 20;
+  // Connections that have not identified themselves yet (handshake_slots.hpp). Those from the
+  // addresses of members have the same number of slots for themselves.
+  size_t strangers_max = 64;
+  size_t joins_per_second_max = 10;  // members that return have the same number for themselves
+  size_t clients_max = 64;           // connected programs of this node (client_link.hpp)
+  // This is such a program. `name` and `key` are those of its node, and it does not listen.
+  bool client = false;
+  std::function<void(const std::string&)> log = [](const std::string&) {};
+  metrics::Registry* metrics = nullptr;  // may be null
+};
+
+class RealLinks : public Links {
+ public:
+  virtual uint16_t port() const = 0;
+};
+
+// Returns after the port was opened. The destructor closes all connections; no callbacks run after
+// it.
+Result<std::unique_ptr<RealLinks>> make_links(LinkOptions options, LinkCallbacks callbacks);
+
+}  // namespace shoal

@@ -1,0 +1,433 @@
+#include "actors/net/link/peer.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+
+#include "actors/net/link/link_measures.hpp"
+
+namespace shoal::link {
+namespace {
+
+// When a process dies, its sockets are closed one after the other. Its port may therefore still
+// accept a connection after the old connection was closed, and reset it later.
+constexpr int tries_at_once_max = 3;
+constexpr int probes_max = 12;
+constexpr Duration probe_pause = std::chrono::milliseconds(1);
+// If the port accepts a connection and does not close it for this long, the process is alive.
+constexpr Duration probe_timeout = std::chrono::milliseconds(200);
+
+constexpr size_t failures_max = 32;
+
+std::string text_of(const PeerAddress& address) {
+  return address.host + ":" + std::to_string(address.port);
+}
+
+Tcp::endpoint endpoint(const PeerAddress& address) {
+  boost::system::error_code ignored;
+  return {asio::ip::make_address(address.host, ignored), address.port};
+}
+
+}  // namespace
+
+Peer::Peer(PeerContext context, NodeName name)
+    : context_(std::move(context)),
+      name_(std::move(name)),
+      control_(context_.io, context_.options.control_queue_bytes_max,
+               context_.options.control_window_bytes, context_.options.frame_bytes_max),
+      bulk_(context_.io, context_.options.bulk_queue_bytes_max, context_.options.bulk_window_bytes,
+            context_.options.frame_bytes_max),
+      ticker_(context_.io),
+      probe_timer_(context_.io) {
+  const auto& options = context_.options;
+  if (!options.metrics) return;
+  measures_ = std::make_unique<PeerMeasures>(*options.metrics, options.name, name_);
+  control_.lane.show_queue(measures_->control_queue);
+  bulk_.lane.show_queue(measures_->bulk_queue);
+}
+
+Peer::~Peer() = default;
+
+void Peer::set_address(const PeerAddress& address) {
+  if (address == address_) return;
+  address_ = address;
+  if (suggested_ == address) suggested_ = {};
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) line(lane).dials = 0;
+  connect_now();
+}
+
+void Peer::suggest(const PeerAddress& address) {
+  if (address == suggested_ || address == address_) return;
+  suggested_ = address;
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) line(lane).dials = 1;
+  connect_now();
+}
+
+// The known address and the suggested one take turns.
+const PeerAddress& Peer::next_address(Line& l) const {
+  if (address_.port == 0) return suggested_;
+  return suggested_.port != 0 && l.dials++ % 2 ? suggested_ : address_;
+}
+
+void Peer::connect_now() {
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) {
+    Line& l = line(lane);
+    if (context_.options.client && lane == LinkClass::bulk) continue;
+    if (l.lane.up() || (l.dialing && l.greeted)) continue;
+    // What is under way goes to an address that may be wrong now.
+    if (auto dialing = std::exchange(l.dialing, nullptr))
+      dialing->close(Connection::CloseReason::local, "new address");
+    l.wait = {};
+    if (dials_first())
+      dial(lane);
+    else
+      redial_later(lane);
+  }
+}
+
+bool Peer::accepts(LinkClass lane, const Connection& offered) const {
+  if (!dials_first()) return true;
+  const Line& l = line(lane);
+  if (l.dialing && l.greeted) return false;
+  // The peer offered it before it had the connection that is there now.
+  return !l.lane.up() || offered.began() > l.up_since;
+}
+
+void Peer::forget() {
+  forgotten_ = true;
+  ticker_.cancel();
+  probe_timer_.cancel();
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) {
+    line(lane).retry.cancel();
+    if (auto dialing = line(lane).dialing)
+      dialing->close(Connection::CloseReason::local, "forgotten");
+    bool was_up = line(lane).lane.up();
+    auto connection = line(lane).lane.connection();
+    line(lane).lane.detach();
+    if (connection) connection->close(Connection::CloseReason::local, "forgotten");
+    fail_pending(lane, "the peer was forgotten");
+    if (measures_) measures_->active.set(0);
+    if (was_up) report(lane, LinkDown::forgotten, "forgotten");
+  }
+}
+
+void Peer::dial(LinkClass lane) {
+  Line& l = line(lane);
+  if (forgotten_ || l.lane.up() || !has_address()) return;
+  l.dialed = next_address(l);
+  l.greeted = false;
+  auto connection = std::make_shared<Connection>(context_.io, context_.client_tls,
+                                                 context_.options.handshake_max);
+  l.dialing = connection;
+  Connection::Events events;
+  auto self = shared_from_this();
+  events.on_ready = [self, lane, raw = connection.get()] { self->dialed(lane, *raw); };
+  events.on_message = [self, lane](Wire type, Bytes body) {
+    if (type == Wire::answer) self->answered(lane, body);
+  };
+  events.on_closed = [self, lane, raw = connection.get()](Connection::CloseReason why,
+                                                          const std::string& text) {
+    if (self->line(lane).dialing.get() == raw) self->dial_failed(lane, why, text);
+  };
+  connection->set_events(std::move(events));
+  connection->connect(endpoint(l.dialed));
+}
+
+void Peer::dialed(LinkClass lane, Connection& connection) {
+  const NodeName owner = context_.callbacks.is_pinned(connection.pin());
+  if (owner != name_) {
+    if (!owner.empty() && context_.on_found)
+      context_.on_found({owner, line(lane).dialed.host, line(lane).dialed.port});
+    report(lane, LinkDown::wrong_peer, "its key is not the one pinned to " + name_);
+    return connection.close(Connection::CloseReason::local, "wrong key");
+  }
+  Hello hello;
+  hello.cluster = context_.options.cluster;
+  hello.name = context_.options.name;
+  hello.purpose = context_.options.client      ? Purpose::client
+                  : lane == LinkClass::control ? Purpose::control
+                                               : Purpose::bulk;
+  line(lane).greeted = true;
+  connection.write(Wire::hello, encode(hello));
+}
+
+void Peer::answered(LinkClass lane, const Bytes& message) {
+  auto connection = line(lane).dialing;
+  auto answer = decode_answer(message.view());
+  if (answer.ok() && std::holds_alternative<Welcome>(*answer)) return adopt(lane, connection);
+  std::string text = "malformed answer";
+  if (answer.ok() && std::holds_alternative<Refusal>(*answer)) {
+    const auto& refusal = std::get<Refusal>(*answer);
+    text = refusal.text;
+    // Another connection of the two nodes is kept, or will be tried later: no failure.
+    if (refusal.reason == RefusalReason::busy && !context_.options.client) {
+      line(lane).tries_at_once = 0;
+      return connection->close(Connection::CloseReason::local, text);
+    }
+  }
+  report(lane, LinkDown::handshake, text);
+  connection->close(Connection::CloseReason::local, text);
+}
+
+void Peer::dial_failed(LinkClass lane, Connection::CloseReason why, const std::string& text) {
+  Line& l = line(lane);
+  l.dialing = nullptr;
+  if (forgotten_ || l.lane.up()) return;
+  const std::string place = text_of(l.dialed) + ": " + text;
+  // A refused connection is always evidence that the process has died; report() reports it only
+  // once.
+  if (why == Connection::CloseReason::refused && lane == LinkClass::control)
+    report(lane, LinkDown::peer_refused, place);
+  else if (l.tries_at_once > 0 && l.tries_at_once--)
+    return dial(lane);
+  else if (why != Connection::CloseReason::local && lane == LinkClass::control &&
+           is_news(lane, place))
+    context_.log("link: cannot connect to " + name_ + " at " + place + "; trying again");
+  redial_later(lane);
+}
+
+void Peer::redial_later(LinkClass lane) {
+  Line& l = line(lane);
+  const auto& options = context_.options;
+  l.wait = std::clamp(l.wait * 2, options.reconnect_first, options.reconnect_max);
+  l.retry.expires_after(l.wait + (dials_first() ? Duration() : options.second_waits));
+  l.retry.async_wait([self = shared_from_this(), lane](boost::system::error_code error) {
+    if (!error && !self->line(lane).dialing) self->dial(lane);
+  });
+}
+
+bool Peer::is_news(LinkClass lane, const std::string& failure) {
+  auto& failures = line(lane).failures;
+  if (failures.size() >= failures_max) failures.clear();
+  return failures.insert(failure).second;
+}
+
+void Peer::report(LinkClass lane, LinkDown down, const std::string& text) {
+  if (is_news(lane, std::to_string(static_cast<int>(down)) + text))
+    context_.callbacks.on_down(name_, lane, down, text);
+}
+
+void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
+  Line& l = line(lane);
+  if (auto old = l.lane.connection()) {
+    lost(lane, Connection::CloseReason::closed, "replaced by a new connection");
+    old->close(Connection::CloseReason::local, "replaced");
+  }
+  const auto dialing = std::exchange(l.dialing, nullptr);
+  if (dialing == connection)
+    l.dials = l.dialed == suggested_ ? 1 : 0;  // the address that was right is the next to try
+  else if (dialing)
+    dialing->close(Connection::CloseReason::local, "the peer connected first");
+  l.up_since = asio::steady_timer::clock_type::now();
+  l.retry.cancel();
+  l.wait = {};
+  l.tries_at_once = 0;
+  l.failures.clear();
+  Connection::Events events;
+  auto self = shared_from_this();
+  std::weak_ptr<Connection> weak = connection;
+  events.on_message = [self, lane](Wire type, Bytes body) {
+    self->message(lane, type, std::move(body));
+  };
+  events.on_writable = [self, lane] { self->line(lane).lane.flush(); };
+  events.on_closed = [self, lane, weak](Connection::CloseReason why, const std::string& text) {
+    auto current = self->line(lane).lane.connection();
+    if (current && current == weak.lock()) self->lost(lane, why, text);
+  };
+  connection->trust(peer_message_max);
+  connection->set_events(std::move(events));
+  l.lane.attach(connection);
+  if (lane == LinkClass::control) {
+    suspicion_ = std::make_unique<Suspicion>(context_.options.suspicion, context_.clock.mono());
+    suspected_ = false;
+    if (measures_) measures_->active.set(1);
+    tick();
+  }
+  context_.callbacks.on_up(name_, lane);
+}
+
+void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& text) {
+  Line& l = line(lane);
+  l.lane.detach();
+  if (lane == LinkClass::control) ticker_.cancel();
+  if (measures_ && lane == LinkClass::control) {
+    measures_->active.set(0);
+    measures_->lost.add();
+  }
+  LinkDown down = why == Connection::CloseReason::protocol ? LinkDown::protocol_error
+                  : why == Connection::CloseReason::silent ? LinkDown::silent
+                                                           : LinkDown::closed;
+  // First find out whether the port still answers, because an election may depend on it.
+  if (forgotten_ || !has_address()) {
+    // nobody to ask
+  } else if (dials_first()) {
+    l.tries_at_once = tries_at_once_max;
+    dial(lane);
+  } else {
+    if (lane == LinkClass::control && address_.port != 0) {
+      probes_left_ = probes_max;
+      probe();
+    }
+    redial_later(lane);
+  }
+  report(lane, down, text);
+  fail_pending(lane, "the link to " + name_ + " went down");
+}
+
+// The side that connects later asks the port at once all the same. Refused: nobody listens there.
+// Accepted and reset: the listener is ending and is asked again. Accepted and kept: somebody lives.
+void Peer::probe() {
+  if (!wants_evidence()) return;
+  --probes_left_;
+  auto socket = std::make_shared<Tcp::socket>(context_.io);
+  socket->async_connect(endpoint(address_),
+                        [self = shared_from_this(), socket](boost::system::error_code error) {
+                          if (!error) return self->probe_connected(socket);
+                          if (error != asio::error::connection_refused) return self->probe_again();
+                          if (!self->forgotten_ && !self->control_.lane.up())
+                            self->report(LinkClass::control, LinkDown::peer_refused,
+                                         text_of(self->address_) + ": " + error.message());
+                        });
+}
+
+void Peer::probe_connected(std::shared_ptr<Tcp::socket> socket) {
+  auto timeout = std::make_shared<asio::steady_timer>(context_.io, probe_timeout);
+  timeout->async_wait([socket](boost::system::error_code error) {
+    boost::system::error_code ignored;
+    if (!error) socket->cancel(ignored);
+  });
+  auto byte = std::make_shared<char>();
+  auto* where = byte.get();
+  socket->async_read_some(asio::buffer(where, 1), [self = shared_from_this(), socket, timeout,
+                                                   byte](boost::system::error_code error, size_t) {
+    timeout->cancel();
+    if (error && error != asio::error::operation_aborted) self->probe_again();
+  });
+}
+
+void Peer::probe_again() {
+  probe_timer_.expires_after(probe_pause);
+  probe_timer_.async_wait([self = shared_from_this()](boost::system::error_code error) {
+    if (!error) self->probe();
+  });
+}
+
+Sent Peer::send(Frame frame, LinkClass lane) {
+  bool schedule = false;
+  Sent sent = line(lane).lane.queue(frame, schedule);
+  if (measures_ && sent == Sent::queued) measures_->sent_bytes.add(frame.payload.size());
+  if (measures_ && sent != Sent::queued) measures_->not_sent.add();
+  if (schedule) {
+    asio::post(context_.io, [self = shared_from_this(), lane] { self->line(lane).lane.flush(); });
+  }
+  return sent;
+}
+
+void Peer::request(Frame frame, LinkClass lane, Duration deadline,
+                   std::function<void(Result<Frame>)> done) {
+  uint64_t correlation = next_correlation_++;
+  frame.kind = FrameKind::request;
+  frame.correlation = correlation;
+  Sent sent = send(std::move(frame), lane);
+  if (sent != Sent::queued) {
+    return done(sent == Sent::refused_down
+                    ? Status(Code::unavailable, "no link to " + name_)
+                    : Status(Code::too_many_requests, "the link to " + name_ + " is full"));
+  }
+  Pending pending{lane, std::move(done),
+                  std::make_unique<asio::steady_timer>(context_.io, deadline)};
+  pending.deadline->async_wait(
+      [weak = weak_from_this(), correlation](boost::system::error_code error) {
+        auto self = weak.lock();
+        if (!error && self) self->finish(correlation, Status(Code::timeout, "no answer in time"));
+      });
+  pending_.emplace(correlation, std::move(pending));
+}
+
+void Peer::finish(uint64_t correlation, Result<Frame> result) {
+  auto pending = pending_.extract(correlation);
+  if (!pending.empty()) pending.mapped().done(std::move(result));
+}
+
+void Peer::fail_pending(LinkClass lane, const std::string& why) {
+  std::vector<uint64_t> failed;
+  for (const auto& [correlation, pending] : pending_) {
+    if (pending.lane == lane) failed.push_back(correlation);
+  }
+  for (uint64_t correlation : failed) finish(correlation, Status(Code::unavailable, why));
+}
+
+void Peer::message(LinkClass lane, Wire type, Bytes body) {
+  Line& l = line(lane);
+  if (!l.lane.up()) return;
+  if (suspicion_ && lane == LinkClass::control) {
+    suspicion_->heard(context_.clock.mono(), type == Wire::heartbeat);
+  }
+  if (type == Wire::heartbeat) return;
+  if (type == Wire::credit) return l.lane.credit(body);
+  if (type != Wire::frame && type != Wire::part) {
+    return l.lane.connection()->close(Connection::CloseReason::protocol,
+                                      "unexpected handshake message");
+  }
+  auto frame = l.lane.receive(type, std::move(body));
+  if (!frame.ok()) {
+    return l.lane.connection()->close(Connection::CloseReason::protocol, frame.status().message());
+  }
+  if (*frame) deliver(std::move(**frame));
+}
+
+void Peer::deliver(Frame frame) {
+  if (measures_) measures_->received_bytes.add(frame.payload.size());
+  if (frame.kind == FrameKind::response) return finish(frame.correlation, std::move(frame));
+  if (frame.kind == FrameKind::failure) {
+    auto code = frame.type > 0 && frame.type <= static_cast<uint32_t>(Code::timeout)
+                    ? static_cast<Code>(frame.type)
+                    : Code::internal;
+    return finish(frame.correlation, Status(code, std::string(frame.payload.view())));
+  }
+  context_.callbacks.on_frame(name_, std::move(frame));
+}
+
+void Peer::tick() {
+  auto connection = control_.lane.connection();
+  if (!connection || forgotten_) return;
+  MonoTime now = context_.clock.mono();
+  const bool beating = beat();
+  // No heartbeat is needed if something else was sent.
+  if (!connection->wrote() && !beating) {
+    connection->write(Wire::heartbeat, {});
+    (void)connection->wrote();
+  }
+  bool suspected = suspicion_->suspected(now);
+  if (suspected != suspected_) {
+    suspected_ = suspected;
+    if (context_.callbacks.on_suspect) {
+      context_.callbacks.on_suspect(name_, suspected, suspicion_->silence(now));
+    }
+  }
+  if (suspicion_->silence(now) > context_.options.silence_max) {
+    return connection->close(Connection::CloseReason::silent, "nothing heard");
+  }
+  tick_after(beating ? beat_every : context_.options.suspicion.interval);
+}
+
+bool Peer::beat() {
+  auto frame = context_.callbacks.beat ? context_.callbacks.beat(name_) : std::nullopt;
+  return frame && send(std::move(*frame), LinkClass::control) == Sent::queued;
+}
+
+// The next tick may be too late for the receiver of the heartbeat.
+void Peer::beats_began() {
+  if (control_.lane.connection() && !forgotten_) tick_after(beat_every);
+}
+
+// All peers use the same multiples of the period, so that the thread wakes up only once.
+void Peer::tick_after(Duration period) {
+  using Clock = asio::steady_timer::clock_type;
+  auto since_epoch = Clock::now().time_since_epoch();
+  ticker_.expires_at(Clock::time_point(since_epoch - since_epoch % period + period));
+  ticker_.async_wait([self = shared_from_this()](boost::system::error_code error) {
+    if (!error) self->tick();
+  });
+}
+
+}  // namespace shoal::link

@@ -1,0 +1,120 @@
+#pragma once
+// Peer: everything about one other node: its two lanes, when to connect and where, evidence of its
+// death, and the requests that wait for its answers. On the io thread, except send().
+//
+// A node that has no connection to a peer connects, whatever its name is: the address it knows may
+// be right when the peer's knowledge is not. Both may do so at once, and exactly one connection
+// must survive. The node with the smaller name decides: it refuses the peer's connection when its
+// own has already sent a Hello (accepts()), and gives its own up otherwise. The node with the
+// greater name accepts whatever it is offered, and begins later, so that this is rare.
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "actors/net/link/hello.hpp"
+#include "actors/net/link/lane.hpp"
+#include "actors/net/link/links.hpp"
+
+namespace shoal::link {
+
+struct PeerMeasures;
+
+// The state that all peers share.
+struct PeerContext {
+  asio::io_context& io;
+  asio::ssl::context& client_tls;
+  const LinkOptions& options;
+  const LinkCallbacks& callbacks;
+  const Clock& clock;
+  // Called when a member answers at an address where another one was expected.
+  std::function<void(const PeerAddress&)> on_found;
+  std::function<void(const std::string& line)> log;
+};
+
+class Peer : public std::enable_shared_from_this<Peer> {
+ public:
+  Peer(PeerContext context, NodeName name);
+  ~Peer();
+  // Both connect at once if there is no connection; one that works is kept.
+  void set_address(const PeerAddress& address);
+  void suggest(const PeerAddress& address);  // another place to try, besides the known address
+  void forget();
+  // Whether a connection that this peer offers is to be adopted.
+  bool accepts(LinkClass lane, const Connection& offered) const;
+  // Uses a connection whose Hello was accepted.
+  void adopt(LinkClass lane, std::shared_ptr<Connection> connection);
+
+  void beats_began();
+
+  Sent send(Frame frame, LinkClass lane);  // thread safe
+  bool up(LinkClass lane) const { return line(lane).lane.up(); }
+  void request(Frame frame, LinkClass lane, Duration deadline,
+               std::function<void(Result<Frame>)> done);
+
+ private:
+  struct Line {
+    Line(asio::io_context& io, size_t queue, size_t window, size_t frame)
+        : lane(io, queue, window, frame), retry(io) {}
+    Lane lane;
+    asio::steady_timer retry;
+    std::shared_ptr<Connection> dialing;
+    PeerAddress dialed;    // where to
+    bool greeted = false;  // `dialing` has sent its Hello: the peer may have accepted it
+    asio::steady_timer::time_point up_since{};
+    uint32_t dials = 0;
+    Duration wait{};
+    int tries_at_once = 0;           // left, after a loss
+    std::set<std::string> failures;  // since the last connection: each is reported once
+  };
+  struct Pending {
+    LinkClass lane;
+    std::function<void(Result<Frame>)> done;
+    std::unique_ptr<asio::steady_timer> deadline;
+  };
+
+  Line& line(LinkClass lane) { return lane == LinkClass::control ? control_ : bulk_; }
+  const Line& line(LinkClass lane) const { return lane == LinkClass::control ? control_ : bulk_; }
+  bool dials_first() const { return context_.options.client || context_.options.name < name_; }
+  bool has_address() const { return address_.port != 0 || suggested_.port != 0; }
+  void connect_now();
+  const PeerAddress& next_address(Line& line) const;
+  void dial(LinkClass lane);
+  void dialed(LinkClass lane, Connection& connection);
+  void dial_failed(LinkClass lane, Connection::CloseReason why, const std::string& text);
+  void answered(LinkClass lane, const Bytes& message);
+  void redial_later(LinkClass lane);
+  void report(LinkClass lane, LinkDown down, const std::string& text);
+  void probe();
+  void probe_connected(std::shared_ptr<Tcp::socket> socket);
+  void probe_again();
+  bool wants_evidence() const { return !forgotten_ && !control_.lane.up() && probes_left_; }
+  bool is_news(LinkClass lane, const std::string& failure);
+  void lost(LinkClass lane, Connection::CloseReason why, const std::string& text);
+  void message(LinkClass lane, Wire type, Bytes body);
+  void deliver(Frame frame);
+  void finish(uint64_t correlation, Result<Frame> result);
+  void fail_pending(LinkClass lane, const std::string& why);
+  void tick();
+  void tick_after(Duration period);
+  bool beat();
+
+  PeerContext context_;
+  const NodeName name_;
+  PeerAddress address_;
+  PeerAddress suggested_;
+  Line control_;
+  Line bulk_;
+  asio::steady_timer ticker_;
+  asio::steady_timer probe_timer_;
+  int probes_left_ = 0;
+  std::unique_ptr<Suspicion> suspicion_;
+  bool suspected_ = false;
+  uint64_t next_correlation_ = 1;
+  std::map<uint64_t, Pending> pending_;
+  bool forgotten_ = false;
+  std::unique_ptr<PeerMeasures> measures_;  // null without a metrics registry
+};
+
+}  // namespace shoal::link

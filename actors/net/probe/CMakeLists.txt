@@ -1,0 +1,2 @@
+# The TCP, HTTP and gRPC probes of containers.
+shoal_module(probe LINKS http_client grpc protobuf)

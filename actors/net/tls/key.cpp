@@ -1,0 +1,144 @@
+#include "actors/net/tls/key.hpp"
+
+#include <openssl/ec.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+
+#include <array>
+
+#include "actors/net/tls/hmac.hpp"
+#include "actors/net/tls/openssl_types.hpp"
+#include "actors/net/tls/token.hpp"
+
+namespace shoal::tls {
+
+Status openssl_error(Code code, std::string_view doing) {
+  std::string message(doing);
+  if (unsigned long error = ERR_peek_last_error()) {
+    std::array<char, 160> text{};
+    ERR_error_string_n(error, text.data(), text.size());
+    message += ": ";
+    message += text.data();
+  }
+  ERR_clear_error();
+  return Status(code, std::move(message));
+}
+
+// Prevents OpenSSL from asking for a passphrase on the terminal.
+static int no_passphrase(char*, int, int, void*) {
+  return 0;
+}
+
+static const EVP_MD* digest_of(Hash hash) {
+  switch (hash) {
+    case Hash::sha384:
+      return EVP_sha384();
+    case Hash::sha512:
+      return EVP_sha512();
+    default:
+      return EVP_sha256();
+  }
+}
+
+Result<PublicKey> PublicKey::from_pem(std::string_view pem) {
+  BioPtr bio = memory_bio(pem);
+  KeyPtr key(PEM_read_bio_PUBKEY(bio.get(), nullptr, no_passphrase, nullptr));
+  if (!key) return openssl_error(Code::bad_request, "not a PEM public key");
+  return PublicKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+Result<PublicKey> PublicKey::from_der(std::string_view spki_der) {
+  auto bytes = reinterpret_cast<const unsigned char*>(spki_der.data());
+  const unsigned char* end = bytes + spki_der.size();
+  KeyPtr key(d2i_PUBKEY(nullptr, &bytes, static_cast<long>(spki_der.size())));
+  if (!key || bytes != end) return openssl_error(Code::bad_request, "not a DER public key");
+  return PublicKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+std::string PublicKey::to_pem() const {
+  BioPtr bio(BIO_new(BIO_s_mem()));
+  PEM_write_bio_PUBKEY(bio.get(), impl_->key.get());
+  return bio_text(bio.get());
+}
+
+std::string PublicKey::to_der() const {
+  unsigned char* data = nullptr;
+  int size = i2d_PUBKEY(impl_->key.get(), &data);
+  if (size <= 0) return {};
+  std::string der(reinterpret_cast<char*>(data), static_cast<size_t>(size));
+  OPENSSL_free(data);
+  return der;
+}
+
+std::string PublicKey::pin() const {
+  return "sha256:" + sha256_hex(to_der());
+}
+
+bool PublicKey::verify(std::string_view message, std::string_view signature, Hash hash) const {
+  DigestPtr digest(EVP_MD_CTX_new());
+  EVP_PKEY* key = impl_->key.get();
+  bool good =
+      EVP_DigestVerifyInit(digest.get(), nullptr, digest_of(hash), nullptr, key) == 1 &&
+      EVP_DigestVerify(digest.get(), reinterpret_cast<const unsigned char*>(signature.data()),
+                       signature.size(), reinterpret_cast<const unsigned char*>(message.data()),
+                       message.size()) == 1;
+  if (!good) ERR_clear_error();
+  return good;
+}
+
+Result<PrivateKey> PrivateKey::generate() {
+  KeyPtr key(EVP_EC_gen("P-256"));
+  if (!key) return openssl_error(Code::internal, "generating a key");
+  return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+Result<PrivateKey> PrivateKey::derive(std::string_view secret, std::string_view purpose) {
+  if (secret.size() < hmac_bytes) return Status(Code::internal, "the secret of a key is too short");
+  std::string scalar = hmac_sha256(secret, purpose);
+  scalar[0] &= 0x7f;  // keeps the number below the order of the curve
+  // An ECPrivateKey (RFC 5915): version 1, the scalar, and the identifier of P-256.
+  const std::string der =
+      "\x30\x31\x02\x01\x01\x04\x20" + scalar + "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+  const auto* bytes = reinterpret_cast<const unsigned char*>(der.data());
+  KeyPtr key(d2i_PrivateKey(EVP_PKEY_EC, nullptr, &bytes, static_cast<long>(der.size())));
+  if (!key) return openssl_error(Code::internal, "deriving a key");
+  return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+Result<PrivateKey> PrivateKey::from_pem(std::string_view pem) {
+  BioPtr bio = memory_bio(pem);
+  KeyPtr key(PEM_read_bio_PrivateKey(bio.get(), nullptr, no_passphrase, nullptr));
+  if (!key) return openssl_error(Code::bad_request, "not a PEM private key");
+  return PrivateKey(std::make_shared<const Impl>(Impl{std::move(key)}));
+}
+
+std::string PrivateKey::to_pem() const {
+  BioPtr bio(BIO_new(BIO_s_secmem()));
+  PEM_write_bio_PKCS8PrivateKey(bio.get(), impl_->key.get(), nullptr, nullptr, 0, nullptr, nullptr);
+  return bio_text(bio.get());
+}
+
+PublicKey PrivateKey::public_key() const {
+  // The shared OpenSSL object also contains the private key, but PublicKey never returns it.
+  return PublicKey(impl_);
+}
+
+Result<std::string> PrivateKey::sign(std::string_view message, Hash hash) const {
+  DigestPtr digest(EVP_MD_CTX_new());
+  auto bytes = reinterpret_cast<const unsigned char*>(message.data());
+  size_t size = 0;
+  if (EVP_DigestSignInit(digest.get(), nullptr, digest_of(hash), nullptr, impl_->key.get()) != 1 ||
+      EVP_DigestSign(digest.get(), nullptr, &size, bytes, message.size()) != 1) {
+    return openssl_error(Code::internal, "signing");
+  }
+  std::string signature(size, '\0');
+  auto out = reinterpret_cast<unsigned char*>(signature.data());
+  if (EVP_DigestSign(digest.get(), out, &size, bytes, message.size()) != 1) {
+    return openssl_error(Code::internal, "signing");
+  }
+  signature.resize(size);
+  return signature;
+}
+
+}  // namespace shoal::tls

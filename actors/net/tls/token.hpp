@@ -1,0 +1,22 @@
+#pragma once
+// Random secrets, comparison in constant time, hashes and base64.
+
+#include <string>
+#include <string_view>
+
+#include "schema/base/result.hpp"
+
+namespace shoal::tls {
+
+std::string random_bytes(size_t count);
+// Returns lower-case letters and digits, as required for bootstrap tokens. Each carries about 5.17
+// bits.
+std::string random_token(size_t length);
+// Takes the same time regardless of where two texts of equal length differ.
+bool constant_time_equal(std::string_view a, std::string_view b);
+std::string sha256_hex(std::string_view data);
+std::string base64(std::string_view data);
+std::string base64url(std::string_view data);               // without padding
+Result<std::string> from_base64url(std::string_view text);  // refuses padding
+
+}  // namespace shoal::tls

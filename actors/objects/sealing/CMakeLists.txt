@@ -1,2 +1,0 @@
-# Sealing the bodies of secrets. OpenSSL stops in sealing.cpp.
-shoal_module(sealing LINKS objects vocab EXTERNAL openssl TEST_LINKS kinds store)

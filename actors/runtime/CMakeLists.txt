@@ -1,0 +1,2 @@
+# What runs actors.
+shoal_subfolders()

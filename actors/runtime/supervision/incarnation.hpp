@@ -1,0 +1,38 @@
+#pragma once
+// A cell is the CAF actor that runs one incarnation of one of our actors. CAF only schedules it.
+// Messages stay in our own mailbox, from which the cell takes a few at a time. A kill therefore
+// overtakes waiting messages, and they are not lost when the incarnation ends. Used only by
+// system.cpp and incarnation.cpp.
+
+#include <atomic>
+#include <caf/actor.hpp>
+#include <caf/actor_system.hpp>
+#include <memory>
+#include <string>
+
+#include "actors/runtime/supervision/running_page.hpp"
+#include "actors/runtime/supervision/spawner.hpp"
+
+namespace shoal {
+
+constexpr size_t cell_batch_max = 50;  // messages handled before other cells get their turn
+
+struct CellWorld {
+  ActorSpec spec;
+  std::string path;
+  ChildNews news;
+  NotifyParent notify;
+  uint64_t seed = 0;
+  std::shared_ptr<Record> record;
+  const Clock* clock = nullptr;
+  Timers* timers = nullptr;
+  Spawner* spawner = nullptr;
+  RunningPage* running_page = nullptr;
+  const std::function<void(const CrashReport&)>* on_crash = nullptr;
+  std::atomic<size_t>* alive = nullptr;  // number of cells that have not ended yet
+};
+
+// Starts the cell. Its handle is stored in the record before the cell runs.
+std::shared_ptr<CellHandle> spawn_cell(caf::actor_system& system, CellWorld world);
+
+}  // namespace shoal

@@ -1,0 +1,41 @@
+#pragma once
+// Spawner is the part of System that supervisors use in addition to their Context. Only for
+// supervisors.
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/runtime/supervision/record.hpp"
+#include "actors/runtime/supervision/rules/rules.hpp"
+#include "schema/actor/actor_spec.hpp"
+
+namespace shoal {
+
+// A message about a child, sent by its cell to its supervisor; or (end_yourself) an order to a
+// supervisor from its own supervisor.
+struct ChildNews {
+  enum class What : uint8_t { started, ended, end_yourself };
+  What what = What::started;
+  std::string id;
+  uint64_t parent_generation = 0;  // news for an earlier incarnation of the supervisor is ignored
+  uint64_t run = 0;                // number of this start of the child, assigned by the supervisor
+  Exit exit = Exit::normal;
+  std::string reason;
+};
+using NotifyParent = std::function<void(ChildNews)>;
+
+class Spawner {
+ public:
+  virtual ~Spawner() = default;
+  // Starts one incarnation. `news` is completed and sent with `notify`: `started` once, then
+  // `ended` once.
+  virtual std::shared_ptr<CellHandle> spawn(const ActorSpec& spec, const std::string& path,
+                                            ChildNews news, NotifyParent notify, uint64_t seed) = 0;
+  // Call this when the supervisor has tried to start all its children.
+  virtual void supervisor_started(const std::string& path) = 0;
+  virtual void mark_degraded(const std::string& path, bool degraded) = 0;
+  virtual void forget(const std::string& path) = 0;
+};
+
+}  // namespace shoal

@@ -1,0 +1,136 @@
+// The same tests with real worker threads. They check only results, not timing.
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <chrono>
+#include <future>
+#include <iostream>
+#include <thread>
+
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "actors/runtime/supervision/system.hpp"
+
+namespace shoal {
+namespace {
+
+using Steady = std::chrono::steady_clock;
+
+struct Ping {
+  Reply<uint64_t> reply;
+};
+struct Tick {};
+
+class EchoActor final : public Actor<EchoActor, Ping, Tick> {
+ public:
+  using Actor::Actor;
+  void on(const Ping& m) { m.reply.answer(context().generation()); }
+  void on(const Tick&) { ++ticks_; }
+
+ private:
+  uint64_t ticks_ = 0;
+};
+using EchoRef = Ref<EchoActor::Mail>;
+
+std::future<Result<uint64_t>> ask(const EchoRef& ref) {
+  auto promise = std::make_shared<std::promise<Result<uint64_t>>>();
+  auto future = promise->get_future();
+  (void)ref.send(
+      Ping{Reply<uint64_t>([promise](Result<uint64_t> r) { promise->set_value(std::move(r)); })});
+  return future;
+}
+
+double micros_since(Steady::time_point begin) {
+  return std::chrono::duration<double, std::micro>(Steady::now() - begin).count();
+}
+
+SystemOptions real() {
+  SystemOptions options;
+  options.clock = &system_clock();
+  return options;
+}
+
+TEST(Threads, a_dedicated_actor_answers_while_all_other_threads_are_busy) {
+  auto busy = make_ref<EchoActor>(), urgent = make_ref<EchoActor>();
+  std::promise<void> entered, released;
+  auto options = real();
+  options.threads = 1;
+  options.dedicated_path = "n1/urgent";
+  auto system = System::create(options);
+  system->run({}, {worker<EchoActor>("urgent", urgent), worker<EchoActor>("busy", busy)});
+  (void)busy.send(Ping{Reply<uint64_t>([&](Result<uint64_t>) {
+    entered.set_value();
+    released.get_future().wait();
+  })});
+  entered.get_future().wait();
+  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
+  released.set_value();
+}
+
+TEST(Threads, a_system_ends_if_its_dedicated_actor_was_started_last) {
+  auto urgent = make_ref<EchoActor>();
+  auto options = real();
+  options.dedicated_path = "n1/urgent";
+  auto system = System::create(options);
+  system->run({}, {worker<EchoActor>("urgent", urgent)});
+  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
+  system.reset();  // must not hang
+}
+
+TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again) {
+  auto echo = make_ref<EchoActor>();
+  auto system = System::create(real());
+  SupervisorFlags patient{.intensity = 1000, .back_off = {.base = 0ns}};
+  system->run(patient, {worker<EchoActor>("echo", echo)});
+  std::atomic<bool> done{false};
+  std::thread killer([&] {
+    while (!done) {
+      (void)system->kill("n1/echo");
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+  });
+  for (int i = 0; i < 2000 || (i < 2'000'000 && system->find("n1/echo")->restarts == 0); ++i)
+    ASSERT_TRUE(ask(echo).get().ok());
+  done = true;
+  killer.join();
+  EXPECT_GT(system->find("n1/echo")->restarts, 0u);
+}
+
+TEST(Threads, figures_for_the_log) {
+  auto echo = make_ref<EchoActor>(1'000'000);
+  auto system = System::create(real());
+  system->run({}, {worker<EchoActor>("echo", echo)});
+  (void)ask(echo).get();
+  auto begin = Steady::now();
+  for (int i = 0; i < 2000; ++i) (void)ask(echo).get();
+  std::cout << "ask and answer from a thread: " << micros_since(begin) / 2000 << " us\n";
+  begin = Steady::now();
+  for (int i = 0; i < 200'000; ++i) (void)echo.send(Tick{});
+  (void)ask(echo).get();
+  std::cout << "one-way message: " << micros_since(begin) / 200'000 << " us\n";
+  begin = Steady::now();
+  (void)system->kill("n1/echo");
+  while (ask(echo).get().value() != 2) {
+  }
+  std::cout << "kill to first answer of the next: " << micros_since(begin) << " us\n";
+}
+
+TEST(Threads, ten_thousand_cheap_children) {
+  auto pods = make_supervisor_ref();
+  auto system = System::create(real());
+  system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
+  std::atomic<int> started{0};
+  constexpr int count = 10'000;
+  auto begin = Steady::now();
+  for (int i = 0; i < count; ++i) {
+    StartChild start{worker<EchoActor>(std::to_string(i), make_ref<EchoActor>()),
+                     Reply<Done>([&](Result<Done> r) { started += r.ok(); })};
+    ASSERT_EQ(pods.send(std::move(start)), Delivery::accepted);
+  }
+  while (started < count) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  std::cout << "start a child: " << micros_since(begin) / count << " us\n";
+  EXPECT_EQ(system->tree().size(), count + 2u);
+}
+
+}  // namespace
+}  // namespace shoal

@@ -1,0 +1,125 @@
+#pragma once
+// SchedulerActor runs the scheduler. It keeps a Cluster and a Queue up to date with the changes of
+// the local replica, calls schedule(), and proposes the result. All pods that a round places on one
+// node are bound by one transaction. It is guarded by the node's placement sequence, so it is
+// refused as a whole if other pods were placed there since. A round ends when all its transactions
+// have an outcome. The next round uses a view that includes them, and tries refused pods again.
+//
+// The actor may be killed at any point. A new incarnation raises the shard's epoch, so transactions
+// of its predecessor that are still in flight will be refused. It then starts from a view that
+// includes the new epoch. A bound pod is never moved: every binding is guarded by the revision of
+// the unbound pod.
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/scheduler/model/explanation.hpp"
+#include "schema/actor/actor.hpp"
+#include "storage/log/transaction.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/objects/view.hpp"
+#include "storage/store/outcome.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::metrics {
+class Registry;
+}
+
+namespace shoal::scheduler {
+
+struct Profiles;
+struct Proposal;
+
+// A message about a pod that becomes an Event. Writing it never delays a binding.
+struct PodReport {
+  std::string namespace_;
+  std::string name;
+  Uid uid;
+  objects::Report report;  // Scheduled, FailedScheduling, Preempted
+  // When it was decided. Reports are handed over later than that, and the node may have begun to
+  // run the pod by then. Zero: now.
+  WallTime at{};
+};
+
+struct SchedulerBounds {
+  size_t round_pods_max = 500;  // pods tried in one round
+  // Maximum number of pods in one transaction. A node has at most one transaction in flight. With
+  // pods of 16 kB, this stays well below log::transaction_bytes_max.
+  size_t node_pods_max = 200;
+  size_t changes_max = 4096;            // changes read in one step
+  size_t reports_max = 1024;            // reports of one round; further ones are dropped
+  size_t explained_nodes_max = 100;     // nodes whose reasons are kept for one pod
+  size_t round_refusals_max = 200'000;  // see Inputs::refusals_max
+  // The scheduler checks for changes at least this often, so a lost notification costs no more than
+  // this delay.
+  Duration poll = std::chrono::milliseconds(500);
+  Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
+};
+
+// What the scheduler needs from the rest of the node. The functions may be called from any thread
+// and must not block. The setup outlives all incarnations.
+struct SchedulerSetup {
+  NodeName node;  // this node, which hosts the shard
+  // The newest state of the local replica, and WatchWindow::changes_of.
+  std::function<objects::View()> view;
+  std::shared_ptr<objects::Cache> cache;
+  std::function<Result<store::Changes>(store::Resources wanted, Revision after,
+                                       size_t looked_at_max)>
+      changes;
+  // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
+  // The error `timeout` or `unavailable` means that the outcome will never be known; after any
+  // other error the transaction was not written to the log.
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  // Whether this node should host the shard ("scheduler") according to the current placement.
+  // Without this function, it always does.
+  std::function<bool(std::string_view shard)> hosts;
+  // Receives the reports about a round's pods. It may drop them.
+  std::function<void(std::vector<PodReport>)> report;
+  std::string shard = "scheduler";
+  std::shared_ptr<const Profiles> profiles;  // null: only the default profile
+  SchedulerBounds bounds;
+  metrics::Registry* metrics = nullptr;  // may be null
+};
+
+// The local replica or the placement of shards has changed. The message may be lost, merged or
+// repeated.
+struct Changed {};
+
+// Asks why a pod has no node. The reply is not_found if the pod does not wait in this scheduler.
+struct Explain {
+  std::string namespace_;
+  std::string name;
+  Reply<Explanation> reply;
+};
+
+class SchedulerActor final : public Actor<SchedulerActor, Changed, Explain> {
+ public:
+  SchedulerActor(Context& context, std::shared_ptr<const SchedulerSetup> setup);
+  ~SchedulerActor() override;
+  static store::Resources watched_resources();  // kinds whose changes the scheduler uses
+  Status start() override;
+  void on(const Changed& m);
+  void on(const Explain& m);
+
+ private:
+  struct State;
+  void look();
+  void look_later(Duration delay);
+  void raise_epoch(const objects::View& view);
+  void run_round(const objects::View& view);
+  void park_failed(const std::vector<std::pair<size_t, Status>>& impossible);
+  void propose(Proposal proposal);
+  void hand_over_reports();
+  void measure(const std::vector<size_t>& pods, const Result<store::Outcome>& outcome);
+
+  std::unique_ptr<State> state_;
+};
+
+using SchedulerRef = Ref<SchedulerActor::Mail>;
+
+}  // namespace shoal::scheduler

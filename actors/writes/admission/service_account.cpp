@@ -1,0 +1,107 @@
+// The plugin ServiceAccount. Every pod runs as a service account of its namespace. Unless this is
+// disabled, the account's token is mounted into its containers.
+
+#include <algorithm>
+
+#include "actors/writes/admission/plugins.hpp"
+#include "schema/base/random.hpp"
+#include "schema/kinds/core/container.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/volume.hpp"
+
+namespace shoal::api {
+namespace {
+
+constexpr std::string_view token_mount_path = "/var/run/secrets/kubernetes.io/serviceaccount";
+constexpr std::string_view volume_prefix = "kube-api-access-";
+constexpr size_t suffix_length = 5;
+// Slightly more than an hour, so that clients that rely on one hour can do so.
+constexpr int64_t token_seconds = 3607;
+constexpr int32_t file_mode = 0644;
+
+// A mirror pod represents a pod that a node runs on its own, so it must not get any credentials.
+Status check_mirror(const AdmissionRequest& request, const core::Pod& pod) {
+  if (!pod.spec.serviceAccountName.empty())
+    return refuse(request, "a mirror pod may not reference service accounts");
+  for (const auto& volume : pod.spec.volumes) {
+    if (volume.secret) return refuse(request, "a mirror pod may not reference secrets");
+    if (!volume.projected) continue;
+    for (const auto& source : volume.projected->sources) {
+      if (source.serviceAccountToken)
+        return refuse(request, "a mirror pod may not use ServiceAccountToken volume projections");
+    }
+  }
+  return {};
+}
+
+bool mounts_token(const core::Container& container) {
+  return std::any_of(container.volumeMounts.begin(), container.volumeMounts.end(),
+                     [](const auto& mount) { return mount.mountPath == token_mount_path; });
+}
+
+core::Volume token_volume(std::string name) {
+  core::Volume volume;
+  volume.name = std::move(name);
+  auto& projected = volume.projected.emplace();
+  projected.defaultMode = file_mode;
+  auto& token = projected.sources.emplace_back().serviceAccountToken.emplace();
+  token.expirationSeconds = token_seconds;
+  token.path = "token";
+  auto& root = projected.sources.emplace_back().configMap.emplace();
+  root.name = "kube-root-ca.crt";
+  auto& certificate = root.items.emplace_back();
+  certificate.key = "ca.crt";
+  certificate.path = "ca.crt";
+  auto& namespace_ = projected.sources.emplace_back().downwardAPI.emplace().items.emplace_back();
+  namespace_.path = "namespace";
+  auto& field = namespace_.fieldRef.emplace();
+  field.apiVersion = "v1";
+  field.fieldPath = "metadata.namespace";
+  return volume;
+}
+
+void mount_token(uint64_t seed, core::PodSpec& spec) {
+  auto found = std::find_if(spec.volumes.begin(), spec.volumes.end(), [](const auto& volume) {
+    return volume.name.starts_with(volume_prefix);
+  });
+  bool there = found != spec.volumes.end();
+  std::string name =
+      there ? found->name : std::string(volume_prefix) + Random(seed).suffix(suffix_length);
+  bool mounted = false;
+  for (auto* containers : {&spec.initContainers, &spec.containers}) {
+    for (auto& container : *containers) {
+      if (mounts_token(container)) continue;
+      auto& mount = container.volumeMounts.emplace_back();
+      mount.name = name;
+      mount.readOnly = true;
+      mount.mountPath = token_mount_path;
+      mounted = true;
+    }
+  }
+  if (mounted && !there) spec.volumes.push_back(token_volume(std::move(name)));
+}
+
+}  // namespace
+
+Status set_service_account(AdmissionRequest& request) {
+  if (!request.creates<core::Pod>()) return {};
+  auto& pod = request.object->as<core::Pod>();
+  auto& spec = pod.spec;
+  if (pod.metadata.annotations.contains(mirror_annotation)) return check_mirror(request, pod);
+  if (spec.serviceAccountName.empty()) spec.serviceAccountName = "default";
+  spec.serviceAccount = spec.serviceAccountName;
+  const auto account =
+      request.view.get<core::ServiceAccount>(request.namespace_, spec.serviceAccountName);
+  if (!account)
+    return refuse(request, "error looking up service account " + std::string(request.namespace_) +
+                               "/" + spec.serviceAccountName + ": serviceaccount \"" +
+                               spec.serviceAccountName + "\" not found");
+  const auto wanted = spec.automountServiceAccountToken ? spec.automountServiceAccountToken
+                                                        : account->automountServiceAccountToken;
+  if (wanted.value_or(true)) mount_token(request.context.seed, spec);
+  if (spec.imagePullSecrets.empty()) spec.imagePullSecrets = account->imagePullSecrets;
+  return {};
+}
+
+}  // namespace shoal::api

@@ -1,0 +1,214 @@
+#include <algorithm>
+#include <set>
+
+#include "actors/access/authorization/escalation.hpp"
+#include "actors/writes/admission/quota_usage.hpp"
+#include "actors/writes/registry/managed_fields.hpp"
+#include "actors/writes/registry/metadata_rules.hpp"
+#include "actors/writes/registry/service_ip.hpp"
+#include "actors/writes/registry/write_steps.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/core/quota.hpp"
+#include "schema/kinds/core/runtime_warnings.hpp"
+#include "schema/kinds/disabled_fields.hpp"
+#include "schema/kinds/plain_kinds.hpp"
+#include "storage/objects/codec.hpp"
+#include "storage/objects/key.hpp"
+#include "storage/objects/versions.hpp"
+#include "storage/store/held_body.hpp"
+
+namespace shoal::api {
+namespace {
+
+Status check_identity(const schema::Kind& kind, const meta::ObjectMeta& next,
+                      const meta::ObjectMeta& old) {
+  auto resource = resource_name(kind);
+  if (!next.uid.empty() && next.uid != old.uid)
+    return conflict(resource, old.name,
+                    wrong_uid(kind, next.uid, old.namespace_, old.name, old.uid));
+  if (next.resourceVersion.find_first_not_of("0123456789") != std::string::npos)
+    return bad_request("metadata.resourceVersion of " + old.name +
+                       " is not a number; send the version that you have read");
+  if (!next.resourceVersion.empty() && next.resourceVersion != "0" &&
+      next.resourceVersion != old.resourceVersion)
+    return conflict(resource, old.name, object_modified);
+  return {};
+}
+
+// Restores the fields that an update cannot change.
+void keep_identity(meta::ObjectMeta& next, const meta::ObjectMeta& old) {
+  next.name = old.name;
+  next.namespace_ = old.namespace_;
+
+  next.uid = old.uid;
+  next.resourceVersion = old.resourceVersion;
+  next.creationTimestamp = old.creationTimestamp;
+  next.deletionTimestamp = old.deletionTimestamp;
+  next.deletionGracePeriodSeconds = old.deletionGracePeriodSeconds;
+  next.generation = old.generation;
+  next.selfLink = old.selfLink;
+}
+
+void check_finalizers(const meta::ObjectMeta& next, const meta::ObjectMeta& old, Causes& causes) {
+  if (old.deletionTimestamp.is_zero()) return;
+  std::set<std::string> names(next.finalizers.begin(), next.finalizers.end());
+  for (const std::string& name : old.finalizers) names.erase(name);
+  if (names.empty()) return;
+  std::string added;
+  for (const std::string& name : names) added += (added.empty() ? "\"" : ", \"") + name + "\"";
+  causes.push_back(field_forbidden("metadata.finalizers",
+                                   "no new finalizers can be added if the object is being "
+                                   "deleted, found new finalizers []string{" +
+                                       added + "}"));
+}
+
+// An update of the object does not change the status. An update of the status changes only the
+// status and, for some kinds, metadata such as labels.
+void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
+                 const schema::Box& old) {
+  if (!of_status) {
+    if (kind.has_status) copy_field(*kind.structure, "status", old, next);
+    return;
+  }
+  schema::Box merged = old.clone();
+  copy_field(*kind.structure, "status", next, merged);
+  if (!status_keeps_metadata(kind)) copy_field(*kind.structure, "metadata", next, merged);
+
+  if (next.is<core::Pod>())
+    objects::metadata_of(kind, merged).ownerReferences =
+        objects::metadata_of(kind, old).ownerReferences;
+  if (kind.kind == "Deployment")
+    objects::metadata_of(kind, merged).labels = objects::metadata_of(kind, old).labels;
+  next = std::move(merged);
+}
+
+// Undoes changes of webhooks that requests for this part of the object cannot make either.
+void keep_rest(const schema::Kind& kind, bool of_status, schema::Box& next,
+               const schema::Box& old) {
+  auto managed = std::move(objects::metadata_of(kind, next).managedFields);
+  merge_parts(kind, of_status, next, old);
+  auto& metadata = objects::metadata_of(kind, next);
+  keep_identity(metadata, objects::metadata_of(kind, old));
+  metadata.managedFields = std::move(managed);
+}
+
+const ObjectPart* find_part(const Behaviour& behaviour, std::string_view subresource) {
+  const auto found = std::ranges::find(behaviour.parts, subresource, &ObjectPart::subresource);
+  return found == behaviour.parts.end() ? nullptr : &*found;
+}
+
+// Reports the causes of all rules together.
+Status validate_change(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
+                       const ObjectPart* part, bool checks_status) {
+  Causes causes;
+  check_finalizers(objects::metadata_of(kind, next), objects::metadata_of(kind, old), causes);
+  const Status general = validate(kind, next, &old, part, checks_status);
+  if (!general.ok() && general.code() != Code::invalid) return general;
+  causes.insert(causes.end(), general.details().causes.begin(), general.details().causes.end());
+  if (causes.empty()) return general;
+  return invalid(resource_name(kind), objects::metadata_of(kind, old).name, std::move(causes));
+}
+
+bool is_warned(const Behaviour& behaviour, const meta::ObjectMeta& next,
+               const meta::ObjectMeta& old) {
+  using enum Behaviour::WarnedUpdates;
+  if (!behaviour.warn || behaviour.warned_updates == none) return false;
+  return behaviour.warned_updates == all || next.generation != old.generation;
+}
+
+bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& next,
+                            const meta::ObjectMeta& old) {
+  if (old.deletionTimestamp.is_zero() || !next.finalizers.empty()) return false;
+  return !behaviour.grace || next.deletionGracePeriodSeconds.value_or(0) == 0;
+}
+
+void add_write(const objects::View& view, const schema::Kind& kind, const schema::Box& next,
+               const schema::Box& old, bool main_part_changed, PlannedWrite& planned) {
+  const auto& metadata = objects::metadata_of(kind, next);
+  auto stored = view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));
+  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  if (last_finalizer_is_gone(behaviour_of(kind), metadata, objects::metadata_of(kind, old)) &&
+      !holds_content(next)) {
+    drop_object(kind, next, planned.transaction);
+    planned.removed = true;
+  } else {
+    put_object(view, kind, next,
+               main_part_changed ? FreeCapacity::reduced : FreeCapacity::unchanged,
+               planned.transaction);
+    const auto& write = planned.transaction.writes.front();
+    planned.unchanged =
+        write.body == store::body_of(*stored) && write.encoding == store::encoding_of(*stored) &&
+        objects::stored_version(write.indexes) == objects::stored_version(stored->indexes) &&
+        planned.transaction.records.empty();
+  }
+}
+
+}  // namespace
+
+Result<PlannedWrite> plan_update(const WriteContext& context, const objects::View& view,
+                                 const schema::Kind& kind, const std::string& namespace_,
+                                 const std::string& name, schema::Box next, Part part) {
+  SHOAL_TRY(check_place(kind, objects::metadata_of(kind, next), namespace_, name));
+  auto existing = view.get(kind, namespace_, name);
+  if (!existing) return not_found(resource_name(kind), name);
+  const schema::Box& old = *existing;
+  const Behaviour& behaviour = behaviour_of(kind);
+  const auto& old_metadata = objects::metadata_of(kind, old);
+
+  SHOAL_TRY(check_identity(kind, objects::metadata_of(kind, next), old_metadata));
+  PlannedWrite planned;
+  const std::string_view subresource =
+      part == Part::status ? "status" : std::string_view(context.manager.subresource);
+  const bool of_spec = part == Part::main || part == Part::scale;
+  const ObjectPart* own = of_spec ? nullptr : find_part(behaviour, subresource);
+  const bool of_status = part == Part::status || (own && own->in_status);
+  drop_newer_fields(view, kind, next, planned.warnings);
+  set_default_times(next, context.now);
+  drop_repeated_owners(objects::metadata_of(kind, next), planned.warnings);
+  auto managed = std::move(objects::metadata_of(kind, next).managedFields);
+  if (context.by_client && part == Part::main)
+    SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
+  merge_parts(kind, of_status, next, old);
+  keep_identity(objects::metadata_of(kind, next), old_metadata);
+  set_defaults(kind, next);
+  objects::metadata_of(kind, next).managedFields =
+      managed_fields(context, {kind, &old, next, subresource}, std::move(managed));
+  const ResourceAction action{Action::update, kind, subresource, namespace_, name};
+  AdmissionRequest request{action, context, view, &old, &next, planned};
+  if (part != Part::scale) SHOAL_TRY(mutate(request));
+  if (request.rounds.changed) keep_rest(kind, of_status, next, old);
+  auto& metadata = objects::metadata_of(kind, next);
+  set_defaults(kind, next);  // for what the plugins have added
+  drop_disabled_fields(*kind.structure, next.get());
+  if (own) own->prepare(next, old, context.now);
+  if (of_spec && behaviour.prepare_update) behaviour.prepare_update(next, old);
+  if (next.is<core::Service>() && part == Part::main)
+    SHOAL_TRY(settle_service(view, allocation_seed(context), &old.as<core::Service>(),
+                             next.as<core::Service>(), planned.transaction));
+  if (context.by_client) SHOAL_TRY(check_escalation(view, context.caller, kind, next, &old));
+  SHOAL_TRY(validate_change(kind, next, old, own, context.by_client && of_status));
+  if (part != Part::scale) SHOAL_TRY(validate(request));
+  // This is no task of the plugin ResourceQuota: without the plugin, the controller would wait
+  // forever for the counters to become correct.
+  if (part == Part::status && next.is<core::ResourceQuota>())
+    follow_usage(view.snapshot(), old.as<core::ResourceQuota>(), next.as<core::ResourceQuota>(),
+                 planned.transaction);
+  keep_times(kind, next, old);
+  const bool main_part_changed = main_part_differs(kind, next, old);
+  if (kind.generation && kind.group != "scheduling.k8s.io" &&
+      (main_part_changed ||
+       (of_spec && behaviour.counts_change && behaviour.counts_change(metadata, old_metadata))))
+    ++metadata.generation;
+
+  warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
+  if (part == Part::main && is_warned(behaviour, metadata, old_metadata))
+    behaviour.warn(next, planned.warnings);
+  if (part == Part::main) warn_of_plain_kind(next, &old, planned.warnings);
+  if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
+  add_write(view, kind, next, old, main_part_changed, planned);
+  planned.object = custom::as_read(kind, std::move(next));
+  return planned;
+}
+
+}  // namespace shoal::api

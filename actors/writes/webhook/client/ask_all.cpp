@@ -1,0 +1,50 @@
+#include "actors/writes/webhook/client/ask_all.hpp"
+
+namespace shoal::webhook {
+namespace {
+
+// The questions of one inquiry. Belongs to the actor.
+struct Round : std::enable_shared_from_this<Round> {
+  // Not owned: the asker's own thread may release the round, and cannot join itself.
+  Asker* asker = nullptr;
+  std::shared_ptr<Inquiry> inquiry;
+  Reentry back;
+  std::function<void()> then;
+  std::vector<Question> waiting;
+  size_t under_way = 0;
+
+  void go_on() {
+    if (waiting.empty() && under_way == 0) return then();
+    while (!waiting.empty() && under_way < questions_at_once_max) {
+      Question next = std::move(waiting.back());
+      waiting.pop_back();
+      ++under_way;
+      const std::string id = next.id;
+      asker->ask(std::move(next), [self = shared_from_this(), id](Response response) {
+        self->back.post([self, id, response = std::move(response)] { self->note(id, response); },
+                        "webhook");
+      });
+    }
+  }
+
+  void note(const std::string& id, const Response& response) {
+    inquiry->answer(id, response);
+    --under_way;
+    go_on();
+  }
+};
+
+}  // namespace
+
+void ask_all(const std::shared_ptr<Asker>& asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
+             std::function<void()> then) {
+  auto round = std::make_shared<Round>();
+  round->asker = asker.get();
+  round->waiting = inquiry->take_questions();
+  round->inquiry = std::move(inquiry);
+  round->back = std::move(back);
+  round->then = std::move(then);
+  round->go_on();
+}
+
+}  // namespace shoal::webhook

@@ -1,0 +1,21 @@
+#pragma once
+// Gets the answers that an inquiry lacks. API requests and controllers use this function to plan a
+// write again once the webhooks have answered.
+
+#include <functional>
+#include <memory>
+
+#include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/actor/context.hpp"
+
+namespace shoal::webhook {
+
+inline constexpr size_t questions_at_once_max = 64;  // for each inquiry
+
+// Asks all open questions, adds the answers to the inquiry, and then calls `then`. The inquiry is
+// used only in the actor that `back` leads to, which must be the caller. The asker must outlive
+// that actor.
+void ask_all(const std::shared_ptr<Asker>& asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
+             std::function<void()> then);
+
+}  // namespace shoal::webhook

@@ -1,0 +1,211 @@
+#include "node/agent/drivers/device_plugins.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "actors/net/grpc/grpc_server.hpp"
+#include "node/runtime/host/files.hpp"
+#include "schema/base/json/parse.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::plugins {
+namespace {
+
+constexpr const char* devices_record = "devices";
+constexpr size_t devices_record_bytes_max = 256 << 20;
+constexpr size_t plugin_error_bytes_max = 1024;  // errors end up in Events
+
+Result<std::string> call_plugin(const Jobs& jobs, const std::string& socket,
+                                const std::string& method, const std::string& request) {
+  auto response = jobs.call(socket, device_service + method, request, device_call_timeout);
+  if (response.ok()) return response;
+  const std::string why = response.status().message().substr(0, plugin_error_bytes_max);
+  return Status(Code::invalid, method + ": " + json::repair_utf8(why));
+}
+
+Result<DeviceGrant> order_devices(const Jobs& jobs, const std::string& socket, bool has_preference,
+                                  const Uid& pod, const DeviceOrder& order) {
+  std::string preference;
+  if (has_preference && order.reusable.size() < order.count) {
+    SHOAL_ASSIGN(preference,
+                 call_plugin(jobs, socket, "GetPreferredAllocation", order.preference_request()));
+  }
+  const auto ids = order.choose(preference);
+  const Message request = Message().message(1, Message().texts(1, ids));
+  SHOAL_ASSIGN(const auto response, call_plugin(jobs, socket, "Allocate", request.bytes()));
+  if (Fields(response).repeated(1).empty())
+    return Status(Code::invalid, "Allocate: the answer names no container");
+  return DeviceGrant{pod, order.container, order.resource, ids, Fields(response).text(1)};
+}
+
+Status plugin_missing(const std::string& resource, Code code) {
+  return {code, "the device plugin for " + resource + " is not registered on this node"};
+}
+
+}  // namespace
+
+DevicePlugins::DevicePlugins(Folders folders, std::function<void()> wake)
+    : folders_(std::move(folders)), wake_(std::move(wake)) {}
+
+DevicePlugins::~DevicePlugins() = default;
+
+void DevicePlugins::start(MonoTime now) {
+  const std::string record = folders_.records() + "/" + devices_record;
+  const std::string bytes = shim::read_file(record, devices_record_bytes_max);
+  if (auto ledger = decode_devices(bytes); ledger.ok())
+    saved_ = ledger_ = std::move(*ledger);
+  else if (!bytes.empty())
+    node::log_event(node::Severity::error,
+                    "event=driver_record_damaged file=" + node::quoted_text(record));
+  for (const auto& [name, resource] : ledger_.resources) {
+    links_[name].healthy_until = now + plugin_return_wait;
+    resources_.insert(name);
+  }
+  // Some plugins wait for a new kubelet.sock, and others for the removal of their own socket.
+  std::error_code error, ignored;
+  for (std::filesystem::directory_iterator at(folders_.device_plugins(), error), end;
+       !error && at != end; at.increment(error))
+    if (at->is_socket(ignored)) std::filesystem::remove(at->path(), ignored);
+  auto server = http::GrpcServer::listen(
+      folders_.device_plugins() + "/kubelet.sock",
+      [this](const std::string& method, const std::string& request) -> http::GrpcAnswer {
+        if (method != "/v1beta1.Registration/Register")
+          return {http::GrpcCode::unimplemented, "this socket only registers device plugins"};
+        const Status status = accept(request);
+        return {status.ok() ? http::GrpcCode::ok : http::GrpcCode::invalid_argument,
+                status.message()};
+      });
+  if (server.ok())
+    server_ = std::move(*server);
+  else
+    node::log_event(node::Severity::error, "event=device_plugins_unavailable error=" +
+                                               node::quoted_text(server.status().message()));
+}
+
+// Runs on the thread of the server.
+Status DevicePlugins::accept(const std::string& request) {
+  SHOAL_ASSIGN(const auto plugin, read_registration(request));
+  return add(plugin.resource, folders_.device_plugins() + "/" + plugin.socket_name);
+}
+
+Status DevicePlugins::add(const std::string& resource, const std::string& socket) {
+  std::lock_guard lock(mutex_);
+  if (!resources_.contains(resource) && resources_.size() >= device_resources_max)
+    return {Code::invalid, "this node has too many resources of device plugins"};
+  resources_.insert(resource);
+  registered_[resource] = socket;
+  wake_();
+  return {};
+}
+
+Status DevicePlugins::update(MonoTime now) {
+  std::unique_lock lock(mutex_);
+  const auto registered = std::exchange(registered_, {});
+  lock.unlock();
+  for (const auto& [resource, socket] : registered) {
+    node::log_event(node::Severity::info, "event=device_plugin_registered resource=" + resource +
+                                              " socket=" + node::quoted_text(socket));
+    Link& link = links_[resource];
+    link.watch = std::make_unique<DeviceWatch>(socket, wake_);
+    link.listed = false;
+  }
+  for (auto& [resource, link] : links_) follow(resource, link, now);
+  if (ledger_ == saved_) return {};
+  if (!shim::write_record(folders_.records(), devices_record, encode_devices(ledger_), true))
+    return {Code::unavailable, shim::with_errno(folders_.records())};
+  saved_ = ledger_;
+  return {};
+}
+
+void DevicePlugins::follow(const std::string& resource, Link& link, MonoTime now) {
+  DeviceLedger::Resource& known = ledger_.resources[resource];
+  if (link.watch) {
+    auto state = link.watch->state();
+    link.has_preference = state.has_preference;
+    link.listed = state.devices && !state.ended;
+    if (state.devices) known = {std::move(*state.devices), state.pre_start};
+    if (!state.ended) return;
+    node::log_event(node::Severity::warning, "event=device_plugin_gone resource=" + resource +
+                                                 " reason=" + node::quoted_text(*state.ended));
+    link.watch.reset();
+    link.healthy_until = now;
+  }
+  if (now < link.healthy_until) return;
+  for (auto& [id, healthy] : known.devices) healthy = false;
+  if (now >= link.healthy_until + lost_devices_life) known.devices.clear();
+}
+
+Status DevicePlugins::prepare(Jobs& jobs, const core::Pod& pod, Prepared& prepared, MonoTime now) {
+  const Uid& uid = pod.metadata.uid;
+  const auto order = saved_.next_order(pod);
+  if (!order) {
+    for (const DeviceGrant& grant : saved_.grants) {
+      if (grant.pod != uid) continue;
+      prepared.allocations.emplace(grant.container, grant.response);
+      if (saved_.resources[grant.resource].pre_start) prepared.pre_start.insert(grant.container);
+    }
+    return {};
+  }
+  const Link& link = links_[order->resource];
+  if (!link.listed) return plugin_missing(order->resource, Code::timeout);
+  if (!order->is_possible())
+    return {Code::timeout, "too few healthy devices of " + order->resource + " are free"};
+  Failure& failure = failures_[uid];
+  // One allocation at a time, from a ledger with all earlier ones, never grants a device twice.
+  if (!link.allocating && ledger_.grants == saved_.grants && now >= failure.retry_at)
+    allocate(jobs, uid, *order, now);
+  if (!failure.status.ok()) return failure.status;
+  return {Code::timeout, "waiting for the device plugin for " + order->resource};
+}
+
+void DevicePlugins::allocate(Jobs& jobs, const Uid& pod, const DeviceOrder& order, MonoTime now) {
+  const auto finish = [this, pod, now, resource = order.resource](Result<DeviceGrant> grant) {
+    links_[resource].allocating = false;
+    const auto found = failures_.find(pod);
+    if (found == failures_.end()) return;  // the pod was released
+    if (grant.ok()) {
+      failures_.erase(found);
+      return ledger_.grants.push_back(std::move(*grant));
+    }
+    const Duration backoff = std::clamp(2 * found->second.backoff, retry_min, retry_max);
+    found->second = {grant.status(), now + backoff, backoff};
+  };
+  Link& link = links_[order.resource];
+  link.allocating = jobs.start([&jobs, finish, pod, order, socket = link.watch->socket(),
+                                has_preference = link.has_preference]() -> Jobs::Finish {
+    return std::bind_front(finish, order_devices(jobs, socket, has_preference, pod, order));
+  });
+}
+
+void DevicePlugins::before_start(Jobs& jobs, const StartRequest& request) const {
+  std::vector<std::pair<std::string, Message>> calls;
+  for (const DeviceGrant& grant : saved_.grants) {
+    if (grant.pod != request.pod || grant.container != request.container) continue;
+    if (!saved_.resources.at(grant.resource).pre_start) continue;
+    const Link& link = links_.at(grant.resource);
+    if (!link.listed) return request.done(plugin_missing(grant.resource, Code::unavailable));
+    calls.emplace_back(link.watch->socket(), Message().texts(1, grant.ids));
+  }
+  const bool started = jobs.start([&jobs, calls, done = request.done]() -> Jobs::Finish {
+    Status status;
+    for (const auto& [socket, ids] : calls)
+      if (status.ok())
+        status = call_plugin(jobs, socket, "PreStartContainer", ids.bytes()).status();
+    return std::bind_front(done, status);
+  });
+  if (!started) request.done({Code::unavailable, "too many calls wait for drivers"});
+}
+
+void DevicePlugins::release(const Uid& pod) {
+  failures_.erase(pod);
+  if (std::erase_if(ledger_.grants, [&](const auto& each) { return each.pod == pod; }) > 0) wake_();
+}
+
+std::set<Uid> DevicePlugins::pods() const {
+  std::set<Uid> all;
+  for (const DeviceGrant& grant : ledger_.grants) all.insert(grant.pod);
+  for (const auto& [pod, failure] : failures_) all.insert(pod);
+  return all;
+}
+
+}  // namespace shoal::plugins

@@ -1,0 +1,35 @@
+#pragma once
+// The Sync that registers drivers, has them set up what pods ask for, and has them undo it when
+// the pods have ended. After a restart it repeats the calls, which drivers must tolerate.
+
+#include "node/runtime/runtime.hpp"
+#include "node/sync/sync.hpp"
+#include "storage/log/transaction.hpp"
+#include "storage/objects/plan.hpp"
+#include "storage/store/outcome.hpp"
+
+namespace shoal::api {
+struct Tokens;
+}
+
+namespace shoal::plugins {
+
+class PodRequests;
+
+struct DriverSetup {
+  NodeName node;
+  std::string kubelet_dir;
+  std::shared_ptr<PodRequests> requests;
+  // Plans a write as this node. Returns nothing if it would change nothing. Any thread.
+  std::function<Result<std::optional<log::Transaction>>(const objects::View&,
+                                                        const objects::Operation&)>
+      plan;
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  std::shared_ptr<const api::Tokens> tokens;
+  const Clock* clock = nullptr;
+  runtime::Runtime* runtime = nullptr;  // it and the clock must outlive the Sync
+};
+
+node::SyncSpec driver_sync(DriverSetup setup);
+
+}  // namespace shoal::plugins

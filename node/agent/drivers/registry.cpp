@@ -1,0 +1,114 @@
+#include "node/agent/drivers/registry.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "node/agent/drivers/rules/ledger.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::plugins {
+namespace {
+
+constexpr Duration registration_timeout = std::chrono::seconds(10);
+constexpr Duration node_info_timeout = std::chrono::minutes(1);  // drivers may ask their cloud
+
+Result<Plugin> examine(const Jobs& jobs, const std::string& info, const std::string& socket,
+                       const Registry::Accept& accept) {
+  SHOAL_ASSIGN(Plugin plugin, read_plugin(info, socket));
+  if (plugin.driver.type == DriverType::device) SHOAL_TRY(accept(plugin));
+  if (plugin.driver.type != DriverType::csi) return plugin;
+  auto ask = [&](const char* method) {
+    return jobs.call(plugin.endpoint, plugin.service + method, "", node_info_timeout);
+  };
+  SHOAL_ASSIGN(const auto node, ask("NodeGetInfo"));
+  SHOAL_ASSIGN(const auto capabilities, ask("NodeGetCapabilities"));
+  read_csi_node(node, capabilities, plugin);
+  SHOAL_TRY(accept(plugin));
+  return plugin;
+}
+
+Result<Plugin> register_at(const Jobs& jobs, const std::string& socket,
+                           const Registry::Accept& accept) {
+  auto call = [&](const std::string& method, const Message& request) {
+    return jobs.call(socket, "/pluginregistration.Registration/" + method, request.bytes(),
+                     registration_timeout);
+  };
+  SHOAL_ASSIGN(const auto info, call("GetInfo", {}));
+  auto plugin = examine(jobs, info, socket, accept);
+  const auto notified = call("NotifyRegistrationStatus",
+                             Message().number(1, plugin.ok()).text(2, plugin.status().message()));
+  if (plugin.ok()) SHOAL_TRY(notified);
+  return plugin;
+}
+
+}  // namespace
+
+std::set<Registry::Identity> Registry::find_sockets() const {
+  std::set<Identity> found;
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator at(folder_, error), end;
+  for (size_t files = 0; at != end && files < registry_files_max; at.increment(error), ++files) {
+    struct stat facts {};
+    if (at->path().filename().string().starts_with('.')) continue;
+    if (stat(at->path().c_str(), &facts) != 0 || !S_ISSOCK(facts.st_mode)) continue;
+    found.insert(
+        {facts.st_ctim.tv_sec * 1'000'000'000 + facts.st_ctim.tv_nsec, facts.st_ino, at->path()});
+  }
+  return found;
+}
+
+void Registry::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
+  const auto found = find_sockets();
+  for (const auto& [identity, socket] : sockets_) {
+    if (found.contains(identity) || !socket.registered()) continue;
+    node::log_event(node::Severity::info,
+                    "event=driver_gone socket=" + node::quoted_text(identity.path));
+    changed_((*socket.result)->driver);
+  }
+  std::erase_if(sockets_, [&](const auto& each) { return !found.contains(each.first); });
+  for (const Identity& identity : found) {
+    Socket& socket = sockets_[identity];
+    if (socket.registered() || socket.busy || now < socket.retry_at) continue;
+    if (inflight_ == registrations_inflight_max) continue;
+    socket.backoff = std::clamp(2 * socket.backoff, retry_min, retry_max);
+    socket.retry_at = now + socket.backoff;
+    socket.busy = jobs.start([this, &jobs, identity, accept] {
+      const auto result = register_at(jobs, identity.path, accept);
+      return [this, identity, result] { finish(identity, result); };
+    });
+    inflight_ += socket.busy;
+  }
+}
+
+void Registry::finish(const Identity& identity, const Result<Plugin>& result) {
+  --inflight_;
+  const auto found = sockets_.find(identity);
+  if (found == sockets_.end()) return;
+  found->second.busy = false;
+  const auto before = std::exchange(found->second.result, result);
+  const std::string where = " socket=" + node::quoted_text(identity.path);
+  const std::string error = result.status().message();
+  if (result.ok()) {
+    node::log_event(node::Severity::info,
+                    "event=driver_registered driver=" + result->driver.name + where);
+    changed_(result->driver);
+  } else if (!before || before->status().message() != error) {
+    node::log_event(node::Severity::error,
+                    "event=driver_refused" + where + " error=" + node::quoted_text(error));
+  }
+}
+
+Plugins Registry::plugins() const {
+  Plugins all;
+  for (const auto& [identity, socket] : sockets_)
+    if (socket.registered()) all[(*socket.result)->driver] = **socket.result;
+  return all;
+}
+
+bool Registry::has_asked_all() const {
+  return std::ranges::all_of(sockets_, [](auto& each) { return each.second.result.has_value(); });
+}
+
+}  // namespace shoal::plugins

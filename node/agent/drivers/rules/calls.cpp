@@ -1,0 +1,223 @@
+// Field numbers are those of csi.proto and of the kubelet's dra/v1/api.proto.
+
+#include "node/agent/drivers/rules/calls.hpp"
+
+#include <algorithm>
+
+#include "actors/controllers/framework/ownership.hpp"
+#include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/core/core.hpp"
+
+namespace shoal::plugins {
+namespace {
+
+using Texts = api::StringMap<std::string>;
+
+constexpr int64_t default_token_seconds = 3600;
+
+runtime::Pairs pairs_of(const Texts& texts) {
+  runtime::Pairs pairs;
+  for (const auto& [key, value] : texts) pairs.emplace_back(key, value);
+  return pairs;
+}
+
+Result<Texts> secret_of(const objects::View& view,
+                        const schema::Boxed<core::SecretReference>& ref) {
+  if (!ref) return Texts();
+  if (const auto secret = view.get<core::Secret>(ref->namespace_, ref->name)) return secret->data;
+  return Status(Code::not_found, "secret \"" + ref->namespace_ + "/" + ref->name + "\" not found");
+}
+
+// Returns what the attacher has recorded for the node, once the volume may be mounted.
+Result<Texts> publish_context(const SetUpInput& in) {
+  if (!in.need.use.attached) return Texts();
+  const std::string unique = in.need.use.resource();
+  const std::string name = controllers::attachment_name(*in.need.spec.csi, in.pod.spec.nodeName);
+  const auto attachment = in.view.get<storage::VolumeAttachment>("", name);
+  const auto node = in.view.get<core::Node>("", in.pod.spec.nodeName);
+  if (!attachment) {
+    if (const auto others = controllers::attachments_of(in.view, unique); !others.empty())
+      return Status(Code::timeout, "Multi-Attach error: the volume is still attached to node " +
+                                       others[0]->spec.nodeName);
+  } else if (attachment->status.attached && !controllers::is_going(attachment->metadata) && node &&
+             std::ranges::count(node->status.volumesInUse, unique) &&
+             std::ranges::count(node->status.volumesAttached, unique,
+                                &core::AttachedVolume::name)) {
+    return attachment->status.attachmentMetadata;
+  } else if (const auto& error = attachment->status.attachError) {
+    return Status(Code::unavailable, "the driver cannot attach it: " + error->message);
+  }
+  return Status(Code::timeout, "waiting for the driver's attacher; see VolumeAttachment " + name);
+}
+
+int64_t access_mode(const SetUpInput& in) {
+  enum { single_node = 1, many_readers = 3, many_writers = 5, one_pod = 6, pods_of_one_node = 7 };
+  const std::string mode = in.need.spec.accessModes.empty() ? "" : in.need.spec.accessModes[0];
+  if (mode == "ReadOnlyMany") return many_readers;
+  if (mode == "ReadWriteMany") return many_writers;
+  if (!in.plugin.counts_writers) return single_node;
+  return mode == "ReadWriteOncePod" ? one_pod : pods_of_one_node;
+}
+
+std::optional<uint32_t> fs_group(const core::Pod& pod) {
+  const auto& context = pod.spec.securityContext;
+  return context && context->fsGroup ? std::optional(uint32_t(*context->fsGroup)) : std::nullopt;
+}
+
+Message capability_of(const SetUpInput& in) {
+  Message capability, mount;
+  mount.text(1, in.need.spec.csi->fsType).texts(2, in.need.spec.mountOptions);
+  if (const auto group = fs_group(in.pod); group && in.plugin.applies_group)
+    mount.text(3, std::to_string(*group));
+  if (in.need.spec.volumeMode == "Block")
+    capability.message(1, Message());
+  else
+    capability.message(2, mount);
+  return capability.message(3, Message().number(1, access_mode(in)));
+}
+
+bool is_read_only(const Need& need) {
+  return std::ranges::all_of(need.entries, [](const auto& entry) { return entry.second; });
+}
+
+bool node_applies_group(const SetUpInput& in) {
+  const auto& spec = in.need.spec;
+  const auto& policy = in.need.driver.fsGroupPolicy;
+  if (in.plugin.applies_group || is_read_only(in.need) || spec.volumeMode == "Block") return false;
+  if (policy == "File" || policy == "None") return policy == "File";
+  return !spec.csi->fsType.empty() && std::ranges::any_of(spec.accessModes, [](const auto& mode) {
+    return mode.starts_with("ReadWriteOnce");
+  });
+}
+
+Result<std::string> tokens_as_json(const SetUpInput& in) {
+  json::Writer out;
+  out.begin_object();
+  for (const auto& wanted : in.need.driver.tokenRequests) {
+    const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
+    SHOAL_ASSIGN(const auto token, in.token(wanted.audience, seconds));
+    out.key(wanted.audience);
+    out.begin_object();
+    out.key("token"), out.text(token.text);
+    out.key("expirationTimestamp");
+    out.text(api::Time::from_unix_ns(to_unix_ns(token.expires)).to_string());
+    out.end_object();
+  }
+  out.end_object();
+  return out.take();
+}
+
+// Returns an empty string if the volume is not staged.
+std::string staging_path(const Use& use, const Plugin& plugin) {
+  return plugin.stages ? use.staging_path : "";
+}
+
+Result<Call> stage_call(const SetUpInput& in, const Texts& attachment) {
+  const Use& use = in.need.use;
+  const auto& source = *in.need.spec.csi;
+  SHOAL_ASSIGN(const auto secret, secret_of(in.view, source.nodeStageSecretRef));
+  Message request;
+  request.text(1, use.handle).map(2, pairs_of(attachment)).text(3, use.staging_path);
+  request.message(4, capability_of(in)).map(5, pairs_of(secret));
+  request.map(6, pairs_of(source.volumeAttributes));
+  return Call{"NodeStageVolume", request.bytes(), Progress::staged, use.staging_path};
+}
+
+Result<Call> publish_call(const SetUpInput& in, const Texts& attachment) {
+  const Use& use = in.need.use;
+  const std::string prefix = "csi.storage.k8s.io/";
+  SHOAL_ASSIGN(auto secret, secret_of(in.view, in.need.spec.csi->nodePublishSecretRef));
+  Texts context = in.need.spec.csi->volumeAttributes;
+  if (in.need.driver.podInfoOnMount == true) {
+    context[prefix + "pod.name"] = in.pod.metadata.name;
+    context[prefix + "pod.namespace"] = in.pod.metadata.namespace_;
+    context[prefix + "pod.uid"] = in.pod.metadata.uid;
+    context[prefix + "serviceAccount.name"] = in.pod.spec.serviceAccountName;
+    context[prefix + "ephemeral"] = in.need.claim ? "false" : "true";
+  }
+  if (!in.need.driver.tokenRequests.empty()) {
+    Texts& place = in.need.driver.serviceAccountTokenInSecrets == true ? secret : context;
+    SHOAL_ASSIGN(place[prefix + "serviceAccount.tokens"], tokens_as_json(in));
+  }
+  Message request;
+  request.text(1, use.handle).map(2, pairs_of(attachment)).text(3, staging_path(use, in.plugin));
+  request.text(4, use.target_path).message(5, capability_of(in)).number(6, is_read_only(in.need));
+  request.map(7, pairs_of(secret)).map(8, pairs_of(context));
+  const std::string parent = use.target_path.substr(0, use.target_path.rfind('/'));
+  return Call{"NodePublishVolume", request.bytes(), Progress::published, parent};
+}
+
+Result<Call> expand_call(const SetUpInput& in) {
+  const Use& use = in.need.use;
+  SHOAL_ASSIGN(const auto secret, secret_of(in.view, in.need.spec.csi->nodeExpandSecretRef));
+  const int64_t bytes = controllers::storage_in(in.need.spec.capacity).value();
+  Message request;
+  request.text(1, use.handle).text(2, use.target_path).message(3, Message().number(1, bytes));
+  request.text(4, staging_path(use, in.plugin)).message(5, capability_of(in));
+  return Call{"NodeExpandVolume", request.map(6, pairs_of(secret)).bytes()};
+}
+
+std::string claim_request(const Use& use) {
+  Message claim;
+  claim.text(1, use.claim_namespace).text(2, use.handle).text(3, use.claim_name);
+  return Message().message(1, claim).bytes();
+}
+
+}  // namespace
+
+Result<SetUp> plan_set_up(const SetUpInput& in) {
+  const Use& use = in.need.use;
+  if (use.driver.type == DriverType::dra)
+    return SetUp{.calls = {{"NodePrepareResources", claim_request(use), Progress::staged}}};
+  SHOAL_ASSIGN(const Texts attachment, publish_context(in));
+  SetUp plan;
+  if (!in.staged && !staging_path(use, in.plugin).empty()) {
+    SHOAL_ASSIGN(plan.calls.emplace_back(), stage_call(in, attachment));
+  }
+  SHOAL_ASSIGN(plan.calls.emplace_back(), publish_call(in, attachment));
+  if (in.plugin.expands && awaits_expansion(in.need)) {
+    SHOAL_ASSIGN(plan.calls.emplace_back(), expand_call(in));
+  }
+  if (node_applies_group(in)) plan.group = fs_group(in.pod);
+  plan.check_all_files = plan.group && in.pod.status.phase != "Running" &&
+                         in.pod.spec.securityContext->fsGroupChangePolicy != "OnRootMismatch";
+  return plan;
+}
+
+std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress progress,
+                                 bool last) {
+  auto request = [&](const std::string& path) {
+    return Message().text(1, use.handle).text(2, path).bytes();
+  };
+  const bool is_claim = use.driver.type == DriverType::dra;
+  std::vector<Call> calls;
+  const auto add = [&](const char* method, std::string bytes, Progress undoes) {
+    calls.push_back({.method = method, .request = std::move(bytes), .may_fail = progress < undoes});
+  };
+  if (!is_claim) add("NodeUnpublishVolume", request(use.target_path), Progress::published);
+  if (last && is_claim) add("NodeUnprepareResources", claim_request(use), Progress::staged);
+  if (last && !staging_path(use, plugin).empty())
+    add("NodeUnstageVolume", request(use.staging_path), Progress::staged);
+  return calls;
+}
+
+Result<std::vector<PreparedDevice>> read_claim_response(const Use& use, const Call& call,
+                                                        std::string_view response) {
+  for (const Fields& entry : Fields(response).repeated(1)) {
+    if (entry.text(1) != use.handle) continue;
+    const Fields result = entry.message(2);
+    const std::string error = result.text(call.reaches == Progress::staged ? 2 : 1);
+    if (!error.empty()) return Status(Code::unavailable, error);
+    std::vector<PreparedDevice> devices;
+    for (const Fields& each : result.repeated(1)) {
+      auto& device = devices.emplace_back();
+      for (const Fields& name : each.repeated(1)) device.requests.emplace_back(name.bytes());
+      for (const Fields& name : each.repeated(4)) device.cdi_names.emplace_back(name.bytes());
+    }
+    return devices;
+  }
+  return Status(Code::unavailable, "the response does not mention the claim");
+}
+
+}  // namespace shoal::plugins

@@ -1,0 +1,50 @@
+#include "node/agent/volumes/claims/claimed_volume.hpp"
+
+#include "actors/controllers/persistent_volume/local_path.hpp"
+#include "node/agent/volumes/claims/bound/bound_volume.hpp"
+#include "storage/objects/key.hpp"
+
+namespace shoal::agent {
+
+Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
+                           const core::Volume& volume, const std::string& volumes_dir,
+                           VolumePlan& plan) {
+  const Status no_drivers(Code::invalid, "CSI drivers need a node with --runtime cri");
+  if (volume.csi) return no_drivers;
+  SHOAL_ASSIGN(const auto bound, bound_volume(view, pod, volume));
+  auto error = [&](const char* what) {
+    return Status(Code::invalid, "persistentvolume \"" + bound->metadata.name + "\" " + what);
+  };
+  const auto& spec = bound->spec;
+  if (spec.csi && !controllers::local_folder_of(*bound)) return no_drivers;
+  if (spec.volumeMode == "Block" || !spec.mountOptions.empty())
+    return error("is a block device or has mount options, which only CSI drivers support");
+  plan.kind = spec.hostPath ? VolumePlan::Kind::host_path : VolumePlan::Kind::persistent;
+  plan.read_only = volume.persistentVolumeClaim && volume.persistentVolumeClaim->readOnly;
+  if (const auto folder = controllers::local_folder_of(*bound)) {
+    plan.host_path = volumes_dir + "/" + folder->name;
+    plan.host_path_type = controllers::has_folder(*bound) ? "Directory" : "DirectoryOrCreate";
+    plan.read_only |= spec.csi->readOnly;
+  } else if (spec.local) {
+    plan.host_path = spec.local->path;
+    plan.host_path_type = "Directory";
+  } else if (spec.hostPath) {
+    plan.host_path = spec.hostPath->path;
+    plan.host_path_type = spec.hostPath->type.value_or("");
+  } else {
+    return error(
+        "has an unsupported type: use csi, local, hostPath or the StorageClass local-path");
+  }
+  return {};
+}
+
+std::vector<std::string> claim_keys(const core::Pod& pod) {
+  std::vector<std::string> keys;
+  for (const auto& volume : pod.spec.volumes)
+    if (const auto name = controllers::claim_of(pod, volume); !name.empty())
+      keys.push_back(objects::key_of(objects::View::kind_of<core::PersistentVolumeClaim>(),
+                                     pod.metadata.namespace_, name));
+  return keys;
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,18 @@
+#pragma once
+// Finds the folder of this node that belongs to a claim. Pure.
+
+#include "node/agent/lifecycle/volume_files.hpp"
+#include "storage/objects/view.hpp"
+
+namespace shoal::agent {
+
+// Volumes of CSI drivers are an error here: node/agent/drivers sets them up. Local-path volumes are
+// below `volumes_dir`. The error says what the pod is waiting for.
+Status plan_claimed_volume(const objects::View& view, const core::Pod& pod,
+                           const core::Volume& volume, const std::string& volumes_dir,
+                           VolumePlan& plan);
+
+// Returns the keys of the pod's claims in the store.
+std::vector<std::string> claim_keys(const core::Pod& pod);
+
+}  // namespace shoal::agent

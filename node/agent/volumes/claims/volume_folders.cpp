@@ -1,0 +1,91 @@
+#include "node/agent/volumes/claims/volume_folders.hpp"
+
+#include <filesystem>
+#include <set>
+
+#include "actors/controllers/framework/admit.hpp"
+#include "actors/controllers/persistent_volume/local_path.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
+
+namespace shoal::node {
+namespace {
+
+bool awaits_creation(const core::PersistentVolume& volume) {
+  return controllers::local_folder_of(volume) && !controllers::has_folder(volume) &&
+         volume.metadata.deletionTimestamp.is_zero();
+}
+
+struct VolumesWithWork {
+  static constexpr std::string_view sources[] = {"/persistentvolumes/"};
+  static VolumesWithWork derive(const objects::View& view) {
+    auto volumes = view.list<core::PersistentVolume>("");
+    std::erase_if(volumes, [](const auto& each) {
+      return !awaits_creation(*each) && !controllers::awaits_deletion(*each);
+    });
+    return {std::move(volumes)};
+  }
+  std::vector<objects::Typed<core::PersistentVolume>> all;
+};
+
+class VolumeFolders final : public Sync {
+ public:
+  explicit VolumeFolders(VolumeFoldersSetup setup) : setup_(std::move(setup)) {}
+
+  Status run(const objects::View& view, bool verify) override {
+    if (verify) proposed_.clear();  // a proposal may have been lost
+    Status first;
+    const auto pending = view.derived<VolumesWithWork>();
+    for (const auto& volume : pending->all) {
+      const auto folder = controllers::local_folder_of(*volume);
+      if (!folder || !setup_.is_here(folder->node) || !proposed_.insert(volume.revision).second)
+        continue;
+      const auto path = setup_.volumes_dir + "/" + folder->name;
+      const Status status =
+          awaits_creation(*volume) ? create(view, *volume, path) : remove(view, *volume, path);
+      if (first.ok()) first = status;
+    }
+    return first;
+  }
+
+ private:
+  Status create(const objects::View& view, const core::PersistentVolume& volume,
+                const std::string& path) {
+    agent::VolumePlan plan;
+    plan.host_path = path;
+    plan.host_path_type = "DirectoryOrCreate";
+    SHOAL_TRY(agent::prepare_persistent_folder(plan));
+    return propose(view, controllers::finish_creation(volume));
+  }
+
+  Status remove(const objects::View& view, const core::PersistentVolume& volume,
+                const std::string& path) {
+    std::error_code error;
+    std::filesystem::remove_all(path, error);
+    if (error) return {Code::unavailable, "cannot delete " + path + ": " + error.message()};
+    return propose(view, controllers::finish_deletion(volume));
+  }
+
+  Status propose(const objects::View& view, const objects::Plan& plan) {
+    const auto row = controllers::row<controllers::LocalPathProvisioner>();
+    api::WriteContext write;
+    write.caller = controllers::caller_of(row);
+    write.manager.name = controllers::manager_of(row);
+    write.now = setup_.clock->wall();
+    auto admitted = controllers::admit(write, view, plan);
+    for (auto& proposal : admitted.proposals) setup_.propose(std::move(proposal.transaction), {});
+    return admitted.settled.reasons.empty() ? Status() : admitted.settled.reasons[0].status;
+  }
+
+  const VolumeFoldersSetup setup_;
+  std::set<Revision> proposed_;
+};
+
+}  // namespace
+
+SyncSpec volume_folders(VolumeFoldersSetup setup) {
+  return {"volumes", {VolumesWithWork::sources[0]}, [setup] {
+            return std::make_unique<VolumeFolders>(setup);
+          }};
+}
+
+}  // namespace shoal::node

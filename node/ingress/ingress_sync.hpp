@@ -1,0 +1,24 @@
+#pragma once
+// Serves the Ingresses and Gateways of the cluster on this node; see docs/reference/ingress.md.
+
+#include "actors/routing/route.hpp"
+#include "node/network/sockets/kept_sockets.hpp"
+#include "node/sync/sync.hpp"
+#include "node/sync/writer.hpp"
+#include "storage/store/watch_window.hpp"
+
+namespace shoal::network {
+
+struct IngressSetup {
+  std::map<routing::ListenerPort, Address> addresses;  // at which the node listens
+  LocalNode node;                                      // only its name and zone are used
+  node::WriterSetup writer;
+  // Both must outlive the Sync.
+  const store::WatchWindow* window = nullptr;
+  const Clock* clock = nullptr;
+  std::shared_ptr<KeptSockets> sockets;
+};
+
+node::SyncSpec ingress_sync(IngressSetup setup);
+
+}  // namespace shoal::network

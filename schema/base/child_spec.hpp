@@ -1,0 +1,68 @@
+#pragma once
+// The child specifications and supervisor flags of Erlang/OTP as plain values. The rules in
+// actors/runtime/supervision/rules are pure functions of them. schema/actor/actor_spec.hpp adds how
+// a child is created.
+
+#include <cstdint>
+#include <string>
+
+#include "schema/base/time.hpp"
+
+namespace shoal {
+
+enum class Strategy : uint8_t { one_for_one, one_for_all, rest_for_one, simple_one_for_one };
+
+enum class Restart : uint8_t {
+  permanent,  // is always restarted
+  transient,  // is restarted unless it ended normally or was shut down
+  temporary,  // is never restarted; the supervisor forgets it when it ends
+};
+
+enum class ChildType : uint8_t { worker, supervisor };
+
+enum class AutoShutdown : uint8_t { never, any_significant, all_significant };
+
+// How long a child has to end by itself before it is killed. Zero: it is killed at once.
+struct Shutdown {
+  Duration grace = 5s;
+  bool infinity = false;
+  static Shutdown kill() { return {0s, false}; }
+  static Shutdown after(Duration grace) { return {grace, false}; }
+  static Shutdown wait_for_ever() { return {0s, true}; }
+  bool operator==(const Shutdown&) const = default;
+};
+
+struct ChildRules {
+  std::string id;
+  Restart restart = Restart::permanent;
+  Shutdown shutdown;
+  ChildType type = ChildType::worker;
+  bool significant = false;
+};
+
+// The delay between restarts of a child that fails repeatedly: base, 2*base, and so on up to cap,
+// each changed by a random amount of up to jitter_percent. After a `period` without failures, the
+// first restart has no delay, so that a single crash costs only microseconds.
+struct BackOff {
+  Duration base = 10ms;
+  Duration cap = 5s;
+  uint32_t jitter_percent = 20;
+};
+
+// What happens when a child was restarted too often.
+enum class Exceeded : uint8_t {
+  degrade,   // the child is restarted every `degraded_retry`; its siblings keep running
+  escalate,  // as in OTP: the supervisor stops all children and ends with the reason `shutdown`
+};
+
+struct SupervisorFlags {
+  Strategy strategy = Strategy::one_for_one;
+  uint32_t intensity = 5;  // this many restarts are allowed
+  Duration period = 10s;   // within this time
+  AutoShutdown auto_shutdown = AutoShutdown::never;
+  Exceeded exceeded = Exceeded::degrade;
+  BackOff back_off;
+  Duration degraded_retry = 30s;
+};
+
+}  // namespace shoal

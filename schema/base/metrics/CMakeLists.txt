@@ -1,0 +1,2 @@
+# Numbers a node keeps about itself, and their text for Prometheus.
+shoal_module(metrics LINKS base)

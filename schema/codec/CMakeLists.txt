@@ -1,0 +1,2 @@
+# The formats in which objects are read and written.
+shoal_subfolders()

@@ -1,0 +1,31 @@
+#include "schema/codec/yaml/print.hpp"
+
+#include <gtest/gtest.h>
+
+#include "schema/base/json/parse.hpp"
+#include "schema/codec/yaml/yaml.hpp"
+
+namespace shoal::yaml {
+namespace {
+
+TEST(YamlPrint, uses_blocks_and_sorts_keys) {
+  const auto tree = json::parse(R"({"b":[{"y":1,"x":[]},"true"],"a":{"text":"one\ntwo\n"}})");
+  EXPECT_EQ(print(*tree), "a:\n  text: |\n    one\n    two\nb:\n- x: []\n  \"y\": 1\n- \"true\"\n");
+}
+
+TEST(YamlPrint, any_text_is_read_back_as_it_was) {
+  std::string words;
+  for (int i = 0; i < 40; ++i) words += "it's - ";
+  for (const std::string& text :
+       std::vector<std::string>{"",      " ",  "~",   "1e3",      "no",    "- a",      "a: b",
+                                "a #b",  "'",  "\n",  "a\n\n",    "a\n b", " a\nb",    "\t",
+                                "12:30", "{}", "---", "\xc3\xa4", words,   words + "x"}) {
+    json::Value tree = json::Value::object();
+    tree.set(text.substr(0, 20), json::Array{text});
+    const auto read = parse(print(tree));
+    EXPECT_TRUE(read.ok() && *read == tree) << print(tree);
+  }
+}
+
+}  // namespace
+}  // namespace shoal::yaml

@@ -1,2 +1,0 @@
-# JSON as a tree and as text. simdjson stops in parse.cpp.
-shoal_module(json PURE LINKS vocab EXTERNAL simdjson)

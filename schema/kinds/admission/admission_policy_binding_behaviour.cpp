@@ -1,0 +1,28 @@
+#include "schema/kinds/admission/admission.hpp"
+#include "schema/kinds/common/cells.hpp"
+
+namespace shoal {
+namespace {
+
+template <class Binding>
+void write_parameters(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& reference = object.as<Binding>().spec.paramRef;
+  if (!reference) return out.text(cell_unset);
+  out.text((reference->namespace_.empty() ? "*" : reference->namespace_) + "/" +
+           (reference->name.empty() ? "*" : reference->name));
+}
+
+template <class Binding>
+constexpr Cell binding_cells[] = {{"ParamRef", write_parameters<Binding>}};
+
+}  // namespace
+
+using admissionregistration::MutatingAdmissionPolicyBinding;
+using admissionregistration::ValidatingAdmissionPolicyBinding;
+
+const Behaviour MutatingAdmissionPolicyBinding::behaviour{
+    .cells = binding_cells<MutatingAdmissionPolicyBinding>};
+const Behaviour ValidatingAdmissionPolicyBinding::behaviour{
+    .cells = binding_cells<ValidatingAdmissionPolicyBinding>};
+
+}  // namespace shoal

@@ -1,0 +1,51 @@
+#include "schema/kinds/admission/match_conditions.hpp"
+
+#include <set>
+
+#include "schema/cel/check.hpp"
+#include "schema/cel/result_type.hpp"
+#include "schema/model/walk/names.hpp"
+#include "schema/model/walk/validate.hpp"
+
+namespace shoal {
+namespace {
+
+constexpr size_t match_conditions_max = 64;
+
+// Returns why the expression is not a condition for a webhook, or an empty string.
+std::string condition_fault(const std::string& text) {
+  static constexpr cel::Declaration variables[] = {
+      {"object"}, {"oldObject"}, {"request"}, {"authorizer"}};
+  const auto parsed = cel::Expression::parse(text);
+  const std::string wrong =
+      parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
+  if (!wrong.empty()) return "compilation failed: " + wrong;
+  const bool is_boolean = cel::check(*parsed, variables, cel::Wanted::boolean).empty();
+  return is_boolean ? ""
+                    : "must evaluate to bool but got " + cel::type_of_result(*parsed, variables);
+}
+
+}  // namespace
+
+void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
+                               const std::string& path, std::vector<Cause>& faults) {
+  if (conditions.size() > match_conditions_max)
+    faults.push_back(schema::too_many(path, conditions.size(), match_conditions_max));
+  std::set<std::string_view> names;
+  for (size_t i = 0; i < conditions.size(); ++i) {
+    const auto& [name, expression] = conditions[i];
+    const std::string place = path + "[" + std::to_string(i) + "]";
+    if (expression.find_first_not_of(" \t\n\r\f\v") == std::string::npos)
+      faults.push_back(schema::required(place + ".expression"));
+    else if (const auto fault = condition_fault(expression); !fault.empty())
+      faults.push_back(schema::invalid(place + ".expression", schema::quoted(expression), fault));
+    if (name.empty()) faults.push_back(schema::required(place + ".name"));
+    for (const auto& fault : schema::check_qualified_name(name))
+      if (!name.empty())
+        faults.push_back(schema::invalid(place + ".name", schema::quoted(name), fault));
+    if (!name.empty() && !names.insert(name).second)
+      faults.push_back(schema::duplicate(place + ".name", schema::quoted(name)));
+  }
+}
+
+}  // namespace shoal

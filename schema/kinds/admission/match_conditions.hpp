@@ -1,0 +1,17 @@
+#pragma once
+// Validates the conditions that decide whether a webhook is called. Pure.
+
+#include <string>
+#include <vector>
+
+#include "schema/base/status.hpp"
+#include "schema/kinds/admission/admission.hpp"
+
+namespace shoal {
+
+// Adds a fault for each mistake in a list of conditions, including those in their expressions.
+// `path` is the place of the list in the object.
+void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
+                               const std::string& path, std::vector<Cause>& faults);
+
+}  // namespace shoal

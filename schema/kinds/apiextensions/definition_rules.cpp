@@ -1,0 +1,410 @@
+#include "schema/kinds/apiextensions/definition_rules.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "schema/base/json/writer.hpp"
+#include "schema/custom/definition.hpp"
+#include "schema/kinds/apiextensions/custom_schema.hpp"
+#include "schema/kinds/common/paths.hpp"
+#include "schema/model/walk/json_encode.hpp"
+
+namespace shoal {
+namespace {
+
+using apiextensions::CustomResourceDefinition;
+using apiextensions::CustomResourceDefinitionNames;
+using apiextensions::CustomResourceDefinitionSpec;
+using apiextensions::CustomResourceDefinitionVersion;
+
+std::string comma_separated(const std::vector<std::string>& words) {
+  std::string text;
+  for (const std::string& word : words) (text += text.empty() ? "" : ",") += word;
+  return text;
+}
+
+void check_label(const std::string& name, const std::string& path, Faults& faults) {
+  const auto found = schema::check_dns1035_label(name);
+  if (!found.empty())
+    faults.push_back(schema::invalid(path, schema::quoted(name), comma_separated(found)));
+}
+
+void check_kind_name(const std::string& name, const std::string& path, Faults& faults) {
+  std::string lower = name;
+  std::ranges::transform(lower, lower.begin(), [](char c) {
+    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  });
+  const auto found = schema::check_dns1035_label(lower);
+  if (!name.empty() && !found.empty())
+    faults.push_back(schema::invalid(
+        path, schema::quoted(name),
+        "may have mixed case, but should otherwise match: " + comma_separated(found)));
+}
+
+void check_names(const CustomResourceDefinitionNames& names, const std::string& path,
+                 Faults& faults) {
+  if (!names.plural.empty()) check_label(names.plural, path + ".plural", faults);
+  if (!names.singular.empty()) check_label(names.singular, path + ".singular", faults);
+  check_kind_name(names.kind, path + ".kind", faults);
+  check_kind_name(names.listKind, path + ".listKind", faults);
+  for (size_t i = 0; i < names.shortNames.size(); ++i)
+    check_label(names.shortNames[i], item_path(path, "shortNames", i), faults);
+  if (!names.kind.empty() && names.kind == names.listKind)
+    faults.push_back(schema::invalid(path + ".listKind", schema::quoted(names.listKind),
+                                     "kind and listKind may not be the same"));
+  for (size_t i = 0; i < names.categories.size(); ++i)
+    check_label(names.categories[i], item_path(path, "categories", i), faults);
+}
+
+void check_group(const std::string& group, Faults& faults) {
+  if (group.empty()) return;  // reported as missing
+  const auto found = schema::check_dns1123_subdomain(group);
+  if (!found.empty())
+    faults.push_back(schema::invalid("spec.group", schema::quoted(group), comma_separated(found)));
+  else if (group.find('.') == std::string::npos)
+    faults.push_back(schema::invalid("spec.group", schema::quoted(group),
+                                     "should be a domain with at least one dot"));
+}
+
+// Replicas and label selectors must be in certain parts of the object.
+void check_scale_path(const std::string& json_path, const std::string& path,
+                      std::initializer_list<std::string_view> parents, const std::string& words,
+                      Faults& faults) {
+  if (json_path.empty()) return;
+  const bool known = std::ranges::any_of(
+      parents, [&](std::string_view parent) { return json_path.starts_with(parent); });
+  if (json_path[0] != '.')
+    faults.push_back(schema::invalid(path, schema::quoted(json_path),
+                                     "must be a simple json path starting with ."));
+  else if (!known)
+    faults.push_back(schema::invalid(path, schema::quoted(json_path), words));
+}
+
+void check_subresources(const apiextensions::CustomResourceSubresources& subresources,
+                        const std::string& path, Faults& faults) {
+  if (!subresources.scale) return;
+  const auto& scale = *subresources.scale;
+  check_scale_path(scale.specReplicasPath, path + ".scale.specReplicasPath", {".spec."},
+                   "should be a json path under .spec", faults);
+  check_scale_path(scale.statusReplicasPath, path + ".scale.statusReplicasPath", {".status."},
+                   "should be a json path under .status", faults);
+  check_scale_path(scale.labelSelectorPath.value_or(""), path + ".scale.labelSelectorPath",
+                   {".spec.", ".status."}, "should be a json path under either .spec or .status",
+                   faults);
+}
+
+void check_one_of(const std::string& value, std::initializer_list<std::string_view> allowed,
+                  const std::string& path, Faults& faults) {
+  if (value.empty() || std::ranges::find(allowed, value) != allowed.end()) return;
+  faults.push_back(
+      schema::invalid(path, schema::quoted(value),
+                      "must be one of " + comma_separated({allowed.begin(), allowed.end()})));
+}
+
+void check_column(const apiextensions::CustomResourceColumnDefinition& column,
+                  const std::string& path, Faults& faults) {
+  check_one_of(column.type, {"boolean", "date", "integer", "number", "string"}, path + ".type",
+               faults);
+  check_one_of(column.format,
+               {"byte", "date", "date-time", "double", "float", "int32", "int64", "password"},
+               path + ".format", faults);
+  if (!column.jsonPath.empty() && column.jsonPath[0] != '.')
+    faults.push_back(schema::invalid(path + ".JSONPath", schema::quoted(column.jsonPath),
+                                     "must be a simple json path starting with ."));
+}
+
+void check_deprecation(const CustomResourceDefinitionVersion& version, const std::string& path,
+                       Faults& faults) {
+  constexpr size_t warning_max_bytes = 256;
+  if (!version.deprecationWarning) return;
+  const std::string& warning = *version.deprecationWarning;
+  const auto refuse = [&](const std::string& words) {
+    faults.push_back(schema::invalid(path + ".deprecationWarning", schema::quoted(warning), words));
+  };
+  if (!version.deprecated) return refuse("can only be set for deprecated versions");
+  if (warning.size() > warning_max_bytes) refuse("must be <= 256 characters long");
+  if (warning.empty()) refuse("must not be an empty string");
+  const auto control =
+      std::ranges::find_if(warning, [](char c) { return (c >= 0 && c < ' ') || c == 0x7f; });
+  if (control != warning.end())
+    refuse("must only contain printable UTF-8 characters; non-printable character found at index " +
+           std::to_string(control - warning.begin()));
+}
+
+// Whether a member is the same in all versions. Kubernetes reports errors in such members with the
+// path that they had before versions existed.
+template <class T>
+bool is_shared(const std::vector<CustomResourceDefinitionVersion>& versions,
+               T CustomResourceDefinitionVersion::*member) {
+  return std::ranges::all_of(versions, [&](const CustomResourceDefinitionVersion& version) {
+    return version.*member == versions[0].*member;
+  });
+}
+
+class VersionCheck {
+ public:
+  VersionCheck(const CustomResourceDefinitionSpec& spec, Faults& faults)
+      : versions_(spec.versions), faults_(faults) {
+    if (versions_.empty()) return;
+    shared_schema_ = is_shared(versions_, &CustomResourceDefinitionVersion::schema_);
+    shared_subresources_ = is_shared(versions_, &CustomResourceDefinitionVersion::subresources);
+    shared_columns_ =
+        is_shared(versions_, &CustomResourceDefinitionVersion::additionalPrinterColumns);
+    shared_selectable_ = is_shared(versions_, &CustomResourceDefinitionVersion::selectableFields);
+  }
+
+  // Checks what differs between versions.
+  void check_each() {
+    for (size_t i = 0; i < versions_.size(); ++i)
+      if (!versions_[i].schema_ || !versions_[i].schema_->openAPIV3Schema)
+        faults_.push_back(
+            schema::required(item_path("spec", "versions", i) + ".schema.openAPIV3Schema"));
+    for (size_t i = 0; i < versions_.size(); ++i) {
+      const CustomResourceDefinitionVersion& version = versions_[i];
+      const std::string path = item_path("spec", "versions", i);
+      if (!version.name.empty()) check_label(version.name, path + ".name", faults_);
+      check_deprecation(version, path, faults_);
+      if (!shared_schema_) check_schema(version, path + ".schema", has_status(version));
+      if (!shared_subresources_) check_subresources(version, path);
+      if (!shared_columns_) check_columns(version, path);
+      if (!shared_selectable_) check_selectable(version, path);
+    }
+  }
+
+  // Checks what is the same in all versions.
+  void check_shared() {
+    if (versions_.empty()) return;
+    if (shared_schema_)
+      check_schema(versions_[0], "spec.validation", std::ranges::any_of(versions_, has_status));
+    if (shared_subresources_) check_subresources(versions_[0], "spec");
+    if (shared_columns_) check_columns(versions_[0], "spec");
+    if (shared_selectable_) check_selectable(versions_[0], "spec");
+  }
+
+ private:
+  static bool has_status(const CustomResourceDefinitionVersion& version) {
+    return version.subresources && version.subresources->status;
+  }
+  void check_schema(const CustomResourceDefinitionVersion& version, const std::string& path,
+                    bool with_status) {
+    if (!version.schema_ || !version.schema_->openAPIV3Schema) return;
+    auto found = custom::validate_schema(schema_tree(*version.schema_->openAPIV3Schema),
+                                         path + ".openAPIV3Schema", with_status);
+    faults_.insert(faults_.end(), found.begin(), found.end());
+  }
+  void check_subresources(const CustomResourceDefinitionVersion& version, const std::string& path) {
+    if (version.subresources)
+      shoal::check_subresources(*version.subresources, path + ".subresources", faults_);
+  }
+  void check_columns(const CustomResourceDefinitionVersion& version, const std::string& path) {
+    for (size_t i = 0; i < version.additionalPrinterColumns.size(); ++i)
+      check_column(version.additionalPrinterColumns[i],
+                   item_path(path, "additionalPrinterColumns", i), faults_);
+  }
+  void check_selectable(const CustomResourceDefinitionVersion& version, const std::string& path) {
+    if (version.selectableFields.empty() || !version.schema_ || !version.schema_->openAPIV3Schema)
+      return;
+    std::vector<std::string> paths;
+    for (const auto& field : version.selectableFields) paths.push_back(field.jsonPath);
+    auto found = custom::validate_selectable_fields(
+        paths, schema_tree(*version.schema_->openAPIV3Schema), path + ".selectableFields");
+    faults_.insert(faults_.end(), found.begin(), found.end());
+  }
+
+  const std::vector<CustomResourceDefinitionVersion>& versions_;
+  Faults& faults_;
+  bool shared_schema_ = false, shared_subresources_ = false;
+  bool shared_columns_ = false, shared_selectable_ = false;
+};
+
+// Prints the versions without their large parts.
+std::string shown_versions(const std::vector<CustomResourceDefinitionVersion>& versions) {
+  json::Writer writer;
+  writer.begin_array();
+  for (const auto& version : versions) {
+    writer.begin_object();
+    writer.plain_key("Name"), writer.text(version.name);
+    writer.plain_key("Served"), writer.boolean(version.served);
+    writer.plain_key("Storage"), writer.boolean(version.storage);
+    writer.plain_key("Deprecated"), writer.boolean(version.deprecated);
+    writer.plain_key("DeprecationWarning");
+    version.deprecationWarning ? writer.text(*version.deprecationWarning) : writer.null();
+    for (const char* key :
+         {"Schema", "Subresources", "AdditionalPrinterColumns", "SelectableFields"})
+      writer.plain_key(key), writer.null();
+    writer.end_object();
+  }
+  writer.end_array();
+  return writer.take();
+}
+
+void check_version_names(const CustomResourceDefinitionSpec& spec, Faults& faults) {
+  std::set<std::string_view> names;
+  for (const auto& version : spec.versions) names.insert(version.name);
+  if (names.size() != spec.versions.size())
+    faults.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
+                                     "must contain unique version names"));
+  if (std::ranges::count(spec.versions, true, &CustomResourceDefinitionVersion::storage) != 1)
+    faults.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
+                                     "must have exactly one version marked as storage version"));
+  if (!spec.versions.empty() && !spec.versions[0].name.empty())
+    check_label(spec.versions[0].name, "spec.version", faults);
+}
+
+void check_webhook(const apiextensions::WebhookConversion* webhook, Faults& faults) {
+  const std::string path = "spec.conversion.webhookClientConfig";
+  if (!webhook || !webhook->clientConfig) {
+    faults.push_back(schema::required(path, "required when strategy is set to Webhook"));
+  } else if (webhook->clientConfig->url.has_value() == webhook->clientConfig->service.has_value()) {
+    faults.push_back(schema::required(path, "exactly one of url or service is required"));
+  }
+  const std::string versions_path = "spec.conversion.conversionReviewVersions";
+  if (!webhook || webhook->conversionReviewVersions.empty()) {
+    faults.push_back(schema::required(versions_path));
+    return;
+  }
+  const auto& versions = webhook->conversionReviewVersions;
+  json::Writer shown;
+  shown.begin_array();
+  for (size_t i = 0; i < versions.size(); ++i) {
+    shown.text(versions[i]);
+    check_label(versions[i], versions_path + "[" + std::to_string(i) + "]", faults);
+  }
+  shown.end_array();
+  const auto is_known = [](const std::string& v) { return v == "v1" || v == "v1beta1"; };
+  if (std::ranges::none_of(versions, is_known))
+    faults.push_back(
+        schema::invalid(versions_path, shown.view(), "must include at least one of v1, v1beta1"));
+}
+
+void check_conversion(const apiextensions::CustomResourceConversion& conversion, Faults& faults) {
+  const auto* webhook = conversion.webhook ? &*conversion.webhook : nullptr;
+  if (conversion.strategy == "Webhook") return check_webhook(webhook, faults);
+  if (!conversion.strategy.empty() && conversion.strategy != "None")
+    faults.push_back(schema::not_supported(
+        "spec.conversion.strategy", schema::quoted(conversion.strategy), {"None", "Webhook"}));
+  const std::string_view words = "should not be set when strategy is not set to Webhook";
+  if (webhook && webhook->clientConfig)
+    faults.push_back(schema::forbidden("spec.conversion.webhookClientConfig", words));
+  if (webhook && !webhook->conversionReviewVersions.empty())
+    faults.push_back(schema::forbidden("spec.conversion.conversionReviewVersions", words));
+}
+
+void check_spec(const CustomResourceDefinitionSpec& spec, Faults& faults) {
+  check_group(spec.group, faults);
+  if (!spec.scope.empty() && spec.scope != "Cluster" && spec.scope != "Namespaced")
+    faults.push_back(
+        schema::not_supported("spec.scope", schema::quoted(spec.scope), {"Cluster", "Namespaced"}));
+  VersionCheck versions(spec, faults);
+  versions.check_each();
+  check_version_names(spec, faults);
+  const CustomResourceDefinitionNames& names = spec.names;
+  for (const auto& [name, value] :
+       {std::pair("plural", &names.plural), std::pair("singular", &names.singular),
+        std::pair("kind", &names.kind), std::pair("listKind", &names.listKind)})
+    if (value->empty()) faults.push_back(schema::required("spec.names." + std::string(name)));
+  check_names(names, "spec.names", faults);
+  versions.check_shared();
+  if (spec.conversion) check_conversion(*spec.conversion, faults);
+}
+
+// Groups of the Kubernetes project need an annotation that says where the API was approved.
+void check_approval(const CustomResourceDefinition& definition, Faults& faults) {
+  const std::string& group = definition.spec.group;
+  const bool is_protected = group == "k8s.io" || group.ends_with(".k8s.io") ||
+                            group == "kubernetes.io" || group.ends_with(".kubernetes.io");
+  if (!is_protected) return;
+  const std::string name = "api-approved.kubernetes.io";
+  const std::string field = "metadata.annotations[" + name + "]";
+  const std::string* approval = definition.metadata.annotations.get(name);
+  const std::string words = "protected groups must have approval annotation \"" + name + "\"";
+  const std::string see = ", see https://github.com/kubernetes/enhancements/pull/1111";
+  if (!approval || approval->empty())
+    faults.push_back(schema::required(field, words + see));
+  else if (!approval->starts_with("unapproved") && approval->find("://") == std::string::npos)
+    faults.push_back(schema::invalid(
+        field, schema::quoted(*approval),
+        words + " with either a URL or a reason starting with \"unapproved\"" + see));
+}
+
+void check_stored_versions(const CustomResourceDefinition& definition, Faults& faults) {
+  const auto& stored = definition.status.storedVersions;
+  const std::string path = "status.storedVersions";
+  if (stored.empty()) {
+    faults.push_back(schema::invalid(path, "null", "must have at least one stored version"));
+    return;
+  }
+  json::Writer shown;
+  shown.begin_array();
+  for (const std::string& name : stored) shown.text(name);
+  shown.end_array();
+  for (const auto& version : definition.spec.versions)
+    if (version.storage && std::ranges::find(stored, version.name) == stored.end())
+      faults.push_back(
+          schema::invalid(path, shown.view(), "must have the storage version " + version.name));
+  for (size_t i = 0; i < stored.size(); ++i)
+    if (std::ranges::find(definition.spec.versions, stored[i],
+                          &CustomResourceDefinitionVersion::name) == definition.spec.versions.end())
+      faults.push_back(schema::invalid(
+          path + "[" + std::to_string(i) + "]", schema::quoted(stored[i]),
+          "missing from spec.versions; " + stored[i] +
+              " was previously a storage version, and must remain in spec.versions until a storage "
+              "migration ensures no data remains persisted in " +
+              stored[i] + " and removes " + stored[i] + " from status.storedVersions"));
+}
+
+void check_unchanged(const std::string& next, const std::string& old, const std::string& path,
+                     Faults& faults) {
+  if (next != old)
+    faults.push_back(schema::invalid(path, schema::quoted(next), "field is immutable"));
+}
+
+bool has_same_schemas(const CustomResourceDefinitionSpec& next,
+                      const CustomResourceDefinitionSpec& old) {
+  return std::ranges::all_of(next.versions, [&](const CustomResourceDefinitionVersion& version) {
+    const auto before =
+        std::ranges::find(old.versions, version.name, &CustomResourceDefinitionVersion::name);
+    return before != old.versions.end() && before->schema_ == version.schema_;
+  });
+}
+
+}  // namespace
+
+void validate_definition(const CustomResourceDefinition& definition, const std::string& path,
+                         Faults& faults) {
+  const std::string expected = definition.spec.names.plural + "." + definition.spec.group;
+  if (definition.metadata.name != expected)
+    faults.push_back(schema::invalid("metadata.name", schema::quoted(definition.metadata.name),
+                                     "must be spec.names.plural+\".\"+spec.group"));
+  check_spec(definition.spec, faults);
+  check_names(definition.status.acceptedNames, "status.acceptedNames", faults);
+  check_stored_versions(definition, faults);
+  check_approval(definition, faults);
+  if (definition.spec.preserveUnknownFields)
+    faults.push_back(
+        schema::invalid("spec.preserveUnknownFields", "true",
+                        "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
+                        "spec.versions[*].schema instead"));
+}
+
+void validate_definition_update(const CustomResourceDefinition& next,
+                                const CustomResourceDefinition& old, Faults& faults) {
+  // The name cannot change. An error about it only repeats that of the group or the plural.
+  std::erase_if(faults, [](const Cause& cause) { return cause.field == "metadata.name"; });
+  // Rules that were accepted before their costs were estimated can stay.
+  if (has_same_schemas(next.spec, old.spec))
+    std::erase_if(faults, [](const Cause& cause) {
+      return cause.message.starts_with("Forbidden: estimated ");
+    });
+  const bool established = std::ranges::any_of(old.status.conditions, [](const auto& condition) {
+    return condition.type == "Established" && condition.status == "True";
+  });
+  if (established) {
+    check_unchanged(next.spec.scope, old.spec.scope, "spec.scope", faults);
+    check_unchanged(next.spec.names.kind, old.spec.names.kind, "spec.names.kind", faults);
+  }
+  check_unchanged(next.spec.group, old.spec.group, "spec.group", faults);
+  check_unchanged(next.spec.names.plural, old.spec.names.plural, "spec.names.plural", faults);
+}
+
+}  // namespace shoal

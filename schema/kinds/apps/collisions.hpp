@@ -1,0 +1,18 @@
+#pragma once
+// The count of hash collisions in the status of a workload only grows. Pure.
+
+#include "schema/kinds/common/behaviour.hpp"
+#include "schema/model/walk/validate.hpp"
+
+namespace shoal {
+
+template <class Workload>
+void validate_collisions(const schema::Box& next, const schema::Box& old,
+                         std::vector<Cause>& faults) {
+  const auto& count = next.as<Workload>().status.collisionCount;
+  if (count < old.as<Workload>().status.collisionCount)
+    faults.push_back(schema::invalid("status.collisionCount", std::to_string(count.value_or(0)),
+                                     "cannot be decremented"));
+}
+
+}  // namespace shoal

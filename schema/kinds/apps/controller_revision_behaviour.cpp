@@ -1,0 +1,45 @@
+#include <algorithm>
+#include <cctype>
+
+#include "schema/kinds/apps/apps.hpp"
+#include "schema/kinds/apps/daemon_set.hpp"
+#include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/model/walk/validate.hpp"
+
+namespace shoal {
+namespace {
+
+void validate_revision(const apps::ControllerRevision& revision, const std::string&,
+                       Faults& faults) {
+  const std::string& data = revision.data.text();
+  if (data.empty() || data == "null")
+    faults.push_back(schema::required("data", "data is mandatory"));
+  else if (data.front() != '{')
+    faults.push_back(schema::required("data", "data must be a valid JSON object"));
+}
+
+// KIND.GROUP/NAME in lower case: statefulset.apps/web
+void write_controller(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  for (const auto& owner : object.as<apps::ControllerRevision>().metadata.ownerReferences) {
+    if (!owner.controller.value_or(false)) continue;
+    std::string kind = owner.kind;
+    std::ranges::transform(kind, kind.begin(),
+                           [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    const size_t slash = owner.apiVersion.find('/');
+    if (slash != std::string::npos) kind += "." + owner.apiVersion.substr(0, slash);
+    return out.text(kind + "/" + owner.name);
+  }
+  out.text(cell_none);
+}
+
+const Cell controller_revision_cells[] = {{"Controller", write_controller}};
+const schema::Rules controller_revision_rules[] = {
+    rules_of<apps::ControllerRevision, nullptr, validate_revision>()};
+
+}  // namespace
+
+const Behaviour apps::ControllerRevision::behaviour{.rules = controller_revision_rules,
+                                                    .cells = controller_revision_cells};
+
+}  // namespace shoal

@@ -1,0 +1,121 @@
+#include "schema/kinds/autoscaling/autoscaler_versions.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v1.hpp"
+#include "schema/kinds/autoscaling/autoscaling_v2.hpp"
+#include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/common/rules.hpp"
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/model/walk/validate.hpp"
+
+namespace shoal {
+namespace {
+
+using autoscaling_v2::MetricTarget;
+
+void default_metrics(autoscaling_v2::HorizontalPodAutoscalerSpec& spec) {
+  if (!spec.metrics.empty()) return;
+  auto& metric = spec.metrics.emplace_back();
+  metric.type = "Resource";
+  auto& resource = metric.resource.emplace();
+  resource.name = "cpu";
+  resource.target.type = "Utilization";
+  resource.target.averageUtilization = cpu_usage_default;
+}
+
+std::string target_text(const MetricTarget& target) {
+  if (target.averageUtilization) return std::to_string(*target.averageUtilization) + "%";
+  if (target.averageValue) return target.averageValue->to_string();
+  return target.value ? target.value->to_string() : "<auto>";
+}
+
+std::string current_text(const autoscaling_v2::MetricValueStatus* current) {
+  if (!current) return std::string(cell_unknown);
+  if (current->averageUtilization) return std::to_string(*current->averageUtilization) + "%";
+  if (current->averageValue) return current->averageValue->to_string();
+  return current->value ? current->value->to_string() : std::string(cell_unknown);
+}
+
+// Statuses stand in the order of the metrics that they belong to.
+template <class Status>
+const autoscaling_v2::MetricValueStatus* current_of(const schema::Boxed<Status>& status) {
+  return status ? &status->current : nullptr;
+}
+
+std::string metric_text(const autoscaling_v2::MetricSpec& metric,
+                        const autoscaling_v2::MetricStatus& status) {
+  if (metric.resource)
+    return metric.resource->name + ": " + current_text(current_of(status.resource)) + "/" +
+           target_text(metric.resource->target);
+  if (metric.containerResource)
+    return metric.containerResource->name + ": " +
+           current_text(current_of(status.containerResource)) + "/" +
+           target_text(metric.containerResource->target);
+  if (metric.pods)
+    return current_text(current_of(status.pods)) + "/" + target_text(metric.pods->target);
+  const auto total_or_average = [](const MetricTarget& target) {
+    return target.averageValue ? target.averageValue->to_string() + " (avg)" : target_text(target);
+  };
+  if (metric.object)
+    return current_text(current_of(status.object)) + "/" + total_or_average(metric.object->target);
+  if (metric.external)
+    return current_text(current_of(status.external)) + "/" +
+           total_or_average(metric.external->target);
+  return std::string(cell_unknown);
+}
+
+void write_targets(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  constexpr size_t shown_max = 2;
+  const auto& autoscaler = object.as<autoscaling_v2::HorizontalPodAutoscaler>();
+  const auto& metrics = autoscaler.spec.metrics;
+  const auto& statuses = autoscaler.status.currentMetrics;
+  std::vector<std::string> words;
+  for (size_t i = 0; i < metrics.size() && i < shown_max; ++i)
+    words.push_back(metric_text(
+        metrics[i], i < statuses.size() ? statuses[i] : autoscaling_v2::MetricStatus()));
+  std::string text = joined(words, ", ");
+  if (metrics.size() > shown_max)
+    text += " + " + std::to_string(metrics.size() - shown_max) + " more...";
+  out.text(or_else(text, cell_none));
+}
+
+void default_cpu_target(autoscaling::HorizontalPodAutoscaler& autoscaler) {
+  auto& target = autoscaler.spec.targetCPUUtilizationPercentage;
+  if (!target &&
+      !autoscaler.metadata.annotations.contains("autoscaling.alpha.kubernetes.io/metrics"))
+    target = cpu_usage_default;
+}
+
+schema::Box as_v2(const schema::Box& object) {
+  schema::Box stored(*autoscaler_conversion.stored);
+  autoscaler_conversion.to_stored(object, stored);
+  return stored;
+}
+
+void write_v1_targets(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  write_targets(as_v2(object), ages, out);
+}
+
+// The annotations of v1 can hold everything that v2 has, so the same rules apply.
+void validate_as_v2(const schema::Kind&, const schema::Box& object, const schema::Box*,
+                    Faults& faults) {
+  const schema::Box stored = as_v2(object);
+  faults = schema::validate(stored.type(), stored.get(), nullptr, rules());
+}
+
+const schema::Rules autoscaler_rules[] = {
+    rules_of<autoscaling_v2::HorizontalPodAutoscalerSpec, default_metrics, nullptr>()};
+const schema::Rules autoscaler_v1_rules[] = {
+    rules_of<autoscaling::HorizontalPodAutoscaler, default_cpu_target, nullptr>()};
+const Cell autoscaler_cells[] = {{"Targets", write_targets}};
+const Cell autoscaler_v1_cells[] = {{"Targets", write_v1_targets}};
+
+}  // namespace
+
+const Behaviour autoscaling_v2::HorizontalPodAutoscaler::behaviour{.rules = autoscaler_rules,
+                                                                   .cells = autoscaler_cells};
+const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
+    .rules = autoscaler_v1_rules,
+    .conversion = &autoscaler_conversion,
+    .validate = validate_as_v2,
+    .cells = autoscaler_v1_cells};
+
+}  // namespace shoal

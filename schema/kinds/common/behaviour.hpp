@@ -1,0 +1,122 @@
+#pragma once
+// Behaviour: what a kind does that its schema cannot say. A kind whose schema has
+// `behaviour = true` defines one constant, in behaviours/<kind>.cpp:
+//
+//   const Behaviour batch::Job::behaviour{.prepare_create = prepare_job, .cells = job_cells};
+//
+// All functions are pure; an absent one means that there is nothing special. The rules that all
+// kinds share are in actors/writes/registry.
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "schema/base/json/writer.hpp"
+#include "schema/base/status.hpp"
+#include "schema/base/time.hpp"
+#include "schema/model/descriptor/box.hpp"
+#include "schema/model/descriptor/rules.hpp"
+
+namespace shoal {
+
+namespace meta {
+struct ObjectMeta;
+}
+struct Ages;
+
+// The user who makes a request.
+struct Author {
+  std::string user, uid;
+  std::vector<std::string> groups;
+};
+
+// The cell of a column that its schema describes by words alone.
+struct Cell {
+  std::string_view column;
+  void (*write)(const schema::Box& object, const Ages& ages, json::Writer& out);
+};
+
+// Between a version of the API that is served and the one that is stored. Both functions keep what
+// the other form cannot express, for example in annotations.
+struct Conversion {
+  const schema::Struct* stored;
+  void (*from_stored)(const schema::Box& stored, schema::Box& object);
+  void (*to_stored)(const schema::Box& object, schema::Box& stored);
+};
+
+// A subresource through which clients change a part of the object, such as resize. It has rules of
+// its own.
+struct ObjectPart {
+  std::string_view subresource;
+  // Restores everything in `next` that does not belong to the part, except for the metadata that
+  // the server manages.
+  void (*prepare)(schema::Box& next, const schema::Box& old, WallTime now);
+  // Adds a fault for each change that is not allowed. Called in place of validate_update.
+  void (*validate)(const schema::Box& next, const schema::Box& old, std::vector<Cause>& faults);
+  bool in_status = false;  // the part belongs to the status
+};
+
+struct Behaviour {
+  // Defaults and validation of the kind's types, besides those of rule_table.cpp.
+  std::span<const schema::Rules> rules = {};
+
+  // Before defaults and validation of a new object: clears what clients may not set, and adds what
+  // only the server knows. The status has been cleared already, unless keeps_status says otherwise.
+  void (*prepare_create)(schema::Box& object, const Author& author) = nullptr;
+  bool keeps_status = false;
+  // Adds a fault for each violation of a rule that only new objects must follow.
+  void (*validate_create)(const schema::Box& object, std::vector<Cause>& faults) = nullptr;
+  // Before validation of an update, but not of an update of a subresource.
+  void (*prepare_update)(schema::Box& next, const schema::Box& old) = nullptr;
+  // Adds a fault for each change that is not allowed. Both objects have their defaults.
+  void (*validate_update)(const schema::Box& next, const schema::Box& old,
+                          std::vector<Cause>& faults) = nullptr;
+  // Adds a fault for each violation in a status that a client writes.
+  void (*validate_status)(const schema::Box& next, const schema::Box& old,
+                          std::vector<Cause>& faults) = nullptr;
+  std::span<const ObjectPart> parts = {};
+  // Whether a change of metadata increases metadata.generation. By default, none does.
+  bool (*counts_change)(const meta::ObjectMeta& next, const meta::ObjectMeta& old) = nullptr;
+  // An annotation that stands for a field of the spec. Clients that ask only for metadata do not
+  // get it.
+  std::string_view spec_annotation = {};
+  // Warnings about a valid object, for the client that wrote it.
+  void (*warn)(const schema::Box& object, std::vector<std::string>& warnings) = nullptr;
+  // Which updates get these warnings, too.
+  enum class WarnedUpdates : uint8_t { all, new_generation, none };
+  WarnedUpdates warned_updates = WarnedUpdates::all;
+  // How many seconds a deleted object may stay to shut down; 0: it is deleted at once. `asked` is
+  // what the request says, or -1. Only kinds with this function have a grace period.
+  int64_t (*grace)(const schema::Box& object, int64_t asked) = nullptr;
+
+  // Changes an object when its deletion is requested for the first time. It can add a finalizer.
+  void (*prepare_remove)(schema::Box& object, WallTime now) = nullptr;
+
+  // Set if objects are stored in the form of another kind.
+  const Conversion* conversion = nullptr;
+
+  // For kinds whose fields are not described by their Struct (custom resources):
+  // Removes unknown fields from an object that a client sent, and appends a fault for each, such as
+  // `unknown field "spec.foo"`.
+  void (*prune)(const schema::Kind& kind, schema::Box& object,
+                std::vector<std::string>& faults) = nullptr;
+  void (*apply_defaults)(const schema::Kind& kind, schema::Box& object) = nullptr;
+  // Adds a fault for each violation. `old` is null for a new object.
+  void (*validate)(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
+                   std::vector<Cause>& faults) = nullptr;
+  // Writes one JSON value for each column.
+  void (*write_cells)(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
+                      json::Writer& out) = nullptr;
+
+  // Cells for kubectl get that need code: single ones, or all of a row at once.
+  std::span<const Cell> cells = {};
+  void (*write_row)(const schema::Box& object, const Ages& ages, json::Writer& out) = nullptr;
+};
+
+// That of a kind without one is empty.
+inline const Behaviour& behaviour_of(const schema::Kind& kind) {
+  static const Behaviour none;
+  return kind.behaviour ? *kind.behaviour : none;
+}
+
+}  // namespace shoal

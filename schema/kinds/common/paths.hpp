@@ -1,0 +1,131 @@
+#pragma once
+// Helpers for validation rules: paths of fields, and errors for invalid names. Pure.
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "schema/base/json/writer.hpp"
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/model/descriptor/rules.hpp"
+#include "schema/model/walk/json_encode.hpp"
+#include "schema/model/walk/names.hpp"
+#include "schema/model/walk/validate.hpp"
+
+namespace shoal {
+
+using schema::join_path;
+
+// item_path("spec", "ports", 2) returns "spec.ports[2]".
+inline std::string item_path(const std::string& path, std::string_view list, size_t i) {
+  return join_path(path, list) + "[" + std::to_string(i) + "]";
+}
+// key_path("data", "tls.crt") returns "data[tls.crt]".
+inline std::string key_path(const std::string& path, std::string_view key) {
+  return path + "[" + std::string(key) + "]";
+}
+
+inline std::string lowered(std::string text) {
+  for (char& c : text)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return text;
+}
+
+inline std::string_view trimmed(std::string_view text) {
+  constexpr std::string_view white = " \t\n\v\f\r";
+  text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
+  return text.substr(0, text.find_last_not_of(white) + 1);
+}
+
+// Returns the texts between the separators; at least one.
+inline std::vector<std::string_view> split_at(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (size_t end; (end = text.find(separator)) != text.npos; text.remove_prefix(end + 1))
+    parts.push_back(text.substr(0, end));
+  parts.push_back(text);
+  return parts;
+}
+
+// Whether all characters are ASCII letters, digits or one of `others`.
+inline bool is_alphanumeric(std::string_view text, std::string_view others = {}) {
+  return std::ranges::all_of(text, [others](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           others.find(c) != others.npos;
+  });
+}
+
+// Returns a value as JSON, for error messages.
+template <class T>
+std::string as_json(const T& value) {
+  json::Writer writer;
+  schema::encode_json(T::descriptor(), &value, writer);
+  return writer.take();
+}
+inline std::string as_json(const std::vector<std::string>& words) {
+  std::string text = "[";
+  for (const std::string& word : words)
+    (text += text.size() > 1 ? "," : "") += schema::quoted(word);
+  return text + "]";
+}
+
+inline std::string as_json(const Labels& labels) {
+  std::string text;
+  for (const auto& [key, value] : labels)
+    (text += text.empty() ? "{" : ",") += schema::quoted(key) + ":" + schema::quoted(value);
+  return text.empty() ? "null" : text + "}";
+}
+
+inline void add_invalid(Faults& faults, const std::string& field, std::string_view text,
+                        const schema::Faults& found) {
+  for (const std::string& fault : found)
+    faults.push_back(schema::invalid(field, schema::quoted(text), fault));
+}
+
+inline void add_if_negative(Faults& faults, const std::string& field, int64_t number) {
+  if (number < 0)
+    faults.push_back(
+        schema::invalid(field, std::to_string(number), "must be greater than or equal to 0"));
+}
+
+// `supported` is listed in this order.
+inline void add_unless_one_of(Faults& faults, const std::string& field, const std::string& value,
+                              const std::vector<std::string>& supported) {
+  if (std::ranges::count(supported, value) == 0)
+    faults.push_back(schema::not_supported(field, schema::quoted(value), supported));
+}
+
+inline void add_if_empty(Faults& faults, const std::string& field, std::string_view text) {
+  if (text.empty()) faults.push_back(schema::required(field));
+}
+
+inline void add_unless_between(Faults& faults, const std::string& field, int64_t number,
+                               int64_t low, int64_t high) {
+  if (number < low || number > high)
+    faults.push_back(schema::invalid(
+        field, std::to_string(number),
+        "must be between " + std::to_string(low) + " and " + std::to_string(high) + ", inclusive"));
+}
+
+// For a required text that has a format.
+inline void add_unless_valid(Faults& faults, const std::string& field, std::string_view text,
+                             schema::Faults (*check)(std::string_view)) {
+  if (text.empty())
+    faults.push_back(schema::required(field));
+  else
+    add_invalid(faults, field, text, check(text));
+}
+
+// For a required name of an object.
+inline void add_unless_name(Faults& faults, const std::string& field, const std::string& name) {
+  add_unless_valid(faults, field, name, schema::check_dns1123_subdomain);
+}
+
+// For taints and tolerations, Kubernetes reports all errors of a label value as one.
+inline void add_label_value(Faults& faults, const std::string& path, const std::string& value) {
+  std::string all;
+  for (const std::string& fault : schema::check_label_value(value))
+    (all += all.empty() ? "" : ";") += fault;
+  if (!all.empty()) faults.push_back(schema::invalid(path, schema::quoted(value), all));
+}
+
+}  // namespace shoal

@@ -1,0 +1,49 @@
+#pragma once
+// Says for each field of a pod's spec what the process and CRI runtimes do with it, so that no
+// field is silently ignored. The simulated runtime runs nothing and accepts every field. Pure.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "schema/kinds/core/pod_runtime.hpp"
+
+namespace shoal::core {
+struct PodSpec;
+struct SELinuxOptions;
+}  // namespace shoal::core
+
+namespace shoal {
+
+enum class Support : uint8_t {
+  applied,     // takes effect; so does everything below it
+  parts,       // the fields below it have rows of their own
+  documented,  // has no effect by design, as docs/compatibility.md says
+  warned,      // has no effect, and the client is told
+  refused,     // the pod will not start, and the client is told
+};
+
+struct PodField {
+  std::string_view name;  // "PodSpec.hostAliases"
+  Support support;
+  // applied: the test that shows it, "Suite.name". documented: words of the document. warned and
+  // refused: what the client is told.
+  std::string_view by = {};
+  // Values that ask for what happens anyway, separated by |.
+  std::string_view harmless = {};
+};
+
+std::vector<PodField> pod_fields(PodRuntime runtime);
+const PodField* find_pod_field(PodRuntime runtime, std::string_view name);
+
+// Whether the options ask for a confinement that only SELinux gives. The types spc_t and
+// unconfined_t ask for none. The levels s0 and s0:c0,c1 do not count either, because Kubernetes'
+// conformance tests set them on every node.
+bool needs_selinux(const core::SELinuxOptions& options);
+
+// "spec.containers[0].tty: has no effect: …", one for each such field that is set. `path` is where
+// the specification is: "spec", "spec.template.spec".
+void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
+                        std::vector<std::string>& warnings);
+
+}  // namespace shoal

@@ -1,0 +1,238 @@
+// The sources of volumes that pods and PersistentVolumes have in common. Most of them have two
+// types with the same fields, which differ only in how they name a Secret.
+
+#include "schema/kinds/common/group_rules.hpp"
+#include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/core/persistent_volume.hpp"
+#include "schema/kinds/core/validation.hpp"
+
+namespace shoal {
+namespace {
+
+constexpr int32_t unit_max = 255;  // of partitions and logical units
+
+template <class Source>
+void validate_host_folder(const Source& source, const std::string& path, Faults& faults) {
+  refuse_steps_back(source.path, path + ".path", faults);
+}
+
+void validate_git(const core::GitRepoVolumeSource& source, const std::string& path,
+                  Faults& faults) {
+  validate_relative_path(source.directory, path + ".directory", faults);
+}
+
+void validate_nfs(const core::NFSVolumeSource& source, const std::string& path, Faults& faults) {
+  add_if_empty(faults, path + ".server", source.server);
+  add_if_empty(faults, path + ".path", source.path);
+  if (!source.path.starts_with('/'))
+    add_invalid(faults, path + ".path", source.path, {"must be an absolute path"});
+}
+
+void validate_partition(int32_t partition, const std::string& path, Faults& faults) {
+  if (partition != 0) add_unless_between(faults, path + ".partition", partition, 1, unit_max);
+}
+
+// Kubernetes reports this source with an older name.
+void validate_gce(const core::GCEPersistentDiskVolumeSource& source, const std::string& path,
+                  Faults& faults) {
+  const std::string place = path.substr(0, path.rfind('.')) + ".persistentDisk";
+  add_if_empty(faults, place + ".pdName", source.pdName);
+  validate_partition(source.partition, place, faults);
+}
+
+void validate_aws(const core::AWSElasticBlockStoreVolumeSource& source, const std::string& path,
+                  Faults& faults) {
+  validate_partition(source.partition, path, faults);
+}
+
+// Accepts iqn.YYYY-MM.DOMAIN:NAME, and eui. and naa. with 16 and 32 characters.
+bool is_iscsi_name(std::string_view name) {
+  if (name.starts_with("eui.")) return name.size() == 4 + 16 && is_alphanumeric(name.substr(4));
+  if (name.starts_with("naa.")) return name.size() == 4 + 32 && is_alphanumeric(name.substr(4));
+  constexpr std::string_view dated = "iqn.0000-00.";
+  const size_t colon = name.find(':');
+  if (colon == name.npos || colon <= dated.size() || colon + 1 == name.size()) return false;
+  for (size_t i = 0; i < dated.size(); ++i)
+    if (dated[i] == '0' ? name[i] < '0' || name[i] > '9' : name[i] != dated[i]) return false;
+  return is_alphanumeric(name.substr(0, colon), "-.") &&
+         name.find_first_of(",;*&$| \t\n") == name.npos;
+}
+
+template <class Source>
+void require_secret_name(const Source& source, const std::string& path, Faults& faults) {
+  if (source.secretRef) add_if_empty(faults, path + ".secretRef.name", source.secretRef->name);
+}
+
+template <class Source>
+void require_secret(const Source& source, const std::string& path, Faults& faults) {
+  require_secret_name(source, path, faults);
+  if constexpr (requires { source.secretRef->namespace_; })
+    if (source.secretRef)
+      add_if_empty(faults, path + ".secretRef.namespace", source.secretRef->namespace_);
+}
+
+template <class Source>
+void validate_iscsi(const Source& source, const std::string& path, Faults& faults) {
+  const auto check_name = [&](const std::string& name, const char* field) {
+    if (is_iscsi_name(name)) return;
+    const bool typed =
+        name.starts_with("iqn") || name.starts_with("eui") || name.starts_with("naa");
+    const bool explained = !typed && std::is_same_v<Source, core::ISCSIVolumeSource>;
+    add_invalid(faults, path + field, name,
+                {explained ? "must be valid format starting with iqn, eui, or naa"
+                           : "must be valid format"});
+  };
+  if (!source.iqn.empty()) check_name(source.iqn, ".iqn");
+  add_unless_between(faults, path + ".lun", source.lun, 0, unit_max);
+  if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
+    faults.push_back(schema::required(path + ".secretRef"));
+  if constexpr (std::is_same_v<Source, core::ISCSIPersistentVolumeSource>)
+    require_secret_name(source, path, faults);
+  if (source.initiatorName) check_name(*source.initiatorName, ".initiatorname");
+}
+
+void validate_fibre_channel(const core::FCVolumeSource& source, const std::string& path,
+                            Faults& faults) {
+  if (source.targetWWNs.empty()) {
+    if (source.wwids.empty())
+      faults.push_back(schema::required(path + ".targetWWNs",
+                                        "must specify either targetWWNs or wwids, but not both"));
+    return;
+  }
+  if (!source.wwids.empty())
+    faults.push_back(schema::invalid(path + ".targetWWNs", as_json(source.targetWWNs),
+                                     "targetWWNs and wwids can not be specified simultaneously"));
+  if (source.lun)
+    add_unless_between(faults, path + ".lun", *source.lun, 0, unit_max);
+  else
+    faults.push_back(schema::required(path + ".lun", "lun is required if targetWWNs is specified"));
+}
+
+void validate_quobyte(const core::QuobyteVolumeSource& source, const std::string& path,
+                      Faults& faults) {
+  constexpr size_t tenant_max_bytes = 64;
+  const auto has_port = [](std::string_view server) {
+    return server.starts_with('[') ? server.find("]:") != server.npos
+                                   : std::ranges::count(server, ':') == 1;
+  };
+  const char* form = "must be a host:port pair or multiple pairs separated by commas";
+  if (source.registry.empty()) return faults.push_back(schema::required(path + ".registry", form));
+  if (source.tenant.size() > tenant_max_bytes)
+    faults.push_back(schema::required(
+        path + ".tenant", "must be a UUID and may not exceed a length of 64 characters"));
+  else if (!std::ranges::all_of(split_at(source.registry, ','), has_port))
+    add_invalid(faults, path + ".registry", source.registry, {form});
+}
+
+void validate_gluster(const core::GlusterfsPersistentVolumeSource& source, const std::string& path,
+                      Faults& faults) {
+  if (const auto& name = source.endpointsNamespace)
+    add_invalid(faults, path + ".endpointsNamespace", *name, schema::check_dns1123_label(*name));
+}
+
+void validate_flocker(const core::FlockerVolumeSource& source, const std::string& path,
+                      Faults& faults) {
+  if (source.datasetName.empty() && source.datasetUUID.empty())
+    faults.push_back(schema::required(path, "one of datasetName and datasetUUID is required"));
+  if (!source.datasetName.empty() && !source.datasetUUID.empty())
+    add_invalid(faults, path, "resource",
+                {"datasetName and datasetUUID can not be specified simultaneously"});
+  if (source.datasetName.find('/') != std::string::npos)
+    add_invalid(faults, path + ".datasetName", source.datasetName, {"must not contain '/'"});
+}
+
+template <class Source>
+void require_monitors(const Source& source, const std::string& path, Faults& faults) {
+  if (source.monitors.empty()) faults.push_back(schema::required(path + ".monitors"));
+}
+
+template <class Source>
+void validate_flex(const Source& source, const std::string& path, Faults& faults) {
+  for (const auto& [key, value] : source.options) {
+    const std::string domain = "." + lowered(key.substr(0, key.find('/')));
+    if (domain.ends_with(".kubernetes.io") || domain.ends_with(".k8s.io"))
+      add_invalid(faults, key_path(path + ".options", key), key,
+                  {"kubernetes.io and k8s.io namespaces are reserved"});
+  }
+}
+
+void validate_azure_file(const core::AzureFilePersistentVolumeSource& source,
+                         const std::string& path, Faults& faults) {
+  if (source.secretNamespace)
+    add_if_empty(faults, path + ".secretNamespace", *source.secretNamespace);
+}
+
+void validate_azure_disk(const core::AzureDiskVolumeSource& source, const std::string& path,
+                         Faults& faults) {
+  const bool managed = source.kind == "Managed";
+  add_if_empty(faults, path + ".diskURI", source.diskURI);
+  if (source.diskURI.starts_with(managed ? "/subscriptions/" : "https://")) return;
+  faults.push_back(schema::not_supported(
+      path + ".diskURI", schema::quoted(source.diskURI),
+      {managed ? "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/"
+                 "disks/{disk-id}"
+               : "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd"}));
+}
+
+template <class Source>
+void validate_scale_io(const Source& source, const std::string& path, Faults& faults) {
+  add_if_empty(faults, path + ".volumeName", source.volumeName);
+}
+
+template <class Source>
+void validate_storage_os(const Source& source, const std::string& path, Faults& faults) {
+  add_unless_valid(faults, path + ".volumeName", source.volumeName, schema::check_dns1123_label);
+  if (!source.volumeNamespace.empty())
+    add_unless_valid(faults, path + ".volumeNamespace", source.volumeNamespace,
+                     schema::check_dns1123_label);
+  require_secret(source, path, faults);
+}
+
+void validate_csi(const core::CSIPersistentVolumeSource& source, const std::string& path,
+                  Faults& faults) {
+  validate_driver_name(source.driver, path + ".driver", faults);
+  for (const auto& [secret, field] :
+       {std::pair(&source.controllerPublishSecretRef, ".controllerPublishSecretRef"),
+        {&source.controllerExpandSecretRef, ".controllerExpandSecretRef"},
+        {&source.nodePublishSecretRef, ".nodePublishSecretRef"},
+        {&source.nodeExpandSecretRef, ".nodeExpandSecretRef"}}) {
+    if (!*secret) continue;
+    add_unless_name(faults, path + field + ".name", (*secret)->name);
+    add_unless_valid(faults, path + field + ".namespace", (*secret)->namespace_,
+                     schema::check_dns1123_label);
+  }
+}
+
+}  // namespace
+
+std::span<const schema::Rules> volume_driver_rules() {
+  static const schema::Rules list[] = {
+      rules_of<core::HostPathVolumeSource, nullptr, validate_host_folder>(),
+      rules_of<core::LocalVolumeSource, nullptr, validate_host_folder>(),
+      rules_of<core::GitRepoVolumeSource, nullptr, validate_git>(),
+      rules_of<core::NFSVolumeSource, nullptr, validate_nfs>(),
+      rules_of<core::GCEPersistentDiskVolumeSource, nullptr, validate_gce>(),
+      rules_of<core::AWSElasticBlockStoreVolumeSource, nullptr, validate_aws>(),
+      rules_of<core::ISCSIVolumeSource, nullptr, validate_iscsi>(),
+      rules_of<core::ISCSIPersistentVolumeSource, nullptr, validate_iscsi>(),
+      rules_of<core::FCVolumeSource, nullptr, validate_fibre_channel>(),
+      rules_of<core::QuobyteVolumeSource, nullptr, validate_quobyte>(),
+      rules_of<core::GlusterfsPersistentVolumeSource, nullptr, validate_gluster>(),
+      rules_of<core::FlockerVolumeSource, nullptr, validate_flocker>(),
+      rules_of<core::RBDPersistentVolumeSource, nullptr, require_monitors>(),
+      rules_of<core::CephFSPersistentVolumeSource, nullptr, require_monitors>(),
+      rules_of<core::CinderVolumeSource, nullptr, require_secret>(),
+      rules_of<core::CinderPersistentVolumeSource, nullptr, require_secret>(),
+      rules_of<core::FlexVolumeSource, nullptr, validate_flex>(),
+      rules_of<core::FlexPersistentVolumeSource, nullptr, validate_flex>(),
+      rules_of<core::AzureFilePersistentVolumeSource, nullptr, validate_azure_file>(),
+      rules_of<core::AzureDiskVolumeSource, nullptr, validate_azure_disk>(),
+      rules_of<core::ScaleIOVolumeSource, nullptr, validate_scale_io>(),
+      rules_of<core::ScaleIOPersistentVolumeSource, nullptr, validate_scale_io>(),
+      rules_of<core::StorageOSVolumeSource, nullptr, validate_storage_os>(),
+      rules_of<core::StorageOSPersistentVolumeSource, nullptr, validate_storage_os>(),
+      rules_of<core::CSIPersistentVolumeSource, nullptr, validate_csi>()};
+  return list;
+}
+
+}  // namespace shoal

@@ -1,0 +1,19 @@
+#pragma once
+// The defaults and validation rules of the API group "discovery", which rule_table.cpp lists. The
+// comments name the files that implement them. Pure.
+
+#include <string>
+
+#include "schema/kinds/common/rules_of.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/discovery/discovery.hpp"
+
+namespace shoal {
+
+// endpoint_rules.cpp
+void validate_endpoint_slice(const discovery::EndpointSlice& slice, const std::string& path,
+                             Faults& faults);
+void validate_endpoint_subset(const core::EndpointSubset& subset, const std::string& path,
+                              Faults& faults);
+
+}  // namespace shoal

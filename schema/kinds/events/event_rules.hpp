@@ -1,0 +1,18 @@
+#pragma once
+// Validation of Events. Those of the API group events.k8s.io follow stricter rules.
+
+#include "schema/base/status.hpp"
+#include "schema/model/descriptor/box.hpp"
+
+namespace shoal {
+
+// These are not rules of the types, because Kubernetes does not report the errors in the order of
+// the fields.
+void validate_event_create(const schema::Box& object, std::vector<Cause>& faults);
+void validate_event_update(const schema::Box& next, const schema::Box& old,
+                           std::vector<Cause>& faults);
+void validate_new_event_create(const schema::Box& object, std::vector<Cause>& faults);
+void validate_new_event_update(const schema::Box& next, const schema::Box& old,
+                               std::vector<Cause>& faults);
+
+}  // namespace shoal

@@ -1,2 +1,0 @@
-# Numbers a node keeps about itself, and their text for Prometheus.
-shoal_module(metrics LINKS vocab)

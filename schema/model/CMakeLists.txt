@@ -1,0 +1,2 @@
+# Types as tables, and the functions that work on any type.
+shoal_subfolders()

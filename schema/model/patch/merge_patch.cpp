@@ -1,0 +1,67 @@
+#include <algorithm>
+
+#include "schema/base/json/writer.hpp"
+#include "schema/model/patch/member_editor.hpp"
+#include "schema/model/patch/patch.hpp"
+
+namespace shoal::patch {
+
+namespace {
+
+void append_go_text(const json::Value& value, std::string& out) {
+  const char* before = "";
+  if (value.is_array()) {
+    out += '[';
+    for (const json::Value& element : value.elements())
+      append_go_text(element, out += std::exchange(before, " "));
+    out += ']';
+  } else if (value.is_object()) {
+    std::vector<const json::Member*> sorted;
+    for (const json::Member& member : value.members()) sorted.push_back(&member);
+    std::ranges::sort(sorted, {}, &json::Member::key);
+    out += "map[";
+    for (const json::Member* member : sorted)
+      append_go_text(member->value, (out += std::exchange(before, " ")) += member->key + ":");
+    out += ']';
+  } else {
+    out += value.is_null() ? "<nil>" : value.is_text() ? value.text() : json::print(value);
+  }
+}
+
+}  // namespace
+
+json::Value apply_merge_patch(json::Value document, const json::Value& patch) {
+  if (!patch.is_object()) return patch;
+  if (!document.is_object()) document = json::Value::object();
+  MemberEditor members(std::move(document), patch.members().size());
+  for (const json::Member& change : patch.members()) {
+    if (change.value.is_null()) {
+      members.erase(change.key);
+      continue;
+    }
+    json::Value* old = members.find(change.key);
+    json::Value base = old ? std::move(*old) : json::Value();
+    members.set(change.key, apply_merge_patch(std::move(base), change.value));
+  }
+  return members.take();
+}
+
+std::string go_text(const json::Value& value) {
+  std::string text;
+  append_go_text(value, text);
+  return text;
+}
+
+Status patch_type_error(const json::Value& patch, const Status& fault) {
+  const size_t type = fault.message().rfind(" of type ");
+  const std::string why = type == std::string::npos
+                              ? fault.message()
+                              : "unrecognized type: " + fault.message().substr(type + 9);
+  const std::string message =
+      "Invalid value: " + json::print(json::Value(go_text(patch))) + ": " + why;
+  StatusDetails details;
+  details.causes.push_back({"FieldValueInvalid", message, "patch"});
+  return {Code::invalid, " \"\" is invalid: patch: " + message, std::move(details)};
+}
+
+}  // namespace shoal::patch

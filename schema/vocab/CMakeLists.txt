@@ -1,2 +1,0 @@
-# The words every other folder uses: results, identity, time, bytes, and the seams of the simulator.
-shoal_module(vocab PURE EXTERNAL fmt)

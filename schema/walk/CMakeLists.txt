@@ -1,3 +1,0 @@
-# What is written once for all types: JSON both ways, defaults, validation, selectors, field access.
-# simdjson stops in json_decode.cpp.
-shoal_module(walk PURE LINKS descriptor values json vocab EXTERNAL simdjson)

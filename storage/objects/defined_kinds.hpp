@@ -1,0 +1,46 @@
+#pragma once
+// DefinedKinds computes the kinds that CustomResourceDefinitions define, and keeps them as long as
+// their definitions do not change. Thread safe.
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "schema/base/status.hpp"
+#include "schema/kinds/kind_table.hpp"
+#include "storage/store/snapshot.hpp"
+
+namespace shoal::objects {
+
+class DefinedKinds {
+ public:
+  // All kinds at the snapshot's revision.
+  std::shared_ptr<const KindTable> table(const store::Snapshot& snapshot);
+  // One version of one kind; with an empty version the one in which its objects are stored. Null if
+  // it is not defined.
+  schema::KindPtr find(const store::Snapshot& snapshot, std::string_view group,
+                       std::string_view version, std::string_view plural);
+
+ private:
+  struct Definition {
+    store::ObjectPtr object;
+    std::vector<schema::KindPtr> kinds;
+    Status read;  // why the definition cannot be decoded
+  };
+  // Both are called with the lock held.
+  const std::vector<schema::KindPtr>& kinds_of(const store::ObjectPtr& object);
+  void forget_deleted(const store::Snapshot& snapshot);
+
+  std::mutex mutex_;
+  std::map<std::string, Definition, std::less<>> definitions_;  // by key
+  // The newest table, and the definitions that it was computed from.
+  std::shared_ptr<const KindTable> table_;
+  std::vector<store::ObjectPtr> table_from_;
+  Revision table_at_;
+  Status table_read_;
+};
+
+}  // namespace shoal::objects
