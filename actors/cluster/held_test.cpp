@@ -116,8 +116,8 @@ TEST_F(HeldNode, all_before_the_same_entry_can_be_read_and_go_on_when_it_is_skip
   EXPECT_EQ(skip("n1", index.previous()).status().code(), Code::conflict);
   EXPECT_EQ(three["n2"].cluster->held().at, index) << "nothing has changed";
   EXPECT_TRUE(eventually([&] {
-    auto said = skip("n1", index);
-    return said.ok() && said->empty();
+    auto reported = skip("n1", index);
+    return reported.ok() && reported->empty();
   })) << "it may be asked for as often as one likes";
   EXPECT_TRUE(three["n2"].put("demo/k/after", "v").ok());
   EXPECT_TRUE(eventually([&] { return identical(); }));
@@ -143,8 +143,8 @@ TEST_F(HeldNode, a_replica_that_applied_a_skipped_entry_is_rebuilt) {
   ASSERT_NO_FATAL_FAILURE(restart("n2"));
   ASSERT_EQ(three["n1"].cluster->held().at, index);
   EXPECT_TRUE(eventually([&] {
-    auto said = skip("n1", index);
-    return said.ok() && said->empty();
+    auto reported = skip("n1", index);
+    return reported.ok() && reported->empty();
   }));
   EXPECT_TRUE(three["n2"].put("demo/k/after", "v").ok());
   EXPECT_EQ(three["n2"].value("demo/k/poison"), "");

@@ -103,7 +103,7 @@ TEST(Level, a_replica_above_which_the_cluster_rises_stops) {
 TEST(Level, below_a_level_nothing_of_it_is_proposed) {
   Upgrade three;
   log::Transaction newer;
-  newer.guards = {log::guard::LevelAtMost{2}};
+  newer.preconditions = {log::precondition::LevelAtMost{2}};
   EXPECT_EQ(three.propose(newer).code(), Code::unavailable);
 }
 

@@ -12,19 +12,19 @@
 namespace shoal::cluster {
 
 // Something may have changed, such as the leader or the free space of a disk; check now.
-struct LookAtRetention {};
+struct CheckRetention {};
 
-class RetentionActor final : public Actor<RetentionActor, LookAtRetention> {
+class RetentionActor final : public Actor<RetentionActor, CheckRetention> {
  public:
-  RetentionActor(Context& context, CorePtr core);
+  RetentionActor(Context& context, ClusterContextPtr cluster);
   Status start() override;
-  void on(const LookAtRetention& m);
+  void on(const CheckRetention& m);
 
  private:
-  void look();
+  void reconcile();
   void propose(std::vector<log::Record> records);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   RevisionAge history_;
   RevisionAge short_history_;
   RevisionAge events_;

@@ -51,7 +51,7 @@ TEST_F(HostileWitness, cannot_write_read_or_kill) {
         PeerFrame::changes, PeerFrame::snapshot_feed, PeerFrame::snapshot_chunk,
         PeerFrame::snapshot_read, PeerFrame::relay, PeerFrame::rotate, PeerFrame::pod_usage})
     EXPECT_EQ(ask(type, Bytes::copy("raft")), Code::forbidden) << static_cast<int>(type);
-  EXPECT_TRUE(three_.m1.said("the role of w does not allow"));
+  EXPECT_TRUE(three_.m1.reported("the role of w does not allow"));
 }
 
 TEST_F(HostileWitness, cannot_give_itself_another_role) {
@@ -69,7 +69,7 @@ TEST_F(HostileWitness, cannot_hand_over_entries_of_its_own) {
   frame.type = static_cast<uint32_t>(PeerFrame::raft);
   frame.payload = raft::encode(reply);
   ASSERT_EQ(links_->send("n1", frame, LinkClass::control), Sent::queued);
-  EXPECT_TRUE(eventually([&] { return three_.m1.said("that no leader has authenticated"); }));
+  EXPECT_TRUE(eventually([&] { return three_.m1.reported("that no leader has authenticated"); }));
   EXPECT_LT(node().status().term, Term{1000});
 }
 

@@ -31,7 +31,7 @@ struct Joining : Three {
   std::string delegate() {
     for (auto* machine : {&m1, &m2, &m3})
       for (const char* name : {"n1", "n2", "n3"})
-        if (machine->said(std::string(name) + " is asked to send the state to n4")) return name;
+        if (machine->reported(std::string(name) + " is asked to send the state to n4")) return name;
     return "";
   }
 };
@@ -44,7 +44,7 @@ TEST(SnapshotSource, a_follower_sends_the_state_to_a_joining_member) {
   ASSERT_NE(delegate, "");
   EXPECT_FALSE(group.nodes.at(delegate)->leads());
   for (auto* machine : {&group.m1, &group.m2, &group.m3})
-    EXPECT_FALSE(machine->said("does not send the state to n4"));
+    EXPECT_FALSE(machine->reported("does not send the state to n4"));
 }
 
 TEST(SnapshotSource, a_delegate_that_dies_is_followed_by_another) {

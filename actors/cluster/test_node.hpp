@@ -90,7 +90,7 @@ struct TestMachine {
     return rebuild;
   }
   // Whether the log contains a line with this text.
-  bool said(const std::string& text) {
+  bool reported(const std::string& text) {
     std::lock_guard lock(mutex);
     return std::any_of(lines.begin(), lines.end(),
                        [&](const auto& line) { return line.find(text) != std::string::npos; });

@@ -9,17 +9,17 @@ namespace shoal::cluster {
 namespace {
 
 // Every node but a witness gets the cluster's first data key when it joins, also after rotations.
-EntryTags entry_tags(const Core& core) {
-  return {core.setup.identity.secrets.data_key, core.snapshot().cluster_epoch()};
+EntryTags entry_tags(const ClusterContext& cluster) {
+  return {cluster.setup.identity.secrets.data_key, cluster.snapshot().cluster_epoch()};
 }
 
 }  // namespace
 
-Transport::Transport(CorePtr core)
-    : core_(std::move(core)),
-      feeds_(std::make_shared<SnapshotFeeds>(core_)),
-      sender_(std::make_shared<SnapshotSender>(core_, feeds_)) {
-  const auto& make = core_->setup.make_snapshot_reader;
+Transport::Transport(ClusterContextPtr cluster)
+    : cluster_(std::move(cluster)),
+      feeds_(std::make_shared<SnapshotFeeds>(cluster_)),
+      sender_(std::make_shared<SnapshotSender>(cluster_, feeds_)) {
+  const auto& make = cluster_->setup.make_snapshot_reader;
   reader_ =
       make ? make() : replica::make_thread_executor("shoal-snapshot", {}, replica::background_nice);
 }
@@ -35,29 +35,30 @@ void Transport::close() {
 }
 
 void Transport::send(const raft::Message& message) {
-  auto to = core_->directory.find(message.to);
+  auto to = cluster_->directory.find(message.to);
   if (!to) return;
   if (message.type == raft::MessageType::snapshot) return send_snapshot(message, *to);
   const bool entries = message.type == raft::MessageType::append && !message.entries.empty();
-  Bytes payload = entries && to->witness ? raft::encode(entry_tags(*core_).add(message))
+  Bytes payload = entries && to->witness ? raft::encode(entry_tags(*cluster_).add(message))
                                          : raft::encode(message);
-  Sent sent = core_->send(to->name, PeerFrame::raft, std::move(payload), LinkClass::control);
+  Sent sent = cluster_->send(to->name, PeerFrame::raft, std::move(payload), LinkClass::control);
   if (sent != Sent::queued && entries) {
-    (void)core_->setup.raft.send(replica::PeerUnreachable{message.to});
+    (void)cluster_->setup.raft.send(replica::PeerUnreachable{message.to});
   }
 }
 
 void Transport::set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
                                         MonoTime until) {
   const bool leads =
-      !repeated_heartbeats.empty() && repeated_heartbeats.front().leader == core_->setup.self.id;
+      !repeated_heartbeats.empty() && repeated_heartbeats.front().leader == cluster_->setup.self.id;
   repeated_heartbeats_.set(std::move(repeated_heartbeats), until);
-  if (leads) core_->beats_began();
+  if (leads) cluster_->beats_began();
 }
 
 std::optional<Frame> Transport::beat(const NodeName& peer) const {
-  auto to = core_->directory.find(peer);
-  auto message = to ? repeated_heartbeats_.due(to->id, core_->setup.clock->mono()) : std::nullopt;
+  auto to = cluster_->directory.find(peer);
+  auto message =
+      to ? repeated_heartbeats_.due(to->id, cluster_->setup.clock->mono()) : std::nullopt;
   if (!message) return std::nullopt;
   Frame frame;
   frame.type = static_cast<uint32_t>(PeerFrame::raft);
@@ -66,14 +67,15 @@ std::optional<Frame> Transport::beat(const NodeName& peer) const {
 }
 
 bool Transport::submit(std::vector<Bytes> transactions) {
-  MemberId leader = core_->setup.leadership->leader();
+  MemberId leader = cluster_->setup.leadership->leader();
   if (!leader) return false;
-  if (leader == core_->setup.self.id)
-    return core_->setup.raft.send(replica::Submit{std::move(transactions)}) == Delivery::accepted;
-  auto to = core_->directory.find(leader);
+  if (leader == cluster_->setup.self.id)
+    return cluster_->setup.raft.send(replica::Submit{std::move(transactions)}) ==
+           Delivery::accepted;
+  auto to = cluster_->directory.find(leader);
   if (!to) return false;
   for (Bytes& frame : encode_submits(transactions)) {
-    if (core_->send(to->name, PeerFrame::submit, std::move(frame), LinkClass::control) !=
+    if (cluster_->send(to->name, PeerFrame::submit, std::move(frame), LinkClass::control) !=
         Sent::queued)
       return false;
   }
@@ -82,38 +84,38 @@ bool Transport::submit(std::vector<Bytes> transactions) {
 
 void Transport::take_raft(const NodeName& from, const Frame& frame) {
   auto message = raft::decode_message(frame.payload);
-  auto sender = core_->directory.find(from);
+  auto sender = cluster_->directory.find(from);
   if (!message.ok() || !sender || message->from != sender->id ||
-      message->to != core_->setup.self.id)
+      message->to != cluster_->setup.self.id)
     return;
-  if (!role_allows(*sender, message->type)) return core_->refuse(from, frame);
+  if (!role_allows(*sender, message->type)) return cluster_->refuse(from, frame);
   if (sender->witness && !message->entries.empty()) {
-    auto genuine = entry_tags(*core_).remove(std::move(*message));
+    auto genuine = entry_tags(*cluster_).remove(std::move(*message));
     if (!genuine) return refuse_entries(from);
     *message = std::move(*genuine);
   }
-  const auto beat = repeated_heartbeats_.take(*message, core_->setup.clock->mono());
+  const auto beat = repeated_heartbeats_.take(*message, cluster_->setup.clock->mono());
   if (beat.answer) send(*beat.answer);
   if (beat.taken) return;
   // Without its parts, a snapshot cannot be installed. The sender tries again.
   if (message->type == raft::MessageType::snapshot &&
-      (!message->snapshot || !core_->setup.disk->staged(*message->snapshot)))
+      (!message->snapshot || !cluster_->setup.disk->staged(*message->snapshot)))
     return;
   // If the mailbox is full, Raft sends the message again.
-  (void)core_->setup.raft.send(replica::PeerMessage{std::move(*message)});
+  (void)cluster_->setup.raft.send(replica::PeerMessage{std::move(*message)});
 }
 
 void Transport::refuse_entries(const NodeName& witness) {
   if (!forgery_logged_.exchange(true))
-    core_->setup.log("cluster: the witness " + witness +
-                     " sent log entries that no leader has authenticated; start the other node, "
-                     "and replace the witness");
+    cluster_->setup.log("cluster: the witness " + witness +
+                        " sent log entries that no leader has authenticated; start the other node, "
+                        "and replace the witness");
 }
 
 void Transport::take_submit(const Bytes& payload) {
   auto transactions = decode_submit(payload);
   if (!transactions.ok()) return;
-  (void)core_->setup.raft.send(replica::Submit{std::move(*transactions)});
+  (void)cluster_->setup.raft.send(replica::Submit{std::move(*transactions)});
 }
 
 void Transport::take_chunk(const NodeName& from, const Frame& frame) {
@@ -121,21 +123,22 @@ void Transport::take_chunk(const NodeName& from, const Frame& frame) {
     auto self = weak.lock();
     if (!self) return;
     const auto staged = self->stage(from, frame.payload);
-    self->core_->respond(from, frame, staged.ok() ? Result<Bytes>(Bytes()) : staged,
-                         LinkClass::bulk);
+    self->cluster_->respond(from, frame, staged.ok() ? Result<Bytes>(Bytes()) : staged,
+                            LinkClass::bulk);
   });
 }
 
 Status Transport::stage(const NodeName& from, const Bytes& payload) {
-  const auto member = core_->directory.find(from);
+  const auto member = cluster_->directory.find(from);
   if (!member) return {Code::forbidden, "only members send snapshots"};
   SHOAL_ASSIGN(auto chunk, decode_chunk(payload));
   SHOAL_ASSIGN(auto meta, raft::decode_snapshot_meta(chunk.meta));
-  const auto now = core_->setup.clock->mono();
+  const auto now = cluster_->setup.clock->mono();
   if (chunk.number == 0) SHOAL_TRY(may_begin(member->id, now));
-  auto status = core_->setup.disk->stage(member->id, meta, chunk.number, chunk.bytes);
+  auto status = cluster_->setup.disk->stage(member->id, meta, chunk.number, chunk.bytes);
   if (snapshot_backoff_.note(status, chunk.last, now))
-    core_->setup.log("cluster: the snapshot from " + from + " finds no room: " + status.message());
+    cluster_->setup.log("cluster: the snapshot from " + from +
+                        " finds no room: " + status.message());
   return status;
 }
 
@@ -143,33 +146,34 @@ Status Transport::stage(const NodeName& from, const Bytes& payload) {
 // the leader has given up could overwrite the snapshot of the leader. An edge node chooses its
 // sender itself.
 Status Transport::may_begin(MemberId source, MonoTime now) {
-  const auto leader = core_->setup.leadership->leader();
-  if (!core_->edge() && leader && source != leader && core_->setup.disk->receiving_from() == leader)
+  const auto leader = cluster_->setup.leadership->leader();
+  if (!cluster_->edge() && leader && source != leader &&
+      cluster_->setup.disk->receiving_from() == leader)
     return {Code::conflict, "the leader sends its state itself"};
   return snapshot_backoff_.may_begin(now);
 }
 
 void Transport::peer_refused(const NodeName& peer) {
-  if (auto member = core_->directory.find(peer))
-    core_->setup.raft.send_unbounded(replica::PeerRefused{member->id});
+  if (auto member = cluster_->directory.find(peer))
+    cluster_->setup.raft.send_unbounded(replica::PeerRefused{member->id});
 }
 
 void Transport::peer_reached(const NodeName& peer) {
-  if (auto member = core_->directory.find(peer))
-    core_->setup.raft.send_unbounded(replica::PeerReached{member->id});
+  if (auto member = cluster_->directory.find(peer))
+    cluster_->setup.raft.send_unbounded(replica::PeerReached{member->id});
 }
 
 void Transport::peer_lost(const NodeName& peer) {
-  if (auto member = core_->directory.find(peer))
-    core_->setup.raft.send_unbounded(replica::PeerUnreachable{member->id});
+  if (auto member = cluster_->directory.find(peer))
+    cluster_->setup.raft.send_unbounded(replica::PeerUnreachable{member->id});
 }
 
 void Transport::send_snapshot(raft::Message message, const Member& to) {
   if (!to.witness) return sender_->send(std::move(message), to);
   // A witness only needs to know where the log begins, so it gets no state.
   const auto sent =
-      core_->send(to.name, PeerFrame::raft, raft::encode(message), LinkClass::control);
-  core_->setup.raft.send_unbounded(replica::SnapshotReport{message.to, sent == Sent::queued});
+      cluster_->send(to.name, PeerFrame::raft, raft::encode(message), LinkClass::control);
+  cluster_->setup.raft.send_unbounded(replica::SnapshotReport{message.to, sent == Sent::queued});
 }
 
 void Transport::on_reader(std::function<void()> job) {

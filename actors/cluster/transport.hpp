@@ -14,7 +14,7 @@ namespace shoal::cluster {
 
 class Transport final : public replica::PeerSender, public std::enable_shared_from_this<Transport> {
  public:
-  explicit Transport(CorePtr core);
+  explicit Transport(ClusterContextPtr cluster);
   // Ends the thread that reads snapshots. Must not be called from one of its jobs.
   void close();
 
@@ -51,12 +51,12 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   Status stage(const NodeName& from, const Bytes& payload);
   Status may_begin(MemberId source, MonoTime now);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   replica::HeartbeatRepeater repeated_heartbeats_;
   SnapshotBackoff snapshot_backoff_;  // for incoming snapshots; used on the snapshot thread only
   // Reads snapshots, so that neither links nor applying entries are delayed.
   std::unique_ptr<Executor> reader_;
-  std::mutex mutex_;  // guards reader_
+  std::mutex mutex_;  // preconditions reader_
   std::shared_ptr<SnapshotFeeds> feeds_;
   std::shared_ptr<SnapshotSender> sender_;
   std::atomic<bool> forgery_logged_{false};

@@ -22,7 +22,7 @@ TEST(Verdicts, a_leader_that_is_recorded_as_dead_corrects_that) {
   Member self = three["n1"].cluster->members().at("n1");
   self.dead = true;
   ASSERT_TRUE(three["n1"].put(member_key("n1"), std::string(encode(self).view())).ok());
-  EXPECT_TRUE(eventually([&] { return three.m1.said("cluster: node n1 is back"); }));
+  EXPECT_TRUE(eventually([&] { return three.m1.reported("cluster: node n1 is back"); }));
   EXPECT_FALSE(members_of(three["n1"].disk->store().snapshot()).at("n1").dead);
 }
 
@@ -34,7 +34,7 @@ TEST(Verdicts, shards_leave_a_follower_whose_log_disk_hangs_and_return) {
   std::ofstream(hung.data_dir + "/log-fault") << "hang";
   ASSERT_TRUE(three["n1"].put("demo/k/during", "v").ok());
   EXPECT_TRUE(eventually([&] { return shards_have_left(three, hung); }));
-  EXPECT_TRUE(three.m1.said("event=node_stalled node=" + hung.name));
+  EXPECT_TRUE(three.m1.reported("event=node_stalled node=" + hung.name));
   const auto peers =
       TestNode::wait<std::string>([&](auto r) { three["n1"].cluster->list_peers(r); });
   ASSERT_TRUE(peers.ok());

@@ -28,38 +28,38 @@ constexpr size_t control_queue_bytes = size_t{32} << 20;
 class RealCluster final : public Cluster {
  public:
   explicit RealCluster(ClusterSetup setup)
-      : core_(std::make_shared<Core>(std::move(setup))),
-        transport_(std::make_shared<Transport>(core_)),
-        edges_(std::make_shared<EdgeService>(core_)),
+      : cluster_(std::make_shared<ClusterContext>(std::move(setup))),
+        transport_(std::make_shared<Transport>(cluster_)),
+        edges_(std::make_shared<EdgeService>(cluster_)),
         members_(make_ref<MembersActor>(notifications_waiting_max)),
-        watch_(make_ref<WatchActor>(notifications_waiting_max)),
+        watch_(make_ref<FailureDetectorActor>(notifications_waiting_max)),
         placement_(make_ref<PlacementActor>(notifications_waiting_max)),
         disk_(make_ref<DiskActor>(notifications_waiting_max)),
         retention_(make_ref<RetentionActor>(notifications_waiting_max)) {
-    core_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
+    cluster_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
       if (auto transport = weak.lock()) transport->on_reader(std::move(job));
     };
-    core_->submit = [weak = std::weak_ptr(transport_)](std::vector<Bytes> transactions) {
+    cluster_->submit = [weak = std::weak_ptr(transport_)](std::vector<Bytes> transactions) {
       auto transport = weak.lock();
       return transport && transport->submit(std::move(transactions));
     };
-    core_->notify_actors = [members = members_, watch = watch_, placement = placement_,
-                            disk = disk_, retention = retention_,
-                            has_replica = core_->setup.self.has_replica()] {
+    cluster_->notify_actors = [members = members_, watch = watch_, placement = placement_,
+                               disk = disk_, retention = retention_,
+                               has_replica = cluster_->setup.self.has_replica()] {
       // If a mailbox is full, it already contains the same message.
-      (void)members.send(LookAtMembers{});
-      (void)disk.send(LookAtDisks{});
+      (void)members.send(CheckMembers{});
+      (void)disk.send(CheckDisks{});
       if (!has_replica) return;
-      (void)watch.send(LookAtDeaths{});
-      (void)placement.send(LookAtPlacement{});
-      (void)retention.send(LookAtRetention{});
+      (void)watch.send(CheckLiveness{});
+      (void)placement.send(CheckPlacement{});
+      (void)retention.send(CheckRetention{});
     };
   }
   ~RealCluster() override { close(); }
 
   Status open();
   void close() override {
-    core_->close().reset();
+    cluster_->close().reset();
     transport_->close();
   }
   uint16_t port() const override { return port_; }
@@ -70,68 +70,68 @@ class RealCluster final : public Cluster {
   }
   void leader_changed(const replica::LeaderChanged&) override {
     edges_->wake();
-    core_->notify_actors();
+    cluster_->notify_actors();
   }
   void applied(const store::Applied& applied) override;
   void replaced() override {
-    core_->notified = core_->setup.disk->store().applied().value;
-    if (const auto meta = core_->setup.disk->log().snapshot())
+    cluster_->notified = cluster_->setup.disk->store().applied().value;
+    if (const auto meta = cluster_->setup.disk->log().snapshot())
       edges_->advance({meta->index, meta->term});
-    core_->refresh();
+    cluster_->refresh();
   }
 
   std::vector<ActorSpec> actors() override {
-    std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, core_),
-                                 worker<DiskActor>("disk", disk_, core_)};
-    if (!core_->setup.self.has_replica()) return specs;
-    specs.push_back(worker<WatchActor>("watch", watch_, core_));
-    specs.push_back(worker<PlacementActor>("placement", placement_, core_));
-    specs.push_back(worker<RetentionActor>("retention", retention_, core_));
+    std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, cluster_),
+                                 worker<DiskActor>("disk", disk_, cluster_)};
+    if (!cluster_->setup.self.has_replica()) return specs;
+    specs.push_back(worker<FailureDetectorActor>("watch", watch_, cluster_));
+    specs.push_back(worker<PlacementActor>("placement", placement_, cluster_));
+    specs.push_back(worker<RetentionActor>("retention", retention_, cluster_));
     // A replica can only be found to be held when it starts.
-    if (core_->setup.disk->held_at())
-      specs.push_back(worker<HeldActor>("held", make_ref<HeldActor>(), core_));
+    if (cluster_->setup.disk->held_at())
+      specs.push_back(worker<HeldActor>("held", make_ref<HeldActor>(), cluster_));
     return specs;
   }
   ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
-    return worker<UpstreamActor>("upstream", std::move(mailbox), core_);
+    return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_);
   }
 
-  Members members() const override { return *core_->directory.members(); }
-  bool connected(const NodeName& node) const override { return core_->is_up(node); }
+  Members members() const override { return *cluster_->directory.members(); }
+  bool connected(const NodeName& node) const override { return cluster_->is_up(node); }
 
   bool hosts(std::string_view shard) const override {
-    const auto members = core_->directory.members();
-    if (!members->contains(core_->name())) return false;
-    return host_of(shard, shard_hosts(*members)) == core_->name();
+    const auto members = cluster_->directory.members();
+    if (!members->contains(cluster_->name())) return false;
+    return host_of(shard, shard_hosts(*members)) == cluster_->name();
   }
-  std::string full_disks() const override { return core_->disks.full_disks(); }
+  std::string full_disks() const override { return cluster_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
-    make_token(core_, lifetime, JoinRole::node, std::move(reply));
+    make_token(cluster_, lifetime, JoinRole::node, std::move(reply));
   }
   void administer(const std::string& user, PeerFrame type, Bytes payload,
                   Reply<Bytes> reply) override {
-    serve_request(core_, "api/" + user, type, payload, std::move(reply));
+    serve_request(cluster_, "api/" + user, type, payload, std::move(reply));
   }
   void leave(const NodeName& node, Reply<Done> reply) override;
-  Held held() const override { return {core_->setup.disk->held_at(), core_->readable}; }
-  void list_peers(Reply<std::string> reply) override { cluster::list_peers(core_, reply); }
-  void list_actors(Reply<std::string> reply) override { cluster::list_actors(core_, reply); }
+  Held held() const override { return {cluster_->setup.disk->held_at(), cluster_->readable}; }
+  void list_peers(Reply<std::string> reply) override { cluster::list_peers(cluster_, reply); }
+  void list_actors(Reply<std::string> reply) override { cluster::list_actors(cluster_, reply); }
   void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) override {
-    cluster::ask_usage(core_, question, reply);
+    cluster::ask_usage(cluster_, question, reply);
   }
-  void list_raft(Reply<std::string> reply) override { cluster::list_raft(core_, reply); }
-  void raft_status(Reply<std::string> reply) override { cluster::raft_status(core_, reply); }
+  void list_raft(Reply<std::string> reply) override { cluster::list_raft(cluster_, reply); }
+  void raft_status(Reply<std::string> reply) override { cluster::raft_status(cluster_, reply); }
   void kill_actor(const std::string& name, Reply<Done> reply) override {
-    cluster::kill_actor(core_, name, reply);
+    cluster::kill_actor(cluster_, name, reply);
   }
 
  private:
   LinkCallbacks callbacks();
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::shared_ptr<Transport> transport_;
   std::shared_ptr<EdgeService> edges_;
   Ref<MembersActor::Mail> members_;
-  Ref<WatchActor::Mail> watch_;
+  Ref<FailureDetectorActor::Mail> watch_;
   Ref<PlacementActor::Mail> placement_;
   Ref<DiskActor::Mail> disk_;
   Ref<RetentionActor::Mail> retention_;
@@ -141,15 +141,15 @@ class RealCluster final : public Cluster {
 // Handles incoming frames. Payloads are decoded on the links' thread, because they are small. Only
 // the parts of snapshots are large and are passed on.
 struct Inbox {
-  CorePtr core;
+  ClusterContextPtr cluster;
   std::shared_ptr<Transport> transport;
   std::shared_ptr<EdgeService> edges;
 
   void take(const NodeName& from, const Frame& frame) const {
     auto type = peer_frame(frame.type);
     if (!type) return;
-    if (const auto sender = core->directory.find(from); !sender || !role_allows(*sender, *type))
-      return core->refuse(from, frame);
+    if (const auto sender = cluster->directory.find(from); !sender || !role_allows(*sender, *type))
+      return cluster->refuse(from, frame);
     switch (*type) {
       case PeerFrame::raft:
         return transport->take_raft(from, frame);
@@ -162,31 +162,31 @@ struct Inbox {
       case PeerFrame::snapshot_feed:
         return transport->take_feed_request(from, frame);
       case PeerFrame::status:
-        return core->respond(from, frame, local_status(*core), LinkClass::control);
+        return cluster->respond(from, frame, local_status(*cluster), LinkClass::control);
       case PeerFrame::actor_tree:
-        return core->respond(from, frame, local_tree(*core), LinkClass::bulk);
+        return cluster->respond(from, frame, local_tree(*cluster), LinkClass::bulk);
       case PeerFrame::pod_usage:
-        return answer_usage(core, from, frame);
+        return answer_usage(cluster, from, frame);
       case PeerFrame::actor_kill: {
-        const auto& kill = core->setup.kill;
+        const auto& kill = cluster->setup.kill;
         auto status = kill ? kill(std::string(frame.payload.view()))
                            : Status(Code::unavailable, "no actor can be killed here");
         return answer(from, frame, LinkClass::control, status);
       }
       case PeerFrame::raft_status:
-        return answer_raft_status(core, from, frame);
+        return answer_raft_status(cluster, from, frame);
       case PeerFrame::disk:
-        return core->receive_disk_report(from, frame.payload);
+        return cluster->receive_disk_report(from, frame.payload);
       case PeerFrame::members:
-        return core->receive_members(frame.payload);
+        return cluster->receive_members(frame.payload);
       case PeerFrame::addresses:
-        return core->receive_addresses(from, frame.payload);
+        return cluster->receive_addresses(from, frame.payload);
       case PeerFrame::state_hashes:
-        if (const auto member = core->directory.find(from); member && !member->witness)
-          core->hashes.hear(*core, member->id, frame.payload);
+        if (const auto member = cluster->directory.find(from); member && !member->witness)
+          cluster->hashes.hear(*cluster, member->id, frame.payload);
         return;
       case PeerFrame::program:
-        return note_program(core, from, frame.payload);
+        return note_program(cluster, from, frame.payload);
       case PeerFrame::changes:
       case PeerFrame::read_index:
       case PeerFrame::relay:
@@ -204,88 +204,89 @@ struct Inbox {
   }
   void answer(const NodeName& from, const Frame& frame, LinkClass lane, Status status) const {
     if (status.ok())
-      core->respond(from, frame, Bytes(), lane);
+      cluster->respond(from, frame, Bytes(), lane);
     else
-      core->respond(from, frame, status, lane);
+      cluster->respond(from, frame, status, lane);
   }
   void observe(const NodeName& from, const Bytes& payload) const {
     auto observation = decode_observation(payload);
-    if (!observation.ok() || !core->directory.find(observation->peer)) return;
-    if (core->peer_observations.note(from, observation->peer, observation->health,
-                                     core->setup.clock->mono()))
-      core->notify_actors();
+    if (!observation.ok() || !cluster->directory.find(observation->peer)) return;
+    if (cluster->peer_observations.note(from, observation->peer, observation->health,
+                                        cluster->setup.clock->mono()))
+      cluster->notify_actors();
   }
   void up(const NodeName& peer, LinkClass lane) const {
-    const auto member = core->directory.find(peer);
+    const auto member = cluster->directory.find(peer);
     // Sent when either lane comes up, because both are needed.
-    if (member) core->send_members(*member);
+    if (member) cluster->send_members(*member);
     transport->link_up(peer);
     if (lane != LinkClass::control) return;
     transport->peer_reached(peer);
-    core->see(peer, PeerHealth::alive, core->setup.clock->mono());
-    core->send_addresses(peer);
-    core->send_disk_report(peer);
+    cluster->see(peer, PeerHealth::alive, cluster->setup.clock->mono());
+    cluster->send_addresses(peer);
+    cluster->send_disk_report(peer);
     // The peer may have missed hashes that this node sent earlier.
-    if (member && !member->witness) core->hashes.send_own(*core, peer);
+    if (member && !member->witness) cluster->hashes.send_own(*cluster, peer);
     if (member && member->edge) return;
-    for (const auto& [of, observers] : core->peer_observations.seen()) {
-      auto mine = observers.find(core->name());
+    for (const auto& [of, observers] : cluster->peer_observations.seen()) {
+      auto mine = observers.find(cluster->name());
       if (mine != observers.end())
-        (void)core->send(peer, PeerFrame::observation, encode(Observation{of, mine->second.health}),
-                         LinkClass::control);
+        (void)cluster->send(peer, PeerFrame::observation,
+                            encode(Observation{of, mine->second.health}), LinkClass::control);
     }
     // Parts of a snapshot that were sent over the broken link are lost.
-    if (member) core->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
+    if (member) cluster->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
   }
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
     if (lane != LinkClass::control) return edges->forget(peer);
     if (why == LinkDown::forgotten) return;
-    core->setup.log("cluster: link to " + peer + ": " + text);
+    cluster->setup.log("cluster: link to " + peer + ": " + text);
     bool refused = why == LinkDown::peer_refused;
     if (refused)
       transport->peer_refused(peer);  // must be first, because an election may depend on it
     else
       transport->peer_lost(peer);
-    core->see(peer, refused ? PeerHealth::refused : PeerHealth::silent, core->setup.clock->mono());
+    cluster->see(peer, refused ? PeerHealth::refused : PeerHealth::silent,
+                 cluster->setup.clock->mono());
   }
 };
 
 LinkCallbacks RealCluster::callbacks() {
-  auto inbox = std::make_shared<const Inbox>(Inbox{core_, transport_, edges_});
-  auto core = core_;
+  auto inbox = std::make_shared<const Inbox>(Inbox{cluster_, transport_, edges_});
+  auto cluster = cluster_;
   LinkCallbacks callbacks;
   callbacks.on_frame = [inbox](const NodeName& from, const Frame& frame) {
     inbox->take(from, frame);
   };
-  callbacks.on_client = [core](const NodeName& client, Frame frame) {
-    serve_client(core, client, std::move(frame));
+  callbacks.on_client = [cluster](const NodeName& client, Frame frame) {
+    serve_client(cluster, client, std::move(frame));
   };
   callbacks.on_up = [inbox](const NodeName& peer, LinkClass lane) { inbox->up(peer, lane); };
   callbacks.on_down = [inbox](const NodeName& peer, LinkClass lane, LinkDown why,
                               const std::string& text) { inbox->down(peer, lane, why, text); };
-  callbacks.on_suspect = [core](const NodeName& peer, bool suspected, Duration silence) {
-    auto now = core->setup.clock->mono();
-    core->see(peer, suspected ? PeerHealth::silent : PeerHealth::alive,
-              suspected ? now - silence : now);
+  callbacks.on_suspect = [cluster](const NodeName& peer, bool suspected, Duration silence) {
+    auto now = cluster->setup.clock->mono();
+    cluster->see(peer, suspected ? PeerHealth::silent : PeerHealth::alive,
+                 suspected ? now - silence : now);
   };
   callbacks.beat = [transport = transport_](const NodeName& peer) { return transport->beat(peer); };
-  callbacks.is_pinned = [core](const KeyPin& pin) { return core->directory.owner_of(pin); };
-  callbacks.on_join = [core](const JoinHello& hello, JoinDone done) {
-    if (core->setup.disk->held_at())
+  callbacks.is_pinned = [cluster](const KeyPin& pin) { return cluster->directory.owner_of(pin); };
+  callbacks.on_join = [cluster](const JoinHello& hello, JoinDone done) {
+    if (cluster->setup.disk->held_at())
       return done(Status(Code::unavailable, "this replica takes no writes; ask another node"));
-    if (core->edge() && !core->snapshot().applied()) return done(no_replica_here());
-    let_join(core, hello, std::move(done));
+    if (cluster->edge() && !cluster->snapshot().applied()) return done(no_replica_here());
+    let_join(cluster, hello, std::move(done));
   };
   return callbacks;
 }
 
 Status RealCluster::open() {
-  const auto& setup = core_->setup;
-  core_->notified = setup.disk->store().applied().value;
+  const auto& setup = cluster_->setup;
+  cluster_->notified = setup.disk->store().applied().value;
   if (setup.make_links) {
     SHOAL_ASSIGN(auto links, setup.make_links(callbacks()));
-    core_->open(std::move(links));
-    core_->refresh();
+    cluster_->open(std::move(links));
+    cluster_->refresh();
     return {};
   }
   LinkOptions options;
@@ -299,32 +300,32 @@ Status RealCluster::open() {
   options.metrics = setup.metrics;
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
-  if (!setup.self.port) core_->setup.self.port = port_;
+  if (!setup.self.port) cluster_->setup.self.port = port_;
   if (!setup.identity_dir.empty())
-    if (auto kept = keep_address(setup.identity_dir, {core_->name(), setup.listen_host, port_});
+    if (auto kept = keep_address(setup.identity_dir, {cluster_->name(), setup.listen_host, port_});
         !kept.ok())
       setup.log("cluster: the shoal command cannot find this node: " + kept.message());
-  core_->open(std::move(links));
-  core_->refresh();
+  cluster_->open(std::move(links));
+  cluster_->refresh();
   return {};
 }
 
 void RealCluster::applied(const store::Applied& applied) {
-  core_->notified = applied.index.value;
+  cluster_->notified = applied.index.value;
   // Several entries may become visible together. Edge nodes get them with the last one.
-  if (applied.index == core_->setup.disk->store().applied())
+  if (applied.index == cluster_->setup.disk->store().applied())
     edges_->advance({applied.index, applied.term});
-  core_->hashes.applied(*core_, {applied.index, applied.state_hash});
-  if (core_->exports.open() > 0) core_->exports.written(core_->setup.clock->mono());
+  cluster_->hashes.applied(*cluster_, {applied.index, applied.state_hash});
+  if (cluster_->exports.open() > 0) cluster_->exports.written(cluster_->setup.clock->mono());
   for (const auto& change : applied.changes) {
     const auto& object = change.after ? change.after : change.before;
-    if (object->key.starts_with(members_prefix)) return core_->refresh();
-    if (object->key == level_hold_key) core_->notify_actors();
+    if (object->key.starts_with(members_prefix)) return cluster_->refresh();
+    if (object->key == level_hold_key) cluster_->notify_actors();
   }
 }
 
 void RealCluster::leave(const NodeName& node, Reply<Done> reply) {
-  remove_member(*core_, node, Removal::leaves, std::move(reply));
+  remove_member(*cluster_, node, Removal::leaves, std::move(reply));
 }
 
 }  // namespace

@@ -121,13 +121,12 @@ Verdict Choice::check(const NodeState& node) {
   return verdict;
 }
 
-const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_t& looked_at) {
+const std::vector<uint32_t>& Choice::feasible(size_t start, size_t enough, size_t& examined) {
   feasible_.clear();
-  looked_at = 0;
+  examined = 0;
   const auto& nodes = cluster_.nodes();
   if (obstacle_) return feasible_;
-  for (size_t at = start; looked_at < nodes.size() && feasible_.size() < enough;
-       ++looked_at, ++at) {
+  for (size_t at = start; examined < nodes.size() && feasible_.size() < enough; ++examined, ++at) {
     if (at >= nodes.size()) at = 0;
     if (fits(*nodes[at])) feasible_.push_back(static_cast<uint32_t>(at));
   }

@@ -33,8 +33,8 @@ class Choice {
   Verdict check(const NodeState& node);
 
   // Returns the positions in Cluster::nodes() of up to `enough` nodes that pass all filters. The
-  // search begins at position `start`; `looked_at` is set to the number of nodes that were checked.
-  const std::vector<uint32_t>& feasible(size_t start, size_t enough, size_t& looked_at);
+  // search begins at position `start`; `examined` is set to the number of nodes that were checked.
+  const std::vector<uint32_t>& feasible(size_t start, size_t enough, size_t& examined);
   // Returns the node with the highest score among the results of feasible(), which must not be
   // empty. `seed` decides between equal scores.
   size_t best(uint64_t seed);

@@ -26,15 +26,16 @@ size_t bytes_of(const log::Transaction& transaction) {
 void merge(Proposal& proposal, log::Transaction more) {
   proposal.bytes += bytes_of(more);
   auto& into = proposal.transaction;
-  for (auto& guard : more.guards) into.guards.push_back(std::move(guard));
+  for (auto& precondition : more.preconditions)
+    into.preconditions.push_back(std::move(precondition));
   for (auto& write : more.writes) into.writes.push_back(std::move(write));
   for (auto& record : more.records) into.records.push_back(std::move(record));
 }
 
-Proposal fenced(const api::WriteContext& context, const log::guard::AtShardEpoch& fence) {
+Proposal fenced(const api::WriteContext& context, const log::precondition::AtShardEpoch& fence) {
   Proposal proposal;
   proposal.transaction.user = context.caller.user;
-  proposal.transaction.guards.push_back(fence);
+  proposal.transaction.preconditions.push_back(fence);
   return proposal;
 }
 
@@ -55,7 +56,7 @@ void set_condition(core::Pod& pod, std::string_view type, std::string_view statu
 class Planner {
  public:
   Planner(const api::WriteContext& context, const objects::View& view,
-          const log::guard::AtShardEpoch& fence)
+          const log::precondition::AtShardEpoch& fence)
       : context_(context), view_(view), fence_(fence) {}
 
   void bind(size_t at, const PendingPod& pod, const Decision& decision, size_t node_pods_max) {
@@ -63,7 +64,7 @@ class Planner {
     auto [found, added] = of_node_.try_emplace(node, out_.list.size());
     if (added) {
       auto& proposal = out_.list.emplace_back(fenced(context_, fence_));
-      guard_node(proposal, node);
+      require_node(proposal, node);
     }
     auto& proposal = out_.list[found->second];
     if (proposal.pods.size() >= node_pods_max) return;  // left for the next round
@@ -85,7 +86,7 @@ class Planner {
       if (decisions[at].diagnosis) continue;
       proposal.pods.push_back(at);
       if (proposal.bytes > group_bytes_max) continue;
-      guard_node(proposal, decisions[at].node);
+      require_node(proposal, decisions[at].node);
       auto planned =
           api::plan_bind(context_, view_, batch[at].namespace_, batch[at].name, decisions[at].node);
       if (planned.ok())
@@ -130,10 +131,10 @@ class Planner {
     return {};
   }
 
-  void guard_node(Proposal& proposal, const NodeName& node) const {
+  void require_node(Proposal& proposal, const NodeName& node) const {
     proposal.binds = true;
-    proposal.transaction.guards.push_back(
-        log::guard::PlacementSequence{node, view_.snapshot().placement_sequence(node)});
+    proposal.transaction.preconditions.push_back(
+        log::precondition::PlacementSequence{node, view_.snapshot().placement_sequence(node)});
   }
 
   template <class T>
@@ -149,7 +150,7 @@ class Planner {
     const auto stored = view_.get<core::Pod>(pod.namespace_, pod.name);
     if (!stored) return {};
     // Nothing is deleted or provisioned for a pod that has been deleted or bound meanwhile.
-    proposal.transaction.guards.push_back(log::guard::AtRevision{
+    proposal.transaction.preconditions.push_back(log::precondition::AtRevision{
         objects::key_of(View::kind_of<core::Pod>(), pod.namespace_, pod.name), stored.revision});
     const auto& [node, for_volumes] = decision.nomination;
     core::Pod next = *stored;
@@ -183,7 +184,7 @@ class Planner {
     }
     const auto volume = view_.get<core::PersistentVolume>("", choice.volume);
     if (!volume) return {Code::not_found, "volume " + choice.volume + " cannot be read"};
-    proposal.transaction.guards.push_back(log::guard::AtRevision{
+    proposal.transaction.preconditions.push_back(log::precondition::AtRevision{
         objects::key_of(View::kind_of<core::PersistentVolumeClaim>(), namespace_, choice.claim),
         claim.revision});
     auto next = *volume;
@@ -219,7 +220,7 @@ class Planner {
 
   const api::WriteContext& context_;
   const objects::View& view_;
-  const log::guard::AtShardEpoch& fence_;
+  const log::precondition::AtShardEpoch& fence_;
   std::map<NodeName, size_t> of_node_;
   Reservations reservations_;
   size_t postponed_bytes_ = 0;
@@ -242,8 +243,9 @@ api::Caller scheduler_caller() {
 }
 
 Proposals plan_round(const api::WriteContext& context, const objects::View& view,
-                     const log::guard::AtShardEpoch& fence, const std::vector<PendingPod>& batch,
-                     const std::vector<Decision>& decisions, size_t node_pods_max) {
+                     const log::precondition::AtShardEpoch& fence,
+                     const std::vector<PendingPod>& batch, const std::vector<Decision>& decisions,
+                     size_t node_pods_max) {
   Planner planner(context, view, fence);
   const bool is_group = !batch.empty() && !batch.front().cls->group.empty();
   if (is_group) planner.bind_group(batch, decisions);
@@ -264,7 +266,8 @@ void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max) {
     if (last && last->binds && next.binds && ++nodes <= nodes_max &&
         last->pods.size() + next.pods.size() <= combined_pods_max &&
         last->bytes + next.bytes <= proposal_bytes_max) {
-      std::erase(next.transaction.guards, last->transaction.guards.front());  // the fence
+      std::erase(next.transaction.preconditions,
+                 last->transaction.preconditions.front());  // the fence
       merge(*last, std::move(next.transaction));
       last->pods.insert(last->pods.end(), next.pods.begin(), next.pods.end());
     } else {

@@ -39,13 +39,14 @@ struct Proposals {
 api::Caller scheduler_caller();
 
 // `view` must be the view that the decisions are based on. The placement sequences of the nodes are
-// read from it, so a binding is refused if other pods were placed on the node since. `fence` guards
-// with the shard's epoch.
+// read from it, so a binding is refused if other pods were placed on the node since. `fence`
+// preconditions with the shard's epoch.
 Proposals plan_round(const api::WriteContext& context, const objects::View& view,
-                     const log::guard::AtShardEpoch& fence, const std::vector<PendingPod>& batch,
-                     const std::vector<Decision>& decisions, size_t node_pods_max);
+                     const log::precondition::AtShardEpoch& fence,
+                     const std::vector<PendingPod>& batch, const std::vector<Decision>& decisions,
+                     size_t node_pods_max);
 
-// Puts the bindings of up to `nodes_max` nodes into one transaction, with all their guards.
+// Puts the bindings of up to `nodes_max` nodes into one transaction, with all their preconditions.
 void combine_bindings(std::vector<Proposal>& proposals, size_t nodes_max);
 
 // "Successfully assigned default/web-1 to n1"

@@ -73,9 +73,9 @@ class Round {
     if (kept.diagnosis && kept.ban == preemption_ban(pod)) return {{}, kept.diagnosis};
     if (const auto* node = fitting_nominated_node(pod, *kept.choice)) return place(pod, *node);
     const size_t enough = nodes_to_find(nodes.size(), profile_of(*pod.cls).nodes_to_score_percent);
-    size_t looked_at = 0;
-    const auto& feasible = kept.choice->feasible(cluster_.next_start, enough, looked_at);
-    cluster_.next_start = (cluster_.next_start + looked_at) % nodes.size();
+    size_t examined = 0;
+    const auto& feasible = kept.choice->feasible(cluster_.next_start, enough, examined);
+    cluster_.next_start = (cluster_.next_start + examined) % nodes.size();
     if (!feasible.empty()) return place(pod, *nodes[kept.choice->best(random_.next())]);
     auto decision = refuse(pod, *kept.choice);
     kept.diagnosis = decision.nomination.node.empty() ? decision.diagnosis : nullptr;

@@ -50,9 +50,9 @@ inline constexpr size_t status_writes_inflight_max = 64;  // for each node
 // Minimum time between two writes for the same pod.
 inline constexpr Duration status_write_gap = 200ms;
 // Average time between two checks for pods of this node. After a quiet period, a real node may
-// check look_burst times without waiting.
-inline constexpr Duration look_gap = 20ms;
-inline constexpr int look_burst = 16;
+// check reconcile_burst times without waiting.
+inline constexpr Duration reconcile_gap = 20ms;
+inline constexpr int reconcile_burst = 16;
 inline constexpr size_t log_readers_max = 64;  // simultaneous readers for each node
 inline constexpr size_t pods_per_node_max = 4096;
 

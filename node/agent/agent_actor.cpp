@@ -45,7 +45,7 @@ store::Resources watched_resources() {
 }
 
 AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)), shown_(setup().measures) {
+    : Actor(context), parts_(std::move(parts)), runtime_status_(setup().measures) {
   admission_.reserve_ports(setup().own_ports);
 }
 
@@ -56,33 +56,33 @@ Status AgentActor::start() {
     before_start_[object->uid] = object;
     return true;
   });
-  look_soon();
+  check_soon();
   (void)context().later(
       relist_delay(setup(), context().random()), [this] { relist(); }, "relist");
   return {};
 }
 
 void AgentActor::on(const Changed&) {
-  look_soon();
+  check_soon();
 }
 
 // The first change is handled immediately. Later changes within a short time are handled together.
-void AgentActor::look_soon() {
-  if (std::exchange(look_due_, true)) return;
+void AgentActor::check_soon() {
+  if (std::exchange(reconcile_due_, true)) return;
   Duration since = context().now() - looked_;
   (void)context().later(
-      looked_ == MonoTime() ? Duration::zero() : std::max(look_gap - since, Duration::zero()),
+      looked_ == MonoTime() ? Duration::zero() : std::max(reconcile_gap - since, Duration::zero()),
       [this] {
-        look_due_ = false;
-        const Duration credit = look_gap * (setup().advance ? 0 : look_burst);
+        reconcile_due_ = false;
+        const Duration credit = reconcile_gap * (setup().advance ? 0 : reconcile_burst);
         const MonoTime now = context().now();
-        looked_ = std::clamp(looked_ + look_gap, now - credit, now);
-        look();
+        looked_ = std::clamp(looked_ + reconcile_gap, now - credit, now);
+        reconcile();
       },
       "look");
 }
 
-void AgentActor::look() {
+void AgentActor::reconcile() {
   if (adopting_) return;  // finish_adoption() calls this function again
   if (!caught_up_ && setup().catch_up) return catch_up();
   const objects::View view = setup().view();
@@ -91,7 +91,7 @@ void AgentActor::look() {
   if (!adopted_ || epoch != epoch_) return adopt(epoch);
   bring_pods(view);
   see_references(snapshot);
-  look_at_node(snapshot);
+  check_node(snapshot);
 }
 
 // After a restart, the process starts with an older state. Pods that were bound since are missing
@@ -104,7 +104,7 @@ void AgentActor::catch_up() {
           leader_retry_after, [this] { catch_up(); }, "catch up");
     caught_up_ = true;
     adopting_ = false;
-    look();
+    reconcile();
   });
   setup().catch_up(answer);
 }
@@ -135,18 +135,19 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
   std::map<std::pair<std::string, std::string>, size_t> names;
   for (const auto& each : all) ++names[{each.pod_namespace, each.name}];
   for (auto& each : all) {
-    auto shown = std::make_shared<const runtime::SandboxStatus>(std::move(each));
-    parts_->table->hold_address(shown->uid, shown->ip);
-    if (bound.contains(shown->uid) || may_be_static(shown->uid) ||
-        stop_orphan(shown, names[{shown->pod_namespace, shown->name}] - 1))
-      found_[shown->uid] = shown;
+    auto runtime_status = std::make_shared<const runtime::SandboxStatus>(std::move(each));
+    parts_->table->hold_address(runtime_status->uid, runtime_status->ip);
+    if (bound.contains(runtime_status->uid) || may_be_static(runtime_status->uid) ||
+        stop_orphan(runtime_status,
+                    names[{runtime_status->pod_namespace, runtime_status->name}] - 1))
+      found_[runtime_status->uid] = runtime_status;
     else
-      orphans_.insert(shown->uid);
+      orphans_.insert(runtime_status->uid);
   }
   before_start_.clear();
   for (const auto& [id, entry] : table)
     if (auto at = found_.find(entry.uid); at != found_.end())
-      (void)entry.ref.send(PodShown{at->second, asked});
+      (void)entry.ref.send(PodRuntimeStatus{at->second, asked});
   if (orphans_.empty()) return finish_adoption(epoch);
   epoch_ = epoch;
   for (const auto& uid : std::set<Uid>(orphans_)) kill_orphan(uid);
@@ -154,7 +155,7 @@ void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> al
 
 // Leaves a pod whose object is gone to an actor, which stops it with its hooks and grace period. A
 // successor with the same name starts afterwards. Returns false if another pod has that name.
-bool AgentActor::stop_orphan(const Shown& orphan, size_t namesakes) {
+bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
   if (is_static_uid(orphan->uid)) return false;
   if (parts_->table->find_uid(orphan->uid)) return true;
   const PodName name{orphan->pod_namespace, orphan->name, orphan->uid};
@@ -189,7 +190,7 @@ void AgentActor::finish_adoption(NodeEpoch epoch) {
   seen_.clear();
   parts_->table->adopt(epoch);
   (void)parts_->registrar.send(AgentReady{epoch});
-  look();
+  reconcile();
   if (setup().files) remove_stale_folders();
 }
 
@@ -225,19 +226,20 @@ void AgentActor::relist() {
     }
     relisted_ = asked;
     if (!all.ok()) return;
-    std::map<Uid, Shown> shown;
+    std::map<Uid, RuntimeStatusPtr> runtime_status;
     for (auto& each : *all) {
       auto one = std::make_shared<const runtime::SandboxStatus>(std::move(each));
-      shown[one->uid] = one;
+      runtime_status[one->uid] = one;
     }
     for (const auto& [id, entry] : parts_->table->all()) {
-      auto at = shown.find(entry.uid);
-      (void)entry.ref.send(PodShown{at == shown.end() ? nullptr : at->second, asked});
-      shown.erase(entry.uid);
+      auto at = runtime_status.find(entry.uid);
+      (void)entry.ref.send(
+          PodRuntimeStatus{at == runtime_status.end() ? nullptr : at->second, asked});
+      runtime_status.erase(entry.uid);
     }
     // A sandbox without an actor was still being created when its actor died.
-    if (!shown.empty()) adopted_ = false;
-    look_soon();
+    if (!runtime_status.empty()) adopted_ = false;
+    check_soon();
   });
   setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
 }
@@ -266,7 +268,7 @@ void AgentActor::bring_pods(const objects::View& view) {
     if (!is_static_uid(entry.uid)) {
       seen_.erase(id);
       admission_.forget(id);
-      (void)entry.ref.send(PodLook{});
+      (void)entry.ref.send(ReconcilePod{});
     }
   for (const auto& id : std::set(mirrors_))
     if (!here.contains(id)) mirrors_.erase(id), seen_.erase(id), admission_.forget(id);
@@ -292,7 +294,7 @@ void AgentActor::allocate(const core::Pod& pod) {
   if (!entry || entry->uid != pod.metadata.uid) return;
   entry->allocation = admission_.allocate(pod);
   parts_->table->put(id, *entry);
-  (void)entry->ref.send(PodLook{});
+  (void)entry->ref.send(ReconcilePod{});
 }
 
 // The resources are this process's own figures: the object may not have them yet.
@@ -325,11 +327,11 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   seen.uid = name.uid;
   seen.revision = stored->revision;
   if (setup().static_pods && is_mirror_pod(pod)) return see_mirror(pod, id);
-  auto shown = found_.find(name.uid);
-  auto rejection = admission_.see(pod, shown != found_.end());
+  auto runtime_status = found_.find(name.uid);
+  auto rejection = admission_.see(pod, runtime_status != found_.end());
   auto entry = parts_->table->find(id);
   if (!entry || (entry->uid == name.uid && first)) {
-    start_pod_actor(parts_, name, shown == found_.end() ? nullptr : shown->second,
+    start_pod_actor(parts_, name, runtime_status == found_.end() ? nullptr : runtime_status->second,
                     std::move(rejection), {stored, epoch_});
   } else if (entry->uid == name.uid) {
     entry->last_seen = {stored, epoch_};
@@ -345,7 +347,7 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
     seen.references.push_back(
         objects::key_of(objects::View::kind_of<core::Secret>(), name.namespace_, each));
   if (uses_trust_bundles(pod.spec)) seen.references.emplace_back(trust_bundles_prefix);
-  if (auto at = parts_->table->find(id)) (void)at->ref.send(PodLook{!first});
+  if (auto at = parts_->table->find(id)) (void)at->ref.send(ReconcilePod{!first});
 }
 
 // A running pod whose object cannot be read still gets an actor, which reports the problem and
@@ -353,9 +355,9 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
 void AgentActor::see_unreadable(const store::ObjectPtr& stored) {
   const auto parts = objects::split_key(stored->key);
   const PodName name{std::string(parts.namespace_), std::string(parts.name), stored->uid};
-  if (const auto shown = found_.find(name.uid);
-      shown != found_.end() && !parts_->table->find(name.id()))
-    start_pod_actor(parts_, name, shown->second, std::nullopt, {stored, epoch_});
+  if (const auto runtime_status = found_.find(name.uid);
+      runtime_status != found_.end() && !parts_->table->find(name.id()))
+    start_pod_actor(parts_, name, runtime_status->second, std::nullopt, {stored, epoch_});
 }
 
 // A mirror pod only reserves the resources of its static pod.
@@ -370,7 +372,7 @@ void AgentActor::see_mirror(const core::Pod& pod, const std::string& id) {
   else
     admission_.forget(id);
   (void)parts_->static_pods.send(StaticPodsChanged{});
-  if (auto earlier = parts_->table->find(id)) (void)earlier->ref.send(PodLook{});
+  if (auto earlier = parts_->table->find(id)) (void)earlier->ref.send(ReconcilePod{});
 }
 
 bool AgentActor::may_be_static(const Uid& uid) const {
@@ -396,12 +398,12 @@ void AgentActor::see_references(const store::Snapshot& snapshot) {
       changed = changed || before == references_.end() || before->second != revision;
     }
     if (!changed) continue;
-    if (auto at = parts_->table->find(id)) (void)at->ref.send(PodLook{true});
+    if (auto at = parts_->table->find(id)) (void)at->ref.send(ReconcilePod{true});
   }
   references_ = std::move(now);
 }
 
-void AgentActor::look_at_node(const store::Snapshot& snapshot) {
+void AgentActor::check_node(const store::Snapshot& snapshot) {
   auto key = objects::key_of(objects::View::kind_of<core::Node>(), "", setup().node);
   auto node = snapshot.get(key);
   Revision revision = node ? node->revision : Revision{};
@@ -440,7 +442,7 @@ void AgentActor::on(const std::shared_ptr<const PodGone>& m) {
         parts_->table->erase(id);
         parts_->resources->forget(uid);
         seen_.erase(id);
-        look_soon();
+        check_soon();
       });
   parts_->pods.send_unbounded(StopChild{m->id, reply});
 }

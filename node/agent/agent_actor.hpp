@@ -34,7 +34,7 @@ class AgentActor final
   void on(const std::shared_ptr<const ReadLog>& m);
 
  private:
-  using Shown = std::shared_ptr<const runtime::SandboxStatus>;
+  using RuntimeStatusPtr = std::shared_ptr<const runtime::SandboxStatus>;
   struct Seen {
     Uid uid;
     Revision revision;
@@ -42,12 +42,12 @@ class AgentActor final
   };
 
   // agent_actor.cpp: managing pods
-  void look_soon();
-  void look();
+  void check_soon();
+  void reconcile();
   void catch_up();
   void adopt(NodeEpoch epoch);
   void adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked);
-  bool stop_orphan(const Shown& orphan, size_t namesakes);
+  bool stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes);
   void kill_orphan(const Uid& uid);
   void finish_adoption(NodeEpoch epoch);
   void remove_stale_folders();
@@ -61,7 +61,7 @@ class AgentActor final
   bool may_be_static(const Uid& uid) const;
   void see_own_node(const objects::View& view);
   void see_references(const store::Snapshot& snapshot);
-  void look_at_node(const store::Snapshot& snapshot);
+  void check_node(const store::Snapshot& snapshot);
 
   // log_reader.cpp: one step of a log reader
   void read_log(const std::shared_ptr<void>& session);
@@ -80,10 +80,11 @@ class AgentActor final
   bool adopting_ = false;
   bool adopted_ = false;
   std::set<Uid> orphans_;       // pods that are being killed because they should not run here
-  std::map<Uid, Shown> found_;  // pods found by the last adoption whose actors have not started yet
+  std::map<Uid, RuntimeStatusPtr>
+      found_;  // pods found by the last adoption whose actors have not started yet
   // The pods of this node in the state with which the agent started, until the first adoption.
   std::map<Uid, store::ObjectPtr> before_start_;
-  bool look_due_ = false;
+  bool reconcile_due_ = false;
   std::optional<MonoTime> relisted_;
   MonoTime looked_{};
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
@@ -98,7 +99,7 @@ class AgentActor final
   size_t inflight_ = 0;
   std::vector<WritePermits::Permit> permits_;  // one for each write in flight
   bool awaits_permit_ = false;
-  ReportGauge shown_;
+  ReportGauge runtime_status_;
   size_t log_readers_ = 0;
   std::optional<TimerId> due_;
 };

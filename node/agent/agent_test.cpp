@@ -96,7 +96,8 @@ TEST_P(Shuffled, failed_pulls_are_repeated_with_backoff) {
   w.pass(60s);
   const char* failed =
       "! web Failed spec.containers{app} Failed to pull image \"any\": no such tag";
-  EXPECT_EQ(std::count(w.told.begin(), w.told.end(), failed), 3) << "after 0, 10 and 30 seconds";
+  EXPECT_EQ(std::count(w.reported.begin(), w.reported.end(), failed), 3)
+      << "after 0, 10 and 30 seconds";
   const auto pod = w.replica.view().get<core::Pod>("default", "web");
   EXPECT_EQ(pod->status.containerStatuses.at(0).state.waiting->reason, "ImagePullBackOff");
 }
@@ -406,11 +407,11 @@ TEST_P(Shuffled, people_are_told_what_becomes_of_a_pod) {
   World w(GetParam());
   w.create("web");
   w.pass(60s);
-  EXPECT_EQ(w.told, started_lines);
-  w.told.clear();
+  EXPECT_EQ(w.reported, started_lines);
+  w.reported.clear();
   ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall()).ok());
   w.pass(10s);
-  EXPECT_EQ(w.told, Lines{"web Killing" + of_app + "Stopping container app"});
+  EXPECT_EQ(w.reported, Lines{"web Killing" + of_app + "Stopping container app"});
 }
 
 TEST_P(Shuffled, people_are_told_of_a_container_that_keeps_crashing_and_not_at_every_look) {
@@ -424,7 +425,7 @@ TEST_P(Shuffled, people_are_told_of_a_container_that_keeps_crashing_and_not_at_e
   expected.insert(expected.end(), started_lines.begin(), started_lines.end());
   expected.push_back(back_off);
   expected.insert(expected.end(), started_lines.begin(), started_lines.end());
-  EXPECT_EQ(w.told, expected) << "at 0 s, at 1 s, and after 10 s of back-off";
+  EXPECT_EQ(w.reported, expected) << "at 0 s, at 1 s, and after 10 s of back-off";
 }
 
 TEST_P(Shuffled, people_are_told_why_a_container_is_started_again) {
@@ -437,8 +438,8 @@ TEST_P(Shuffled, people_are_told_why_a_container_is_started_again) {
   expected.insert(expected.end(), 2, "! web Unhealthy" + of_app + "Liveness probe failed: ");
   expected.push_back("web Killing" + of_app +
                      "Container app failed liveness probe, will be restarted");
-  w.told.resize(std::min(w.told.size(), expected.size()));
-  EXPECT_EQ(w.told, expected);
+  w.reported.resize(std::min(w.reported.size(), expected.size()));
+  EXPECT_EQ(w.reported, expected);
 }
 
 TEST_P(Shuffled, of_two_pods_on_one_host_port_the_older_runs) {

@@ -50,7 +50,7 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
 }
 
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
-                     std::shared_ptr<const runtime::SandboxStatus> shown,
+                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
                      std::optional<Rejection> rejection, LastSeen last_seen) {
   const std::string id = name.id();
   auto entry = parts->table->find(id);
@@ -59,7 +59,7 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
   parts->table->put(id, {name.uid, ref, std::move(rejection),
                          entry ? entry->allocation : Allocation(), std::move(last_seen)});
   auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),
-                               std::move(shown));
+                               std::move(runtime_status));
   spec.shutdown(Shutdown::kill());
   parts->pods.send_unbounded(StartChild{std::move(spec), {}});
 }

@@ -31,8 +31,8 @@ struct World {
     host.record_event = [this](const std::string& namespace_, const std::string& pod, const Uid&,
                                objects::Report r) {
       if (namespace_.empty()) return;  // about the Node
-      told.push_back((r.warning ? "! " : "") + pod + " " + r.reason + " " + r.field + " " +
-                     r.message);
+      reported.push_back((r.warning ? "! " : "") + pod + " " + r.reason + " " + r.field + " " +
+                         r.message);
     };
     host.facts.internal_ip = "127.0.0.1";
     std::vector<ActorSpec> children;
@@ -74,7 +74,7 @@ struct World {
   Replica replica;
   std::vector<std::shared_ptr<runtime::Runtime>> runtimes;
   std::vector<std::string> crashes;
-  std::vector<std::string> told;  // Events, in order
+  std::vector<std::string> reported;  // Events, in order
   std::unique_ptr<System> system;
 };
 

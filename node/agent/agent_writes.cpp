@@ -42,7 +42,7 @@ void AgentActor::write_next() {
     write(*report);
   }
   if (permits_.size() > inflight_) permits_.resize(inflight_);
-  shown_.show(waiting_.size(), inflight_);
+  runtime_status_.show(waiting_.size(), inflight_);
 }
 
 Result<std::optional<log::Transaction>> AgentActor::plan(const PodStatusReport& report) {
@@ -89,7 +89,7 @@ void AgentActor::write(const PodStatusReport& report) {
           reply.answer(Done{});
         else
           reply.answer(store::to_status(*outcome));
-        if (outcome.ok() && outcome->refusal == store::Refusal::node_epoch) look_soon();
+        if (outcome.ok() && outcome->refusal == store::Refusal::node_epoch) check_soon();
         write_next();
       });
   setup().propose(std::move(**transaction), answer);

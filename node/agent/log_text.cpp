@@ -47,9 +47,9 @@ void LogText::caught_up(std::string& out) {
 
 void LogText::show(std::string_view text, std::string& out) {
   if (options_.limit_bytes)
-    text =
-        text.substr(0, *options_.limit_bytes - std::min<uint64_t>(shown_, *options_.limit_bytes));
-  shown_ += text.size();
+    text = text.substr(
+        0, *options_.limit_bytes - std::min<uint64_t>(runtime_status_, *options_.limit_bytes));
+  runtime_status_ += text.size();
   out += text;
 }
 

@@ -31,7 +31,9 @@ class LogText {
   // Call this at the end of the existing log. Appends the lines for `tail_lines`; later lines are
   // shown immediately.
   void caught_up(std::string& out);
-  bool limit_reached() const { return options_.limit_bytes && shown_ >= *options_.limit_bytes; }
+  bool limit_reached() const {
+    return options_.limit_bytes && runtime_status_ >= *options_.limit_bytes;
+  }
 
  private:
   void line(std::string_view line, std::string& out);
@@ -42,7 +44,7 @@ class LogText {
   bool mid_line_ = false;  // the last entry was an incomplete line
   std::deque<std::string> tail_;
   size_t tail_bytes_ = 0;
-  uint64_t shown_ = 0;
+  uint64_t runtime_status_ = 0;
 };
 
 }  // namespace shoal::agent

@@ -16,18 +16,18 @@
 namespace shoal::agent {
 
 // Messages to PodActor.
-struct PodLook {
+struct ReconcilePod {
   bool configuration = false;  // an object that the pod's volumes are created from may have changed
 };
 struct PodExit {
   runtime::ContainerExited exited;
 };
 // The runtime's state of the pod at the time `asked`; null: the pod is not running.
-struct PodShown {
-  std::shared_ptr<const runtime::SandboxStatus> shown;
+struct PodRuntimeStatus {
+  std::shared_ptr<const runtime::SandboxStatus> runtime_status;
   MonoTime asked;
 };
-using PodMail = std::variant<PodLook, PodExit, PodShown>;
+using PodMail = std::variant<ReconcilePod, PodExit, PodRuntimeStatus>;
 using PodRef = Ref<PodMail>;
 inline constexpr size_t pod_letters_max = 64;
 

@@ -17,7 +17,7 @@ Result<std::optional<log::Transaction>> plan_as_node(const AgentSetup& setup, No
   SHOAL_ASSIGN(api::PlannedWrite planned, api::plan_operation(context, view, operation));
   if (planned.unchanged) return std::optional<log::Transaction>();
   planned.transaction.user = context.caller.user;
-  planned.transaction.guards.push_back(log::guard::AtNodeEpoch{setup.node, epoch});
+  planned.transaction.preconditions.push_back(log::precondition::AtNodeEpoch{setup.node, epoch});
   return std::optional(std::move(planned.transaction));
 }
 

@@ -45,19 +45,19 @@ Status change_groups(const std::vector<VolumePlan>& plans, const std::weak_ptr<v
 
 PodActor::PodActor(Context& context, std::shared_ptr<const NodeParts> parts,
                    std::shared_ptr<const PodName> name,
-                   std::shared_ptr<const runtime::SandboxStatus> shown)
+                   std::shared_ptr<const runtime::SandboxStatus> runtime_status)
     : Actor(context), parts_(std::move(parts)), name_(std::move(name)) {
   // The state that was known when the pod was found is valid only for the first incarnation.
   if (context.generation() == 1) {
     known_ = true;
-    if (shown) shown_ = *shown;
+    if (runtime_status) runtime_status_ = *runtime_status;
   }
   report_after_ = context.now() + first_report_delay;
 }
 
 Status PodActor::start() {
   if (known_)
-    look_in(Duration::zero());
+    requeue_in(Duration::zero());
   else
     ask_runtime();
   return {};
@@ -70,51 +70,51 @@ void PodActor::ask_runtime() {
           return (void)context().later(
               1s, [this] { ask_runtime(); }, "ask_runtime");
         known_ = true;
-        shown_.reset();
+        runtime_status_.reset();
         for (auto& each : *all)
-          if (each.uid == name_->uid) shown_ = std::move(each);
-        look();
+          if (each.uid == name_->uid) runtime_status_ = std::move(each);
+        reconcile();
       });
   runtime().list([answer](Result<std::vector<runtime::SandboxStatus>> all) { answer.answer(all); });
 }
 
-void PodActor::on(const PodLook& m) {
+void PodActor::on(const ReconcilePod& m) {
   volumes_stale_ = volumes_stale_ || m.configuration;
-  look();
+  reconcile();
 }
 
 void PodActor::on(const PodExit& m) {
-  if (!shown_ || m.exited.key.pod_uid != name_->uid) return;
-  note_exit(*shown_, m.exited);
+  if (!runtime_status_ || m.exited.key.pod_uid != name_->uid) return;
+  note_exit(*runtime_status_, m.exited);
   happened();
 }
 
-void PodActor::on(const PodShown& m) {
+void PodActor::on(const PodRuntimeStatus& m) {
   bool busy = memory_.sandbox_starting || memory_.sandbox_removing;
   for (const auto& each : memory_.containers) busy = busy || each.starting;
   // The runtime's list may be older than its last answer. If so, ignore it.
   if (!known_ || busy || last_act_ >= m.asked) return;
   sandbox_limits_.reset();  // another program may have changed them
-  if (m.shown)
-    shown_ = *m.shown;
+  if (m.runtime_status)
+    runtime_status_ = *m.runtime_status;
   else
-    shown_.reset();
-  look();
+    runtime_status_.reset();
+  reconcile();
 }
 
 void PodActor::happened() {
   last_act_ = context().now();
-  look();
+  reconcile();
 }
 
-void PodActor::look_in(Duration delay) {
+void PodActor::requeue_in(Duration delay) {
   if (timer_ && timer_->first <= context().now() + delay) return;
   if (timer_) context().cancel(*timer_);
   timer_ = context().later(
       delay,
       [this] {
         timer_.reset();
-        look();
+        reconcile();
       },
       "look");
 }
@@ -130,7 +130,7 @@ Places PodActor::places() const {
   return {.pods_dir = setup().pods_dir,
           .cgroup_parent = setup().cgroup_parent,
           .node_ip = setup().facts.internal_ip,
-          .pod_ip = shown_ ? shown_->ip : std::string(),
+          .pod_ip = runtime_status_ ? runtime_status_->ip : std::string(),
           .cluster_domain = setup().cluster_domain,
           .node_user = setup().facts.user,
           .cluster_dns = setup().cluster_dns,
@@ -158,7 +158,7 @@ Sources PodActor::sources(const objects::View& view) const {
   const auto& facts = setup().facts;
   s.routes_services = setup().routes_services;
   s.node_ip = facts.internal_ip;
-  s.pod_ip = shown_ ? shown_->ip : "";
+  s.pod_ip = runtime_status_ ? runtime_status_->ip : "";
   s.node_cpu = facts.cpu - facts.reserved_cpu;
   s.node_memory = facts.memory - facts.reserved_memory;
   s.node_storage = facts.ephemeral_storage - facts.reserved_storage;
@@ -168,7 +168,7 @@ Sources PodActor::sources(const objects::View& view) const {
 PodInput PodActor::input(const core::Pod* pod) const {
   PodInput in;
   in.pod = pod;
-  in.shown = shown();
+  in.runtime_status = runtime_status();
   in.memory = &memory_;
   in.now = context().wall();
   in.mono = context().now();
@@ -185,7 +185,8 @@ PodInput PodActor::input(const core::Pod* pod) const {
 // if a user removed it by force, or if it is lease-bound, because its replacement may run already.
 std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::View& view) const {
   const auto entry = parts_->table->find(name_->id());
-  if (!shown_ || is_static_uid(name_->uid) || !entry || entry->uid != name_->uid) return nullptr;
+  if (!runtime_status_ || is_static_uid(name_->uid) || !entry || entry->uid != name_->uid)
+    return nullptr;
   const auto& [object, epoch] = entry->last_seen;
   std::optional<core::Pod> last;
   if (object)
@@ -195,7 +196,8 @@ std::unique_ptr<const core::Pod> PodActor::removed_in_absence(const objects::Vie
   const bool away = epoch != view.snapshot().node_epoch(setup().node) || !node ||
                     cluster::is_declared_dead(*node) || (last && is_abandoned(*last));
   if (!away || (last && core::is_lease_bound(*last))) return nullptr;
-  return std::make_unique<const core::Pod>(removed_pod(std::move(last), *shown_, context().wall()));
+  return std::make_unique<const core::Pod>(
+      removed_pod(std::move(last), *runtime_status_, context().wall()));
 }
 
 // Begins the grace period of a pod whose object has just disappeared.
@@ -206,26 +208,26 @@ void PodActor::note_deletion(const core::Pod* pod, const objects::View& view) {
   removed_ = removed_in_absence(view);
   if (removed_) return;
   memory_.stopping_since.reset();
-  if (existed && !lease_bound_ && shown_) memory_.stopping_since = context().now();
+  if (existed && !lease_bound_ && runtime_status_) memory_.stopping_since = context().now();
 }
 
 // Returns false when nothing is left to stop.
 bool PodActor::stop_removed_pod(const objects::View& view) {
   if (!removed_) return false;
   if (!std::exchange(remembered_, true))
-    memory_ = remember(*removed_, shown(), context().wall(), context().now());
+    memory_ = remember(*removed_, runtime_status(), context().wall(), context().now());
   note_ephemeral(memory_, *removed_);
-  refresh(memory_, shown(), context().wall(), context().now());
+  refresh(memory_, runtime_status(), context().wall(), context().now());
   PodActions actions = decide(input(removed_.get()));
   if (actions.delete_object) return removed_.reset(), false;
   actions.probes.clear();  // there is no status to report their results in
   carry_out(actions, removed_.get(), view);
   keep_host_ports(nullptr);
-  if (actions.look_again) look_in(*actions.look_again);
+  if (actions.requeue_after) requeue_in(*actions.requeue_after);
   return true;
 }
 
-void PodActor::look() {
+void PodActor::reconcile() {
   if (!known_) return;
   const MonoTime began = context().now();
   const objects::View view = setup().view();
@@ -233,30 +235,30 @@ void PodActor::look() {
   const PodPtr pod = own_pod(view);
   if (!reads.ok()) {  // the pod is not deleted, so its containers and files stay
     record_problem("StorageReadError", reads.status().message());
-    return look_in(5s);
+    return requeue_in(5s);
   }
   if (pod && !remembered_) {
-    memory_ = remember(*pod, shown(), context().wall(), context().now());
+    memory_ = remember(*pod, runtime_status(), context().wall(), context().now());
     remembered_ = true;
     if (pod->status.startTime.is_zero()) starting_since_ = began;
   }
   note_deletion(pod.value.get(), view);
   if (!pod && stop_removed_pod(view)) return;
   if (pod) note_ephemeral(memory_, *pod);
-  refresh(memory_, shown(), context().wall(), context().now());
+  refresh(memory_, runtime_status(), context().wall(), context().now());
   if (pod) keep_resources(pod);
   config_errors_.clear();
   volumes_error_.clear();
   if (pod) ask_drivers(*pod, view);
   if (pod) finish_shutdown(*pod);
-  if (pod && (!waits_for_drivers_ || shown_)) write_volumes(*pod, view);
+  if (pod && (!waits_for_drivers_ || runtime_status_)) write_volumes(*pod, view);
   PodActions actions = decide(input(pod.value.get()));
   carry_out(actions, pod.value.get(), view);
   keep_host_ports(pod.value.get());
   if (pod) report(input(pod.value.get()), *pod);
-  Duration again = actions.look_again.value_or(Duration::max());
+  Duration again = actions.requeue_after.value_or(Duration::max());
   if (!config_errors_.empty() || !volumes_error_.empty()) again = std::min<Duration>(again, 5s);
-  if (again < Duration::max()) look_in(again);
+  if (again < Duration::max()) requeue_in(again);
   if (setup().measures) setup().measures->pod_sync.observe(context().now() - began);
 }
 
@@ -277,7 +279,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   auto left = tokens_.until_renewal(context().wall());
   if (volumes_retry_) left = *volumes_retry_ - context().now();
   if (left) {
-    if (*left > Duration::zero()) look_in(*left);
+    if (*left > Duration::zero()) requeue_in(*left);
     if (*left <= Duration::zero()) volumes_stale_ = true;
   }
   if ((volumes_ == Volumes::ready || volumes_retry_) && !volumes_stale_) return;
@@ -285,7 +287,7 @@ void PodActor::write_volumes(const core::Pod& pod, const objects::View& view) {
   given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
     return token(pod, view, wanted);
   };
-  given.volumes_exist = shown_ && shown_->ready;
+  given.volumes_exist = runtime_status_ && runtime_status_->ready;
   given.runs_images = parts_->runs_images;
   given.credentials = [&](const auto& wanted) { return credentials(pod, wanted); };
   given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
@@ -316,12 +318,12 @@ void PodActor::send_volumes(std::vector<VolumePlan> plans) {
           setup().measures->volumes_written(context().now() - began, status.ok());
         volumes_ = status.ok() ? Volumes::ready : Volumes::missing;
         if (status.ok()) volumes_backoff_ = {};
-        if (status.ok() || !wants_volumes_) return look();
+        if (status.ok() || !wants_volumes_) return reconcile();
         volumes_error_ = status.message();
         record_problem("FailedMount", volumes_error_);
         volumes_backoff_ = std::clamp<Duration>(2 * volumes_backoff_, 1s, outdated_volume_retry);
         volumes_retry_ = context().now() + volumes_backoff_;
-        look_in(volumes_backoff_);
+        requeue_in(volumes_backoff_);
       },
       "volumes");
   wants_volumes_ = std::make_shared<bool>();
@@ -351,12 +353,13 @@ Result<std::string> PodActor::token(const core::Pod& pod, const objects::View& v
 
 // Open while the pod has its sandbox; also after this process has started again.
 void PodActor::keep_host_ports(const core::Pod* pod) {
-  if (!pod || !shown_ || !shown_->ready) return parts_->host_ports->close(name_->uid);
-  Status open =
-      parts_->host_ports->open(setup().open_port, name_->uid, host_ports_of(pod->spec), shown_->ip);
+  if (!pod || !runtime_status_ || !runtime_status_->ready)
+    return parts_->host_ports->close(name_->uid);
+  Status open = parts_->host_ports->open(setup().open_port, name_->uid, host_ports_of(pod->spec),
+                                         runtime_status_->ip);
   if (open.ok()) return;
   record_problem("HostPortConflict", open.message());
-  look_in(5s);
+  requeue_in(5s);
 }
 
 // A controller marks the pods of a node that is not ready. Overwriting that would make their
@@ -371,7 +374,7 @@ void PodActor::wait_for_ready_node(const core::Pod& pod, core::PodStatus& status
   const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
   if (!node || std::ranges::none_of(node->status.conditions, fails)) return;
   *next = *stored;
-  look_in(status_write_gap);
+  requeue_in(status_write_gap);
 }
 
 void PodActor::report(const PodInput& in, const core::Pod& pod) {
@@ -389,7 +392,7 @@ void PodActor::report(const PodInput& in, const core::Pod& pod) {
   bool often = reported_ && !is_terminal(status.phase);
   const bool urgent = waits_for_policies_ && status.podIP != pod.status.podIP;
   if ((starting || often) && !urgent && context().now() < report_after_)
-    return look_in(report_after_ - context().now());
+    return requeue_in(report_after_ - context().now());
   send_report(false, std::move(status), pod.metadata.resourceVersion);
 }
 
@@ -401,7 +404,7 @@ void PodActor::report_locally(bool remove, core::PodStatus status) {
   (void)parts_->static_pods.send(StaticPodsChanged{});
   reported_ = true;
   report_after_ = context().now() + status_write_gap;
-  look_in(Duration::zero());
+  requeue_in(Duration::zero());
 }
 
 void PodActor::send_report(bool remove, core::PodStatus status, std::string based_on) {
@@ -419,10 +422,10 @@ void PodActor::send_report(bool remove, core::PodStatus status, std::string base
     report_after_ = context().now() + status_write_gap;
     memory_.report_failed = !result.ok() && result.status().code() != Code::conflict;
     // The pause prevents a busy loop if the deletion has changed nothing.
-    if (result.ok()) return remove ? look_in(status_write_gap) : look();
+    if (result.ok()) return remove ? requeue_in(status_write_gap) : reconcile();
     // The write failed because the object has changed or there is no leader. The next check uses
     // the current state.
-    look_in(result.status().code() == Code::conflict ? Duration(10ms) : Duration(500ms));
+    requeue_in(result.status().code() == Code::conflict ? Duration(10ms) : Duration(500ms));
   });
   (void)parts_->agent.send(std::shared_ptr<const PodStatusReport>(std::move(report)));
 }

@@ -35,26 +35,26 @@ inline constexpr Duration measure_gap = 10s;      // between two looks at the si
 // Between two Events that say the same of a state.
 inline constexpr Duration event_repeat_gap = 10s;
 
-class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
+class PodActor final : public Actor<PodActor, ReconcilePod, PodExit, PodRuntimeStatus> {
  public:
   PodActor(Context& context, std::shared_ptr<const NodeParts> parts,
            std::shared_ptr<const PodName> name,
-           std::shared_ptr<const runtime::SandboxStatus> shown);
+           std::shared_ptr<const runtime::SandboxStatus> runtime_status);
   Status start() override;
-  void on(const PodLook& m);
+  void on(const ReconcilePod& m);
   void on(const PodExit& m);
-  void on(const PodShown& m);
+  void on(const PodRuntimeStatus& m);
 
  private:
   using PodPtr = objects::Typed<core::Pod>;
 
   // pod_actor.cpp: collecting input and reporting
   void ask_runtime();
-  void look();
+  void reconcile();
   void note_deletion(const core::Pod* pod, const objects::View& view);
   std::unique_ptr<const core::Pod> removed_in_absence(const objects::View& view) const;
   bool stop_removed_pod(const objects::View& view);
-  void look_in(Duration delay);
+  void requeue_in(Duration delay);
   PodInput input(const core::Pod* pod) const;
   PodPtr own_pod(const objects::View& view) const;
   Sources sources(const objects::View& view) const;
@@ -140,8 +140,10 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 
   const AgentSetup& setup() const { return *parts_->setup; }
   runtime::Runtime& runtime() const { return *parts_->setup->runtime; }
-  runtime::SandboxStatus* shown() { return shown_ ? &*shown_ : nullptr; }
-  const runtime::SandboxStatus* shown() const { return shown_ ? &*shown_ : nullptr; }
+  runtime::SandboxStatus* runtime_status() { return runtime_status_ ? &*runtime_status_ : nullptr; }
+  const runtime::SandboxStatus* runtime_status() const {
+    return runtime_status_ ? &*runtime_status_ : nullptr;
+  }
   runtime::ContainerKey key(const std::string& container, uint32_t attempt) const {
     return {name_->uid, container, attempt};
   }
@@ -155,7 +157,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 
   std::shared_ptr<const NodeParts> parts_;
   std::shared_ptr<const PodName> name_;
-  std::optional<runtime::SandboxStatus> shown_;
+  std::optional<runtime::SandboxStatus> runtime_status_;
   bool known_ = false;   // shown_ is up to date
   bool exists_ = false;  // the object, at the last check
   bool lease_bound_ = false;
@@ -195,7 +197,7 @@ class PodActor final : public Actor<PodActor, PodLook, PodExit, PodShown> {
 
 // Enters the pod in the table and starts its actor, unless it has one already.
 void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
-                     std::shared_ptr<const runtime::SandboxStatus> shown,
+                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
                      std::optional<Rejection> rejection, LastSeen last_seen = {});
 
 // Finds named ports in the container's ports. Returns 0 if there is no such port.

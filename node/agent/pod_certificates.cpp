@@ -40,7 +40,7 @@ void PodActor::renew_certificates(const core::Pod& pod, const objects::View& vie
         volumes_stale_ = true;
         [[fallthrough]];
       case Step::wait:
-        look_in(certificate.delay(now));
+        requeue_in(certificate.delay(now));
     }
     if (!certificate.refusal().empty()) record_problem("FailedCertificate", certificate.refusal());
   }
@@ -82,7 +82,7 @@ void PodActor::end_certificate_step(const Status& status) {
   if (!status.ok()) record_problem("FailedCertificate", status.message());
   auto resume = [this] {
     certificate_step_running_ = false;
-    look();
+    reconcile();
   };
   (void)context().later(status.ok() ? Duration::zero() : certificate_step_retry, resume,
                         "certificate");

@@ -21,9 +21,12 @@ void PodActor::ask_drivers(const core::Pod& pod, const objects::View& view) {
       (is_static_uid(name_->uid) || !plugins::wants_extended_resources(pod)))
     return;
   const bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
-  if (ended ? shown_ || memory_.sandbox_starting : !waited && !plugins::needs_drivers(view, pod))
+  if (ended ? runtime_status_ || memory_.sandbox_starting
+            : !waited && !plugins::needs_drivers(view, pod))
     return;
-  auto notify = [this, back = context().reentry()] { back.post([this] { look(); }, "drivers"); };
+  auto notify = [this, back = context().reentry()] {
+    back.post([this] { reconcile(); }, "drivers");
+  };
   const auto answer =
       setup().drivers->ask(name_->uid, {view.revision(), ended, context().now(), notify});
   if (answer.prepared && !prepared_) {

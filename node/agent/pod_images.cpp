@@ -30,8 +30,8 @@ void PodActor::request_image(const core::Pod& pod, const core::Container& contai
         ImageMemory& current = find_memory(memory_, name)->image;
         if (current.name != image || !current.requested) return;  // the pod has changed since
         note_image(current, answer, context().now());
-        if (shown_) report_image(current, answer, context().now() - began, field);
-        look();
+        if (runtime_status_) report_image(current, answer, context().now() - began, field);
+        reconcile();
       },
       "image");
   runtime().ensure_image(

@@ -94,7 +94,7 @@ void PodActor::run_hook(const core::LifecycleHandler& hook, const core::Containe
   if (!hook.httpGet) return then({});
   core::Probe probe;
   probe.httpGet = hook.httpGet;
-  NetworkProbe ask = network_probe(container, probe, shown_ ? shown_->ip : "");
+  NetworkProbe ask = network_probe(container, probe, runtime_status_ ? runtime_status_->ip : "");
   ask.timeout = std::min(timeout, http_hook_time_max);
   ask.any_status = true;
   if (!ask.tls) return setup().hook_prober(std::move(ask), then);
@@ -137,7 +137,7 @@ void PodActor::post_start(const core::Container& container, uint32_t attempt,
           // Without the reason, which may hold secrets: Events are read by more people.
           record_event(true, "FailedPostStartHook", "PostStartHook failed", field);
         }
-        look();
+        reconcile();
       },
       "post_start");
   run_hook(hook, container, attempt, hook_time_max, ended);
@@ -190,7 +190,8 @@ void PodActor::run_probe(const RunProbe& run, const core::Pod& pod) {
     if (!command.ok()) return answer(command.status());
     return runtime().exec_sync(key(run.container, attempt), std::move(*command), timeout, answer);
   }
-  setup().prober(network_probe(*container, *probe, shown_ ? shown_->ip : ""), ended);
+  setup().prober(network_probe(*container, *probe, runtime_status_ ? runtime_status_->ip : ""),
+                 ended);
 }
 
 bool PodActor::has_attempt(const std::string& container, uint32_t attempt) {
@@ -203,7 +204,7 @@ void PodActor::probe_ended(const RunProbe& run, const core::Probe& probe, uint32
   if (!has_attempt(run.container, attempt)) return;
   auto* memory = find_memory(memory_, run.container);
   note_probe(memory->probes[static_cast<size_t>(run.kind)], probe, success);
-  look();
+  reconcile();
 }
 
 // The runtime did not answer. That says nothing about the container, so the probe does not count.
@@ -215,7 +216,7 @@ void PodActor::probe_errored(const RunProbe& run, uint32_t attempt, const Status
                              word_of(run.kind), why.message()),
                  field);
   find_memory(memory_, run.container)->probes[static_cast<size_t>(run.kind)].underway = false;
-  look();
+  reconcile();
 }
 
 }  // namespace shoal::agent

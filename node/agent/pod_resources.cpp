@@ -13,7 +13,7 @@ namespace shoal::agent {
 void PodActor::keep_resources(const PodPtr& pod) {
   if (!setup().cgroup_parent.empty()) limit_sandbox(*pod);
   if (!setup().machine) return;
-  if (shown_ && !std::exchange(rank_recorded_, true))
+  if (runtime_status_ && !std::exchange(rank_recorded_, true))
     setup().files->post([machine = setup().machine, pod] { machine->record_rank(*pod); });
   const bool ended = is_terminal(pod->status.phase);
   if (const auto evicted = parts_->resources->evicted(name_->uid); evicted && !ended) {
@@ -28,7 +28,7 @@ void PodActor::keep_resources(const PodPtr& pod) {
   }
   if (!ended && !memory_.eviction) return check_storage(pod);
   if (memory_.eviction && memory_.eviction->for_shutdown()) return;
-  if (shown_ || memory_.sandbox_starting || std::exchange(released_, true)) return;
+  if (runtime_status_ || memory_.sandbox_starting || std::exchange(released_, true)) return;
   setup().files->post([pod, resources = parts_->resources,
                        logs = memory_.eviction || pod->status.reason == "Evicted",
                        folder = pod_folder(setup().pods_dir, name_->uid)] {
@@ -42,7 +42,7 @@ void PodActor::finish_shutdown(const core::Pod& pod) {
   if (!memory_.eviction || !memory_.eviction->for_shutdown()) return;
   const PodInput in = input(&pod);
   const bool done = is_terminal(pod.status.phase)
-                        ? !shown_ && !memory_.sandbox_starting && !waits_for_drivers_
+                        ? !runtime_status_ && !memory_.sandbox_starting && !waits_for_drivers_
                         : memory_.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
   if (done) parts_->resources->mark_released(name_->uid);
 }
@@ -61,17 +61,17 @@ void PodActor::limit_sandbox(const core::Pod& pod) {
 }
 
 void PodActor::check_storage(const PodPtr& pod) {
-  if (!shown_ || measuring_ || !has_storage_limit(*pod)) return;
+  if (!runtime_status_ || measuring_ || !has_storage_limit(*pod)) return;
   if (measured_ == MonoTime()) measured_ = context().now();
   if (const Duration left = measured_ + measure_gap - context().now(); left > Duration::zero())
-    return look_in(left);
+    return requeue_in(left);
   measuring_ = true;
   const auto judge = [this](const PodUsage& usage) {
     measuring_ = false;
     measured_ = context().now();
     const auto exceeded = exceeded_storage_limit(usage);
     if (exceeded && !memory_.eviction) parts_->resources->evict(name_->uid, *exceeded);
-    look();
+    reconcile();
   };
   runtime().stats(name_->uid,
                   [pod, done = here<PodUsage>(judge, "measured"), machine = setup().machine,

@@ -83,14 +83,14 @@ void PodActor::carry_out(const PodActions& actions, const core::Pod* pod,
 
 bool PodActor::may_start(const core::Pod& pod) {
   if (waits_for_drivers_) return false;
-  if (!shown_ && volume_is_in_use(pod, *parts_->table, setup().view()))
-    return look_in(runtime_retry), false;
+  if (!runtime_status_ && volume_is_in_use(pod, *parts_->table, setup().view()))
+    return requeue_in(runtime_retry), false;
   if (!setup().check_lease || !core::is_lease_bound(pod)) return true;
   const Status lease = setup().check_lease(name_->uid);
   if (lease.ok()) return true;
   const bool soon = lease.code() == Code::unavailable;
   if (!soon) record_problem("FailedFencing", lease.message());
-  look_in(soon ? 100ms : 5000ms);
+  requeue_in(soon ? 100ms : 5000ms);
   return false;
 }
 
@@ -98,19 +98,19 @@ bool PodActor::may_start(const core::Pod& pod) {
 // the same time. A static pod does not wait, because it must start without the API.
 void PodActor::check_policies(const core::Pod& pod, const objects::View& view) {
   const auto notify = [this, back = context().reentry()] {
-    back.post([this] { look(); }, "policies");
+    back.post([this] { reconcile(); }, "policies");
   };
-  const bool concerned = setup().policy_gate && shown_ && shown_->ready &&
-                         shown_->containers.empty() && !pod.spec.hostNetwork &&
+  const bool concerned = setup().policy_gate && runtime_status_ && runtime_status_->ready &&
+                         runtime_status_->containers.empty() && !pod.spec.hostNetwork &&
                          !is_static_uid(name_->uid) && pod.metadata.deletionTimestamp.is_zero();
-  if (!concerned || setup().policy_gate->is_open(name_->uid, shown_->ip,
+  if (!concerned || setup().policy_gate->is_open(name_->uid, runtime_status_->ip,
                                                  view.snapshot().count(policy_keys) > 0, notify))
     return waits_for_policies_.reset();
   if (!waits_for_policies_) waits_for_policies_ = context().now();
   if (context().now() - *waits_for_policies_ >= quiet_policy_wait)
     record_problem("NetworkNotReady", "The containers wait until node " + setup().node +
                                           " has applied the NetworkPolicies for this pod");
-  look_in(quiet_policy_wait);
+  requeue_in(quiet_policy_wait);
 }
 
 void PodActor::run_sandbox(const core::Pod& pod) {
@@ -123,7 +123,7 @@ void PodActor::run_sandbox(const core::Pod& pod) {
         runtime::SandboxStatus made;
         made.uid = name_->uid, made.pod_namespace = name_->namespace_, made.name = name_->name;
         made.ip = *address, made.ready = true, made.created = context().wall();
-        shown_ = std::move(made);
+        runtime_status_ = std::move(made);
         if (setup().measures) setup().measures->sandboxes.add();
         memory_.sandbox_starting = false;
         memory_.sandbox_failures = 0;
@@ -148,7 +148,7 @@ void PodActor::sandbox_failed(const Status& why) {
   if (setup().measures) setup().measures->sandbox_errors.add();
   if (why.code() == Code::unavailable) {
     // The pod is not at fault, so there is no backoff.
-    auto retry = [this] { memory_.sandbox_starting = false, look(); };
+    auto retry = [this] { memory_.sandbox_starting = false, reconcile(); };
     (void)context().later(runtime_retry, retry, "retry");
   } else {
     memory_.sandbox_starting = false;
@@ -164,8 +164,8 @@ void PodActor::remove_sandbox() {
                                            [this](Status status) {
                                              memory_.sandbox_removing = false;
                                              if (!status.ok() && status.code() != Code::not_found)
-                                               return look_in(runtime_retry);
-                                             shown_.reset();
+                                               return requeue_in(runtime_retry);
+                                             runtime_status_.reset();
                                              happened();
                                            },
                                            "removed"));
@@ -241,13 +241,14 @@ void PodActor::started(const core::Container& container, uint32_t attempt, const
   memory->start_failures = 0;
   memory->start_failed.reset();
   memory->start_error.clear();
-  if (shown_) {
-    auto& run = note_started(*shown_, container.name, attempt, container.image, context().wall());
+  if (runtime_status_) {
+    auto& run =
+        note_started(*runtime_status_, container.name, attempt, container.image, context().wall());
     run.id = id;
     if (parts_->runs_images) run.resources = resources;
     if (image) run.image_digest = image->digest;
   }
-  refresh(memory_, shown(), context().wall(), context().now());
+  refresh(memory_, runtime_status(), context().wall(), context().now());
   if (container.lifecycle && container.lifecycle->postStart) post_start(container, attempt, field);
   happened();
 }
@@ -298,7 +299,7 @@ void PodActor::stop_container(const StopContainer& stop, const core::Pod* pod) {
 
 void PodActor::send_stop(const runtime::ContainerKey& key, Duration grace) {
   auto stopped = [this, key, grace, began = context().now()](const Status& status) {
-    if (status.ok() || !shown_) return;
+    if (status.ok() || !runtime_status_) return;
     if (std::exchange(known_, false)) ask_runtime();  // the known state may be wrong
     if (status.code() == Code::not_found) return;
     // The container may not have received SIGTERM yet, so it keeps a short grace period.
@@ -315,10 +316,12 @@ void PodActor::resize_container(const StartContainer& resize, const core::Pod& p
   const runtime::Resources resources = resources_of(*find_container(pod, resize.name));
   auto resized = [this, resize, resources](const Status& status) {
     find_memory(memory_, resize.name)->resize_error = status.message();
-    if (status.ok() && shown_)
-      for (auto& run : shown_->containers)
+    if (status.ok() && runtime_status_)
+      for (auto& run : runtime_status_->containers)
         if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
-    auto over = [this, resize] { find_memory(memory_, resize.name)->resizing = false, look(); };
+    auto over = [this, resize] {
+      find_memory(memory_, resize.name)->resizing = false, reconcile();
+    };
     (void)context().later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
     happened();
   };
@@ -329,8 +332,8 @@ void PodActor::resize_container(const StartContainer& resize, const core::Pod& p
 void PodActor::remove_container(const StartContainer& remove) {
   auto done = here<Status>(
       [this, remove](const Status& status) {
-        if (shown_ && (status.ok() || status.code() == Code::not_found))
-          note_removed(*shown_, remove.name, remove.attempt);
+        if (runtime_status_ && (status.ok() || status.code() == Code::not_found))
+          note_removed(*runtime_status_, remove.name, remove.attempt);
       },
       "forgotten");
   runtime().remove_container(key(remove.name, remove.attempt), done);

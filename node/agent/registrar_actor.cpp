@@ -24,7 +24,7 @@ objects::Operation operation(Verb verb, const std::string& namespace_, T value) 
 }
 
 // The agent reports changes of the Node object, and nothing else changes on a simulated node.
-Duration look_every(const AgentSetup& setup) {
+Duration check_every(const AgentSetup& setup) {
   return setup.hosted_by.empty() ? 10s : 300s;
 }
 
@@ -45,32 +45,32 @@ RegistrarActor::RegistrarActor(Context& context, std::shared_ptr<const NodeParts
 
 Status RegistrarActor::start() {
   ready_ = parts_->table->adopted();
-  look_in(Duration::zero());
+  requeue_in(Duration::zero());
   renew_in(Duration::zero());
   return {};
 }
 
 void RegistrarActor::on(const AgentReady& m) {
   ready_ = m.epoch;
-  look();
+  reconcile();
 }
 
 void RegistrarActor::on(const NodeChanged&) {
-  look();
+  reconcile();
 }
 
-void RegistrarActor::look_in(Duration delay) {
+void RegistrarActor::requeue_in(Duration delay) {
   if (timer_) context().cancel(*timer_);
   timer_ = context().later(
       delay,
       [this] {
         timer_.reset();
-        look();
+        reconcile();
       },
       "look");
 }
 
-void RegistrarActor::look() {
+void RegistrarActor::reconcile() {
   if (writing_) {
     again_ = true;
     return;
@@ -78,8 +78,8 @@ void RegistrarActor::look() {
   const objects::View view = setup().view();
   auto after = [this](bool written) {
     writing_ = false;
-    if (std::exchange(again_, false) && written) return look();
-    look_in(written ? Duration::zero() : write_retry_after);
+    if (std::exchange(again_, false) && written) return reconcile();
+    requeue_in(written ? Duration::zero() : write_retry_after);
   };
   auto stored = view.get<core::Node>("", setup().node);
   NodeEpoch epoch = view.snapshot().node_epoch(setup().node);
@@ -96,8 +96,8 @@ void RegistrarActor::look() {
                             : setup().machine ? report_in(stored->status)
                                               : NodeReport{.images = stored->status.images};
   next.status = node_status(setup(), runtime, stored->status, report, ready, context().wall());
-  auto told = [this, after, events = node_events(stored->status, next.status),
-               uid = stored->metadata.uid](bool written) {
+  auto reported = [this, after, events = node_events(stored->status, next.status),
+                   uid = stored->metadata.uid](bool written) {
     if (written && setup().record_event)
       for (const std::string& reason : events)
         setup().record_event(
@@ -106,8 +106,8 @@ void RegistrarActor::look() {
     after(written);
   };
   if (next.status != stored->status)
-    return write(operation(Verb::update_status, "", std::move(next)), view, told);
-  look_in(look_every(setup()));
+    return write(operation(Verb::update_status, "", std::move(next)), view, reported);
+  requeue_in(check_every(setup()));
 }
 
 void RegistrarActor::renew_in(Duration delay) {
@@ -144,7 +144,7 @@ void RegistrarActor::write(const objects::Operation& o, const objects::View& vie
   if (!*planned) {
     // The API server's rules make this update a no-op, so do not retry it immediately.
     writing_ = false;
-    return look_in(look_every(setup()));
+    return requeue_in(check_every(setup()));
   }
   auto answer = reply_here<store::Outcome>(write_timeout, [then](Result<store::Outcome> result) {
     then(result.ok() && result->committed());

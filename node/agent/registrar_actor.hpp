@@ -18,8 +18,8 @@ class RegistrarActor final : public Actor<RegistrarActor, AgentReady, NodeChange
   void on(const NodeChanged& m);
 
  private:
-  void look();
-  void look_in(Duration delay);
+  void reconcile();
+  void requeue_in(Duration delay);
   void renew();
   void renew_in(Duration delay);
   void write(const objects::Operation& operation, const objects::View& view,

@@ -174,7 +174,7 @@ void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
   if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
   images_removed_ = false;
   await_victim();
-  (void)actor.send(PodLook{});
+  (void)actor.send(ReconcilePod{});
 }
 
 // After a restart of shoald, its replica lacks recent pods until it has caught up with the leader.
@@ -209,7 +209,7 @@ void ResourcesActor::check_shutdown() {
     const PodRef actor = parts_->table->find_uid(uid);
     if (!actor || parts_->resources->evicted(uid)) continue;
     parts_->resources->evict(uid, std::move(eviction));
-    (void)actor.send(PodLook{});
+    (void)actor.send(ReconcilePod{});
   }
   const auto node = setup().view().get<core::Node>("", setup().node);
   const bool reported = !node || !is_ready(*node) || elapsed > shutdown_cleanup_max;

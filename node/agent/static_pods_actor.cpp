@@ -90,7 +90,8 @@ void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found
   for (const auto& pod : pods().all()) {
     if (is_wanted(PodName::of(*pod)) || !pod->metadata.deletionTimestamp.is_zero()) continue;
     pods().terminate(pod->metadata.uid, api::Time::from_unix_ns(to_unix_ns(context().wall())));
-    if (const auto actor = parts_->table->find_uid(pod->metadata.uid)) (void)actor.send(PodLook{});
+    if (const auto actor = parts_->table->find_uid(pod->metadata.uid))
+      (void)actor.send(ReconcilePod{});
   }
   for (const auto& sandbox : found) {
     const PodName name{sandbox.pod_namespace, sandbox.name, sandbox.uid};

@@ -20,8 +20,9 @@ Bytes replace_body(World& w, const std::string& key, Bytes body) {
   return store::body_of(*old);
 }
 
-bool was_told(const World& w, std::string_view start) {
-  return std::ranges::any_of(w.told, [&](const auto& event) { return event.starts_with(start); });
+bool was_reported(const World& w, std::string_view start) {
+  return std::ranges::any_of(w.reported,
+                             [&](const auto& event) { return event.starts_with(start); });
 }
 
 TEST(Unreadable, a_pod_keeps_running_also_after_a_new_epoch) {
@@ -31,7 +32,7 @@ TEST(Unreadable, a_pod_keeps_running_also_after_a_new_epoch) {
   const auto container = w.list().at(0).containers.at(0).id;
   const Bytes body = replace_body(w, "/pods/default/web", Bytes::copy("damaged"));
   w.pass(40s);
-  EXPECT_TRUE(was_told(w, "! web StorageReadError"));
+  EXPECT_TRUE(was_reported(w, "! web StorageReadError"));
   w.replica.raise_epoch("sim-1", 7);
   w.pass(40s);
   replace_body(w, "/pods/default/web", body);
@@ -58,7 +59,7 @@ TEST(Unreadable, a_pod_that_ran_before_the_agent_started_is_kept_and_reported) {
   w.replica.raise_epoch("sim-1", 7);
   w.pass(70s);
   EXPECT_EQ(w.list().size(), 1u);
-  EXPECT_TRUE(was_told(w, "! web StorageReadError"));
+  EXPECT_TRUE(was_reported(w, "! web StorageReadError"));
 }
 
 TEST(Unreadable, an_optional_source_is_not_missing) {

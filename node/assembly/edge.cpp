@@ -12,7 +12,7 @@ namespace shoal::node {
 namespace {
 
 constexpr int exit_role_changed = 75;  // EX_TEMPFAIL
-constexpr Duration first_state_look_every = std::chrono::milliseconds(5);
+constexpr Duration first_state_check_every = std::chrono::milliseconds(5);
 constexpr Duration first_state_warn_every = std::chrono::seconds(10);
 constexpr std::string_view no_first_state =
     "no replica has sent its state to this edge node. Start the replicas, or name one with --join. "
@@ -40,7 +40,7 @@ Status fetch_first_state(const NodeName& node, cluster::Cluster& cluster,
       log_event(Severity::warning,
                 "event=waiting_for_state reason=" + quoted_text(std::string(no_first_state)));
     }
-    std::this_thread::sleep_for(first_state_look_every);
+    std::this_thread::sleep_for(first_state_check_every);
   }
   return {};
 }

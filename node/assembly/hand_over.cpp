@@ -7,7 +7,7 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration look_again = std::chrono::milliseconds(1);
+constexpr Duration requeue_after = std::chrono::milliseconds(1);
 
 }  // namespace
 
@@ -40,7 +40,7 @@ void hand_over(const Ref<replica::RaftActor::Mail>& raft, const replica::Leaders
   // Wait until the new leader is known. Before that, this member is the leader or there is none.
   auto over = [&] { return leadership.leader() != self && leadership.leader() != MemberId{}; };
   while (!over() && std::chrono::steady_clock::now() < until)
-    std::this_thread::sleep_for(look_again);
+    std::this_thread::sleep_for(requeue_after);
 }
 
 }  // namespace shoal::node

@@ -45,7 +45,7 @@ class Shared : public std::enable_shared_from_this<Shared<T>> {
   std::vector<typename Reply<T>::Callback> waiting_;
 };
 
-Result<Done> said(bool good, const std::string& otherwise) {
+Result<Done> reported(bool good, const std::string& otherwise) {
   if (good) return Done{};
   return Status(Code::unavailable, otherwise);
 }
@@ -53,7 +53,7 @@ Result<Done> said(bool good, const std::string& otherwise) {
 // Any answer, even an error, shows that the actor is alive. Only a timeout does not.
 Result<Done> raft_lives(const Result<raft::RaftStatus>& status) {
   bool silent = !status.ok() && status.status().code() == Code::timeout;
-  return said(!silent, "the log's actor does not answer");
+  return reported(!silent, "the log's actor does not answer");
 }
 
 // Free space is checked first, because a member without it is reported as stalled, too.
@@ -62,9 +62,9 @@ Result<Done> disk_serves(const Result<raft::RaftStatus>& status, disk_pressure::
   if (!status.ok()) return status.status();
   const uint64_t bytes = needed.of(space.size);
   if (space.free < bytes)
-    return said(false, std::to_string(space.free >> 20) + " MiB are free, " +
-                           std::to_string(bytes >> 20) + " are needed");
-  return said(!status->stalled, "the log or the state makes no progress");
+    return reported(false, std::to_string(space.free >> 20) + " MiB are free, " +
+                               std::to_string(bytes >> 20) + " are needed");
+  return reported(!status->stalled, "the log or the state makes no progress");
 }
 
 // Waits for the default objects for a while, because a client that gets an error may ask again only
@@ -74,13 +74,13 @@ void await_bootstrap(const std::function<bool()>& bootstrapped, const Later& lat
   constexpr Duration pause = std::chrono::milliseconds(5);
   const bool done = bootstrapped();
   if (done || looks * pause >= health_timeout)
-    return reply.answer(said(done, "the default objects do not exist yet"));
+    return reply.answer(reported(done, "the default objects do not exist yet"));
   later(pause, [=] { await_bootstrap(bootstrapped, later, looks + 1, reply); });
 }
 
 Result<Done> replica_serves(const Result<Done>& caught_up) {
   if (caught_up.ok()) return Done{};
-  return said(false, "not caught up with the leader: " + caught_up.status().message());
+  return reported(false, "not caught up with the leader: " + caught_up.status().message());
 }
 
 }  // namespace
@@ -101,7 +101,7 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
                     }});
   checks.push_back({"leader",
                     [ask = setup.has_leader](Reply<Done> reply) {
-                      reply.answer(said(ask(), "no leader is known"));
+                      reply.answer(reported(ask(), "no leader is known"));
                     },
                     true});
   checks.push_back(
@@ -115,7 +115,7 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
   checks.push_back({"apply",
                     [ask = setup.held_at](Reply<Done> reply) {
                       const auto held = ask();
-                      reply.answer(said(!held, why_held(held)));
+                      reply.answer(reported(!held, why_held(held)));
                     },
                     true});
   checks.push_back({"replica",
@@ -130,7 +130,7 @@ std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
                     true});
   checks.push_back({"shutdown",
                     [ask = setup.stopping](Reply<Done> reply) {
-                      reply.answer(said(!ask(), "this node is shutting down"));
+                      reply.answer(reported(!ask(), "this node is shutting down"));
                     },
                     true});
   return checks;

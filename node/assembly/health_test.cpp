@@ -37,15 +37,16 @@ struct HealthFixture {
   }
   // Returns the result of a check: "ok", the error, or "" if it has not answered.
   std::string ask(const std::string& name) {
-    std::string said;
+    std::string reported;
     for (const auto& check : checks) {
       if (check.name != name) continue;
-      check.ask(Reply<Done>(
-          [&said](Result<Done> result) { said = result.ok() ? "ok" : result.status().message(); }));
+      check.ask(Reply<Done>([&reported](Result<Done> result) {
+        reported = result.ok() ? "ok" : result.status().message();
+      }));
       for (auto& reply : catching_up) reply.answer(Done{});
       time_passes();
     }
-    return said;
+    return reported;
   }
   void time_passes() {
     for (auto& fire : std::exchange(timers, {})) fire();
@@ -81,45 +82,45 @@ TEST(NodeHealth, each_check_says_what_is_wrong) {
 
 TEST(NodeHealth, a_replica_that_is_behind_is_not_ready_until_it_has_caught_up) {
   HealthFixture health;
-  std::vector<std::string> said;
+  std::vector<std::string> reported;
   auto ask = [&] {
     health.checks[4].ask(Reply<Done>([&](Result<Done> result) {
-      said.push_back(result.ok() ? "ok" : result.status().message());
+      reported.push_back(result.ok() ? "ok" : result.status().message());
     }));
   };
   ask();
   ask();
   EXPECT_EQ(health.catching_up.size(), 1u) << "those who ask meanwhile share the answer";
-  EXPECT_TRUE(said.empty());
+  EXPECT_TRUE(reported.empty());
   health.time_passes();
   const std::string late = "not caught up with the leader: no answer within a second";
-  EXPECT_EQ(said, (std::vector<std::string>{late, late}));
+  EXPECT_EQ(reported, (std::vector<std::string>{late, late}));
   health.catching_up[0].answer(Done{});
-  EXPECT_EQ(said.size(), 2u) << "too late";
+  EXPECT_EQ(reported.size(), 2u) << "too late";
   ask();
   health.catching_up[1].answer(Done{});
-  EXPECT_EQ(said.back(), "ok");
+  EXPECT_EQ(reported.back(), "ok");
 }
 
 TEST(NodeHealth, the_answer_waits_for_the_default_objects_for_a_second) {
   HealthFixture health;
   health.bootstrapped = false;
-  std::string said;
+  std::string reported;
   const auto ask = [&] {
-    said = "";
+    reported = "";
     health.checks[5].ask(Reply<Done>(
-        [&](Result<Done> result) { said = result.ok() ? "ok" : result.status().message(); }));
+        [&](Result<Done> result) { reported = result.ok() ? "ok" : result.status().message(); }));
   };
   ask();
   health.time_passes();
-  EXPECT_EQ(said, "");
+  EXPECT_EQ(reported, "");
   health.bootstrapped = true;
   health.time_passes();
-  EXPECT_EQ(said, "ok");
+  EXPECT_EQ(reported, "ok");
   health.bootstrapped = false;
   ask();
   for (int i = 0; i < 200; ++i) health.time_passes();
-  EXPECT_EQ(said, "the default objects do not exist yet");
+  EXPECT_EQ(reported, "the default objects do not exist yet");
 }
 
 TEST(NodeHealth, is_served_and_a_disk_that_hangs_makes_a_node_unready_that_lives) {

@@ -70,9 +70,9 @@ TEST(OneNode, a_deployment_runs_on_simulated_nodes) {
     return value_of(response, "workqueue_depth", {{"name", "replicaset"}}) == 0 &&
            value_of(response, "shoal_controller_units_in_flight", {{"name", "replicaset"}}) == 0;
   }));
-  const auto told = node.get("/metrics");
+  const auto reported = node.get("/metrics");
   auto value = [&](const std::string& name, const Labels& labels) {
-    return value_of(told, name, labels);
+    return value_of(reported, name, labels);
   };
   EXPECT_EQ(value("apiserver_watch_events_total",
                   {{"group", ""}, {"version", "v1"}, {"resource", "pods"}}),

@@ -135,8 +135,8 @@ Status Node::make_control_plane() {
   setup.tokens = tokens_;
   setup.metrics = &metrics_;
   webhooks_.hooks = std::make_shared<webhook::HookTable>();
-  webhooks_.asker = std::make_shared<webhook::WebhookClient>([this] { return state_->view(); },
-                                                             log_failed_webhook);
+  webhooks_.webhook_dispatcher = std::make_shared<webhook::WebhookClient>(
+      [this] { return state_->view(); }, log_failed_webhook);
   setup.warn = [](const std::string& line) { log_event(Severity::warning, line); };
   setup.extension_authentication = std::bind_front(&Node::extension_authentication, this);
   setup.webhooks = webhooks_;
@@ -173,10 +173,10 @@ Result<std::shared_ptr<const api::ApiSetup>> Node::api_setup() {
       options_.max_requests_inflight + options_.max_mutating_requests_inflight, clock_, metrics_);
   setup->health = health_checks();
   setup->shortage = [this] { return shortage(); };
-  setup->standstill = [this]() -> std::optional<api::Standstill> {
+  setup->held_state = [this]() -> std::optional<api::HeldState> {
     const auto held = cluster_->held();
     if (!held.at) return std::nullopt;
-    return api::Standstill{why_held(held.at), held.readable};
+    return api::HeldState{why_held(held.at), held.readable};
   };
   setup->why_no_leader = [this](Reply<std::string> reply) { explain_no_leader(std::move(reply)); };
   setup->raft_statuses = [this](const api::Call& call, auto done) { answer_raft(call, done); };

@@ -7,9 +7,9 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration look_soon = std::chrono::milliseconds(5);
-constexpr Duration look_at_members = std::chrono::milliseconds(250);
-constexpr Duration look_rarely = std::chrono::seconds(2);
+constexpr Duration check_soon = std::chrono::milliseconds(5);
+constexpr Duration check_members = std::chrono::milliseconds(250);
+constexpr Duration check_rarely = std::chrono::seconds(2);
 constexpr Duration outcome_timeout = std::chrono::seconds(31);  // more than a proposal takes
 
 }  // namespace
@@ -18,15 +18,15 @@ BootstrapActor::BootstrapActor(Context& context, std::shared_ptr<const Bootstrap
     : Actor(context), setup_(std::move(setup)) {}
 
 Status BootstrapActor::start() {
-  send_later(Duration::zero(), Look{});
+  send_later(Duration::zero(), Reconcile{});
   return {};
 }
 
-void BootstrapActor::on(const Look&) {
+void BootstrapActor::on(const Reconcile&) {
   const auto leader = setup_->leadership->leader();
   if (leader == setup_->self && is_due() && write_missing()) return;  // looks again afterwards
   if (leader) setup_->done->store(true);
-  send_later(leader ? look_at_members : look_soon, Look{});
+  send_later(leader ? check_members : check_soon, Reconcile{});
 }
 
 // Pods must stop using the API server of a dead node soon. Everything else may wait.
@@ -34,7 +34,7 @@ bool BootstrapActor::is_due() {
   const Revision members =
       setup_->view().snapshot().last_change(store::Resources::place_of(cluster::members_prefix));
   if (std::exchange(members_seen_, members) == members && context().now() < due_) return false;
-  due_ = context().now() + look_rarely;
+  due_ = context().now() + check_rarely;
   return true;
 }
 
@@ -66,7 +66,7 @@ void BootstrapActor::note_outcome(bool committed) {
   if (--pending_ > 0) return;
   due_ = {};
   if (committed_ == 0) setup_->done->store(true);
-  send_later(refused_ ? look_soon : Duration::zero(), Look{});
+  send_later(refused_ ? check_soon : Duration::zero(), Reconcile{});
 }
 
 // Administrators may change or delete default objects, so they are completed only once.

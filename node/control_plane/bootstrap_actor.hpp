@@ -28,13 +28,13 @@ struct BootstrapSetup {
   bool storage_class = false;  // whether to create the default StorageClass
 };
 
-struct Look {};
+struct Reconcile {};
 
-class BootstrapActor final : public Actor<BootstrapActor, Look> {
+class BootstrapActor final : public Actor<BootstrapActor, Reconcile> {
  public:
   BootstrapActor(Context& context, std::shared_ptr<const BootstrapSetup> setup);
   Status start() override;
-  void on(const Look&);
+  void on(const Reconcile&);
 
  private:
   bool is_due();

@@ -10,8 +10,8 @@ constexpr const char* autoscaler_shard = "horizontal-pod-autoscaler-0";
 
 std::function<Result<store::Changes>(store::Resources, Revision, size_t)> changes_of(
     const store::Store& store) {
-  return [&store](const store::Resources& wanted, Revision after, size_t looked_at_max) {
-    return store.window().changes_of(wanted, after, looked_at_max);
+  return [&store](const store::Resources& wanted, Revision after, size_t examined_max) {
+    return store.window().changes_of(wanted, after, examined_max);
   };
 }
 

@@ -14,7 +14,7 @@ int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
 
 bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns) {
-  const bool paused = now_ns - std::exchange(watch.looked_ns, now_ns) > guard_pause_ns;
+  const bool paused = now_ns - std::exchange(watch.checked_ns, now_ns) > guard_pause_ns;
   if (heartbeat != watch.heartbeat || heartbeat == 0 || paused) {
     watch.heartbeat = heartbeat;
     watch.changed_ns = now_ns;

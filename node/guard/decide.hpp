@@ -30,7 +30,7 @@ inline constexpr int64_t guard_pause_ns = 500'000'000;
 struct Watch {
   uint64_t heartbeat = 0;
   int64_t changed_ns = 0;
-  int64_t looked_ns = 0;
+  int64_t checked_ns = 0;
 };
 // Returns true if the heartbeat has not changed for bound_ns while one message was being handled
 // for at least as long. oldest_since_ns is the earliest start time of the messages being handled; 0

@@ -154,7 +154,7 @@ void Guard::record(int status, int64_t now) {
   int fd = open(crashes, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0) return;
   if (lseek(fd, 0, SEEK_END) < off_t(crashes_bytes_max)) {
-    [[maybe_unused]] ssize_t told = write(fd, text, size_t(size));
+    [[maybe_unused]] ssize_t reported = write(fd, text, size_t(size));
     fdatasync(fd);
   }
   close(fd);

@@ -52,7 +52,7 @@ bool Shim::flush(Client& client) {
   return true;
 }
 
-void Shim::answer(const Asker& to, AnswerCode code, std::string message, std::string result) {
+void Shim::answer(const Waiter& to, AnswerCode code, std::string message, std::string result) {
   ShimAnswer answer{code, std::move(message), std::move(result)};
   for (Client& client : clients_)
     if (client.id == to.client) {

@@ -73,7 +73,7 @@ ExecStatus wait_at_most(pid_t command, int64_t timeout_ns) {
   close(output);
   ExecStatus result{126, 0};
   if (child > 0) result = wait_at_most(child, timeout_ns);
-  [[maybe_unused]] ssize_t told = write(status, &result, sizeof result);
+  [[maybe_unused]] ssize_t reported = write(status, &result, sizeof result);
   _exit(0);
 }
 

@@ -21,7 +21,7 @@ namespace shoal::shim {
 namespace {
 
 [[noreturn]] void give_up(int error, const std::string& why) {
-  [[maybe_unused]] ssize_t told = write(error, why.data(), why.size());
+  [[maybe_unused]] ssize_t reported = write(error, why.data(), why.size());
   _exit(125);
 }
 
@@ -136,7 +136,7 @@ void run_init(const InitSpec& spec, InitPipes pipes) {
   int status_fd = keep_only(pipes.status.release());
   int status = follow(program);
   if (!(init_clone_flags(spec) & CLONE_NEWPID)) kill_children_except({});
-  [[maybe_unused]] ssize_t told = write(status_fd, &status, sizeof status);
+  [[maybe_unused]] ssize_t reported = write(status_fd, &status, sizeof status);
   _exit(0);
 }
 

@@ -108,10 +108,10 @@ bool failed(std::string& error, const char* what, int number) {
 // The parent's part, while the child waits in the new namespaces.
 bool connect_child(const runtime::SandboxSpec& spec, int flags, pid_t child, Pipe& up, Pipe& down,
                    Sandbox& sandbox, std::string& error) {
-  char said = 0;
-  if (!receive_byte(up.in, said)) return failed(error, "namespaces", ECHILD);
-  if (said != 0)
-    return failed(error, spec.sysctls.empty() ? "namespaces" : "namespaces or sysctls", said);
+  char reported = 0;
+  if (!receive_byte(up.in, reported)) return failed(error, "namespaces", ECHILD);
+  if (reported != 0)
+    return failed(error, spec.sysctls.empty() ? "namespaces" : "namespaces or sysctls", reported);
   std::string base = "/proc/" + std::to_string(child) + "/ns/";
   auto keep = [&](Fd& fd, const char* name, int flag) {
     if (flags & flag) fd.reset(open((base + name).c_str(), O_RDONLY | O_CLOEXEC));
@@ -127,9 +127,9 @@ bool connect_child(const runtime::SandboxSpec& spec, int flags, pid_t child, Pip
     if (made != 0) return failed(error, "veth pair", made);
     sandbox.veth = veth;
   }
-  if (!send_byte(down.out, 1) || !receive_byte(up.in, said))
+  if (!send_byte(down.out, 1) || !receive_byte(up.in, reported))
     return failed(error, "pod network", ECHILD);
-  if (said != 0) return failed(error, "pod network", said);
+  if (reported != 0) return failed(error, "pod network", reported);
   if (!address) return true;
   int routed = make_host_side(sandbox.veth, spec.ip, spec.node_ip);
   return routed == 0 || failed(error, "route to the pod", routed);

@@ -1,5 +1,5 @@
-#include "node/shim/shim.hpp"
 #include "node/runtime/hosts_file.hpp"
+#include "node/shim/shim.hpp"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -52,14 +52,14 @@ void Shim::poll_once() {
   for (const Exec& exec : execs_)
     watch(exec.run.output.get(), POLLIN), watch(exec.run.status.get(), POLLIN);
   if (poll(fds.data(), fds.size(), poll_timeout_ms()) < 0) return;
-  look_at_containers();
-  look_at_execs();
+  check_containers();
+  check_execs();
   if (fds[0].revents != 0) reap();
   if (fds[1].revents != 0) accept_client();
   serve_clients(fds);
 }
 
-void Shim::look_at_containers() {
+void Shim::check_containers() {
   int64_t now = boot_now_ns();
   for (auto at = containers_.begin(); at != containers_.end(); ++at) {
     Container& container = *at->second.container;
@@ -69,13 +69,13 @@ void Shim::look_at_containers() {
     std::optional<std::string> outcome = container.started();
     if (!outcome) continue;
     // A container that could not start is removed when its init process is reaped.
-    for (const Asker& asker : at->second.waiting)
-      answer(asker, outcome->empty() ? AnswerCode::ok : AnswerCode::invalid, *outcome);
+    for (const Waiter& waiter : at->second.waiting)
+      answer(waiter, outcome->empty() ? AnswerCode::ok : AnswerCode::invalid, *outcome);
     at->second.waiting.clear();
   }
 }
 
-void Shim::look_at_execs() {
+void Shim::check_execs() {
   for (auto exec = execs_.begin(); exec != execs_.end();) {
     char buffer[4096];
     constexpr int reads_max = 256;
@@ -92,9 +92,9 @@ void Shim::look_at_execs() {
     if (n == sizeof status) {
       exec->result.exit_code = status.code;
       exec->result.timed_out = status.timed_out != 0;
-      answer(exec->asker, AnswerCode::ok, {}, encode(exec->result));
+      answer(exec->waiter, AnswerCode::ok, {}, encode(exec->result));
     } else if (over) {
-      answer(exec->asker, AnswerCode::not_found, "the container has ended");
+      answer(exec->waiter, AnswerCode::not_found, "the container has ended");
     }
     exec = over ? execs_.erase(exec) : std::next(exec);
   }
@@ -112,7 +112,7 @@ void Shim::reap() {
         bool never_ran = at->second.container->status().started == WallTime();
         bool removed = !at->second.removers.empty();
         if (removed) at->second.container->forget();
-        for (const Asker& remover : at->second.removers) answer(remover, AnswerCode::ok);
+        for (const Waiter& remover : at->second.removers) answer(remover, AnswerCode::ok);
         if (ending_ || never_ran || removed) containers_.erase(at);
         break;
       }
@@ -131,15 +131,15 @@ void Shim::sweep_orphans() {
 
 void Shim::container_ended(Held& held, int status) {
   Container& container = *held.container;
-  if (container.starting()) look_at_containers();
+  if (container.starting()) check_containers();
   container.ended(status);
-  for (const Asker& asker : held.waiting)
-    answer(asker, AnswerCode::internal, "the container ended while it started");
+  for (const Waiter& waiter : held.waiting)
+    answer(waiter, AnswerCode::internal, "the container ended while it started");
   held.waiting.clear();
   if (container.status().started != WallTime()) announce(container);
 }
 
-void Shim::carry_out(const Asker& from, const Frame& frame) {
+void Shim::carry_out(const Waiter& from, const Frame& frame) {
   switch (frame.verb) {
     case Verb::sandbox:
       return on_sandbox(from, frame.payload);
@@ -168,7 +168,7 @@ void Shim::carry_out(const Asker& from, const Frame& frame) {
   answer(from, AnswerCode::invalid, "this shim does not know the verb");
 }
 
-void Shim::on_sandbox(const Asker& from, const std::string& payload) {
+void Shim::on_sandbox(const Waiter& from, const std::string& payload) {
   runtime::SandboxSpec spec;
   if (!decode(payload, spec)) return answer(from, AnswerCode::invalid, malformed_request);
   if (!has_sandbox_) {
@@ -215,7 +215,7 @@ void Shim::write_resolver() const {
   chmod((pod_.folder + "/resolv.conf").c_str(), 0644);
 }
 
-void Shim::on_start(const Asker& from, const std::string& payload) {
+void Shim::on_start(const Waiter& from, const std::string& payload) {
   runtime::ContainerSpec spec;
   if (!decode(payload, spec)) return answer(from, AnswerCode::invalid, malformed_request);
   if (!has_sandbox_ || ending_)
@@ -236,7 +236,7 @@ void Shim::on_start(const Asker& from, const std::string& payload) {
   held.waiting.push_back(from);
 }
 
-void Shim::on_container_verb(const Asker& from, const Frame& frame) {
+void Shim::on_container_verb(const Waiter& from, const Frame& frame) {
   ContainerRef ref;
   if (!decode(frame.payload, ref)) return answer(from, AnswerCode::invalid, malformed_request);
   auto at = containers_.find({ref.name, ref.attempt});
@@ -259,7 +259,7 @@ void Shim::on_container_verb(const Asker& from, const Frame& frame) {
   answer(from, AnswerCode::ok);
 }
 
-void Shim::on_exec(const Asker& from, const std::string& payload) {
+void Shim::on_exec(const Waiter& from, const std::string& payload) {
   ExecRequest request;
   if (!decode(payload, request) || request.command.empty())
     return answer(from, AnswerCode::invalid, malformed_request);
@@ -273,7 +273,7 @@ void Shim::on_exec(const Asker& from, const std::string& payload) {
   ExecTarget target{container.init(), pod_.isolation != Isolation::plain, pod_.layout,
                     container.cgroup()};
   Exec& exec = execs_.emplace_back();
-  exec.asker = from;
+  exec.waiter = from;
   int64_t timeout = std::clamp<int64_t>(request.timeout_ns, 1'000'000, 3'600'000'000'000);
   if (start_exec(target, container.spec(), request.command, timeout, exec.run)) return;
   execs_.pop_back();
@@ -296,7 +296,7 @@ void Shim::end_pod() {
   remove_veth(pod_.namespaces);
   if (!pod_.sandbox.cgroup_parent.empty())
     remove_dying_cgroup(pod_.layout, pod_cgroup(pod_.sandbox.cgroup_parent, pod_.sandbox.uid));
-  for (const Asker& asker : end_askers_) answer(asker, AnswerCode::ok);
+  for (const Waiter& waiter : end_askers_) answer(waiter, AnswerCode::ok);
 }
 
 }  // namespace shoal::shim

@@ -36,18 +36,18 @@ class Shim {
     std::string out;
     uint64_t id = 0;
   };
-  struct Asker {  // a client that will be answered later
+  struct Waiter {  // a client that will be answered later
     uint64_t client = 0;
     Verb verb = Verb::list;
     uint32_t id = 0;
   };
   struct Held {
     std::unique_ptr<Container> container;
-    std::vector<Asker> waiting;   // answered when the container has started
-    std::vector<Asker> removers;  // answered when it has ended; its records are then deleted
+    std::vector<Waiter> waiting;   // answered when the container has started
+    std::vector<Waiter> removers;  // answered when it has ended; its records are then deleted
   };
   struct Exec {
-    Asker asker;
+    Waiter waiter;
     ExecRun run;
     runtime::ExecResult result;
   };
@@ -59,22 +59,22 @@ class Shim {
   void accept_client();
   bool read_client(Client& client);
   bool flush(Client& client);
-  void answer(const Asker& to, AnswerCode code, std::string message = {}, std::string result = {});
+  void answer(const Waiter& to, AnswerCode code, std::string message = {}, std::string result = {});
   void announce(const Container& container);
 
-  void carry_out(const Asker& from, const Frame& frame);
-  void on_sandbox(const Asker& from, const std::string& payload);
-  void on_start(const Asker& from, const std::string& payload);
-  void on_container_verb(const Asker& from, const Frame& frame);
-  void on_exec(const Asker& from, const std::string& payload);
+  void carry_out(const Waiter& from, const Frame& frame);
+  void on_sandbox(const Waiter& from, const std::string& payload);
+  void on_start(const Waiter& from, const std::string& payload);
+  void on_container_verb(const Waiter& from, const Frame& frame);
+  void on_exec(const Waiter& from, const std::string& payload);
   runtime::SandboxStatus status() const;
   void write_hosts() const;
   void write_resolver() const;
 
   void reap();
   void container_ended(Held& held, int status);
-  void look_at_containers();
-  void look_at_execs();
+  void check_containers();
+  void check_execs();
   void sweep_orphans();
   void end_pod();
 
@@ -87,7 +87,7 @@ class Shim {
   bool has_sandbox_ = false;
   bool ending_ = false;
   bool terminated_ = false;  // SIGTERM has arrived, and no client has been connected since
-  std::vector<Asker> end_askers_;
+  std::vector<Waiter> end_askers_;
   WallTime created_;
 };
 

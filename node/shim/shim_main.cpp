@@ -24,7 +24,7 @@ namespace {
 
 int fail(const std::string& what) {
   std::string line = "shoal-shim: " + with_errno(what) + "\n";
-  [[maybe_unused]] ssize_t told = write(2, line.data(), line.size());
+  [[maybe_unused]] ssize_t reported = write(2, line.data(), line.size());
   return 1;
 }
 

@@ -160,10 +160,10 @@ Result<Managed> apply(Managed live, const Request& request, const Versions& vers
   const FieldOwner& manager = request.manager;
   const auto rule = versions.rule(manager.api_version);
   if (!rule) return Status(Code::internal, manager.api_version + " is not served");
-  std::vector<std::string> faults;
+  std::vector<std::string> errors;
   const FieldSet applied =
-      without_branches(fields_of(request.configuration, *rule, faults), request.ignored);
-  if (!faults.empty()) return undeclared(faults);
+      without_branches(fields_of(request.configuration, *rule, errors), request.ignored);
+  if (!errors.empty()) return undeclared(errors);
 
   Entries others = live.entries;
   meta::ManagedFieldsEntry last;

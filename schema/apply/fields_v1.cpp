@@ -56,7 +56,7 @@ class Reader {
   Result<FieldSet> read() {
     FieldSet fields;
     bool self = false;
-    if (!object(fields, self)) return fault_;
+    if (!object(fields, self)) return error_;
     if (at_ != text_.size()) return not_fields("text after the end");
     return fields;
   }
@@ -68,7 +68,7 @@ class Reader {
     return true;
   }
   bool fail(Status status) {
-    if (fault_.ok()) fault_ = std::move(status);
+    if (error_.ok()) error_ = std::move(status);
     return false;
   }
 
@@ -121,7 +121,7 @@ class Reader {
 
   std::string_view text_;
   size_t at_ = 0;
-  Status fault_;
+  Status error_;
 };
 
 }  // namespace

@@ -29,9 +29,9 @@ FieldSet client_side_fields(const Value& live, const std::string& api_version, c
   if (!version || version->text_or_empty() != api_version) return {};
   last->erase("apiVersion");
   last->erase("kind");
-  std::vector<std::string> faults;
-  const FieldSet fields = fields_of(*last, rule, faults);
-  if (!faults.empty()) return {};
+  std::vector<std::string> errors;
+  const FieldSet fields = fields_of(*last, rule, errors);
+  if (!errors.empty()) return {};
   const Changes since = compare(rule, *last, live);
   return subtract(subtract(subtract(fields, since.modified), since.added), since.removed);
 }

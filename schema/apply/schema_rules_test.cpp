@@ -12,9 +12,9 @@ namespace {
 // The fields that a configuration sets, or what is wrong with it.
 std::string fields(std::string_view schema, std::string_view object) {
   const auto compiled = custom::Schema::compile(*json::parse(schema));
-  std::vector<std::string> faults;
-  const FieldSet found = fields_of(*json::parse(object), rule_of(*compiled), faults);
-  return faults.empty() ? print_fields(found) : undeclared(faults).message();
+  std::vector<std::string> errors;
+  const FieldSet found = fields_of(*json::parse(object), rule_of(*compiled), errors);
+  return errors.empty() ? print_fields(found) : undeclared(errors).message();
 }
 
 std::string modified(std::string_view schema, std::string_view before, std::string_view after) {

@@ -42,14 +42,14 @@ std::string shown(const std::string& element) {
 
 class ConfigReader {
  public:
-  explicit ConfigReader(std::vector<std::string>& faults) : faults_(faults) {}
+  explicit ConfigReader(std::vector<std::string>& errors) : errors_(errors) {}
 
   // Returns the fields at and below the value, without an element.
   FieldSet::Node read(const Value& value, const Rule& declared) {
     const Rule rule = rule_for(declared, value);
     if (rule.form == Form::leaf || value.is_null()) return {.member = true};
     if (!has_form(value, rule.form)) {
-      fault(is_list(rule.form) ? "expected list" : "expected map");
+      error(is_list(rule.form) ? "expected list" : "expected map");
       return {};
     }
     return {.below = set_of(is_list(rule.form) ? items(value.elements(), rule)
@@ -71,12 +71,12 @@ class ConfigReader {
     ConfigReader& reader_;
   };
 
-  void fault(const std::string& message) {
+  void error(const std::string& message) {
     constexpr size_t faults_max_bytes = 64 << 10;
     if (fault_bytes_ > faults_max_bytes) return;
     std::string place;
     for (const std::string& element : path_) place += shown(element);
-    fault_bytes_ += faults_.emplace_back(place + ": " + message).size();
+    fault_bytes_ += errors_.emplace_back(place + ": " + message).size();
   }
 
   std::vector<FieldSet::Node> members(const json::Members& members, const Rule& rule) {
@@ -85,7 +85,7 @@ class ConfigReader {
       const auto inner = rule.member(member.key);
       const Step step(*this, "f:" + member.key);
       if (!inner) {
-        fault("field not declared in schema");
+        error("field not declared in schema");
         continue;
       }
       FieldSet::Node& node = nodes.emplace_back(read(member.value, inner->rule));
@@ -102,11 +102,11 @@ class ConfigReader {
     for (size_t i = 0; i < items.size(); ++i) {
       auto element = element_of(rule, items[i]);
       if (!element) {
-        fault("element " + std::to_string(i) + ": " + element.status().message());
+        error("element " + std::to_string(i) + ": " + element.status().message());
         continue;
       }
       if (!seen.insert(*element).second) {
-        fault("duplicate entries for key " + shown(*element));
+        error("duplicate entries for key " + shown(*element));
         continue;
       }
       const Step step(*this, *element);
@@ -116,7 +116,7 @@ class ConfigReader {
   }
 
   size_t fault_bytes_ = 0;
-  std::vector<std::string>& faults_;
+  std::vector<std::string>& errors_;
   std::vector<std::string> path_;
 };
 
@@ -161,14 +161,14 @@ Result<std::string> element_of(const Rule& list, const Value& item) {
   return "k:" + json::print(keys);
 }
 
-FieldSet fields_of(const Value& object, const Rule& rule, std::vector<std::string>& faults) {
-  return ConfigReader(faults).read(object, rule).below;
+FieldSet fields_of(const Value& object, const Rule& rule, std::vector<std::string>& errors) {
+  return ConfigReader(errors).read(object, rule).below;
 }
 
-Status undeclared(const std::vector<std::string>& faults) {
-  if (faults.size() == 1) return {Code::internal, faults.front()};
+Status undeclared(const std::vector<std::string>& errors) {
+  if (errors.size() == 1) return {Code::internal, errors.front()};
   std::string message = "errors:";
-  for (const std::string& fault : faults) message += "\n  " + fault;
+  for (const std::string& error : errors) message += "\n  " + error;
   return {Code::internal, std::move(message)};
 }
 

@@ -22,9 +22,9 @@ Rule rule_for(const Rule& rule, const json::Value& value);
 // Returns the fields that an applied configuration sets. Adds a message for each field that its
 // type does not declare, and for each invalid or repeated item, such as ".spec.foo: field not
 // declared in schema".
-FieldSet fields_of(const json::Value& object, const Rule& rule, std::vector<std::string>& faults);
+FieldSet fields_of(const json::Value& object, const Rule& rule, std::vector<std::string>& errors);
 // Code::internal with these messages, in the form of Kubernetes.
-Status undeclared(const std::vector<std::string>& faults);
+Status undeclared(const std::vector<std::string>& errors);
 
 // Merges an applied configuration into an object. Items of lists that are merged follow the order
 // of the configuration; other items keep their place among them.

@@ -105,33 +105,34 @@ int bits_of(const Ip& ip) {
   return ip.v4 ? 32 : 128;
 }
 
-std::optional<Cidr> parse_cidr(std::string_view text, std::string& fault) {
+std::optional<Cidr> parse_cidr(std::string_view text, std::string& failure) {
   const size_t slash = text.rfind('/');
   const std::string call = "netip.ParsePrefix(" + in_quotes(text) + "): ";
-  if (slash == std::string_view::npos) return fault = call + "no '/'", std::nullopt;
+  if (slash == std::string_view::npos) return failure = call + "no '/'", std::nullopt;
   const auto address = parse_ip(text.substr(0, slash));
   if (!address)
-    return fault = call + "ParseAddr(" + in_quotes(text.substr(0, slash)) + "): unable to parse IP",
+    return failure =
+               call + "ParseAddr(" + in_quotes(text.substr(0, slash)) + "): unable to parse IP",
            std::nullopt;
   const std::string_view digits = text.substr(slash + 1);
   int bits = 0;
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
   const bool number = !digits.empty() && std::ranges::all_of(digits, is_digit) &&
                       (digits.size() == 1 || digits[0] != '0') && parsed.ec == std::errc();
-  if (!number) return fault = call + "bad bits after slash: " + in_quotes(digits), std::nullopt;
-  if (bits > bits_of(*address)) return fault = call + "prefix length out of range", std::nullopt;
+  if (!number) return failure = call + "bad bits after slash: " + in_quotes(digits), std::nullopt;
+  if (bits > bits_of(*address)) return failure = call + "prefix length out of range", std::nullopt;
   return Cidr{*address, bits};
 }
 
 Value to_cidr(Args args) {
-  std::string fault;
-  const auto cidr = parse_cidr(args[0].text(), fault);
+  std::string failure;
+  const auto cidr = parse_cidr(args[0].text(), failure);
   const std::string words = "network address parse error during conversion from string: ";
-  return cidr ? opaque(*cidr) : Value::error(words + words + fault);
+  return cidr ? opaque(*cidr) : Value::error(words + words + failure);
 }
 Value is_cidr(Args args) {
-  std::string fault;
-  return parse_cidr(args[0].text(), fault).has_value();
+  std::string failure;
+  return parse_cidr(args[0].text(), failure).has_value();
 }
 
 Ip masked_address(const Ip& address, int bits) {

@@ -48,7 +48,7 @@ class TypeCheck {
                            found.to_string() + "'");
   }
 
-  std::string take() { return std::move(faults_); }
+  std::string take() { return std::move(errors_); }
 
  private:
   StaticType infer_part(const Part& part) {
@@ -80,9 +80,9 @@ class TypeCheck {
 
   void report(uint32_t position, const std::string& words) {
     constexpr size_t faults_max_bytes = 10'000;
-    if (faults_.size() > faults_max_bytes) return;
-    if (!faults_.empty()) faults_ += '\n';
-    faults_ += error_at(text_, position, words);
+    if (errors_.size() > faults_max_bytes) return;
+    if (!errors_.empty()) errors_ += '\n';
+    errors_ += error_at(text_, position, words);
   }
 
   StaticType variable(const Part& part) {
@@ -338,7 +338,7 @@ class TypeCheck {
 
   std::string_view text_;
   std::vector<Known> known_;
-  std::string faults_;
+  std::string errors_;
 };
 
 }  // namespace
@@ -360,8 +360,8 @@ std::string check(const Expression& expression, std::span<const Declaration> var
                   Wanted wanted) {
   TypeCheck types(expression.text(), variables);
   const StaticType result = types.infer(expression.root());
-  std::string faults = types.take();
-  if (!faults.empty() || wanted == Wanted::anything) return faults;
+  std::string errors = types.take();
+  if (!errors.empty() || wanted == Wanted::anything) return errors;
   if (is_one_of(result, wanted == Wanted::boolean ? "b" : "s")) return {};
   return wanted == Wanted::boolean ? "cel expression must evaluate to a bool"
                                    : "messageExpression must evaluate to a string";

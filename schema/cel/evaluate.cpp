@@ -265,15 +265,15 @@ Value Evaluation::operate(std::string_view symbol, const Value& a, const Value& 
 // || and && need only one operand that decides; then errors of the others do not matter.
 Value Evaluation::logical(const Part& part, const Scope* scope) {
   const bool deciding = part.name == "||";
-  Value fault;
+  Value failure;
   for (const Part& arg : part.args) {
     Value value = evaluate(arg, scope);
     if (exhausted_) return value;
     if (value.is(Kind::boolean) && value.boolean() == deciding) return value;
-    if (!value.is(Kind::boolean) && !fault.is_error())
-      fault = value.is_error() ? std::move(value) : no_overload();
+    if (!value.is(Kind::boolean) && !failure.is_error())
+      failure = value.is_error() ? std::move(value) : no_overload();
   }
-  return fault.is_error() ? fault : Value(!deciding);
+  return failure.is_error() ? failure : Value(!deciding);
 }
 
 Value Evaluation::conditional(const Part& part, const Scope* scope) {

@@ -72,7 +72,7 @@ bool Fold::test(const Value& result) {
     decided_ = result.boolean() == deciding;
     return !decided_;
   }
-  if (!fault_.is_error()) fault_ = result.is_error() ? result : Value::error("no such overload");
+  if (!error_.is_error()) error_ = result.is_error() ? result : Value::error("no such overload");
   return true;
 }
 
@@ -102,7 +102,7 @@ bool Fold::add_entries(const Value& result) {
 }
 
 bool Fold::fail(Value error) {
-  fault_ = std::move(error);
+  error_ = std::move(error);
   return false;
 }
 
@@ -110,9 +110,9 @@ Value Fold::result() {
   if (part_.kind == Part::Kind::all || part_.kind == Part::Kind::exists) {
     const bool exists = part_.kind == Part::Kind::exists;
     if (decided_) return exists;
-    return fault_.is_error() ? fault_ : Value(!exists);
+    return error_.is_error() ? error_ : Value(!exists);
   }
-  if (fault_.is_error()) return fault_;
+  if (error_.is_error()) return error_;
   switch (part_.kind) {
     case Part::Kind::exists_one:
       return matches_ == 1;

@@ -24,7 +24,7 @@ class Fold {
   Evaluation& evaluation_;
   const Part& part_;
   const Evaluation::Scope* scope_;
-  Value fault_;
+  Value error_;
   bool decided_ = false;  // all() is false, or exists() is true
   size_t matches_ = 0;
   Values elements_;

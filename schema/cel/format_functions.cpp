@@ -11,22 +11,22 @@
 namespace shoal::cel {
 namespace {
 
-using Faults = schema::Faults;
+using FieldErrors = schema::FieldErrors;
 
 // A prefix of a name may end with a hyphen, because a suffix follows.
-template <Faults (*Check)(std::string_view)>
-Faults check_prefix(std::string_view text) {
+template <FieldErrors (*Check)(std::string_view)>
+FieldErrors check_prefix(std::string_view text) {
   std::string name(text);
   if (name.size() > 1 && name.back() == '-') name.back() = 'a';
   return Check(name);
 }
 
-Faults check_uri(std::string_view text) {
-  const std::string fault = parse_url(text);
-  return fault.empty() ? Faults() : Faults{fault};
+FieldErrors check_uri(std::string_view text) {
+  const std::string error = parse_url(text);
+  return error.empty() ? FieldErrors() : FieldErrors{error};
 }
 
-Faults check_uuid(std::string_view text) {
+FieldErrors check_uuid(std::string_view text) {
   size_t digits = 0;
   for (size_t i = 0; i < text.size(); ++i) {
     const bool hyphen = text[i] == '-' && i > 0 && text[i - 1] != '-' &&
@@ -35,29 +35,29 @@ Faults check_uuid(std::string_view text) {
     if (!hyphen && !hex) return {"does not match the UUID format"};
     digits += hex;
   }
-  return digits == 32 ? Faults() : Faults{"does not match the UUID format"};
+  return digits == 32 ? FieldErrors() : FieldErrors{"does not match the UUID format"};
 }
 
-Faults check_base64(std::string_view text) {
+FieldErrors check_base64(std::string_view text) {
   const bool whole = !text.empty() && text.size() % 4 == 0;
   for (int i = 0; i < 2 && text.ends_with('='); ++i) text.remove_suffix(1);
   const bool valid = std::ranges::all_of(text, [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '+' ||
            c == '/';
   });
-  return whole && valid ? Faults() : Faults{"invalid base64"};
+  return whole && valid ? FieldErrors() : FieldErrors{"invalid base64"};
 }
 
-Faults check_date(std::string_view text) {
-  return parse_date(text) ? Faults() : Faults{"invalid date"};
+FieldErrors check_date(std::string_view text) {
+  return parse_date(text) ? FieldErrors() : FieldErrors{"invalid date"};
 }
-Faults check_date_time(std::string_view text) {
-  return parse_timestamp(text) ? Faults() : Faults{"invalid datetime"};
+FieldErrors check_date_time(std::string_view text) {
+  return parse_timestamp(text) ? FieldErrors() : FieldErrors{"invalid datetime"};
 }
 
 struct NamedFormat {
   std::string_view name;
-  Faults (*check)(std::string_view);
+  FieldErrors (*check)(std::string_view);
 };
 constexpr NamedFormat named_formats[] = {
     {"dns1123Label", schema::check_dns1123_label},
@@ -77,9 +77,9 @@ constexpr NamedFormat named_formats[] = {
 Value validate_format(Args args) {
   const auto format =
       std::ranges::find(named_formats, as<Format>(args[0])->name, &NamedFormat::name);
-  Values faults;
-  for (const std::string& fault : format->check(args[1].text())) faults.emplace_back(fault);
-  return faults.empty() ? Value::none() : Value::some(std::move(faults));
+  Values errors;
+  for (const std::string& error : format->check(args[1].text())) errors.emplace_back(error);
+  return errors.empty() ? Value::none() : Value::some(std::move(errors));
 }
 
 Value named_format(Args args) {

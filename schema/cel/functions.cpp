@@ -110,7 +110,7 @@ Value call_function(std::string_view name, bool member, Args args, RegexCache& r
       if (!fits(function, name, member, args)) continue;
       if (!function.match) return function.call(args);
       const Regex& regex = regexes.get(args[1].text());
-      return regex.fault().empty() ? function.match(args, regex) : Value::error(regex.fault());
+      return regex.error().empty() ? function.match(args, regex) : Value::error(regex.error());
     }
   return no_overload(name, args);
 }

@@ -52,7 +52,7 @@ class Parser {
     Part part = conditional();
     if (!failed() && token_.kind != Token::Kind::end) unexpected("<EOF>");
     if (!failed()) return part;
-    return {Code::invalid, error_at(text_, fault_position_, fault_)};
+    return {Code::invalid, error_at(text_, fault_position_, error_)};
   }
 
  private:
@@ -70,11 +70,11 @@ class Parser {
     Parser& parser_;
   };
 
-  bool failed() const { return !fault_.empty(); }
+  bool failed() const { return !error_.empty(); }
   void fail(std::string words) { fail(std::move(words), token_.position); }
   void fail(std::string words, uint32_t position) {
     if (failed()) return;
-    fault_ = std::move(words), fault_position_ = position;
+    error_ = std::move(words), fault_position_ = position;
     token_ = {};  // no rule goes on after an error
   }
   // Reports the next token in the words of cel-go's parser. `expected` is a
@@ -90,7 +90,7 @@ class Parser {
   void advance() {
     if (failed()) return;
     token_ = lexer_.next();
-    if (token_.kind == Token::Kind::fault) fail(token_.fault);
+    if (token_.kind == Token::Kind::error) fail(token_.error);
   }
   bool accept(std::string_view symbol) {
     if (!token_.is(symbol)) return false;
@@ -450,7 +450,7 @@ class Parser {
   std::string_view text_;
   Lexer lexer_;
   Token token_;
-  std::string fault_;
+  std::string error_;
   uint32_t fault_position_ = 0;
   int depth_ = 0;
 };

@@ -82,13 +82,13 @@ Regex::Regex(std::string_view pattern)
       cost_ > regex_cost_max || regex_.error_code() == re2::RE2::ErrorPatternTooLarge;
   cost_ += too_large ? regex_cost_max : std::max(regex_.ProgramSize(), 0);
   if (regex_.ok()) return;
-  fault_ = "error parsing regexp: ";
+  error_ = "error parsing regexp: ";
   if (too_large) {
-    fault_ += "expression too large";
+    error_ += "expression too large";
     return;
   }
-  fault_ += words_of(regex_.error_code());
-  fault_ += ": `" + regex_.error_arg() + "`";
+  error_ += words_of(regex_.error_code());
+  error_ += ": `" + regex_.error_arg() + "`";
 }
 
 }  // namespace shoal::cel

@@ -19,12 +19,12 @@ class Regex {
   // ten bytes, such as \pL{300}, takes a tenth of a second.
   int64_t cost() const { return cost_; }
   // Empty if the pattern is valid, for example "error parsing regexp: missing closing ): `(`".
-  const std::string& fault() const { return fault_; }
+  const std::string& error() const { return error_; }
   const re2::RE2& get() const { return regex_; }
 
  private:
   re2::RE2 regex_;
-  std::string fault_;
+  std::string error_;
   int64_t cost_ = 0;
 };
 

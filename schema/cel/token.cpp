@@ -9,10 +9,10 @@
 namespace shoal::cel {
 namespace {
 
-Token fault(std::string words) {
+Token error(std::string words) {
   Token token;
-  token.kind = Token::Kind::fault;
-  token.fault = std::move(words);
+  token.kind = Token::Kind::error;
+  token.error = std::move(words);
   return token;
 }
 
@@ -121,7 +121,7 @@ Token Lexer::next() {
     if (rest.starts_with(two)) return finish(std::move(symbol), 2);
   if (std::string_view("+-*/%<>!?:.,()[]{}").find(c) != std::string_view::npos)
     return finish(std::move(symbol), 1);
-  return finish(fault("Syntax error: token recognition error at: '" + std::string(1, c) + "'"), 1);
+  return finish(error("Syntax error: token recognition error at: '" + std::string(1, c) + "'"), 1);
 }
 
 Token Lexer::number() {
@@ -151,7 +151,7 @@ Token Lexer::number() {
   const bool is_unsigned = end < rest.size() && (rest[end] == 'u' || rest[end] == 'U');
   // The parser accepts 2^63 after a minus sign only.
   if (parsed.ec != std::errc() || (!is_unsigned && value > uint64_t{1} << 63))
-    return finish(fault(is_unsigned ? "invalid uint literal" : "invalid int literal"), end);
+    return finish(error(is_unsigned ? "invalid uint literal" : "invalid int literal"), end);
   if (is_unsigned) return finish(literal(value), end + 1);
   return finish(literal(static_cast<int64_t>(value)), end);
 }
@@ -184,12 +184,12 @@ Token Lexer::quoted(size_t prefix) {
     end += rest[end] == '\\' && !raw ? 2 : 1;
   }
   if (end >= rest.size() || !rest.substr(end).starts_with(mark))
-    return finish(fault("Syntax error: token recognition error at: '" +
+    return finish(error("Syntax error: token recognition error at: '" +
                         std::string(rest.substr(0, std::min(end, rest.size()))) + "'"),
                   std::min(end, rest.size()));
   auto content = content_of(rest.substr(begin, end - begin), raw, bytes);
   const size_t size = end + mark.size();
-  if (!content) return finish(fault("invalid escape sequence in a string"), size);
+  if (!content) return finish(error("invalid escape sequence in a string"), size);
   Text text(std::move(*content));
   return finish(literal(bytes ? Value(Bytes{std::move(text)}) : Value(std::move(text))), size);
 }

@@ -9,12 +9,12 @@
 namespace shoal::cel {
 
 struct Token {
-  enum class Kind : uint8_t { end, name, literal, symbol, fault };
+  enum class Kind : uint8_t { end, name, literal, symbol, error };
   Kind kind = Kind::end;
   std::string_view text;  // as written
   uint32_t position = 0;  // in characters
   Value literal;
-  std::string fault;  // what is wrong
+  std::string error;  // what is wrong
 
   bool is(std::string_view symbol) const { return kind == Kind::symbol && text == symbol; }
 };

@@ -108,10 +108,10 @@ std::string parse_parts(std::string_view text, Url& url) {
     std::string_view host = rest.substr(0, rest.find('/'));
     rest.remove_prefix(host.size());
     if (const size_t at = host.rfind('@'); at != std::string_view::npos) {
-      if (std::string fault = user_fault(host.substr(0, at)); !fault.empty()) return fault;
+      if (std::string error = user_fault(host.substr(0, at)); !error.empty()) return error;
       host.remove_prefix(at + 1);
     }
-    if (std::string fault = host_fault(host); !fault.empty()) return fault;
+    if (std::string error = host_fault(host); !error.empty()) return error;
     url.host = host;
   }
   url.path = rest;
@@ -123,9 +123,9 @@ std::string parse_parts(std::string_view text, Url& url) {
 std::string parse_url(std::string_view text, Url* url) {
   Url parsed;
   parsed.text = text;
-  const std::string fault = parse_parts(text, parsed);
+  const std::string error = parse_parts(text, parsed);
   if (url) *url = std::move(parsed);
-  return fault.empty() ? fault : shown_in("parse ", text) + ": " + fault;
+  return error.empty() ? error : shown_in("parse ", text) + ": " + error;
 }
 
 std::string_view hostname_of(const Url& url) {

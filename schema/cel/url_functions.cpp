@@ -14,9 +14,9 @@ namespace {
 
 Value to_url(Args args) {
   Url url;
-  const std::string fault = parse_url(args[0].text(), &url);
-  if (fault.empty()) return opaque(std::move(url));
-  return Value::error("URL parse error during conversion from string: " + fault);
+  const std::string failure = parse_url(args[0].text(), &url);
+  if (failure.empty()) return opaque(std::move(url));
+  return Value::error("URL parse error during conversion from string: " + failure);
 }
 Value is_url(Args args) {
   return parse_url(args[0].text()).empty();
@@ -112,7 +112,7 @@ std::string parse_version(std::string_view text, Semver& version) {
   const size_t plus = text.find('+');
   if (plus != std::string_view::npos)
     for (const std::string& part : split_dots(text.substr(plus + 1)))
-      if (std::string fault = identifier_fault(part, "build"); !fault.empty()) return fault;
+      if (std::string failure = identifier_fault(part, "build"); !failure.empty()) return failure;
   text = text.substr(0, plus);
   const size_t hyphen = text.find('-');
   const std::vector<std::string> numbers = split_dots(text.substr(0, hyphen));
@@ -133,7 +133,8 @@ std::string parse_version(std::string_view text, Semver& version) {
   if (hyphen == std::string_view::npos) return {};
   version.prerelease = split_dots(text.substr(hyphen + 1));
   for (const std::string& part : version.prerelease) {
-    if (std::string fault = identifier_fault(part, "prerelease"); !fault.empty()) return fault;
+    if (std::string failure = identifier_fault(part, "prerelease"); !failure.empty())
+      return failure;
     if (is_numeric(part) && !version_number(part))
       return "Numeric PreRelease version must not contain leading zeroes " +
              json::print(json::Value(part));
@@ -144,9 +145,9 @@ std::string parse_version(std::string_view text, Semver& version) {
 Value to_version(Args args) {
   const bool lenient = args.size() > 1 && args[1].boolean();
   Semver version;
-  const std::string fault =
+  const std::string failure =
       parse_version(lenient ? normalize(args[0].text()) : std::string(args[0].text()), version);
-  return fault.empty() ? opaque(std::move(version)) : Value::error(fault);
+  return failure.empty() ? opaque(std::move(version)) : Value::error(failure);
 }
 Value is_version(Args args) {
   return !to_version(args).is_error();

@@ -54,8 +54,8 @@ int fail(const std::string& why) {
 int check_layout(const std::filesystem::path& lock, const std::vector<FileModel>& files) {
   std::string current = lock_text(files);
   LockCheck check = check_lock(read_file(lock), current);
-  for (const auto& fault : check.faults) fail(fault);
-  if (!check.faults.empty()) return fail(lock.string() + " says so");
+  for (const auto& failure : check.errors) fail(failure);
+  if (!check.errors.empty()) return fail(lock.string() + " says so");
   // New fields are compatible. Their lines are added to the lock, and the author must commit it.
   if (check.grown && !write_if_changed(lock, current)) return fail("cannot write " + lock.string());
   return 0;

@@ -45,21 +45,21 @@ TEST(Golden, its_lock_names_each_field_once) {
 
 TEST(Lock, the_same_layout_passes_and_a_new_field_only_grows_it) {
   std::string current = lock_text(sample());
-  EXPECT_TRUE(check_lock(current, current).faults.empty());
+  EXPECT_TRUE(check_lock(current, current).errors.empty());
   EXPECT_FALSE(check_lock(current, current).grown);
   auto grown = check_lock("# empty\n", current);
-  EXPECT_TRUE(grown.faults.empty());
+  EXPECT_TRUE(grown.errors.empty());
   EXPECT_TRUE(grown.grown);
 }
 
 TEST(Lock, a_removed_or_moved_field_is_named_with_its_remedy) {
   auto check = check_lock("a.B.gone @0 text\na.B.moved @1 text\n", "a.B.moved @2 text\n");
-  ASSERT_EQ(check.faults.size(), 2u);
-  EXPECT_NE(check.faults[0].find("a.B.gone is gone"), std::string::npos);
-  EXPECT_NE(check.faults[0].find("Put it back"), std::string::npos);
-  EXPECT_NE(check.faults[1].find("a.B.moved was `@1 text` and is now `@2 text`"),
+  ASSERT_EQ(check.errors.size(), 2u);
+  EXPECT_NE(check.errors[0].find("a.B.gone is gone"), std::string::npos);
+  EXPECT_NE(check.errors[0].find("Put it back"), std::string::npos);
+  EXPECT_NE(check.errors[1].find("a.B.moved was `@1 text` and is now `@2 text`"),
             std::string::npos);
-  EXPECT_NE(check.faults[1].find("give it its old ordinal"), std::string::npos);
+  EXPECT_NE(check.errors[1].find("give it its old ordinal"), std::string::npos);
 }
 
 TEST(Names, cpp_keywords_get_an_underscore) {

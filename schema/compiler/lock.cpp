@@ -69,11 +69,11 @@ LockCheck check_lock(std::string_view locked, std::string_view current) {
   for (const auto& [field, layout] : before) {
     auto at = now.find(field);
     if (at == now.end())
-      check.faults.push_back(field +
+      check.errors.push_back(field +
                              " is gone: stored objects hold it. Put it back; a field that is no "
                              "longer used stays, with its ordinal");
     else if (at->second != layout)
-      check.faults.push_back(field + " was `" + layout + "` and is now `" + at->second +
+      check.errors.push_back(field + " was `" + layout + "` and is now `" + at->second +
                              "`: give it its old ordinal, type and protobuf number, or add a new "
                              "field with the next free ordinal");
   }

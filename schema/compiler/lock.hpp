@@ -18,7 +18,7 @@ namespace shoal::schema::compiler {
 std::string lock_text(const std::vector<FileModel>& files);
 
 struct LockCheck {
-  std::vector<std::string> faults;  // each names the field and says what to do
+  std::vector<std::string> errors;  // each names the field and says what to do
   bool grown = false;               // there are new fields, which are not yet in the lock
 };
 LockCheck check_lock(std::string_view locked, std::string_view current);

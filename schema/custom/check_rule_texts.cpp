@@ -18,7 +18,7 @@ bool is_blank(std::string_view text) {
 
 // Why an expression cannot be used for values of this schema, or what it can cost.
 struct ExpressionCheck {
-  std::string fault;  // empty: none
+  std::string error;  // empty: none
   uint64_t cost = 0;
 };
 
@@ -28,10 +28,10 @@ ExpressionCheck check_expression(std::string_view text, const Value& rule, const
   const cel::Declaration variables[] = {{"self", &node},
                                         {"oldSelf", &node, is_true(rule, "optionalOldSelf")}};
   const auto expression = cel::Expression::parse(text);
-  std::string fault =
+  std::string error =
       expression ? cel::check(*expression, variables, wanted) : expression.status().message();
-  if (fault.empty()) return {"", cel::estimated_cost(*expression, variables)};
-  return {fault.starts_with("ERROR") ? std::string(failure) + fault : std::move(fault)};
+  if (error.empty()) return {"", cel::estimated_cost(*expression, variables)};
+  return {error.starts_with("ERROR") ? std::string(failure) + error : std::move(error)};
 }
 
 // Prints a rule like Kubernetes, with the names of its Go struct.
@@ -105,7 +105,7 @@ class RuleTextCheck {
     const auto condition =
         check_expression(text, rule, node, cel::Wanted::boolean, "compilation failed: ");
     const Path place = path.field("rule");
-    if (!condition.fault.empty()) return refuse(place, shown_rule(rule), condition.fault);
+    if (!condition.error.empty()) return refuse(place, shown_rule(rule), condition.error);
     costs_.add_rule(condition.cost, node, scope.times, place.in_brackets(), outcome_);
     check_message_expression(rule, node, path.field("messageExpression"));
     const bool uses_old = cel::Expression::parse(text).value().uses("oldSelf");
@@ -124,7 +124,7 @@ class RuleTextCheck {
     if (text.empty()) return;
     const auto message = check_expression(text, rule, node, cel::Wanted::text,
                                           "messageExpression compilation failed: ");
-    if (!message.fault.empty()) return refuse(path, shown_rule(rule), message.fault);
+    if (!message.error.empty()) return refuse(path, shown_rule(rule), message.error);
     costs_.add_message(message.cost, path.in_brackets(), outcome_);
   }
 

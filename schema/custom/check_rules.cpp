@@ -78,7 +78,7 @@ class RuleCheck {
     constexpr std::string_view too_expensive =
         "validation failed due to running out of cost budget, no further validation rules will be "
         "run";
-    if (!rule.condition) return refuse(path, node, "rule compile error: " + rule.fault);
+    if (!rule.condition) return refuse(path, node, "rule compile error: " + rule.error);
     if (rule.uses_old && !at.old && !rule.accepts_no_old) return;
     if (budget_ <= 0) return stop(path, node, too_expensive);
     const cel::Value old = at.old ? cel::Value::of(*at.old, &node) : cel::Value();

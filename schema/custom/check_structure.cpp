@@ -43,10 +43,10 @@ void check_restrictions(const Value& schema, bool skip_any_of, bool skip_first_a
   if (const Value* other = schema_of(schema, "not"))
     check_nested(*other, false, path.field("not"), outcome);
   const std::string pattern(text_of(schema, "pattern"));
-  if (const std::string fault = pattern.empty() ? std::string() : cel::Regex(pattern).fault();
-      !fault.empty())
+  if (const std::string error = pattern.empty() ? std::string() : cel::Regex(pattern).error();
+      !error.empty())
     outcome.add(schema::invalid(path.field("pattern").in_brackets(), schema::quoted(pattern),
-                                "must be a valid regular expression, but isn't: " + fault));
+                                "must be a valid regular expression, but isn't: " + error));
 }
 
 void check_nested(const Value& schema, bool skip_any_of, const Path& path, Outcome& outcome) {

@@ -140,7 +140,7 @@ std::vector<Cause> validate_selectable_fields(const std::vector<std::string>& js
     if (json_paths[i].empty()) continue;  // reported as missing
     const FieldPath found = find_field(compiled->root(), json_paths[i], false);
     if (!found.node) {
-      refuse("is an invalid path: " + found.fault);
+      refuse("is an invalid path: " + found.error);
       continue;
     }
     if (found.text.substr(0, found.text.find('.')) == "metadata")

@@ -56,7 +56,7 @@ bool enter(const std::string& name, FieldPath& found) {
 
 FieldPath find_field(const Node& root, std::string_view path, bool allow_brackets) {
   FieldPath found{.node = &root};
-  const auto fail = [](std::string words) { return FieldPath{.fault = std::move(words)}; };
+  const auto fail = [](std::string words) { return FieldPath{.error = std::move(words)}; };
   PathScanner scanner(path);
   while (const auto token = scanner.next()) {
     const bool bracket = *token == "[";

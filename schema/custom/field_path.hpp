@@ -12,7 +12,7 @@ namespace shoal::custom {
 struct FieldPath {
   const Node* node = nullptr;  // nullptr if there is a fault
   std::string text;            // in the notation of causes: spec.color; empty for an empty path
-  std::string fault;           // why the path is invalid, in the words of Kubernetes
+  std::string error;           // why the path is invalid, in the words of Kubernetes
 };
 
 FieldPath find_field(const Node& root, std::string_view path, bool allow_brackets = true);

@@ -44,8 +44,8 @@ bool is_duration(std::string_view text) {
 }
 
 // These formats accept the ambiguous notations that built-in fields refuse ("must not …").
-bool is_readable(const schema::Faults& faults) {
-  return faults.empty() || faults[0].starts_with("must not");
+bool is_readable(const schema::FieldErrors& errors) {
+  return errors.empty() || errors[0].starts_with("must not");
 }
 bool is_ip(std::string_view text) {
   return is_readable(schema::check_ip(text));

@@ -30,7 +30,7 @@ std::vector<Rule> compile_rules(const json::Value& schema, const Node& node) {
       rule.uses_old = condition->uses("oldSelf");
       rule.condition = std::move(*condition);
     } else {
-      rule.fault = condition.status().message();
+      rule.error = condition.status().message();
     }
     if (!rule.message_text.empty())
       if (auto message = cel::Expression::parse(rule.message_text))

@@ -14,7 +14,7 @@ namespace shoal::custom {
 struct Rule {
   std::string text;                          // as written, without outer white space
   std::optional<cel::Expression> condition;  // missing if the text is invalid
-  std::string fault;                         // why it is invalid
+  std::string error;                         // why it is invalid
   std::string message;
   std::string message_text;  // the expression for the message
   std::optional<cel::Expression> message_expression;

@@ -65,10 +65,10 @@ json::Value tree_of(const schema::Kind& kind, const schema::Box& object) {
   return tree.ok() ? std::move(*tree) : json::Value::object();
 }
 
-void prune_object(const schema::Kind& kind, schema::Box& object, std::vector<std::string>& faults) {
+void prune_object(const schema::Kind& kind, schema::Box& object, std::vector<std::string>& errors) {
   auto& resource = object.as<CustomResource>();
   json::Value content = content_of(resource);
-  prune(content, *custom_of(kind).schema, &faults);
+  prune(content, *custom_of(kind).schema, &errors);
   set_content(resource, std::move(content));
 }
 
@@ -87,14 +87,14 @@ Part changed_part(const schema::Kind& kind, const CustomResource& object,
 }
 
 void validate_object(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                     std::vector<Cause>& faults) {
+                     std::vector<Cause>& errors) {
   const CustomKind& custom = custom_of(kind);
   const ScalePaths* scale = custom.scale ? &*custom.scale : nullptr;
   const json::Value tree = tree_of(kind, object);
-  if (!old) return validate(tree, nullptr, *custom.schema, faults, Part::object, scale);
+  if (!old) return validate(tree, nullptr, *custom.schema, errors, Part::object, scale);
   const json::Value old_tree = tree_of(kind, *old);
   const Part part = changed_part(kind, object.as<CustomResource>(), old->as<CustomResource>());
-  validate(tree, &old_tree, *custom.schema, faults, part, scale);
+  validate(tree, &old_tree, *custom.schema, errors, part, scale);
 }
 
 void write_cells_of(const schema::Kind& kind, const schema::Box& object, const Ages& ages,

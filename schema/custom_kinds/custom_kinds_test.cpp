@@ -98,9 +98,9 @@ TEST(CustomKind, a_stored_object_gets_the_form_of_the_present_definition) {
 TEST(CustomResource, unknown_fields_are_reported_and_the_order_of_fields_does_not_matter) {
   const auto kind = kinds_of(widgets()).front();
   auto box = object(*kind, R"({"spec":{"size":2,"nope":1},"zzz":{"b":1,"a":2}})");
-  std::vector<std::string> faults;
-  custom_behaviour().prune(*kind, box, faults);
-  EXPECT_EQ(faults,
+  std::vector<std::string> errors;
+  custom_behaviour().prune(*kind, box, errors);
+  EXPECT_EQ(errors,
             (std::vector<std::string>{R"(unknown field "spec.nope")", R"(unknown field "zzz")"}));
   EXPECT_EQ(box.as<CustomResource>().spec.text(), R"({"size":2})");
   EXPECT_TRUE(box.as<CustomResource>().otherMembers.is_zero());

@@ -26,21 +26,21 @@ constexpr std::pair<std::string_view, int32_t> system_priorities[] = {
     {"system-cluster-critical", 2'000'000'000}, {"system-node-critical", 2'000'001'000}};
 
 void validate_api_service(const apiregistration::APIService& service, const std::string&,
-                          Faults& faults) {
+                          FieldErrors& errors) {
   const auto& spec = service.spec;
   const std::string name = spec.version + "." + spec.group;
   const auto refuse = [&](const char* field, const std::string& value, const std::string& why) {
-    faults.push_back(schema::invalid(field, value, why));
+    errors.push_back(schema::invalid(field, value, why));
   };
   if (service.metadata.name != name)
     refuse("metadata.name", schema::quoted(service.metadata.name),
            "must be `spec.version+\".\"+spec.group`: " + schema::quoted(name));
   if (spec.group.empty() && spec.version != "v1")
-    faults.push_back(schema::required(
+    errors.push_back(schema::required(
         "spec.group", "only v1 may have an empty group and it better be legacy kube"));
   if (!spec.group.empty())
-    add_invalid(faults, "spec.group", spec.group, schema::check_dns1123_subdomain(spec.group));
-  add_invalid(faults, "spec.version", spec.version, schema::check_dns1035_label(spec.version));
+    add_invalid(errors, "spec.group", spec.group, schema::check_dns1123_subdomain(spec.group));
+  add_invalid(errors, "spec.version", spec.version, schema::check_dns1035_label(spec.version));
   if (spec.groupPriorityMinimum <= 0 || spec.groupPriorityMinimum > group_priority_max)
     refuse("spec.groupPriorityMinimum", std::to_string(spec.groupPriorityMinimum),
            "must be positive and less than 20000");
@@ -57,8 +57,8 @@ void validate_api_service(const apiregistration::APIService& service, const std:
     return;
   }
   if (spec.service->namespace_.empty())
-    faults.push_back(schema::required("spec.service.namespace"));
-  if (spec.service->name.empty()) faults.push_back(schema::required("spec.service.name"));
+    errors.push_back(schema::required("spec.service.namespace"));
+  if (spec.service->name.empty()) errors.push_back(schema::required("spec.service.name"));
   if (const int32_t port = spec.service->port.value_or(1); port < 1 || port > UINT16_MAX)
     refuse("spec.service.port", std::to_string(port),
            "port is not valid: must be between 1 and 65535, inclusive");
@@ -67,27 +67,27 @@ void validate_api_service(const apiregistration::APIService& service, const std:
 }
 
 void validate_signing_request(const certificates::CertificateSigningRequestSpec& spec,
-                              const std::string& path, Faults& faults) {
+                              const std::string& path, FieldErrors& errors) {
   const std::string request = spec.request.value_or("");
   if (const auto read = read_signing_request(request); !read.ok()) {
     json::Writer text;
     text.base64(request);
-    faults.push_back(schema::invalid(path + ".request", spec.request ? text.take() : "null",
+    errors.push_back(schema::invalid(path + ".request", spec.request ? text.take() : "null",
                                      read.status().message()));
   }
-  if (spec.usages.empty()) faults.push_back(schema::required(path + ".usages"));
+  if (spec.usages.empty()) errors.push_back(schema::required(path + ".usages"));
   std::set<std::string_view> seen;
   for (size_t i = 0; i < spec.usages.size(); ++i)
     if (!seen.insert(spec.usages[i]).second)
-      faults.push_back(
+      errors.push_back(
           schema::duplicate(item_path(path, "usages", i), schema::quoted(spec.usages[i])));
   if (spec.signerName == "kubernetes.io/legacy-unknown")
-    faults.push_back(schema::invalid(path + ".signerName", schema::quoted(spec.signerName),
+    errors.push_back(schema::invalid(path + ".signerName", schema::quoted(spec.signerName),
                                      "the legacy signerName is not allowed via this API version"));
   else
-    validate_signer_name(spec.signerName, path + ".signerName", faults);
+    validate_signer_name(spec.signerName, path + ".signerName", errors);
   if (spec.expirationSeconds && *spec.expirationSeconds < certificate_life_min_s)
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path + ".expirationSeconds", std::to_string(*spec.expirationSeconds),
                         "may not specify a duration less than 600 seconds (10 minutes)"));
 }
@@ -108,39 +108,39 @@ std::string system_name_fault(const scheduling::PriorityClass& priority) {
 }
 
 void validate_priority_class(const scheduling::PriorityClass& priority, const std::string&,
-                             Faults& faults) {
+                             FieldErrors& errors) {
   if (priority.metadata.name.starts_with("system-")) {
-    if (const auto fault = system_name_fault(priority); !fault.empty())
-      faults.push_back(
+    if (const auto error = system_name_fault(priority); !error.empty())
+      errors.push_back(
           schema::forbidden("metadata.name",
                             "priority class names with 'system-' prefix are reserved for system "
                             "use only. error: " +
-                                fault));
+                                error));
   } else if (priority.value > user_priority_max) {
-    faults.push_back(schema::forbidden(
+    errors.push_back(schema::forbidden(
         "value", "maximum allowed value of a user defined priority is 1000000000"));
   }
   const auto& policy = priority.preemptionPolicy;
   if (policy == "")
-    faults.push_back(schema::required("preemptionPolicy"));
+    errors.push_back(schema::required("preemptionPolicy"));
   else if (policy && *policy != "PreemptLowerPriority" && *policy != "Never")
-    faults.push_back(schema::not_supported("preemptionPolicy", schema::quoted(*policy),
+    errors.push_back(schema::not_supported("preemptionPolicy", schema::quoted(*policy),
                                            {"PreemptLowerPriority", "Never"}));
 }
 
 void validate_runtime_class(const runtime_class::RuntimeClass& runtime, const std::string&,
-                            Faults& faults) {
+                            FieldErrors& errors) {
   if (!runtime.handler.empty())
-    add_invalid(faults, "handler", runtime.handler, schema::check_dns1123_label(runtime.handler));
+    add_invalid(errors, "handler", runtime.handler, schema::check_dns1123_label(runtime.handler));
   if (runtime.overhead)
-    validate_resources({.limits = runtime.overhead->podFixed}, "overhead", faults);
+    validate_resources({.limits = runtime.overhead->podFixed}, "overhead", errors);
   if (!runtime.scheduling) return;
-  validate_labels(runtime.scheduling->nodeSelector, "scheduling.nodeSelector", faults);
+  validate_labels(runtime.scheduling->nodeSelector, "scheduling.nodeSelector", errors);
   std::set<std::string> seen;
   for (size_t i = 0; i < runtime.scheduling->tolerations.size(); ++i) {
     const core::Toleration& one = runtime.scheduling->tolerations[i];
     if (!seen.insert(as_json(std::vector{one.key, one.operator_, one.value, one.effect})).second)
-      faults.push_back(schema::duplicate(item_path("scheduling", "tolerations", i), as_json(one)));
+      errors.push_back(schema::duplicate(item_path("scheduling", "tolerations", i), as_json(one)));
   }
 }
 

@@ -74,7 +74,7 @@ std::string run(std::istream& in) {
   return out.str();
 }
 
-class KindFaults : public testing::TestWithParam<const char*> {};
+class KindErrors : public testing::TestWithParam<const char*> {};
 
 TEST_P(KindFaults, are_those_recorded_of_kubernetes) {
   const std::string path = std::string("testdata/") + GetParam() + ".txt";
@@ -86,7 +86,7 @@ TEST_P(KindFaults, are_those_recorded_of_kubernetes) {
   EXPECT_EQ(now, recorded.str());
 }
 
-INSTANTIATE_TEST_SUITE_P(Of, KindFaults,
+INSTANTIATE_TEST_SUITE_P(Of, KindErrors,
                          testing::Values("metadata", "pods", "containers", "volumes", "workloads",
                                          "services", "configuration", "nodes", "updates", "jobs",
                                          "autoscaling", "networking", "access", "storage",

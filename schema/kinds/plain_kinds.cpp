@@ -15,7 +15,7 @@ namespace {
 
 // Of a registered driver, only the number of volumes can change.
 void keep_drivers(const storage::CSINodeSpec& next, const storage::CSINodeSpec& old,
-                  Faults& faults) {
+                  FieldErrors& errors) {
   std::map<std::string_view, const storage::CSINodeDriver*> known;
   for (const auto& driver : old.drivers) known[driver.name] = &driver;
   for (const auto& driver : next.drivers) {
@@ -23,32 +23,32 @@ void keep_drivers(const storage::CSINodeSpec& next, const storage::CSINodeSpec& 
     if (found == known.end()) continue;
     if (driver.nodeID != found->second->nodeID ||
         driver.topologyKeys != found->second->topologyKeys)
-      faults.push_back(schema::invalid("spec.drivers", as_json(driver), "field is immutable"));
+      errors.push_back(schema::invalid("spec.drivers", as_json(driver), "field is immutable"));
   }
 }
 
 // A range of the other IP family can be added.
 void keep_ranges(const std::vector<std::string>& next, const std::vector<std::string>& old,
-                 Faults& faults) {
+                 FieldErrors& errors) {
   const bool extended = old.size() == 1 && next.size() == 2;
   if (!extended)
-    std::erase_if(faults, [](const Cause& cause) { return cause.field.starts_with("spec.cidrs"); });
+    std::erase_if(errors, [](const Cause& cause) { return cause.field.starts_with("spec.cidrs"); });
   if (next.size() != old.size() && !extended)
-    return faults.push_back(
+    return errors.push_back(
         schema::invalid("spec.cidrs", next.empty() ? "null" : as_json(next), "field is immutable"));
   for (size_t i = 0; i < old.size(); ++i)
     if (next[i] != old[i])
-      add_invalid(faults, item_path("spec", "cidrs", i), next[i], {"field is immutable"});
+      add_invalid(errors, item_path("spec", "cidrs", i), next[i], {"field is immutable"});
 }
 
 }  // namespace
 
-void validate_plain_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_plain_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   if (next.is<storage::CSINode>())
-    keep_drivers(next.as<storage::CSINode>().spec, old.as<storage::CSINode>().spec, faults);
+    keep_drivers(next.as<storage::CSINode>().spec, old.as<storage::CSINode>().spec, errors);
   if (next.is<networking::ServiceCIDR>())
     keep_ranges(next.as<networking::ServiceCIDR>().spec.cidrs,
-                old.as<networking::ServiceCIDR>().spec.cidrs, faults);
+                old.as<networking::ServiceCIDR>().spec.cidrs, errors);
 }
 
 void warn_of_plain_kind(const schema::Box& object, const schema::Box* old,

@@ -11,7 +11,7 @@ namespace shoal {
 
 // Adds a fault for each change that is not allowed.
 void validate_plain_update(const schema::Box& next, const schema::Box& old,
-                           std::vector<Cause>& faults);
+                           std::vector<Cause>& errors);
 
 // `old` is null for a new object.
 void warn_of_plain_kind(const schema::Box& object, const schema::Box* old,

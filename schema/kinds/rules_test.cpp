@@ -110,17 +110,17 @@ TEST(WorkloadRules, a_selector_must_choose_its_own_template) {
   spec.selector->matchLabels["app"] = "a";
   spec.template_.metadata.labels["app"] = "b";
   spec.template_.spec.restartPolicy = "Always";
-  Faults faults;
-  validate_deployment_spec(spec, "spec", faults);
-  ASSERT_EQ(faults.size(), 1u);
-  EXPECT_EQ(faults[0].field, "spec.template.metadata.labels");
-  EXPECT_EQ(faults[0].message,
+  FieldErrors errors;
+  validate_deployment_spec(spec, "spec", errors);
+  ASSERT_EQ(errors.size(), 1u);
+  EXPECT_EQ(errors[0].field, "spec.template.metadata.labels");
+  EXPECT_EQ(errors[0].message,
             "Invalid value: {\"app\":\"b\"}: `selector` does not match template `labels`");
   spec.template_.metadata.labels["app"] = "a";
   spec.selector->matchExpressions.push_back({.key = "app", .operator_ = "NotIn", .values = {"z"}});
-  faults.clear();
-  validate_deployment_spec(spec, "spec", faults);
-  EXPECT_TRUE(faults.empty());
+  errors.clear();
+  validate_deployment_spec(spec, "spec", errors);
+  EXPECT_TRUE(errors.empty());
 }
 
 TEST(WorkloadRules, a_rolling_update_has_its_numbers) {

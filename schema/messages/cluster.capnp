@@ -121,7 +121,7 @@ struct FeedAsk {
   # 0: start.
 }
 
-struct FeedNews {
+struct FeedUpdate {
   taken @0 :UInt64;
   done @1 :Bool;
   meta @2 :Data;
@@ -191,7 +191,7 @@ struct Observation {
   }
 }
 
-struct DiskSaying {
+struct DiskReport {
   # The free space on a member's disk. Sent to all other members.
   state @0 :UInt8;
   # 0: enough space; 1: below the soft limit; 2: below the critical limit.

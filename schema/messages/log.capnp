@@ -30,12 +30,12 @@ struct Transaction {
   user @4 :Text;
   trace @5 :UInt64;
   cause @6 :UInt64;
-  guards @7 :List(Guard);
+  preconditions @7 :List(Precondition);
   writes @8 :List(Write);
   records @9 :List(Record);
 }
 
-struct Guard {
+struct Precondition {
   # A condition. If it does not hold when the transaction is applied, the whole transaction is
   # refused.
   subject @0 :Text;

@@ -34,33 +34,34 @@ std::string text(capnp::Text::Reader reader) {
   return {reader.begin(), reader.size()};
 }
 
-std::optional<Guard> decode(wire::Guard::Reader in) {
+std::optional<Precondition> decode(wire::Precondition::Reader in) {
   auto subject = text(in.getSubject());
   switch (in.which()) {
-    case wire::Guard::ABSENT:
-      return guard::Absent{std::move(subject)};
-    case wire::Guard::UID:
-      return guard::HasUid{std::move(subject), text(in.getUid())};
-    case wire::Guard::REVISION:
-      return guard::AtRevision{std::move(subject), Revision{in.getRevision()}};
-    case wire::Guard::SHARD_EPOCH:
-      return guard::AtShardEpoch{std::move(subject), ShardEpoch{in.getShardEpoch()}};
-    case wire::Guard::NODE_EPOCH:
-      return guard::AtNodeEpoch{std::move(subject), NodeEpoch{in.getNodeEpoch()}};
-    case wire::Guard::NAMESPACE_ACTIVE:
-      return guard::NamespaceActive{std::move(subject)};
-    case wire::Guard::COUNTER: {
+    case wire::Precondition::ABSENT:
+      return precondition::Absent{std::move(subject)};
+    case wire::Precondition::UID:
+      return precondition::HasUid{std::move(subject), text(in.getUid())};
+    case wire::Precondition::REVISION:
+      return precondition::AtRevision{std::move(subject), Revision{in.getRevision()}};
+    case wire::Precondition::SHARD_EPOCH:
+      return precondition::AtShardEpoch{std::move(subject), ShardEpoch{in.getShardEpoch()}};
+    case wire::Precondition::NODE_EPOCH:
+      return precondition::AtNodeEpoch{std::move(subject), NodeEpoch{in.getNodeEpoch()}};
+    case wire::Precondition::NAMESPACE_ACTIVE:
+      return precondition::NamespaceActive{std::move(subject)};
+    case wire::Precondition::COUNTER: {
       const auto counter = in.getCounter();
-      return guard::Counter{std::move(subject), counter.getDelta(), counter.getLimit()};
+      return precondition::Counter{std::move(subject), counter.getDelta(), counter.getLimit()};
     }
-    case wire::Guard::CLAIM: {
+    case wire::Precondition::CLAIM: {
       const auto claim = in.getClaim();
-      return guard::Claim{std::move(subject), text(claim.getValue()), text(claim.getHolder())};
+      return precondition::Claim{std::move(subject), text(claim.getValue()),
+                                 text(claim.getHolder())};
     }
-    case wire::Guard::PLACEMENT_SEQUENCE:
-      return guard::PlacementSequence{std::move(subject), in.getPlacementSequence()};
-    case wire::Guard::LEVEL_AT_MOST:
-      return guard::LevelAtMost{in.getLevelAtMost()};
+    case wire::Precondition::PLACEMENT_SEQUENCE:
+      return precondition::PlacementSequence{std::move(subject), in.getPlacementSequence()};
+    case wire::Precondition::LEVEL_AT_MOST:
+      return precondition::LevelAtMost{in.getLevelAtMost()};
   }
   return {};  // a variant of a newer format
 }
@@ -130,10 +131,10 @@ std::optional<Write> decode(wire::Write::Reader in, const Bytes& whole) {
   return {};
 }
 
-// True if the cluster's level allows this guard. A program that knows a newer guard must refuse it
-// at a lower level, because older programs, which do not know it, refuse it, too.
-bool is_of(const Guard& guard, uint32_t level) {
-  return level_of(guard) <= level;
+// True if the cluster's level allows this precondition. A program that knows a newer precondition
+// must refuse it at a lower level, because older programs, which do not know it, refuse it, too.
+bool is_of(const Precondition& precondition, uint32_t level) {
+  return level_of(precondition) <= level;
 }
 template <class Part>
 bool is_of(const Part&, uint32_t) {
@@ -168,7 +169,7 @@ Result<Transaction> read_transaction(wire::Transaction::Reader in, const Bytes& 
   out.user = text(in.getUser());
   out.trace = {in.getTrace()};
   out.cause = in.getCause();
-  SHOAL_TRY(decode_all(in.getGuards(), written, out.guards));
+  SHOAL_TRY(decode_all(in.getPreconditions(), written, out.preconditions));
   SHOAL_TRY(decode_all(in.getWrites(), written, out.writes, whole));
   SHOAL_TRY(decode_all(in.getRecords(), written, out.records));
   SHOAL_TRY(check_bounds(out));

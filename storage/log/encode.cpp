@@ -28,29 +28,35 @@ capnp::Data::Reader data(const Bytes& bytes) {
   return {reinterpret_cast<const kj::byte*>(bytes.data()), bytes.size()};
 }
 
-struct GuardWriter {
-  wire::Guard::Builder out;
-  void operator()(const guard::Absent& g) { subject(g.key).setAbsent(); }
-  void operator()(const guard::HasUid& g) { subject(g.key).setUid(text(g.uid)); }
-  void operator()(const guard::AtRevision& g) { subject(g.key).setRevision(g.revision.value); }
-  void operator()(const guard::AtShardEpoch& g) { subject(g.shard).setShardEpoch(g.epoch.value); }
-  void operator()(const guard::AtNodeEpoch& g) { subject(g.node).setNodeEpoch(g.epoch.value); }
-  void operator()(const guard::NamespaceActive& g) { subject(g.key).setNamespaceActive(); }
-  void operator()(const guard::Counter& g) {
+struct PreconditionWriter {
+  wire::Precondition::Builder out;
+  void operator()(const precondition::Absent& g) { subject(g.key).setAbsent(); }
+  void operator()(const precondition::HasUid& g) { subject(g.key).setUid(text(g.uid)); }
+  void operator()(const precondition::AtRevision& g) {
+    subject(g.key).setRevision(g.revision.value);
+  }
+  void operator()(const precondition::AtShardEpoch& g) {
+    subject(g.shard).setShardEpoch(g.epoch.value);
+  }
+  void operator()(const precondition::AtNodeEpoch& g) {
+    subject(g.node).setNodeEpoch(g.epoch.value);
+  }
+  void operator()(const precondition::NamespaceActive& g) { subject(g.key).setNamespaceActive(); }
+  void operator()(const precondition::Counter& g) {
     auto counter = subject(g.counter).initCounter();
     counter.setDelta(g.delta);
     counter.setLimit(g.limit);
   }
-  void operator()(const guard::Claim& g) {
+  void operator()(const precondition::Claim& g) {
     auto claim = subject(g.pool).initClaim();
     claim.setValue(text(g.value));
     claim.setHolder(text(g.holder));
   }
-  void operator()(const guard::PlacementSequence& g) {
+  void operator()(const precondition::PlacementSequence& g) {
     subject(g.node).setPlacementSequence(g.sequence);
   }
-  void operator()(const guard::LevelAtMost& g) { out.setLevelAtMost(g.level); }
-  wire::Guard::Builder& subject(const std::string& name) {
+  void operator()(const precondition::LevelAtMost& g) { out.setLevelAtMost(g.level); }
+  wire::Precondition::Builder& subject(const std::string& name) {
     out.setSubject(text(name));
     return out;
   }
@@ -110,7 +116,7 @@ void fill(wire::Write::Builder out, const Write& write) {
 }
 
 size_t words_hint(const Transaction& transaction) {
-  size_t bytes = 512 + 64 * (transaction.guards.size() + transaction.records.size());
+  size_t bytes = 512 + 64 * (transaction.preconditions.size() + transaction.records.size());
   for (const auto& write : transaction.writes)
     bytes += 256 + write.key.size() + (write.body ? write.body->size() : 0) +
              64 * (write.indexes.size() + write.touched_nodes.size());
@@ -126,13 +132,14 @@ std::string node_origin(std::string_view node) {
   return "node/" + std::string(node);
 }
 
-uint32_t level_of(const Guard& guard) {
-  return std::holds_alternative<guard::LevelAtMost>(guard) ? 2 : level_first;
+uint32_t level_of(const Precondition& precondition) {
+  return std::holds_alternative<precondition::LevelAtMost>(precondition) ? 2 : level_first;
 }
 
 uint32_t level_of(const Transaction& transaction) {
   uint32_t level = level_first;
-  for (const auto& guard : transaction.guards) level = std::max(level, level_of(guard));
+  for (const auto& precondition : transaction.preconditions)
+    level = std::max(level, level_of(precondition));
   return level;
 }
 
@@ -147,9 +154,9 @@ Result<Bytes> encode(const Transaction& transaction) {
   out.setUser(text(transaction.user));
   out.setTrace(transaction.trace.value);
   out.setCause(transaction.cause);
-  auto guards = out.initGuards(transaction.guards.size());
-  for (uint32_t i = 0; i < guards.size(); ++i)
-    std::visit(GuardWriter{guards[i]}, transaction.guards[i]);
+  auto preconditions = out.initPreconditions(transaction.preconditions.size());
+  for (uint32_t i = 0; i < preconditions.size(); ++i)
+    std::visit(PreconditionWriter{preconditions[i]}, transaction.preconditions[i]);
   auto writes = out.initWrites(transaction.writes.size());
   for (uint32_t i = 0; i < writes.size(); ++i) fill(writes[i], transaction.writes[i]);
   auto records = out.initRecords(transaction.records.size());

@@ -10,8 +10,8 @@ inline constexpr std::string_view leader_shard = "leader";
 
 // Holds only in an entry that the leader of this term has appended. If the transaction is sent
 // again after a failover, it is refused.
-inline Guard in_term(Term term) {
-  return guard::AtShardEpoch{std::string(leader_shard), ShardEpoch{term.value}};
+inline Precondition in_term(Term term) {
+  return precondition::AtShardEpoch{std::string(leader_shard), ShardEpoch{term.value}};
 }
 
 }  // namespace shoal::log

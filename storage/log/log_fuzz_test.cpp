@@ -12,8 +12,8 @@ Bytes transaction() {
   t.origin = {node_origin("n1"), 7};
   t.sequence = {3};
   t.user = "system:admin";
-  t.guards = {guard::HasUid{"/pods/a/b", "u"}, guard::Counter{"quota", -4, 9},
-              guard::Claim{"ip", "10.0.0.1", "u"}};
+  t.preconditions = {precondition::HasUid{"/pods/a/b", "u"}, precondition::Counter{"quota", -4, 9},
+                     precondition::Claim{"ip", "10.0.0.1", "u"}};
   Write put;
   put.key = "/pods/a/b", put.uid = "u", put.body = Bytes::copy("a body");
   put.indexes = {{"node", "n1"}}, put.touched_nodes = {"n1", "n2"};
@@ -26,7 +26,7 @@ Bytes transaction() {
 }
 
 size_t parts(const Transaction& t) {
-  return t.guards.size() + t.writes.size() + t.records.size();
+  return t.preconditions.size() + t.writes.size() + t.records.size();
 }
 
 // A transaction that can be decoded must be within the limits, and encoding and decoding it again

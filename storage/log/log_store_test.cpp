@@ -57,18 +57,18 @@ TEST(LogStore, an_entry_that_cannot_be_read_is_told_and_ends_the_answer) {
     MemoryDisk disk(engine::Durability::log);
     (void)open(disk)->save(save({entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1), entry(5, 1)}));
     auto log = open(disk);  // no entries are in memory
-    std::vector<std::string> told;
+    std::vector<std::string> reported;
     log->on_unreadable([&](const Status& why) {
       EXPECT_TRUE(engine::is_damaged(why));
-      told.push_back(why.message());
+      reported.push_back(why.message());
     });
     EXPECT_EQ(log->entries({1}, {6}, 1 << 20).size(), 5u);
     EXPECT_EQ(log->entries({2}, {99}, 1 << 20).size(), 4u) << "there are no more";
     EXPECT_EQ(log->entries({1}, {6}, 1).size(), 1u) << "nor was more asked for";
-    ASSERT_TRUE(told.empty());
+    ASSERT_TRUE(reported.empty());
     ASSERT_TRUE(disk.flip_bit(engine::Family::entries, dice + 5 * 9 * 8));
     EXPECT_EQ(log->entries({1}, {6}, 1 << 20).size(), dice);
-    EXPECT_EQ(told, std::vector{"the log is damaged: entry " + std::to_string(dice + 1)});
+    EXPECT_EQ(reported, std::vector{"the log is damaged: entry " + std::to_string(dice + 1)});
   }
 }
 

@@ -10,7 +10,7 @@ namespace shoal::store {
 enum class Encoding : uint8_t { plain = 0, packed = 1, compressed = 2, encrypted = 3 };
 
 enum ObjectFlag : uint32_t {
-  // The namespace, or the definition of a custom resource, is being deleted: the guard
+  // The namespace, or the definition of a custom resource, is being deleted: the precondition
   // NamespaceActive refuses it.
   flag_namespace_terminating = 1u << 0,
 };

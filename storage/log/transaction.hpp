@@ -24,7 +24,8 @@ namespace shoal::log {
 inline constexpr size_t entry_bytes_max = 16u << 20;
 inline constexpr size_t entry_transactions_max = 4096;
 inline constexpr size_t transaction_bytes_max = 4u << 20;
-inline constexpr size_t transaction_parts_max = 4096;  // for each of guards, writes and records
+inline constexpr size_t transaction_parts_max =
+    4096;  // for each of preconditions, writes and records
 inline constexpr size_t key_bytes_max = 1024;          // also the limit for all other names
 inline constexpr size_t write_indexes_max = 64;        // also the limit for touched nodes
 inline constexpr size_t expiry_objects_max = 4096;     // deleted by one expiry record
@@ -41,9 +42,9 @@ struct Origin {
 std::string shard_origin(std::string_view shard);  // "shard/deployments-0"
 std::string node_origin(std::string_view node);    // "node/n1"
 
-// Guards: conditions that are checked when the transaction is applied. If one does not hold, the
-// whole transaction is refused.
-namespace guard {
+// Preconditions: conditions that are checked when the transaction is applied. If one does not hold,
+// the whole transaction is refused.
+namespace precondition {
 struct Absent {
   std::string key;
   bool operator==(const Absent&) const = default;
@@ -99,10 +100,12 @@ struct LevelAtMost {
   uint32_t level = 0;
   bool operator==(const LevelAtMost&) const = default;
 };
-}  // namespace guard
-using Guard = std::variant<guard::Absent, guard::HasUid, guard::AtRevision, guard::AtShardEpoch,
-                           guard::AtNodeEpoch, guard::NamespaceActive, guard::Counter, guard::Claim,
-                           guard::PlacementSequence, guard::LevelAtMost>;
+}  // namespace precondition
+using Precondition =
+    std::variant<precondition::Absent, precondition::HasUid, precondition::AtRevision,
+                 precondition::AtShardEpoch, precondition::AtNodeEpoch,
+                 precondition::NamespaceActive, precondition::Counter, precondition::Claim,
+                 precondition::PlacementSequence, precondition::LevelAtMost>;
 
 // Writes or deletes one object. A transaction may contain each key only once.
 struct Write {
@@ -150,7 +153,7 @@ struct CounterSet {
   bool operator==(const CounterSet&) const = default;
 };
 // Claims a value for `holder`, even if another holder has it. Only for repairs; normal writers use
-// guard::Claim.
+// precondition::Claim.
 struct Claim {
   std::string pool;
   std::string value;
@@ -202,7 +205,7 @@ struct Transaction {
   std::string user;
   TraceId trace;
   uint64_t cause = 0;  // the id of the message that caused this transaction
-  std::vector<Guard> guards;
+  std::vector<Precondition> preconditions;
   std::vector<Write> writes;
   std::vector<Record> records;
   bool operator==(const Transaction&) const = default;
@@ -216,7 +219,7 @@ struct Entry {
 };
 
 // The lowest feature level that allows the cluster to apply this. Encoded with the transaction.
-uint32_t level_of(const Guard& guard);
+uint32_t level_of(const Precondition& precondition);
 uint32_t level_of(const Transaction& transaction);
 
 // Checks the limits, so that every encoded transaction can be applied.

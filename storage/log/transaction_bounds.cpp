@@ -25,17 +25,19 @@ Status check_names(std::initializer_list<std::string_view> names) {
   return {};
 }
 
-struct GuardCheck {
-  Status operator()(const guard::Absent& g) { return check_name(g.key); }
-  Status operator()(const guard::HasUid& g) { return check_names({g.key, g.uid}); }
-  Status operator()(const guard::AtRevision& g) { return check_name(g.key); }
-  Status operator()(const guard::AtShardEpoch& g) { return check_name(g.shard); }
-  Status operator()(const guard::AtNodeEpoch& g) { return check_name(g.node); }
-  Status operator()(const guard::NamespaceActive& g) { return check_name(g.key); }
-  Status operator()(const guard::Counter& g) { return check_name(g.counter); }
-  Status operator()(const guard::Claim& g) { return check_names({g.pool, g.value, g.holder}); }
-  Status operator()(const guard::PlacementSequence& g) { return check_name(g.node); }
-  Status operator()(const guard::LevelAtMost&) { return {}; }
+struct PreconditionCheck {
+  Status operator()(const precondition::Absent& g) { return check_name(g.key); }
+  Status operator()(const precondition::HasUid& g) { return check_names({g.key, g.uid}); }
+  Status operator()(const precondition::AtRevision& g) { return check_name(g.key); }
+  Status operator()(const precondition::AtShardEpoch& g) { return check_name(g.shard); }
+  Status operator()(const precondition::AtNodeEpoch& g) { return check_name(g.node); }
+  Status operator()(const precondition::NamespaceActive& g) { return check_name(g.key); }
+  Status operator()(const precondition::Counter& g) { return check_name(g.counter); }
+  Status operator()(const precondition::Claim& g) {
+    return check_names({g.pool, g.value, g.holder});
+  }
+  Status operator()(const precondition::PlacementSequence& g) { return check_name(g.node); }
+  Status operator()(const precondition::LevelAtMost&) { return {}; }
 };
 
 struct RecordCheck {
@@ -93,9 +95,10 @@ Status check_bounds(const Transaction& transaction) {
   if (transaction.user.size() > key_bytes_max) return too_large("user", transaction.user.size());
   if (!transaction.sequence) return out_of_bounds("a sequence of zero");
   for (const auto parts :
-       {transaction.guards.size(), transaction.writes.size(), transaction.records.size()})
+       {transaction.preconditions.size(), transaction.writes.size(), transaction.records.size()})
     if (parts > transaction_parts_max) return too_large("transaction's parts", parts);
-  for (const auto& guard : transaction.guards) SHOAL_TRY(std::visit(GuardCheck{}, guard));
+  for (const auto& precondition : transaction.preconditions)
+    SHOAL_TRY(std::visit(PreconditionCheck{}, precondition));
   for (const auto& record : transaction.records) SHOAL_TRY(std::visit(RecordCheck{}, record));
   for (const auto& write : transaction.writes) SHOAL_TRY(check_write(write));
   return check_keys_differ(transaction.writes);

@@ -15,16 +15,16 @@ Transaction one_of_everything() {
   t.user = "system:admin";
   t.trace = {11};
   t.cause = 12;
-  t.guards = {guard::Absent{"/pods/a/b"},
-              guard::HasUid{"/pods/a/b", "u"},
-              guard::AtRevision{"/pods/a/b", Revision{5}},
-              guard::AtShardEpoch{"s", ShardEpoch{2}},
-              guard::AtNodeEpoch{"n1", NodeEpoch{3}},
-              guard::NamespaceActive{"/namespaces/a"},
-              guard::Counter{"quota", -4, 9},
-              guard::Claim{"ip", "10.0.0.1", "u"},
-              guard::PlacementSequence{"n1", 8},
-              guard::LevelAtMost{2}};
+  t.preconditions = {precondition::Absent{"/pods/a/b"},
+                     precondition::HasUid{"/pods/a/b", "u"},
+                     precondition::AtRevision{"/pods/a/b", Revision{5}},
+                     precondition::AtShardEpoch{"s", ShardEpoch{2}},
+                     precondition::AtNodeEpoch{"n1", NodeEpoch{3}},
+                     precondition::NamespaceActive{"/namespaces/a"},
+                     precondition::Counter{"quota", -4, 9},
+                     precondition::Claim{"ip", "10.0.0.1", "u"},
+                     precondition::PlacementSequence{"n1", 8},
+                     precondition::LevelAtMost{2}};
   Write put;
   put.key = "/pods/a/b";
   put.uid = "u";
@@ -71,11 +71,11 @@ TEST(Transaction, says_the_level_that_brought_its_newest_part_and_is_read_from_t
   EXPECT_EQ(level_of(t), 2u);
   EXPECT_EQ(decode_transaction(*encode(t), 1).status().code(), Code::unavailable);
   EXPECT_TRUE(decode_transaction(*encode(t), 2).ok());
-  // A transaction with a guard above its own level is malformed, on programs that know the guard
-  // and on those that do not.
+  // A transaction with a precondition above its own level is malformed, on programs that know the
+  // precondition and on those that do not.
   EXPECT_EQ(decode_transaction(written_as_of(1, t), 2).status().code(), Code::bad_request);
   EXPECT_EQ(decode_transaction(written_as_of(0, t)).status().code(), Code::bad_request);
-  t.guards.pop_back();
+  t.preconditions.pop_back();
   EXPECT_EQ(level_of(t), 1u);
   EXPECT_TRUE(decode_transaction(*encode(t), 1).ok());
   EXPECT_TRUE(decode_transaction(written_as_of(2, t), 2).ok()) << "it may claim to be newer";

@@ -42,7 +42,7 @@ std::vector<store::IndexKey> index_keys(const schema::Kind& kind, const meta::Ob
 }
 
 // Objects exist in a namespace, and custom resources because of their definition. While one of the
-// two is being deleted, the guard NamespaceActive refuses new objects that depend on it.
+// two is being deleted, the precondition NamespaceActive refuses new objects that depend on it.
 uint32_t flags_of(const meta::ObjectMeta& metadata, const schema::Box& value) {
   const bool contains =
       value.is<core::Namespace>() || value.is<apiextensions::CustomResourceDefinition>();

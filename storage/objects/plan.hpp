@@ -2,7 +2,8 @@
 // Plan is the list of changes that a decision asks for. It is so specific that no further decision
 // is needed to carry it out. Each unit of a plan is committed or refused as a whole, independently
 // of the others. Each operation passes through the same admission as a client's request before it
-// is proposed, and its guards are checked again when the transaction is applied. Plain values.
+// is proposed, and its preconditions are checked again when the transaction is applied. Plain
+// values.
 
 #include <optional>
 #include <string>
@@ -63,7 +64,8 @@ struct Unit {
 struct Plan {
   std::vector<Unit> units;
   std::vector<Report> reports;         // about the object that the plan was made for
-  std::optional<Duration> look_again;  // when a decision depends on the time: a deadline, a backoff
+  std::optional<Duration>
+      requeue_after;  // when a decision depends on the time: a deadline, a backoff
   bool empty() const { return units.empty() && reports.empty(); }
 };
 

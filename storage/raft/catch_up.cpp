@@ -23,7 +23,7 @@ namespace {
 
 constexpr int leaderless_timeouts = 3;  // in election timeouts
 
-void want_entries(Core& core, MemberId voter, LogIndex hint) {
+void want_entries(RaftState& core, MemberId voter, LogIndex hint) {
   Message message = to_peer(core, MessageType::vote, voter);
   message.index = core.log.last_index();
   message.log_term = core.log.last_term();
@@ -37,7 +37,7 @@ void want_entries(Core& core, MemberId voter, LogIndex hint) {
 // Adds information about this member's newer log to a rejection. The reply to a pre-vote contains
 // its last entry. The reply to a vote request contains entries after the point up to which both
 // logs may agree, if they were requested.
-void refuse_for_log(Core& core, const Message& question, Message& reply) {
+void refuse_for_log(RaftState& core, const Message& question, Message& reply) {
   if (core.log.up_to_date(question.index, question.log_term)) return;
   if (question.type == MessageType::pre_vote) {
     reply.index = core.log.last_index();
@@ -57,7 +57,7 @@ void refuse_for_log(Core& core, const Message& question, Message& reply) {
   reply.entries = *std::move(entries);
 }
 
-bool refused_for_log(Core& core, const Message& reply) {
+bool refused_for_log(RaftState& core, const Message& reply) {
   const LogIndex last = reply.entries.empty() ? reply.index : reply.entries.back().index;
   const Term last_term = reply.entries.empty() ? reply.log_term : reply.entries.back().term;
   const bool newer = (last || last_term) && core.log.up_to_date(last, last_term);
@@ -66,7 +66,7 @@ bool refused_for_log(Core& core, const Message& reply) {
   return newer;
 }
 
-bool should_catch_up(const Core& core) {
+bool should_catch_up(const RaftState& core) {
   const bool others_may_win = std::any_of(core.newer.begin(), core.newer.end(),
                                           [&](MemberId id) { return may_lead(core, id); });
   if (others_may_win && core.leaderless < leaderless_timeouts * core.config.election_ticks)
@@ -78,7 +78,7 @@ bool should_catch_up(const Core& core) {
 }
 
 // Appends the entries only if they connect to this log. Otherwise it requests earlier ones.
-void adopt_newer_log(Core& core, const Message& reply) {
+void adopt_newer_log(RaftState& core, const Message& reply) {
   if (core.membership().is_witness(core.config.id) || !well_formed(reply)) return;
   if (reply.index < core.log.committed()) return;
   if (!core.log.matches(reply.index, reply.log_term)) {

@@ -11,7 +11,7 @@ namespace {
 constexpr int election_rank_max = 4;
 constexpr int held_timeout = 5;  // in election timeouts without a leader
 
-void restart_election_timer(Core& core) {
+void restart_election_timer(RaftState& core) {
   const int rank = std::clamp(core.config.election_rank, 0, election_rank_max);
   const int base = core.config.election_ticks;
   core.election_elapsed = 0;
@@ -20,7 +20,7 @@ void restart_election_timer(Core& core) {
 }
 
 // Clears everything that belongs to the previous role.
-void reset(Core& core) {
+void reset(RaftState& core) {
   core.votes.clear();
   core.peers.clear();
   core.departing.clear();
@@ -41,7 +41,7 @@ void reset(Core& core) {
 }
 
 // Sends requests to all voters that have not granted their vote yet.
-void ask_for_votes(Core& core, MessageType type, Term term, std::vector<Message>& outbox) {
+void ask_for_votes(RaftState& core, MessageType type, Term term, std::vector<Message>& outbox) {
   for (MemberId id : core.membership().members()) {
     if (id == core.config.id || !core.membership().is_voter(id)) continue;
     if (auto it = core.votes.find(id); it != core.votes.end() && it->second) continue;
@@ -61,7 +61,7 @@ void ask_for_votes(Core& core, MessageType type, Term term, std::vector<Message>
 // The vote requests are sent after the new term is saved. A candidate might otherwise crash, lose
 // its term and the entries that were only in memory, and still collect votes that were given for
 // the longer log.
-void become_candidate(Core& core, Election kind) {
+void become_candidate(RaftState& core, Election kind) {
   reset(core);
   core.held.clear();
   core.role = Role::candidate;
@@ -76,14 +76,14 @@ void become_candidate(Core& core, Election kind) {
 
 // A voter that is known to be dead counts as a rejection, so that a candidate that needs its vote
 // gives up at once.
-VoteResult votes_so_far(const Core& core) {
+VoteResult votes_so_far(const RaftState& core) {
   return quorum_vote(core.membership(), [&](MemberId id) -> std::optional<bool> {
     if (auto it = core.votes.find(id); it != core.votes.end()) return it->second;
     return core.refused.contains(id) ? std::optional(false) : std::nullopt;
   });
 }
 
-void count_votes(Core& core) {
+void count_votes(RaftState& core) {
   const VoteResult result = votes_so_far(core);
   if (result == VoteResult::lost) {
     const bool candidate = core.role == Role::candidate;
@@ -100,7 +100,7 @@ void count_votes(Core& core) {
 
 // A pre-candidate forgets its leader at once. If it went on defending the leader, the group could
 // stay without a leader forever.
-void become_pre_candidate(Core& core) {
+void become_pre_candidate(RaftState& core) {
   fail_reads(core);
   reset(core);
   core.held.clear();
@@ -114,20 +114,20 @@ void become_pre_candidate(Core& core) {
 // A replica that is held before an entry would be a bad leader, because it cannot serve clients.
 // But if all replicas are held before the same entry, one of them must lead, so that the record
 // that skips the entry can be written.
-bool lets_others_lead(const Core& core) {
+bool lets_others_lead(const RaftState& core) {
   return core.log.held_at() && core.leaderless < held_timeout * core.config.election_ticks;
 }
 
 }  // namespace
 
-bool promotable(const Core& core) {
+bool promotable(const RaftState& core) {
   const MemberId id = core.config.id;
   return core.membership().is_voter(id) && !core.membership().is_witness(id) && !core.stalled &&
          !core.save_stalled && !core.log.restoring() && !core.log.state_missing() &&
          !lets_others_lead(core);
 }
 
-void ask_again(Core& core) {
+void ask_again(RaftState& core) {
   if (core.role == Role::pre_candidate) {
     ask_for_votes(core, MessageType::pre_vote, core.term.next(), core.send_now);
   } else if (core.role == Role::candidate && !core.own_vote_pending) {
@@ -135,22 +135,22 @@ void ask_again(Core& core) {
   }
 }
 
-void recount_votes(Core& core) {
+void recount_votes(RaftState& core) {
   if (core.role == Role::pre_candidate || core.role == Role::candidate) count_votes(core);
 }
 
-bool defends_leader(const Core& core) {
+bool defends_leader(const RaftState& core) {
   return core.config.check_quorum && core.leader && !core.leader_refused &&
          core.election_elapsed < core.config.election_ticks;
 }
 
-bool defends_candidate(const Core& core, MemberId asker) {
-  const bool voted = core.vote_fresh && core.vote != asker && !core.refused.contains(core.vote);
+bool defends_candidate(const RaftState& core, MemberId requester) {
+  const bool voted = core.vote_fresh && core.vote != requester && !core.refused.contains(core.vote);
   if (core.role != Role::candidate && !voted) return false;
   return core.election_elapsed < core.config.election_ticks / 2;
 }
 
-void become_follower(Core& core, Term term, MemberId leader) {
+void become_follower(RaftState& core, Term term, MemberId leader) {
   SHOAL_CHECK(term >= core.term, "terms never go back");
   fail_reads(core);
   if (term > core.term) core.vote = {};
@@ -162,12 +162,12 @@ void become_follower(Core& core, Term term, MemberId leader) {
 
 // Used by a member that may not campaign. It then reports that no leader is known, and its reads
 // fail instead of waiting.
-void lose_leader(Core& core) {
+void lose_leader(RaftState& core) {
   fail_reads(core);
   core.leader = {};
 }
 
-void become_leader(Core& core) {
+void become_leader(RaftState& core) {
   SHOAL_CHECK(core.role == Role::candidate, "only a candidate is elected");
   reset(core);
   core.role = Role::leader;
@@ -186,7 +186,7 @@ void become_leader(Core& core) {
   append_as_leader(core, EntryKind::normal, {});
 }
 
-void campaign(Core& core, Election kind) {
+void campaign(RaftState& core, Election kind) {
   if (core.is_leader() || !promotable(core)) return;
   if (kind == Election::ordinary && core.config.pre_vote) {
     become_pre_candidate(core);
@@ -196,7 +196,7 @@ void campaign(Core& core, Election kind) {
   }
 }
 
-void count_own_vote(Core& core) {
+void count_own_vote(RaftState& core) {
   if (!core.own_vote_pending || core.own_vote_token == 0) return;
   if (core.saved_token < core.own_vote_token) return;
   core.own_vote_pending = false;
@@ -206,7 +206,7 @@ void count_own_vote(Core& core) {
 
 // A member grants votes even if it does not believe itself to be a voter. A newer membership, which
 // it has not seen yet, may have made it one, and the group may need its vote.
-void handle_vote_request(Core& core, const Message& message) {
+void handle_vote_request(RaftState& core, const Message& message) {
   const bool pre = message.type == MessageType::pre_vote;
   const bool free = core.vote == message.from || (!core.vote && !core.leader) ||
                     (pre && message.term > core.term);
@@ -235,7 +235,7 @@ void handle_vote_request(Core& core, const Message& message) {
   core.send_after_save.push_back(std::move(reply));
 }
 
-void handle_vote_reply(Core& core, const Message& message) {
+void handle_vote_reply(RaftState& core, const Message& message) {
   const bool pre = message.type == MessageType::pre_vote_reply;
   if (core.role != (pre ? Role::pre_candidate : Role::candidate)) return;
   if (pre && !message.reject && message.term != core.term.next()) return;

@@ -20,14 +20,14 @@ constexpr int winner_pauses = 8;
 constexpr int contested_waits = 3;
 constexpr int backoff_tries = 8;  // after each 8 attempts the pause grows
 
-void wake_in(Core& core, uint64_t milliseconds) {
+void wake_in(RaftState& core, uint64_t milliseconds) {
   core.fast_election.wake_request =
       Wake{++core.fast_election.last_wake, static_cast<uint32_t>(milliseconds)};
 }
 
 // The position of this member among the voters that may replace the leader. Members with a higher
 // election_rank come after all those with a lower one.
-uint64_t rank(const Core& core) {
+uint64_t rank(const RaftState& core) {
   uint64_t position = 0;
   uint64_t candidates = 0;
   for (MemberId id : core.membership().voters) {
@@ -38,11 +38,11 @@ uint64_t rank(const Core& core) {
   return static_cast<uint64_t>(std::max(core.config.election_rank, 0)) * candidates + position;
 }
 
-uint64_t turn(const Core& core) {
+uint64_t turn(const RaftState& core) {
   return rank(core) * core.config.evidence_step_ms;
 }
 
-uint64_t pause(Core& core) {
+uint64_t pause(RaftState& core) {
   const uint64_t base = std::max<uint64_t>(core.config.election_retry_ms, 1);
   const auto grown =
       base * static_cast<uint64_t>(1 + core.fast_election.tries_made / backoff_tries);
@@ -51,27 +51,28 @@ uint64_t pause(Core& core) {
 
 // Requests an early campaign. This does no harm while no leader is known, because it begins with a
 // pre-vote.
-void begin_fast_election(Core& core, int tries, uint64_t first_ms) {
+void begin_fast_election(RaftState& core, int tries, uint64_t first_ms) {
   if (core.is_leader()) return;
   if (core.fast_election.tries == 0) core.fast_election.tries_made = 0;
   core.fast_election.tries = std::max(core.fast_election.tries, tries);
   wake_in(core, first_ms);
 }
 
-bool leader_is_well(const Core& core) {
+bool leader_is_well(const RaftState& core) {
   return core.is_leader() || (core.leader && !core.leader_refused);
 }
 
 // If both logs are equal, the member with the lower id goes first. Two members that campaign at the
 // same time would otherwise split the votes.
-bool goes_first(const Core& core, const Message& asker) {
-  const bool equal = asker.log_term == core.log.last_term() && asker.index == core.log.last_index();
-  return !equal || asker.from < core.config.id;
+bool goes_first(const RaftState& core, const Message& requester) {
+  const bool equal =
+      requester.log_term == core.log.last_term() && requester.index == core.log.last_index();
+  return !equal || requester.from < core.config.id;
 }
 
 // A follower campaigns. A candidate whose votes may be split starts a new election after a few
 // wake-ups. Otherwise the requests that were not answered are repeated.
-void retry_campaign(Core& core) {
+void retry_campaign(RaftState& core) {
   const bool contested = std::any_of(core.votes.begin(), core.votes.end(),
                                      [](const auto& vote) { return !vote.second; });
   if (core.role == Role::follower || (core.role == Role::candidate && contested &&
@@ -83,7 +84,7 @@ void retry_campaign(Core& core) {
 
 }  // namespace
 
-void note_refused(Core& core, MemberId peer) {
+void note_refused(RaftState& core, MemberId peer) {
   if (!core.membership().contains(peer) || peer == core.config.id) return;
   core.refused.insert(peer);
   if (core.is_leader()) return;
@@ -96,30 +97,30 @@ void note_refused(Core& core, MemberId peer) {
 
 // The member is running again and can vote. leader_refused is not reset: the process that led this
 // term is dead, even if its successor accepts connections.
-void note_reached(Core& core, MemberId peer) {
+void note_reached(RaftState& core, MemberId peer) {
   core.refused.erase(peer);
 }
 
 // A leader that requests votes for a higher term was restarted, so it no longer leads.
-void note_heard(Core& core, const Message& message) {
+void note_heard(RaftState& core, const Message& message) {
   core.refused.erase(message.from);
   if (message.type != MessageType::pre_vote && message.type != MessageType::vote) return;
   if (message.from == core.leader && message.term > core.term && !core.is_leader())
     core.leader = {};
 }
 
-void hold(Core& core, const Message& question) {
+void hold(RaftState& core, const Message& question) {
   if (core.membership().is_voter(question.from)) core.held[question.from] = question;
 }
 
-void answer_held(Core& core) {
+void answer_held(RaftState& core) {
   if (core.held.empty() || defends_leader(core)) return;
   // Requests that must wait for a candidate are added to `held` again.
   const std::map<MemberId, Message> held = std::exchange(core.held, {});
   for (const auto& [id, question] : held) receive(core, question);
 }
 
-void woken(Core& core) {
+void woken(RaftState& core) {
   if (core.fast_election.tries == 0) return;
   if (leader_is_well(core)) {
     core.fast_election.tries = 0;
@@ -133,18 +134,18 @@ void woken(Core& core) {
 
 // If this member rejected a candidate because its own log is newer and no leader is known, it
 // campaigns itself.
-void note_worse(Core& core, const Message& question) {
+void note_worse(RaftState& core, const Message& question) {
   const bool worse = !core.log.up_to_date(question.index, question.log_term);
   if (worse && !core.leader && core.role == Role::follower && core.fast_election.tries == 0)
     begin_fast_election(core, split_tries_max, turn(core));
 }
 
-void note_split(Core& core) {
+void note_split(RaftState& core) {
   if (core.fast_election.tries == 0)
     begin_fast_election(core, split_tries_max, pause(core) + turn(core));
 }
 
-void yield_to_candidate(Core& core, const Message& pre_vote) {
+void yield_to_candidate(RaftState& core, const Message& pre_vote) {
   if (core.fast_election.yielded != pre_vote.term) core.fast_election.yields = 0;
   core.fast_election.yielded = pre_vote.term;
   // It has campaigned often enough without winning.
@@ -160,7 +161,7 @@ void yield_to_candidate(Core& core, const Message& pre_vote) {
 
 // The candidate needs time to save its vote and this one. If it dies in the meantime, there will be
 // evidence of that.
-void wait_for_winner(Core& core) {
+void wait_for_winner(RaftState& core) {
   if (core.fast_election.tries > 0) wake_in(core, winner_pauses * pause(core) + turn(core));
 }
 

@@ -13,13 +13,13 @@ namespace {
 // overflow.
 constexpr uint64_t index_limit = uint64_t{1} << 62;
 
-void acknowledge(Core& core, MemberId to, LogIndex index) {
+void acknowledge(RaftState& core, MemberId to, LogIndex index) {
   Message reply = to_peer(core, MessageType::append_reply, to);
   reply.index = index;
   core.send_after_save.push_back(std::move(reply));
 }
 
-void refuse(Core& core, const Message& message) {
+void refuse(RaftState& core, const Message& message) {
   Message reply = to_peer(core, MessageType::append_reply, message.from);
   reply.reject = true;
   reply.index = message.index;
@@ -28,7 +28,7 @@ void refuse(Core& core, const Message& message) {
   core.send_now.push_back(std::move(reply));
 }
 
-void ask_for_snapshot(Core& core, const Message& message) {
+void ask_for_snapshot(RaftState& core, const Message& message) {
   Message reply = to_peer(core, MessageType::append_reply, message.from);
   reply.reject = true;
   reply.index = message.index;
@@ -37,7 +37,7 @@ void ask_for_snapshot(Core& core, const Message& message) {
 
 }  // namespace
 
-void hear_leader(Core& core, MemberId leader) {
+void hear_leader(RaftState& core, MemberId leader) {
   if (core.role != Role::follower || core.leader != leader) {
     become_follower(core, core.term, leader);
   }
@@ -62,7 +62,7 @@ bool well_formed(const Message& message) {
 // This member has a complete log but has lost its state. It requests a snapshot, which the leader
 // sends in addition to entries. The request or the snapshot may be lost, so the request is repeated
 // until the snapshot arrives.
-void ask_for_state(Core& core) {
+void ask_for_state(RaftState& core) {
   if (!core.log.wants_state() || !core.leader || --core.state_wait > 0) return;
   core.state_wait = core.config.election_ticks;
   Message reply = to_peer(core, MessageType::append_reply, core.leader);
@@ -72,7 +72,7 @@ void ask_for_state(Core& core) {
   core.send_now.push_back(std::move(reply));
 }
 
-void handle_append(Core& core, const Message& message) {
+void handle_append(RaftState& core, const Message& message) {
   hear_leader(core, message.from);
   if (!well_formed(message)) return;
   // The first membership of a group is not in its log, so a member that joined later must get it
@@ -93,7 +93,7 @@ void handle_append(Core& core, const Message& message) {
   acknowledge(core, message.from, last);
 }
 
-void handle_heartbeat(Core& core, const Message& message) {
+void handle_heartbeat(RaftState& core, const Message& message) {
   hear_leader(core, message.from);
   core.log.commit_to(std::min(message.commit, core.log.last_index()));
   Message reply = to_peer(core, MessageType::heartbeat_reply, message.from);
@@ -102,7 +102,7 @@ void handle_heartbeat(Core& core, const Message& message) {
   follow_repeated_heartbeat(core, message);
 }
 
-void handle_snapshot(Core& core, const Message& message) {
+void handle_snapshot(RaftState& core, const Message& message) {
   hear_leader(core, message.from);
   if (!message.snapshot) return;
   const SnapshotMeta& snapshot = *message.snapshot;

@@ -9,7 +9,7 @@ namespace shoal::raft {
 
 namespace {
 
-bool quorum_is_active(const Core& core) {
+bool quorum_is_active(const RaftState& core) {
   return quorum_vote(core.membership(), [&](MemberId id) -> std::optional<bool> {
            if (id == core.config.id) return true;
            auto it = core.peers.find(id);
@@ -19,7 +19,7 @@ bool quorum_is_active(const Core& core) {
 
 // True if entries have been waiting for too long, although a majority answers heartbeats. The
 // reason does not matter; another leader may do better.
-bool commits_nothing(Core& core) {
+bool commits_nothing(RaftState& core) {
   if (core.config.stall_ticks == 0 || core.log.committed() == core.log.last_index()) {
     core.commit_age = 0;
     return false;
@@ -29,11 +29,11 @@ bool commits_nothing(Core& core) {
 
 }  // namespace
 
-bool may_lead(const Core& core, MemberId id) {
+bool may_lead(const RaftState& core, MemberId id) {
   return core.membership().is_voter(id) && !core.membership().is_witness(id);
 }
 
-void tick_leader(Core& core) {
+void tick_leader(RaftState& core) {
   if (++core.election_elapsed >= core.config.election_ticks) {
     core.election_elapsed = 0;
     core.transferee = {};  // a transfer that takes an election timeout is given up
@@ -58,14 +58,14 @@ void tick_leader(Core& core) {
   }
 }
 
-void transfer_to(Core& core, MemberId to) {
+void transfer_to(RaftState& core, MemberId to) {
   core.transferee = to;
   core.election_elapsed = 0;
   maybe_finish_transfer(core, to);
   if (core.transferee) send_append(core, to, Empty::yes);
 }
 
-void maybe_finish_transfer(Core& core, MemberId peer) {
+void maybe_finish_transfer(RaftState& core, MemberId peer) {
   if (core.transferee != peer) return;
   auto it = core.peers.find(peer);
   if (it == core.peers.end() || it->second.match != core.log.last_index()) return;
@@ -74,7 +74,7 @@ void maybe_finish_transfer(Core& core, MemberId peer) {
 
 // Asks the voter with the longest matching log to campaign, preferably one that is alive. The other
 // voters decide whether it wins. This member steps down in any case.
-void hand_over(Core& core) {
+void hand_over(RaftState& core) {
   MemberId best;
   std::pair<bool, LogIndex> best_key;
   for (const auto& [id, peer] : core.peers) {
@@ -87,14 +87,14 @@ void hand_over(Core& core) {
   become_follower(core, core.term, {});
 }
 
-void handle_timeout_now(Core& core, const Message& message) {
+void handle_timeout_now(RaftState& core, const Message& message) {
   if (core.is_leader() || (core.leader && core.leader != message.from)) return;
   campaign(core, Election::handover);
 }
 
 // A disk hangs if a save takes too long. A leader then transfers leadership, and a follower does
 // not campaign.
-void watch_saves(Core& core) {
+void watch_saves(RaftState& core) {
   if (core.config.stall_ticks == 0) return;
   if (core.saved_token == core.last_token)
     core.save_age = 0;

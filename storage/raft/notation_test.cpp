@@ -28,12 +28,12 @@ class Story : public ::testing::Test {
   explicit Story(std::string path) : path_(std::move(path)) {}
   void TestBody() override {
     const std::string written = read(path_);
-    const std::string told = shoal::raft::testing::play(written);
-    EXPECT_EQ(told.find("VIOLATION"), std::string::npos);
+    const std::string reported = shoal::raft::testing::play(written);
+    EXPECT_EQ(reported.find("VIOLATION"), std::string::npos);
     if (std::getenv("REWRITE")) {
-      std::ofstream(path_) << told;
+      std::ofstream(path_) << reported;
     } else {
-      EXPECT_EQ(told, written);
+      EXPECT_EQ(reported, written);
     }
   }
 

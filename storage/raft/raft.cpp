@@ -28,7 +28,7 @@ bool asks_for_vote(MessageType type) {
 
 // Tells a sender with an older term about the newer one. Without an answer, a member that can
 // neither win an election nor follow could be locked out.
-void answer_old_term(Core& core, const Message& message) {
+void answer_old_term(RaftState& core, const Message& message) {
   MessageType type = MessageType::append_reply;
   if (message.type == MessageType::pre_vote) type = MessageType::pre_vote_reply;
   if (message.type == MessageType::vote) type = MessageType::vote_reply;
@@ -41,7 +41,7 @@ void answer_old_term(Core& core, const Message& message) {
 
 // Compares the sender's term with this member's. Returns false if the message must not be processed
 // further.
-bool settle_term(Core& core, const Message& message) {
+bool settle_term(RaftState& core, const Message& message) {
   if (message.term < core.term) {
     answer_old_term(core, message);
     return false;
@@ -63,7 +63,7 @@ bool settle_term(Core& core, const Message& message) {
   return true;
 }
 
-void dispatch(Core& core, const Message& message) {
+void dispatch(RaftState& core, const Message& message) {
   // There cannot be two leaders in one term, so such a message is ignored.
   if (core.is_leader() && from_leader(message.type)) return;
   switch (message.type) {
@@ -93,7 +93,7 @@ void dispatch(Core& core, const Message& message) {
   }
 }
 
-void fill_save(Core& core, Save& save) {
+void fill_save(RaftState& core, Save& save) {
   const HardState now{core.term, core.vote, core.log.committed()};
   const bool promised = now.term != core.handed_out.term || now.vote != core.handed_out.vote;
   // A changed commit index alone is not worth a write.
@@ -120,13 +120,13 @@ PeerStatus peer_status(MemberId id, const Progress& peer) {
 }  // namespace
 
 Raft::Raft(const Config& config, const Start& start, const LogReader& reader)
-    : core_(std::make_unique<Core>(config, start, reader)) {
+    : core_(std::make_unique<RaftState>(config, start, reader)) {
   become_follower(*core_, core_->term, {});
 }
 Raft::~Raft() = default;
 Raft::Raft(Raft&&) noexcept = default;
 
-void receive(Core& core, const Message& message) {
+void receive(RaftState& core, const Message& message) {
   if (message.to != core.config.id || !message.from || message.from == core.config.id) return;
   note_heard(core, message);
   if (message.type == MessageType::read_index) return handle_read_index(core, message);
@@ -139,7 +139,7 @@ void Raft::step(const Message& message) {
 }
 
 void Raft::tick() {
-  Core& core = *core_;
+  RaftState& core = *core_;
   watch_saves(core);
   if (core.is_leader()) return tick_leader(core);
   tick_reads(core);
@@ -155,7 +155,7 @@ void Raft::tick() {
 }
 
 int Raft::idle_ticks() const {
-  const Core& core = *core_;
+  const RaftState& core = *core_;
   const int elapsed = core.election_elapsed;
   int left = core.config.election_ticks;
   if (core.is_leader()) {
@@ -177,7 +177,7 @@ Result<Proposed> Raft::propose(Bytes data) {
 }
 
 Result<std::vector<Proposed>> Raft::propose_batch(std::vector<Bytes> data) {
-  Core& core = *core_;
+  RaftState& core = *core_;
   if (!core.is_leader()) return {Code::unavailable, "not the leader"};
   if (core.transferee) return {Code::unavailable, "leadership is being transferred"};
   size_t bytes = 0;
@@ -203,7 +203,7 @@ Status Raft::read_index(uint64_t context) {
 }
 
 Status Raft::transfer_leadership(MemberId to) {
-  Core& core = *core_;
+  RaftState& core = *core_;
   if (!core.is_leader()) return {Code::unavailable, "not the leader"};
   if (to == core.config.id) return {};
   if (!core.membership().is_voter(to) || core.membership().is_witness(to))
@@ -222,7 +222,7 @@ void Raft::forget_leader() {
 }
 
 void Raft::saved(SaveToken token) {
-  Core& core = *core_;
+  RaftState& core = *core_;
   SHOAL_CHECK(token <= core.last_token, "a save was reported that was never handed out");
   core.saved_token = std::max(core.saved_token, token);
   core.save_age = 0;
@@ -233,7 +233,7 @@ void Raft::saved(SaveToken token) {
 }
 
 void Raft::applied(LogIndex index) {
-  Core& core = *core_;
+  RaftState& core = *core_;
   core.log.applied(index);
   core.history.forget_before(std::min(core.log.applied(), core.log.first_index().previous()));
 }
@@ -290,7 +290,7 @@ void Raft::snapshot_unreadable() {
 }
 
 bool Raft::has_ready() const {
-  const Core& core = *core_;
+  const RaftState& core = *core_;
   const bool unsent = core.is_leader() && (core.append_wanted || wants_read_round(core.reads));
   return unsent || core.announced != SoftState{core.leader, core.role} || core.log.has_unsaved() ||
          core.term != core.handed_out.term || core.vote != core.handed_out.vote ||
@@ -300,7 +300,7 @@ bool Raft::has_ready() const {
 }
 
 Ready Raft::take_ready() {
-  Core& core = *core_;
+  RaftState& core = *core_;
   Ready ready;
   announce_repeated_heartbeats(core, ready);
   if (core.append_wanted) broadcast_append(core);
@@ -356,7 +356,7 @@ SnapshotMeta Raft::membership_at(LogIndex index) const {
 }
 
 RaftStatus Raft::status() const {
-  const Core& core = *core_;
+  const RaftState& core = *core_;
   RaftStatus out;
   out.id = core.config.id;
   out.leader = core.leader;

@@ -125,7 +125,7 @@ struct RaftStatus {
   std::vector<PeerStatus> peers;  // leader only, sorted by id
 };
 
-struct Core;
+struct RaftState;
 
 class Raft {
  public:
@@ -212,7 +212,7 @@ class Raft {
   RaftStatus status() const;
 
  private:
-  std::unique_ptr<Core> core_;
+  std::unique_ptr<RaftState> core_;
 };
 
 }  // namespace shoal::raft

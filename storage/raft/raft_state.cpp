@@ -10,7 +10,7 @@ constexpr size_t scan_bytes_max = 4 << 20;
 
 }  // namespace
 
-Core::Core(const Config& given, const Start& start, const LogReader& reader)
+RaftState::RaftState(const Config& given, const Start& start, const LogReader& reader)
     : config(given),
       random(given.seed),
       log(reader, start.hard_state.commit, start.applied,
@@ -27,7 +27,7 @@ Core::Core(const Config& given, const Start& start, const LogReader& reader)
   load_memberships(*this, start.membership_as_of);
 }
 
-void load_memberships(Core& core, LogIndex after) {
+void load_memberships(RaftState& core, LogIndex after) {
   LogIndex next = std::max(after.next(), core.log.first_index());
   while (next <= core.log.last_index()) {
     const auto page = core.log.entries(next, core.log.last_index().next(), scan_bytes_max);
@@ -43,7 +43,7 @@ void load_memberships(Core& core, LogIndex after) {
   }
 }
 
-Message to_peer(const Core& core, MessageType type, MemberId to) {
+Message to_peer(const RaftState& core, MessageType type, MemberId to) {
   Message message;
   message.type = type;
   message.from = core.config.id;

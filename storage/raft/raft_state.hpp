@@ -1,6 +1,7 @@
 #pragma once
-// Core: the internal state of Raft, and functions that change it. Private to storage/raft. They are
-// free functions on one struct, so that each .cpp file can contain one topic of the Raft paper.
+// RaftState: the internal state of Raft, and functions that change it. Private to storage/raft.
+// They are free functions on one struct, so that each .cpp file can contain one topic of the Raft
+// paper.
 
 #include <map>
 #include <set>
@@ -34,8 +35,8 @@ struct FastElection {
   int yields = 0;  // how often it gave way in that term
 };
 
-struct Core {
-  Core(const Config& config, const Start& start, const LogReader& reader);
+struct RaftState {
+  RaftState(const Config& config, const Start& start, const LogReader& reader);
 
   Config config;
   Random random;
@@ -103,103 +104,106 @@ struct Core {
 };
 
 // election.cpp
-void become_follower(Core& core, Term term, MemberId leader);
-void lose_leader(Core& core);
-void become_leader(Core& core);
-void campaign(Core& core, Election kind);
-void handle_vote_request(Core& core, const Message& message);
-void handle_vote_reply(Core& core, const Message& message);
-void ask_again(Core& core);      // repeats the requests to voters that have not granted their vote
-void recount_votes(Core& core);  // to be called when more is known about the voters
-void count_own_vote(Core& core);
-bool promotable(const Core& core);
+void become_follower(RaftState& core, Term term, MemberId leader);
+void lose_leader(RaftState& core);
+void become_leader(RaftState& core);
+void campaign(RaftState& core, Election kind);
+void handle_vote_request(RaftState& core, const Message& message);
+void handle_vote_reply(RaftState& core, const Message& message);
+void ask_again(RaftState& core);  // repeats the requests to voters that have not granted their vote
+void recount_votes(RaftState& core);  // to be called when more is known about the voters
+void count_own_vote(RaftState& core);
+bool promotable(const RaftState& core);
 // Returns true if vote requests must be refused because a leader is active.
-bool defends_leader(const Core& core);
+bool defends_leader(const RaftState& core);
 // Returns true if a pre-vote request must wait because the current election may still succeed.
-bool defends_candidate(const Core& core, MemberId asker);
+bool defends_candidate(const RaftState& core, MemberId requester);
 
 // catch_up.cpp
 constexpr uint64_t entries_wanted = 1;  // the context of a vote request that also requests entries
-void refuse_for_log(Core& core, const Message& question, Message& reply);
+void refuse_for_log(RaftState& core, const Message& question, Message& reply);
 // Returns true if this reply must not count as a rejection.
-bool refused_for_log(Core& core, const Message& reply);
-bool should_catch_up(const Core& core);
-void adopt_newer_log(Core& core, const Message& reply);
+bool refused_for_log(RaftState& core, const Message& reply);
+bool should_catch_up(const RaftState& core);
+void adopt_newer_log(RaftState& core, const Message& reply);
 
 // evidence.cpp
-void note_refused(Core& core, MemberId peer);
-void note_reached(Core& core, MemberId peer);
-void note_heard(Core& core, const Message& message);
-void hold(Core& core, const Message& question);
-void answer_held(Core& core);  // once this member no longer defends the leader
-void woken(Core& core);
-void note_worse(Core& core, const Message& question);  // this member rejected the request
-void note_split(Core& core);  // this candidacy lost, or another candidate got votes
+void note_refused(RaftState& core, MemberId peer);
+void note_reached(RaftState& core, MemberId peer);
+void note_heard(RaftState& core, const Message& message);
+void hold(RaftState& core, const Message& question);
+void answer_held(RaftState& core);  // once this member no longer defends the leader
+void woken(RaftState& core);
+void note_worse(RaftState& core, const Message& question);  // this member rejected the request
+void note_split(RaftState& core);  // this candidacy lost, or another candidate got votes
 // This member granted the pre-vote: the sender should campaign first.
-void yield_to_candidate(Core& core, const Message& pre_vote);
-void wait_for_winner(Core& core);  // this member granted the vote: give the candidate time to win
+void yield_to_candidate(RaftState& core, const Message& pre_vote);
+void wait_for_winner(
+    RaftState& core);  // this member granted the vote: give the candidate time to win
 // leadership.cpp
-void tick_leader(Core& core);
-void transfer_to(Core& core, MemberId to);
-void maybe_finish_transfer(Core& core, MemberId peer);
-void hand_over(Core& core);  // to the best voter; steps down even if there is none
-void handle_timeout_now(Core& core, const Message& message);
-bool may_lead(const Core& core, MemberId id);
-void watch_saves(Core& core);  // called on each tick
+void tick_leader(RaftState& core);
+void transfer_to(RaftState& core, MemberId to);
+void maybe_finish_transfer(RaftState& core, MemberId peer);
+void hand_over(RaftState& core);  // to the best voter; steps down even if there is none
+void handle_timeout_now(RaftState& core, const Message& message);
+bool may_lead(const RaftState& core, MemberId id);
+void watch_saves(RaftState& core);  // called on each tick
 
 // replication.cpp
 enum class Empty : uint8_t { no, yes, even_when_full };
-bool send_append(Core& core, MemberId to, Empty empty);
-void broadcast_append(Core& core);
-void send_heartbeat(Core& core, MemberId to, const Progress& peer);
-void broadcast_heartbeat(Core& core);
-LogIndex append_as_leader(Core& core, EntryKind kind, Bytes data);
-void maybe_commit(Core& core);
-void handle_append_reply(Core& core, const Message& message);
-void handle_heartbeat_reply(Core& core, const Message& message);
+bool send_append(RaftState& core, MemberId to, Empty empty);
+void broadcast_append(RaftState& core);
+void send_heartbeat(RaftState& core, MemberId to, const Progress& peer);
+void broadcast_heartbeat(RaftState& core);
+LogIndex append_as_leader(RaftState& core, EntryKind kind, Bytes data);
+void maybe_commit(RaftState& core);
+void handle_append_reply(RaftState& core, const Message& message);
+void handle_heartbeat_reply(RaftState& core, const Message& message);
 
 // following.cpp
-void hear_leader(Core& core, MemberId leader);
+void hear_leader(RaftState& core, MemberId leader);
 // Returns true if the entries are consecutive and their terms never decrease.
 bool well_formed(const Message& message);
-void handle_append(Core& core, const Message& message);
-void handle_heartbeat(Core& core, const Message& message);
-void handle_snapshot(Core& core, const Message& message);
-void ask_for_state(Core& core);  // called on each tick
+void handle_append(RaftState& core, const Message& message);
+void handle_heartbeat(RaftState& core, const Message& message);
+void handle_snapshot(RaftState& core, const Message& message);
+void ask_for_state(RaftState& core);  // called on each tick
 
 // reconfigure.cpp
-Result<Proposed> change_as_leader(Core& core, const ConfChange& change);
-void membership_committed(Core& core);
+Result<Proposed> change_as_leader(RaftState& core, const ConfChange& change);
+void membership_committed(RaftState& core);
 // The only way to append, so that the membership always follows the log.
-void append_to_log(Core& core, Entry entry);
-void note_changes_late(Core& core, const std::vector<Entry>& applied);  // only for a planted bug
+void append_to_log(RaftState& core, Entry entry);
+void note_changes_late(RaftState& core,
+                       const std::vector<Entry>& applied);  // only for a planted bug
 
 // read_index.cpp
-Status ask_read(Core& core, uint64_t context);
-void handle_read_index(Core& core, const Message& message);
-void handle_read_reply(Core& core, const Message& message);
+Status ask_read(RaftState& core, uint64_t context);
+void handle_read_index(RaftState& core, const Message& message);
+void handle_read_reply(RaftState& core, const Message& message);
 // With `again`, starts a round even if others are in progress, because they may be lost.
-void start_read_round(Core& core, bool again);
-void confirm_reads(Core& core);
-void release_postponed_reads(Core& core);
-void fail_reads(Core& core);
-void tick_reads(Core& core);
+void start_read_round(RaftState& core, bool again);
+void confirm_reads(RaftState& core);
+void release_postponed_reads(RaftState& core);
+void fail_reads(RaftState& core);
+void tick_reads(RaftState& core);
 
 // repeated_heartbeat.cpp
-bool has_repeated_heartbeat(const Core& core, MemberId peer);
-bool at_rest(const Core& core);  // true: all heartbeats of this leader are repeated without Raft
-void begin_repeated_heartbeat(Core& core, MemberId id, const Progress& peer);
+bool has_repeated_heartbeat(const RaftState& core, MemberId peer);
+bool at_rest(
+    const RaftState& core);  // true: all heartbeats of this leader are repeated without Raft
+void begin_repeated_heartbeat(RaftState& core, MemberId id, const Progress& peer);
 // To be called after the heartbeat was answered.
-void follow_repeated_heartbeat(Core& core, const Message& heartbeat);
-bool repeated_heartbeats_changed(const Core& core);
-void announce_repeated_heartbeats(Core& core, Ready& ready);
-void hear_repeated_heartbeat(Core& core, MemberId peer);
+void follow_repeated_heartbeat(RaftState& core, const Message& heartbeat);
+bool repeated_heartbeats_changed(const RaftState& core);
+void announce_repeated_heartbeats(RaftState& core, Ready& ready);
+void hear_repeated_heartbeat(RaftState& core, MemberId peer);
 
 // raft.cpp
-void receive(Core& core, const Message& message);
+void receive(RaftState& core, const Message& message);
 
 // raft_state.cpp
-Message to_peer(const Core& core, MessageType type, MemberId to);
-void load_memberships(Core& core, LogIndex after);
+Message to_peer(const RaftState& core, MessageType type, MemberId to);
+void load_memberships(RaftState& core, LogIndex after);
 
 }  // namespace shoal::raft

@@ -10,12 +10,12 @@ namespace shoal::raft {
 
 namespace {
 
-bool committed_in_term(const Core& core) {
+bool committed_in_term(const RaftState& core) {
   if (planted::on(planted::Bug::read_before_first_commit)) return true;
   return core.log.term(core.log.committed()) == core.term;
 }
 
-void answer(Core& core, const Reads::Pending& read, bool failed) {
+void answer(RaftState& core, const Reads::Pending& read, bool failed) {
   if (read.from == core.config.id) {
     core.read_states.push_back({read.context, read.index, failed});
     return;
@@ -27,18 +27,18 @@ void answer(Core& core, const Reads::Pending& read, bool failed) {
   core.send_now.push_back(std::move(reply));
 }
 
-bool full(const Core& core) {
+bool full(const RaftState& core) {
   return core.reads.pending.size() + core.reads.postponed.size() >= core.config.reads_max;
 }
 
 // A new leader does not know the commit index of its predecessors until its first entry is
 // committed.
-void note_read(Core& core, uint64_t context, MemberId from) {
+void note_read(RaftState& core, uint64_t context, MemberId from) {
   auto& queue = committed_in_term(core) ? core.reads.pending : core.reads.postponed;
   queue.push_back({context, from, core.log.committed(), 0});
 }
 
-size_t asked_reads(const Core& core) {
+size_t asked_reads(const RaftState& core) {
   size_t reads = core.reads.gathered.size();
   for (const Reads::Asked& question : core.reads.asked) reads += question.contexts.size();
   return reads;
@@ -46,7 +46,7 @@ size_t asked_reads(const Core& core) {
 
 // The leader must record its commit index after the read has begun, so a read never joins a request
 // that was already sent.
-void ask_leader(Core& core) {
+void ask_leader(RaftState& core) {
   Reads& reads = core.reads;
   if (!core.leader || reads.gathered.empty() || reads.asked.size() >= questions_inflight_max)
     return;
@@ -57,14 +57,14 @@ void ask_leader(Core& core) {
   core.send_now.push_back(std::move(message));
 }
 
-void answer_asked(Core& core, const Reads::Asked& question, LogIndex index, bool failed) {
+void answer_asked(RaftState& core, const Reads::Asked& question, LogIndex index, bool failed) {
   for (const uint64_t context : question.contexts)
     core.read_states.push_back({context, index, failed});
 }
 
 }  // namespace
 
-Status ask_read(Core& core, uint64_t context) {
+Status ask_read(RaftState& core, uint64_t context) {
   if (core.is_leader()) {
     if (full(core)) return {Code::too_many_requests, "too many reads wait for a quorum"};
     note_read(core, context, core.config.id);
@@ -78,12 +78,12 @@ Status ask_read(Core& core, uint64_t context) {
   return {};
 }
 
-void handle_read_index(Core& core, const Message& message) {
+void handle_read_index(RaftState& core, const Message& message) {
   if (core.is_leader() && !full(core)) return note_read(core, message.context, message.from);
   answer(core, {message.context, message.from, {}, 0}, true);
 }
 
-void handle_read_reply(Core& core, const Message& message) {
+void handle_read_reply(RaftState& core, const Message& message) {
   auto& asked = core.reads.asked;
   auto it = std::find_if(asked.begin(), asked.end(),
                          [&](const auto& read) { return read.attempt == message.context; });
@@ -93,7 +93,7 @@ void handle_read_reply(Core& core, const Message& message) {
   ask_leader(core);
 }
 
-void start_read_round(Core& core, bool again) {
+void start_read_round(RaftState& core, bool again) {
   Reads& reads = core.reads;
   if (!core.is_leader() || reads.pending.empty()) return;
   if (!again && !wants_read_round(reads)) return;
@@ -104,7 +104,7 @@ void start_read_round(Core& core, bool again) {
   confirm_reads(core);
 }
 
-void confirm_reads(Core& core) {
+void confirm_reads(RaftState& core) {
   Reads& reads = core.reads;
   if (reads.pending.empty()) return;
   const uint64_t echoed = quorum_value(core.membership(), [&](MemberId id) {
@@ -120,7 +120,7 @@ void confirm_reads(Core& core) {
   }
 }
 
-void release_postponed_reads(Core& core) {
+void release_postponed_reads(RaftState& core) {
   for (Reads::Pending& read : core.reads.postponed) {
     read.index = core.log.committed();
     core.reads.pending.push_back(read);
@@ -128,7 +128,7 @@ void release_postponed_reads(Core& core) {
   core.reads.postponed.clear();
 }
 
-void fail_reads(Core& core) {
+void fail_reads(RaftState& core) {
   for (auto* queue : {&core.reads.pending, &core.reads.postponed}) {
     for (const Reads::Pending& read : *queue) answer(core, read, true);
     queue->clear();
@@ -138,7 +138,7 @@ void fail_reads(Core& core) {
   answer_asked(core, {std::exchange(core.reads.gathered, {}), 0}, {}, true);
 }
 
-void tick_reads(Core& core) {
+void tick_reads(RaftState& core) {
   auto& asked = core.reads.asked;
   for (Reads::Asked& question : asked) ++question.age;
   while (!asked.empty() && asked.front().age > core.config.election_ticks) {

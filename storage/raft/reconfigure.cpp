@@ -10,7 +10,7 @@ namespace {
 // A removed member gets no entries until the removal is committed. Otherwise it could have the
 // removal in its log before a majority has it; its log would then be newer than those of the
 // remaining voters, and they could not be elected.
-void membership_changed(Core& core) {
+void membership_changed(RaftState& core) {
   if (!core.is_leader()) return;
   const std::vector<MemberId> members = core.membership().members();
   for (auto it = core.peers.begin(); it != core.peers.end();) {
@@ -31,7 +31,7 @@ void membership_changed(Core& core) {
   if (!core.membership().is_voter(core.transferee)) core.transferee = {};
 }
 
-void note_change(Core& core, const Entry& entry) {
+void note_change(RaftState& core, const Entry& entry) {
   const Result<ConfChange> change = decode_conf_change(entry.data);
   if (!change) return;
   Result<Membership> after = change_membership(core.membership(), *change);
@@ -41,7 +41,7 @@ void note_change(Core& core, const Entry& entry) {
 }
 
 // Sends removed members one last append, which tells them that the removal is committed.
-void tell_departing(Core& core) {
+void tell_departing(RaftState& core) {
   while (!core.departing.empty()) {
     auto peer = core.departing.extract(core.departing.begin());
     const MemberId id = peer.key();
@@ -51,7 +51,7 @@ void tell_departing(Core& core) {
   }
 }
 
-Status may_change(const Core& core) {
+Status may_change(const RaftState& core) {
   if (core.transferee) return {Code::unavailable, "leadership is being transferred"};
   if (core.log.committed() < core.history.newest().index)
     return {Code::conflict, "another membership change is under way"};
@@ -62,14 +62,14 @@ Status may_change(const Core& core) {
 
 }  // namespace
 
-void append_to_log(Core& core, Entry entry) {
+void append_to_log(RaftState& core, Entry entry) {
   if (core.history.truncate_from(entry.index)) membership_changed(core);
   core.log.append(entry);
   const bool later = planted::on(planted::Bug::configuration_applied_late);
   if (entry.kind == EntryKind::conf_change && !later) note_change(core, entry);
 }
 
-void note_changes_late(Core& core, const std::vector<Entry>& applied) {
+void note_changes_late(RaftState& core, const std::vector<Entry>& applied) {
   for (const Entry& entry : applied) {
     if (entry.kind != EntryKind::conf_change || entry.index <= core.history.newest().index)
       continue;
@@ -78,7 +78,7 @@ void note_changes_late(Core& core, const std::vector<Entry>& applied) {
   }
 }
 
-Result<Proposed> change_as_leader(Core& core, const ConfChange& change) {
+Result<Proposed> change_as_leader(RaftState& core, const ConfChange& change) {
   SHOAL_TRY(may_change(core));
   SHOAL_TRY(change_membership(core.membership(), change));
   if (change.context.size() > conf_context_bytes_max)
@@ -87,7 +87,7 @@ Result<Proposed> change_as_leader(Core& core, const ConfChange& change) {
   return Proposed{index, core.term};
 }
 
-void membership_committed(Core& core) {
+void membership_committed(RaftState& core) {
   if (core.log.committed() < core.history.newest().index) return;
   tell_departing(core);
   if (core.membership().joint() && core.membership().auto_leave) {

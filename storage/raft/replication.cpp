@@ -8,13 +8,13 @@ namespace shoal::raft {
 
 namespace {
 
-void offer_snapshot(Core& core, MemberId to, SnapshotMeta snapshot) {
+void offer_snapshot(RaftState& core, MemberId to, SnapshotMeta snapshot) {
   Message message = to_peer(core, MessageType::snapshot, to);
   message.snapshot = std::move(snapshot);
   core.send_now.push_back(std::move(message));
 }
 
-bool send_snapshot(Core& core, MemberId to, Progress& peer) {
+bool send_snapshot(RaftState& core, MemberId to, Progress& peer) {
   // A snapshot is expensive, so it is sent only to a follower that answers.
   if (!peer.recently_active) return false;
   std::optional<SnapshotMeta> snapshot = core.log.snapshot();
@@ -26,7 +26,7 @@ bool send_snapshot(Core& core, MemberId to, Progress& peer) {
 
 // Sends a snapshot to a follower that has the log but has lost its state. The leader continues to
 // send entries, and the follower's acknowledgements count as usual.
-void send_state(Core& core, MemberId to, Progress& peer) {
+void send_state(RaftState& core, MemberId to, Progress& peer) {
   if (peer.state == ReplicaState::snapshot || peer.state_under_way || peer.state_pause > 0) return;
   std::optional<SnapshotMeta> snapshot = core.log.snapshot();
   if (!snapshot) return;
@@ -34,7 +34,7 @@ void send_state(Core& core, MemberId to, Progress& peer) {
   offer_snapshot(core, to, *std::move(snapshot));
 }
 
-Message append_message(const Core& core, MemberId to, LogIndex after, Term after_term,
+Message append_message(const RaftState& core, MemberId to, LogIndex after, Term after_term,
                        std::vector<Entry> entries) {
   Message message = to_peer(core, MessageType::append, to);
   message.index = after;
@@ -44,7 +44,7 @@ Message append_message(const Core& core, MemberId to, LogIndex after, Term after
   return message;
 }
 
-void handle_refusal(Core& core, Progress& peer, const Message& message) {
+void handle_refusal(RaftState& core, Progress& peer, const Message& message) {
   const LogIndex hint = std::min(message.hint, message.index);
   const LogIndex agreed = message.log_term ? core.log.agreement(hint, message.log_term) : hint;
   // The follower rejected the beginning of the log. Either it does not know the membership yet and
@@ -59,7 +59,7 @@ void handle_refusal(Core& core, Progress& peer, const Message& message) {
   send_append(core, message.from, Empty::yes);
 }
 
-void advance_state(const Core& core, Progress& peer, LogIndex acknowledged) {
+void advance_state(const RaftState& core, Progress& peer, LogIndex acknowledged) {
   switch (peer.state) {
     case ReplicaState::probe:
       peer.become_replicate();
@@ -80,7 +80,7 @@ void advance_state(const Core& core, Progress& peer, LogIndex acknowledged) {
 
 }  // namespace
 
-bool send_append(Core& core, MemberId to, Empty empty) {
+bool send_append(RaftState& core, MemberId to, Empty empty) {
   auto it = core.peers.find(to);
   if (it == core.peers.end()) return false;
   Progress& peer = it->second;
@@ -108,7 +108,7 @@ bool send_append(Core& core, MemberId to, Empty empty) {
   return true;
 }
 
-void broadcast_append(Core& core) {
+void broadcast_append(RaftState& core) {
   core.append_wanted = false;
   for (auto& [id, peer] : core.peers) {
     const bool news = peer.can_learn_commit(core.log.committed());
@@ -119,18 +119,18 @@ void broadcast_append(Core& core) {
   }
 }
 
-void send_heartbeat(Core& core, MemberId to, const Progress& peer) {
+void send_heartbeat(RaftState& core, MemberId to, const Progress& peer) {
   Message message = to_peer(core, MessageType::heartbeat, to);
   message.commit = std::min(peer.match, core.log.committed());
   message.context = core.reads.round;
   core.send_now.push_back(std::move(message));
 }
 
-void broadcast_heartbeat(Core& core) {
+void broadcast_heartbeat(RaftState& core) {
   for (auto& [id, peer] : core.peers) send_heartbeat(core, id, peer);
 }
 
-LogIndex append_as_leader(Core& core, EntryKind kind, Bytes data) {
+LogIndex append_as_leader(RaftState& core, EntryKind kind, Bytes data) {
   Entry entry{core.term, core.log.last_index().next(), kind, std::move(data)};
   core.uncommitted_bytes += entry_size(entry);
   core.append_wanted = true;
@@ -138,7 +138,7 @@ LogIndex append_as_leader(Core& core, EntryKind kind, Bytes data) {
   return core.log.last_index();
 }
 
-void maybe_commit(Core& core) {
+void maybe_commit(RaftState& core) {
   const LogIndex before = core.log.committed();
   const LogIndex reached{quorum_value(core.membership(), [&](MemberId id) {
     if (id == core.config.id) return core.log.stable().value;
@@ -156,7 +156,7 @@ void maybe_commit(Core& core) {
   membership_committed(core);
 }
 
-void handle_append_reply(Core& core, const Message& message) {
+void handle_append_reply(RaftState& core, const Message& message) {
   auto it = core.peers.find(message.from);
   if (it == core.peers.end()) return;
   Progress& peer = it->second;
@@ -181,7 +181,7 @@ void handle_append_reply(Core& core, const Message& message) {
   }
 }
 
-void handle_heartbeat_reply(Core& core, const Message& message) {
+void handle_heartbeat_reply(RaftState& core, const Message& message) {
   auto it = core.peers.find(message.from);
   if (it == core.peers.end()) return;
   Progress& peer = it->second;

@@ -154,7 +154,7 @@ class Member {
   uint64_t saves_ = 0;
   std::map<uint64_t, Term> promised_;  // entries whose save was acknowledged
   raft::HardState vote_;               // the acknowledged hard state
-  LogIndex told_;                      // clients were told the outcomes up to here
+  LogIndex reported_;                  // clients were told the outcomes up to here
 };
 
 void Member::renew() {
@@ -162,7 +162,7 @@ void Member::renew() {
   state_disk_ = std::make_unique<MemoryDisk>(Durability::state);
   promised_.clear();
   vote_ = {};
-  told_ = {};
+  reported_ = {};
 }
 
 void Member::end() {
@@ -185,7 +185,7 @@ void Member::start(Seen& seen) {
   parts.first_membership = agreed_.meta(1).membership;
   parts.log_kept.entries = 3;
   parts.flush_due_bytes = 600;
-  parts.on_applied = [this](const store::Applied& applied) { told_ = applied.index; };
+  parts.on_applied = [this](const store::Applied& applied) { reported_ = applied.index; };
   parts.on_fault = [this](const Status& status) { fault_ = status; };
   auto made = Disk::create(std::move(parts));
   if (!made.ok()) return start_again(made.status(), seen);
@@ -225,7 +225,7 @@ void Member::check() {
     ASSERT_GE(applied().next(), first()) << "the log was cut above the state";
     ASSERT_GE(disk_->state().last_flushed_applied().next(), first()) << "and above what is flushed";
   }
-  ASSERT_GE(log.last_index(), told_) << "an outcome was told and forgotten";
+  ASSERT_GE(log.last_index(), reported_) << "an outcome was told and forgotten";
   for (const auto& [index, term] : promised_)
     ASSERT_TRUE(at(index) < first() || log.term(at(index)) == term) << "entry " << index;
   const auto hard = log.state().hard_state;

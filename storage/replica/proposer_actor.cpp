@@ -7,7 +7,7 @@
 namespace shoal::replica {
 namespace {
 
-constexpr Duration look_every = std::chrono::milliseconds(50);
+constexpr Duration check_every = std::chrono::milliseconds(50);
 constexpr size_t submit_batch_max = 256;  // transactions in one message to the leader
 
 }  // namespace
@@ -20,7 +20,7 @@ ProposerActor::~ProposerActor() = default;
 
 Status ProposerActor::start() {
   submit(setup_->outbox->waiting());
-  look_later();
+  check_later();
   return {};
 }
 
@@ -39,7 +39,7 @@ void ProposerActor::on(const Propose& m) {
     gathered_.push_back(*std::move(bytes));
   }
   measure();
-  look_later();
+  check_later();
 }
 
 void ProposerActor::on(const Outcomes& m) {
@@ -55,7 +55,7 @@ void ProposerActor::on(const Outcomes& m) {
   measure();
   if (!begins) return;
   submit(outbox.waiting());
-  look_later();
+  check_later();
 }
 
 void ProposerActor::on(const LeaderChanged& m) {
@@ -63,15 +63,15 @@ void ProposerActor::on(const LeaderChanged& m) {
 }
 
 // The timer runs only while transactions are waiting.
-void ProposerActor::look_later() {
-  if (look_due_ || setup_->outbox->size() == 0) return;
-  look_due_ = true;
+void ProposerActor::check_later() {
+  if (reconcile_due_ || setup_->outbox->size() == 0) return;
+  reconcile_due_ = true;
   context().later(
-      look_every, [this] { look(); }, "look");
+      check_every, [this] { look(); }, "look");
 }
 
 void ProposerActor::look() {
-  look_due_ = false;
+  reconcile_due_ = false;
   auto now = context().now();
   const auto before = setup_->outbox->size();
   setup_->outbox->expire(now);
@@ -83,7 +83,7 @@ void ProposerActor::look() {
   if (measures_) measures_->repeated.add(overdue.size());
   submit(std::move(overdue));
   measure();
-  look_later();
+  check_later();
 }
 
 void ProposerActor::submit_gathered() {

@@ -53,12 +53,12 @@ class ProposerActor final : public Actor<ProposerActor, Propose, Outcomes, Leade
 
  private:
   void look();
-  void look_later();
+  void check_later();
   void measure();
   void submit(std::vector<Bytes> transactions);
   void submit_gathered();
 
-  bool look_due_ = false;
+  bool reconcile_due_ = false;
   std::vector<Bytes> gathered_;  // sent after the waiting messages of the mailbox were processed
   std::unique_ptr<ProposerMeasures> measures_;  // null: no metrics
   // The latency metric is measured for one transaction at a time.

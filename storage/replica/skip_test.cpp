@@ -30,7 +30,7 @@ TEST(Skip, is_found_where_it_stands) {
 
 TEST(Skip, with_anything_more_could_be_refused_in_apply_and_counts_for_nothing) {
   auto guarded = skip_of({5});
-  guarded.guards.push_back(log::guard::Absent{"/pods/a/p"});
+  guarded.preconditions.push_back(log::precondition::Absent{"/pods/a/p"});
   EXPECT_FALSE(skips(entry_of({guarded}), {1}, {5}));
   auto unopened = skip_of({5});
   unopened.records.erase(unopened.records.begin());

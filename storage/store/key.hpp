@@ -13,6 +13,6 @@ std::string object_key(std::string_view group, std::string_view resource, std::s
 // The common prefix of all objects of a resource, or of those in one namespace. For scans and
 // watches.
 std::string key_prefix(std::string_view group, std::string_view resource, std::string_view ns = "");
-std::string namespace_key(std::string_view name);  // for log::guard::NamespaceActive
+std::string namespace_key(std::string_view name);  // for log::precondition::NamespaceActive
 
 }  // namespace shoal::store

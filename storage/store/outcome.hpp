@@ -17,7 +17,7 @@ inline constexpr uint64_t outcome_window = 4096;  // kept for each open origin
 // Outcome::have.
 enum class Refusal : uint8_t {
   none = 0,
-  // Guards, in the order of log::Guard.
+  // Preconditions, in the order of log::Precondition.
   absent = 1,            // the object exists
   uid = 2,               // there is no such object, or it has another uid
   revision = 3,          // the object has changed; `have`: its revision, or 0 if it does not exist
@@ -46,7 +46,7 @@ std::string_view to_string(Refusal refusal);
 
 struct Outcome {
   Refusal refusal = Refusal::none;
-  uint32_t part = 0;  // the index of the guard, write or record that refused
+  uint32_t part = 0;  // the index of the precondition, write or record that refused
   uint64_t have = 0;  // the actual value, see Refusal
   Revision first;     // if committed: each write has its own revision, first..last in order
   Revision last;      // if no object changed, last is the current revision and first the next one

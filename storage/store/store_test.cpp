@@ -36,7 +36,7 @@ TEST(Store, a_transaction_of_a_leader_is_refused_in_the_entry_of_another_term) {
   (void)store.apply({1}, Term{3}, workload(1, 1).front());
   const auto commits = [&](Term decided, Term appended) {
     auto transaction = testing::proposal(store.applied().next().value);
-    transaction.guards.push_back(log::in_term(decided));
+    transaction.preconditions.push_back(log::in_term(decided));
     const auto applied =
         store.apply(store.applied().next(), appended, testing::entry_of({transaction}, 2));
     return applied.outcomes.at(0).outcome.committed();

@@ -34,29 +34,29 @@ int64_t signed_number(const std::string& word) {
   return std::stoll(word);
 }
 
-bool add_guard(log::Transaction& t, const Words& w) {
+bool add_precondition(log::Transaction& t, const Words& w) {
   if (w[0] != "guard") return false;
-  namespace g = log::guard;
+  namespace g = log::precondition;
   if (w[1] == "absent")
-    t.guards.push_back(g::Absent{w[2]});
+    t.preconditions.push_back(g::Absent{w[2]});
   else if (w[1] == "uid")
-    t.guards.push_back(g::HasUid{w[2], w[3]});
+    t.preconditions.push_back(g::HasUid{w[2], w[3]});
   else if (w[1] == "revision")
-    t.guards.push_back(g::AtRevision{w[2], {number(w[3])}});
+    t.preconditions.push_back(g::AtRevision{w[2], {number(w[3])}});
   else if (w[1] == "shard-epoch")
-    t.guards.push_back(g::AtShardEpoch{w[2], {number(w[3])}});
+    t.preconditions.push_back(g::AtShardEpoch{w[2], {number(w[3])}});
   else if (w[1] == "node-epoch")
-    t.guards.push_back(g::AtNodeEpoch{w[2], {number(w[3])}});
+    t.preconditions.push_back(g::AtNodeEpoch{w[2], {number(w[3])}});
   else if (w[1] == "namespace")
-    t.guards.push_back(g::NamespaceActive{w[2]});
+    t.preconditions.push_back(g::NamespaceActive{w[2]});
   else if (w[1] == "counter")
-    t.guards.push_back(g::Counter{w[2], signed_number(w[3]), signed_number(w[4])});
+    t.preconditions.push_back(g::Counter{w[2], signed_number(w[3]), signed_number(w[4])});
   else if (w[1] == "claim")
-    t.guards.push_back(g::Claim{w[2], w[3], w[4]});
+    t.preconditions.push_back(g::Claim{w[2], w[3], w[4]});
   else if (w[1] == "placement")
-    t.guards.push_back(g::PlacementSequence{w[2], number(w[3])});
+    t.preconditions.push_back(g::PlacementSequence{w[2], number(w[3])});
   else if (w[1] == "level")
-    t.guards.push_back(g::LevelAtMost{static_cast<uint32_t>(number(w[2]))});
+    t.preconditions.push_back(g::LevelAtMost{static_cast<uint32_t>(number(w[2]))});
   else
     return false;
   return true;
@@ -139,7 +139,7 @@ class Story {
       else if (w[0] == "from") {
         t.origin = {w[1], number(w[2])};
         t.sequence = {number(w[3])};
-      } else if (!add_guard(t, w) && !add_record(t, w) && !add_write(t, w)) {
+      } else if (!add_precondition(t, w) && !add_record(t, w) && !add_write(t, w)) {
         return "cannot read: " + line + "\n";
       }
     }
@@ -270,9 +270,9 @@ std::string replay(const std::string& text) {
 }
 
 // Each file is a test with the same name.
-class Told : public ::testing::Test {
+class Reported : public ::testing::Test {
  public:
-  explicit Told(std::string path) : path_(std::move(path)) {}
+  explicit Reported(std::string path) : path_(std::move(path)) {}
   void TestBody() override {
     std::stringstream expected;
     expected << std::ifstream(path_).rdbuf();
@@ -296,7 +296,7 @@ size_t register_stories() {
   for (const auto& name : names) {
     const std::string path = "testdata/" + name + ".txt";
     ::testing::RegisterTest("Apply", name.c_str(), nullptr, nullptr, __FILE__, __LINE__,
-                            [path]() -> ::testing::Test* { return new Told(path); });
+                            [path]() -> ::testing::Test* { return new Reported(path); });
   }
   return names.size();
 }

@@ -37,7 +37,7 @@ inline log::Transaction random_transaction(Random& random, uint64_t sequence) {
     t.writes.push_back(std::move(write));
   }
   t.records.push_back(log::record::CounterAdd{"c" + std::to_string(random.below(3)), 1});
-  if (random.below(8) == 0) t.guards.push_back(log::guard::Absent{"/pods/a/p105"});
+  if (random.below(8) == 0) t.preconditions.push_back(log::precondition::Absent{"/pods/a/p105"});
   if (random.below(10) == 0) t.records.push_back(log::record::Compaction{{sequence / 2}});
   return t;
 }

@@ -66,51 +66,51 @@ bool Trial::add_to_counter(const std::string& counter, int64_t delta, int64_t li
   return true;
 }
 
-struct Trial::GuardCheck {
+struct Trial::PreconditionCheck {
   Trial& trial;
-  bool operator()(const log::guard::Absent& g) {
+  bool operator()(const log::precondition::Absent& g) {
     const auto* found = trial.object(g.key);
     return !found || trial.refuse(Refusal::absent, found->revision.value);
   }
-  bool operator()(const log::guard::HasUid& g) {
+  bool operator()(const log::precondition::HasUid& g) {
     const auto* found = trial.object(g.key);
     return (found && found->uid == g.uid) ||
            trial.refuse(Refusal::uid, found ? found->revision.value : 0);
   }
-  bool operator()(const log::guard::AtRevision& g) {
+  bool operator()(const log::precondition::AtRevision& g) {
     const auto* found = trial.object(g.key);
     const uint64_t have = found ? found->revision.value : 0;
     return (found && found->revision == g.revision) || trial.refuse(Refusal::revision, have);
   }
-  bool operator()(const log::guard::AtShardEpoch& g) {
+  bool operator()(const log::precondition::AtShardEpoch& g) {
     const auto have =
         g.shard == log::leader_shard ? trial.term_.value : trial.number(record_key::shard, g.shard);
     return have == g.epoch.value || trial.refuse(Refusal::shard_epoch, have);
   }
-  bool operator()(const log::guard::AtNodeEpoch& g) {
+  bool operator()(const log::precondition::AtNodeEpoch& g) {
     const auto have = trial.number(record_key::node, g.node);
     return have == g.epoch.value || trial.refuse(Refusal::node_epoch, have);
   }
-  bool operator()(const log::guard::NamespaceActive& g) {
+  bool operator()(const log::precondition::NamespaceActive& g) {
     const auto* found = trial.object(g.key);
     return (found && !(found->flags & flag_namespace_terminating)) ||
            trial.refuse(Refusal::namespace_active, found ? found->revision.value : 0);
   }
-  bool operator()(const log::guard::Counter& g) {
+  bool operator()(const log::precondition::Counter& g) {
     return trial.add_to_counter(g.counter, g.delta, g.limit);
   }
-  bool operator()(const log::guard::Claim& g) {
+  bool operator()(const log::precondition::Claim& g) {
     auto key = claim_key(g.pool, g.value);
     const auto* held = trial.record(key);
     if (held) return held->text == g.holder || trial.refuse(Refusal::claim);
     trial.put_record(std::move(key), 0, g.holder);
     return true;
   }
-  bool operator()(const log::guard::PlacementSequence& g) {
+  bool operator()(const log::precondition::PlacementSequence& g) {
     const auto have = trial.number(record_key::placement, g.node);
     return have == g.sequence || trial.refuse(Refusal::placement_sequence, have);
   }
-  bool operator()(const log::guard::LevelAtMost& g) {
+  bool operator()(const log::precondition::LevelAtMost& g) {
     const auto have = trial.state_.feature_level;
     return have <= g.level || trial.refuse(Refusal::feature_level, have);
   }
@@ -199,8 +199,9 @@ void Trial::expire(const log::record::Expiry& expiry, const log::Transaction& tr
 }
 
 Outcome Trial::check(const log::Transaction& transaction) {
-  for (outcome_.part = 0; outcome_.part < transaction.guards.size(); ++outcome_.part)
-    if (!std::visit(GuardCheck{*this}, transaction.guards[outcome_.part])) return outcome_;
+  for (outcome_.part = 0; outcome_.part < transaction.preconditions.size(); ++outcome_.part)
+    if (!std::visit(PreconditionCheck{*this}, transaction.preconditions[outcome_.part]))
+      return outcome_;
   for (outcome_.part = 0; outcome_.part < transaction.records.size(); ++outcome_.part)
     if (!std::visit(RecordStep{*this, transaction}, transaction.records[outcome_.part]))
       return outcome_;

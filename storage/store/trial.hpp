@@ -1,7 +1,7 @@
 #pragma once
-// Trial: checks one transaction against the state. All guards, records and writes are checked
-// before anything changes, so a refused transaction has no effect. Changes of records are kept in
-// the Trial until the transaction is committed. Pure; cannot fail.
+// Trial: checks one transaction against the state. All preconditions, records and writes are
+// checked before anything changes, so a refused transaction has no effect. Changes of records are
+// kept in the Trial until the transaction is committed. Pure; cannot fail.
 
 #include <map>
 
@@ -38,7 +38,7 @@ class Trial {
   void touch(const NodeName& node);
 
  private:
-  struct GuardCheck;
+  struct PreconditionCheck;
   struct RecordStep;
   const Object* object(std::string_view key) const;
   const RecordEntry* record(std::string_view key) const;  // includes the changes of this Trial

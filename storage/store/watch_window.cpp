@@ -45,7 +45,7 @@ size_t WatchWindow::first_after(Revision after) const {
 }
 
 WatchWindow::Reading WatchWindow::chunks_after(const Resources& wanted, Revision after,
-                                               size_t looked_at_max) const {
+                                               size_t examined_max) const {
   std::lock_guard lock(mutex_);
   Reading reading{{}, last_, last_time_, after < horizon_};
   if (planted::on(planted::Bug::watch_skips_at_compaction)) reading.expired = false;
@@ -55,7 +55,7 @@ WatchWindow::Reading WatchWindow::chunks_after(const Resources& wanted, Revision
   // transaction.
   size_t held = 0;
   for (size_t at = first_after(after); at < chunks_.size(); ++at) {
-    if (held > looked_at_max + chunk_changes) {
+    if (held > examined_max + chunk_changes) {
       const auto& before = chunks_[at - 1]->newest();
       if (before.transaction_last == before.change.revision) {
         reading.last = before.change.revision;
@@ -71,22 +71,22 @@ WatchWindow::Reading WatchWindow::chunks_after(const Resources& wanted, Revision
 }
 
 Result<Changes> WatchWindow::changes_since(Revision after, std::string_view prefix,
-                                           size_t looked_at_max) const {
-  return read(Resources::of(prefix), prefix, after, looked_at_max);
+                                           size_t examined_max) const {
+  return read(Resources::of(prefix), prefix, after, examined_max);
 }
 
 Result<Changes> WatchWindow::changes_of(const Resources& wanted, Revision after,
-                                        size_t looked_at_max) const {
-  return read(wanted, "", after, looked_at_max);
+                                        size_t examined_max) const {
+  return read(wanted, "", after, examined_max);
 }
 
 Result<Changes> WatchWindow::read(const Resources& wanted, std::string_view prefix, Revision after,
-                                  size_t looked_at_max) const {
-  const auto reading = chunks_after(wanted, after, looked_at_max);
+                                  size_t examined_max) const {
+  const auto reading = chunks_after(wanted, after, examined_max);
   if (reading.expired)
     return Status(Code::expired, "The resourceVersion for the provided watch is too old.");
   Changes out{{}, std::max(after, reading.last), reading.last_time};
-  size_t looked_at = 0;
+  size_t examined = 0;
   for (const auto& chunk : reading.chunks) {
     for (size_t i = 0, end = chunk->filled; i < end; ++i) {
       const auto& slot = chunk->slots[i];
@@ -94,7 +94,7 @@ Result<Changes> WatchWindow::read(const Resources& wanted, std::string_view pref
       if (slot.change.revision > reading.last) return out;
       const bool matches = wanted.has(chunk->resources[i]);
       if (matches && slot.change.key().starts_with(prefix)) out.changes.push_back(slot.change);
-      if (++looked_at >= looked_at_max && slot.change.revision == slot.transaction_last) {
+      if (++examined >= examined_max && slot.change.revision == slot.transaction_last) {
         out.through = slot.change.revision;
         out.time = slot.time;
         return out;

@@ -39,14 +39,14 @@ class WatchWindow {
   ~WatchWindow();
 
   // Returns the changes after revision `after` whose key starts with `prefix`. Searches about
-  // `looked_at_max` changes and stops at the end of a transaction. If `after` is inside a
+  // `examined_max` changes and stops at the end of a transaction. If `after` is inside a
   // transaction, the rest of that transaction comes first. Without new changes, `through` is
   // `after` or last(). Code::expired: `after` is below the horizon.
   [[nodiscard]] Result<Changes> changes_since(Revision after, std::string_view prefix,
-                                              size_t looked_at_max = 1024) const;
+                                              size_t examined_max = 1024) const;
   // The same for several resources. The result may also contain changes of other resources.
   [[nodiscard]] Result<Changes> changes_of(const Resources& wanted, Revision after,
-                                           size_t looked_at_max = 1024) const;
+                                           size_t examined_max = 1024) const;
 
   // For a list at an earlier revision: returns each key under `prefix` that was changed after `at`,
   // in key order, with the object as it was at that revision (null: it did not exist).
@@ -78,9 +78,9 @@ class WatchWindow {
     WallTime last_time{};
     bool expired = false;
   };
-  Reading chunks_after(const Resources& wanted, Revision after, size_t looked_at_max) const;
+  Reading chunks_after(const Resources& wanted, Revision after, size_t examined_max) const;
   Result<Changes> read(const Resources& wanted, std::string_view prefix, Revision after,
-                       size_t looked_at_max) const;
+                       size_t examined_max) const;
   size_t first_after(Revision after) const;
 
   mutable std::mutex mutex_;

@@ -22,7 +22,7 @@ bool allows_moves(const apps::Deployment& deployment) {
   const bool surges =
       rolling && rolling->maxSurge && rolling->maxSurge->scaled(wanted, api::Rounding::up) > 0;
   return surges && !spec.paused && spec.template_.spec.nodeName.empty() &&
-         !controllers::is_going(deployment.metadata) && status.replicas == wanted &&
+         !controllers::is_terminating(deployment.metadata) && status.replicas == wanted &&
          status.updatedReplicas == wanted && status.availableReplicas == wanted;
 }
 

@@ -27,7 +27,7 @@ objects::Typed<core::Pod> user_of(const objects::View& view, const Claim& claim)
 // Returns nothing if the claim is bound, or only waits until a pod that uses it has a node.
 std::optional<Diagnosis> problem_of(const objects::View& view, const Claim& claim) {
   const auto& metadata = claim.metadata;
-  if (controllers::is_going(metadata)) {
+  if (controllers::is_terminating(metadata)) {
     const auto user = user_of(view, claim);
     if (!user) return why_terminating(metadata);
     return Diagnosis{

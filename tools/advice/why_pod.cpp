@@ -148,7 +148,7 @@ Diagnosis why_not_gone(const core::Pod& pod) {
 }  // namespace
 
 Diagnosis why(const objects::View& view, const core::Pod& pod) {
-  if (controllers::is_going(pod.metadata)) return why_not_gone(pod);
+  if (controllers::is_terminating(pod.metadata)) return why_not_gone(pod);
   if (pod.status.phase == "Succeeded") return healthy("it has completed");
   if (pod.status.phase == "Failed") {
     const auto problem = container_problem(view, pod);

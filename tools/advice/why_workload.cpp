@@ -79,7 +79,7 @@ Diagnosis deployment_problem(const objects::View& view, const apps::Deployment& 
                         status.replicas == wanted && status.updatedReplicas == wanted &&
                         status.availableReplicas == wanted;
   if (complete)
-    std::erase_if(pods, [](const auto& pod) { return controllers::is_going(pod->metadata); });
+    std::erase_if(pods, [](const auto& pod) { return controllers::is_terminating(pod->metadata); });
   if (auto problem = common_problem(view, std::move(pods))) return *problem;
   if (complete) return healthy("it is available and up to date");
   if (deployment.spec.paused)
@@ -107,7 +107,7 @@ std::optional<Diagnosis> taken_name(const objects::View& view, const apps::State
     if (!ordinal || !controllers::wanted_ordinals(set).contain(*ordinal) ||
         controllers::controlled_by(pod->metadata, set.metadata.uid))
       continue;
-    if (controllers::is_going(pod->metadata)) {
+    if (controllers::is_terminating(pod->metadata)) {
       auto diagnosis = found_in("pod/" + name, why_terminating(pod->metadata));
       diagnosis.summary = "it waits until an earlier pod " + name + " is gone";
       return diagnosis;
@@ -194,7 +194,7 @@ Diagnosis job_problem(const objects::View& view, const batch::Job& job) {
 }  // namespace
 
 Diagnosis why(const objects::View& view, const apps::Deployment& deployment) {
-  if (controllers::is_going(deployment.metadata)) return why_terminating(deployment.metadata);
+  if (controllers::is_terminating(deployment.metadata)) return why_terminating(deployment.metadata);
   auto diagnosis = deployment_problem(view, deployment);
   if (const auto* rollback = deployment.metadata.annotations.get("shoal.dev/last-rollback"))
     diagnosis.details.push_back("Last rollback: " + *rollback);
@@ -206,7 +206,7 @@ Diagnosis why(const objects::View& view, const apps::Deployment& deployment) {
 }
 
 Diagnosis why(const objects::View& view, const apps::StatefulSet& set) {
-  if (controllers::is_going(set.metadata)) return why_terminating(set.metadata);
+  if (controllers::is_terminating(set.metadata)) return why_terminating(set.metadata);
   return with_state(fmt::format("Replicas: {} desired, {} up to date, {} available.",
                                 set.spec.replicas.value_or(1), set.status.updatedReplicas,
                                 set.status.availableReplicas),
@@ -214,7 +214,7 @@ Diagnosis why(const objects::View& view, const apps::StatefulSet& set) {
 }
 
 Diagnosis why(const objects::View& view, const apps::DaemonSet& set) {
-  if (controllers::is_going(set.metadata)) return why_terminating(set.metadata);
+  if (controllers::is_terminating(set.metadata)) return why_terminating(set.metadata);
   return with_state(fmt::format("Pods: {} desired, {} up to date, {} available.",
                                 set.status.desiredNumberScheduled,
                                 set.status.updatedNumberScheduled, set.status.numberAvailable),
@@ -222,7 +222,7 @@ Diagnosis why(const objects::View& view, const apps::DaemonSet& set) {
 }
 
 Diagnosis why(const objects::View& view, const batch::Job& job) {
-  if (controllers::is_going(job.metadata)) return why_terminating(job.metadata);
+  if (controllers::is_terminating(job.metadata)) return why_terminating(job.metadata);
   return with_state(fmt::format("Pods: {} active, {} succeeded, {} failed.", job.status.active,
                                 job.status.succeeded, job.status.failed),
                     job_problem(view, job));

@@ -13,8 +13,8 @@ namespace {
 
 constexpr Duration upgrade_link_timeout = std::chrono::seconds(5);
 constexpr Duration level_write_timeout = std::chrono::seconds(30);
-constexpr Duration look_every = std::chrono::milliseconds(200);
-constexpr int looks_max = 50;  // polls while the level rises
+constexpr Duration check_every = std::chrono::milliseconds(200);
+constexpr int reconciles_max = 50;  // polls while the level rises
 
 // Proposes a transaction through the proposer of the connected node.
 Result<store::Outcome> propose(ClientLink& link, log::Transaction transaction) {
@@ -56,10 +56,10 @@ Status finalize(const Arguments& arguments) {
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
   SHOAL_ASSIGN(const auto outcome, propose(*link, cluster::let_level_rise()));
   if (outcome.refusal != store::Refusal::missing) SHOAL_TRY(store::to_status(outcome));
-  for (int looks_left = looks_max;; --looks_left) {
+  for (int reconciles_left = reconciles_max;; --reconciles_left) {
     SHOAL_ASSIGN(const auto view, ask_node(*link));
-    if (!view.rises || looks_left == 0) return show(arguments, view);
-    std::this_thread::sleep_for(look_every);
+    if (!view.rises || reconciles_left == 0) return show(arguments, view);
+    std::this_thread::sleep_for(check_every);
   }
 }
 

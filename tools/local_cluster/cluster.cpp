@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 namespace {
 
 using Clock = std::chrono::steady_clock;
-constexpr auto look_again = std::chrono::milliseconds(20);
+constexpr auto requeue_after = std::chrono::milliseconds(20);
 constexpr int forwarder_timeout_s = 5;
 
 // Polls `done` until it returns true. An error of `meanwhile`, which is called in between, ends the
@@ -34,7 +34,7 @@ Status wait_until(const std::string& what, int timeout_s, const std::function<bo
     if (Clock::now() > deadline) {
       return Status(Code::timeout, fmt::format("{}: not within {} s", what, timeout_s));
     }
-    std::this_thread::sleep_for(look_again);
+    std::this_thread::sleep_for(requeue_after);
   }
   return {};
 }

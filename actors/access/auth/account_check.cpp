@@ -69,20 +69,20 @@ std::string check_bound(const T* object, std::string_view kind, const TokenObjec
 std::string check_objects(const TokenClaims& claims, const objects::View& view, WallTime now) {
   const auto& namespace_ = claims.namespace_;
   const auto account = view.get<core::ServiceAccount>(namespace_, claims.account.name);
-  std::string fault = check_account(account.value.get(), claims, now);
-  if (fault.empty() && claims.secret) {
+  std::string failure = check_account(account.value.get(), claims, now);
+  if (failure.empty() && claims.secret) {
     const auto secret = view.get<core::Secret>(namespace_, claims.secret->name);
-    fault = check_bound(secret.value.get(), "secret", *claims.secret, now);
+    failure = check_bound(secret.value.get(), "secret", *claims.secret, now);
   }
-  if (fault.empty() && claims.pod) {
+  if (failure.empty() && claims.pod) {
     const auto pod = view.get<core::Pod>(namespace_, claims.pod->name);
-    fault = check_bound(pod.value.get(), "pod", *claims.pod, now);
+    failure = check_bound(pod.value.get(), "pod", *claims.pod, now);
   }
-  if (fault.empty() && claims.node && !claims.pod) {
+  if (failure.empty() && claims.node && !claims.pod) {
     const auto node = view.get<core::Node>("", claims.node->name);
-    fault = check_bound(node.value.get(), "node", *claims.node, now);
+    failure = check_bound(node.value.get(), "node", *claims.node, now);
   }
-  return fault;
+  return failure;
 }
 
 // A token that is stored in a Secret is valid as long as the Secret contains it.

@@ -67,7 +67,7 @@ class Stage {
   }
 
   std::string given(const std::string& input) {
-    std::string faults;
+    std::string errors;
     const auto documents = yaml::parse_all(input);
     for (const auto& tree : *documents) {
       const auto kind_name = tree.find("kind")->text_or_empty();
@@ -80,9 +80,9 @@ class Stage {
       if (namespace_) path += "namespaces/" + namespace_->text() + "/";
       auto created =
           log_.write(testing::call("POST", path.append(kind->plural), json::print(tree)));
-      if (created.status != 201) faults += created.body + "\n";
+      if (created.status != 201) errors += created.body + "\n";
     }
-    return faults;
+    return errors;
   }
 
   std::string decision(const Call& call) {

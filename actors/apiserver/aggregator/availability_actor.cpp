@@ -6,7 +6,7 @@
 namespace shoal::aggregator {
 namespace {
 
-constexpr Duration look_every = 1s, recheck_available_after = 10s;
+constexpr Duration check_every = 1s, recheck_available_after = 10s;
 constexpr Duration outcome_timeout = 31s;  // more than a proposal takes
 constexpr int discovery_tries = 3;         // one broken endpoint does not make an API unavailable
 
@@ -18,7 +18,7 @@ Status AvailabilityActor::start() {
 }
 
 void AvailabilityActor::on(const CheckServers&) {
-  send_later(look_every, CheckServers{});
+  send_later(check_every, CheckServers{});
   const auto view = setup_.aggregator->view();
   const auto services = view.derived<ApiServices>();
   std::erase_if(checks_, [&](const auto& entry) {
@@ -73,7 +73,7 @@ void AvailabilityActor::discover(const Api& api, int tries_left) {
 
 void AvailabilityActor::conclude(const Api& api, Availability result,
                                  std::shared_ptr<const Discovered> discovered) {
-  const Duration pause = result.available ? recheck_available_after : look_every;
+  const Duration pause = result.available ? recheck_available_after : check_every;
   checks_[api->metadata.name] = {api, false, context().now() + pause, std::move(result)};
   setup_.aggregator->set_discovered(api->metadata.name, std::move(discovered));
 }

@@ -40,20 +40,20 @@ rules:
 }
 
 TEST(AuditPolicy, names_the_wrong_field) {
-  const auto fault = [](const std::string& text) {
+  const auto error = [](const std::string& text) {
     return AuditPolicy::read("apiVersion: audit.k8s.io/v1\nkind: Policy\n" + text)
         .status()
         .message();
   };
-  EXPECT_EQ(fault(""), "rules: the policy has no rules");
-  EXPECT_EQ(fault("rules: [{users: [a]}]"), "rules[0].level: Required value");
-  EXPECT_EQ(fault("rules: [{level: None, verb: get}]"), "rules[0].verb: unknown field");
-  EXPECT_EQ(fault("rules: [{level: None, resources: [{group: '*'}]}]")
+  EXPECT_EQ(error(""), "rules: the policy has no rules");
+  EXPECT_EQ(error("rules: [{users: [a]}]"), "rules[0].level: Required value");
+  EXPECT_EQ(error("rules: [{level: None, verb: get}]"), "rules[0].verb: unknown field");
+  EXPECT_EQ(error("rules: [{level: None, resources: [{group: '*'}]}]")
                 .find("rules[0].resources[0].group: Invalid value: \"*\": "),
             0u);
-  EXPECT_EQ(fault("rules: [{level: None, omitStages: [Begin]}]"),
+  EXPECT_EQ(error("rules: [{level: None, omitStages: [Begin]}]"),
             "rules[0].omitStages: Unsupported value: \"Begin\"");
-  EXPECT_EQ(fault("rules: [{level: None, namespaces: [a], nonResourceURLs: [/a]}]"),
+  EXPECT_EQ(error("rules: [{level: None, namespaces: [a], nonResourceURLs: [/a]}]"),
             "rules[0].nonResourceURLs: rules cannot apply to both regular resources and "
             "non-resource URLs");
 }

@@ -53,8 +53,8 @@ AuditRule::Resources read_resources(Settings& from) {
                             from.texts("resourceNames")};
   // The core group is empty. There is no group that stands for all.
   if (!read.group.empty())
-    for (const std::string& fault : schema::check_dns1123_subdomain(read.group))
-      from.refuse("group", "Invalid value: \"" + read.group + "\": " + fault);
+    for (const std::string& error : schema::check_dns1123_subdomain(read.group))
+      from.refuse("group", "Invalid value: \"" + read.group + "\": " + error);
   if (!read.names.empty() && read.resources.empty())
     from.refuse("resourceNames", "using resourceNames requires at least one resource");
   return read;

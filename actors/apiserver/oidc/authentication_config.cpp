@@ -16,10 +16,10 @@ std::optional<cel::Expression> read_expression(Settings& from, std::string_view 
   if (text.empty()) return std::nullopt;
   auto parsed = cel::Expression::parse(text);
   const cel::Declaration declared[] = {{.name = variable}};
-  const std::string fault =
+  const std::string error =
       parsed.ok() ? cel::check(*parsed, declared, wanted) : parsed.status().message();
-  if (fault.empty()) return std::move(*parsed);
-  from.refuse(name, "compilation failed: " + fault);
+  if (error.empty()) return std::move(*parsed);
+  from.refuse(name, "compilation failed: " + error);
   return std::nullopt;
 }
 

@@ -14,7 +14,7 @@ jwt:
 - issuer: {url: https://id.example.com/a, audiences: [shoal]}
 )";
 
-std::string fault(std::string_view more) {
+std::string error(std::string_view more) {
   const auto read = read_authentication_config(std::string(head) + std::string(more));
   return read.ok() ? "" : read.status().message();
 }
@@ -37,17 +37,17 @@ std::string user(const JwtAuthenticator& from, std::string_view claims) {
 }
 
 TEST(AuthenticationConfig, names_the_wrong_field) {
-  EXPECT_EQ(fault("  claimMappings: {username: {claim: sub, prefix: ''}}"), "");
-  EXPECT_EQ(fault(""), "jwt[0].claimMappings.username: claim or expression is required");
-  EXPECT_EQ(fault("  claimMappings: {username: {claim: sub}}"),
+  EXPECT_EQ(error("  claimMappings: {username: {claim: sub, prefix: ''}}"), "");
+  EXPECT_EQ(error(""), "jwt[0].claimMappings.username: claim or expression is required");
+  EXPECT_EQ(error("  claimMappings: {username: {claim: sub}}"),
             "jwt[0].claimMappings.username.prefix: prefix is required when claim is set. It can be "
             "set to an empty string to disable prefixing");
-  EXPECT_EQ(fault("  claimMappings: {username: {expression: claims.sub}}\n  extra: 1"),
+  EXPECT_EQ(error("  claimMappings: {username: {expression: claims.sub}}\n  extra: 1"),
             "jwt[0].extra: unknown field");
-  EXPECT_EQ(fault("  claimMappings: {username: {expression: user.name}}")
+  EXPECT_EQ(error("  claimMappings: {username: {expression: user.name}}")
                 .find("jwt[0].claimMappings.username.expression: compilation failed: "),
             0u);
-  EXPECT_NE(fault("  claimMappings: {username: {expression: claims.email}}")
+  EXPECT_NE(error("  claimMappings: {username: {expression: claims.email}}")
                 .find("claims.email_verified must be used"),
             std::string::npos);
 }

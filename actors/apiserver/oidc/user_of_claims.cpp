@@ -123,7 +123,7 @@ Status check_verified(const Claims& claims) {
   return refused("email not verified");
 }
 
-std::string fault_of(const TokenRule& rule) {
+std::string error_of(const TokenRule& rule) {
   return rule.message.empty() ? "validation expression '" + rule.expression->text() + "' failed"
                               : rule.message;
 }
@@ -132,7 +132,7 @@ Status check_rules(const JwtAuthenticator& from, Claims& claims) {
   for (const TokenRule& rule : from.claim_rules) {
     if (rule.expression) {
       SHOAL_ASSIGN(const cel::Value value, claims.run(*rule.expression));
-      if (!value.is_true()) return refused(fault_of(rule));
+      if (!value.is_true()) return refused(error_of(rule));
       continue;
     }
     const json::Value* value = claims.find(rule.claim);
@@ -158,7 +158,7 @@ Status check_user(const JwtAuthenticator& from, const Caller& user) {
   cel::Evaluation evaluation;
   const cel::Variable variables[] = {{"user", cel::Value::of(info)}};
   for (const TokenRule& rule : from.user_rules)
-    if (!evaluation.run(*rule.expression, variables).is_true()) return refused(fault_of(rule));
+    if (!evaluation.run(*rule.expression, variables).is_true()) return refused(error_of(rule));
   return {};
 }
 

@@ -112,8 +112,8 @@ Result<Value> read_configuration(const Call& call, FieldValidation validation,
   return tree;
 }
 
-Status explained(const Status& fault, const Call& call, const Value& configuration) {
-  if (fault.code() != Code::internal || fault.message().starts_with("failed to")) return fault;
+Status explained(const Status& error, const Call& call, const Value& configuration) {
+  if (error.code() != Code::internal || error.message().starts_with("failed to")) return error;
   const Value* metadata = configuration.find("metadata");
   const auto name = metadata ? member_text(*metadata, "name") : std::string_view();
   const auto namespace_ = metadata ? member_text(*metadata, "namespace") : std::string_view();
@@ -121,7 +121,7 @@ Status explained(const Status& fault, const Call& call, const Value& configurati
   return {Code::internal, "failed to create typed patch object (" + std::string(namespace_) + "/" +
                               std::string(name) + "; " +
                               type_name(expected.api_version, expected.kind) +
-                              "): " + fault.message()};
+                              "): " + error.message()};
 }
 
 Result<PlannedWrite> plan_apply(const WriteContext& context, const objects::View& view,

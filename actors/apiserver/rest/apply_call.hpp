@@ -21,7 +21,7 @@ Result<PlannedWrite> plan_apply_scale(const WriteContext& context, const objects
 Result<json::Value> read_configuration(const Call& call, FieldValidation validation,
                                        std::vector<std::string>& warnings);
 // Adds the name of the object to an error about its fields, like Kubernetes.
-Status explained(const Status& fault, const Call& call, const json::Value& configuration);
+Status explained(const Status& error, const Call& call, const json::Value& configuration);
 
 // The client under whose name the request's changes are recorded: the parameter fieldManager, or
 // the first part of the User-Agent.

@@ -143,10 +143,10 @@ Status decode_failed(const Expected& expected, const Status& status) {
 Status prune(const Expected& expected, FieldValidation validation, Body& body) {
   const auto prune = expected.served ? behaviour_of(*expected.served).prune : nullptr;
   if (!prune) return {};
-  std::vector<std::string> faults;
-  prune(*expected.served, body.value, faults);
+  std::vector<std::string> errors;
+  prune(*expected.served, body.value, errors);
   if (validation == FieldValidation::ignore) return {};
-  body.warnings.insert(body.warnings.end(), faults.begin(), faults.end());
+  body.warnings.insert(body.warnings.end(), errors.begin(), errors.end());
   if (validation != FieldValidation::strict || body.warnings.empty()) return {};
   return decode_failed(expected, strict_error(body.warnings));
 }
@@ -181,12 +181,12 @@ void keep_reset(const json::Value& tree, schema::Box& object) {
 }
 
 // The decoder does not look into the fields of a custom resource.
-void add_repeated(std::string_view text, std::vector<std::string>& faults) {
+void add_repeated(std::string_view text, std::vector<std::string>& errors) {
   std::vector<std::string> paths;
   if (!json::parse(text, {}, &paths).ok()) return;
   for (const std::string& path : paths) {
-    std::string fault = "duplicate field " + schema::quoted(path);
-    if (std::ranges::count(faults, fault) == 0) faults.push_back(std::move(fault));
+    std::string error = "duplicate field " + schema::quoted(path);
+    if (std::ranges::count(errors, error) == 0) errors.push_back(std::move(error));
   }
 }
 
@@ -212,7 +212,7 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
                                  {strictness_of(expected, validation), true}, &report);
   if (!status.ok()) return decode_failed(expected, status);
   SHOAL_TRY(check_size(*expected.structure, body.value.get()));
-  body.warnings = std::move(report.faults);
+  body.warnings = std::move(report.errors);
   body.empty_lists = std::move(report.empty_lists);
   if (is_custom && validation != FieldValidation::ignore) add_repeated(text, body.warnings);
   SHOAL_TRY(prune(expected, validation, body));
@@ -291,7 +291,7 @@ Result<Body> read_tree(const Expected& expected, const json::Value& tree,
                                          {strictness_of(expected, validation), true}, &report);
   if (!status.ok()) return decode_failed(expected, status);
   SHOAL_TRY(check_size(*expected.structure, body.value.get()));
-  body.warnings = std::move(report.faults);
+  body.warnings = std::move(report.errors);
   body.empty_lists = std::move(report.empty_lists);
   SHOAL_TRY(prune(expected, validation, body));
   keep_reset(tree, body.value);

@@ -111,7 +111,7 @@ void count_disruption(const WriteContext& context, const objects::View& view,
   const auto& metadata = budget.metadata;
   const auto object =
       view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));
-  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.preconditions.push_back(log::precondition::AtRevision{object->key, object->revision});
   put_object(view, kind, next, FreeCapacity::unchanged, transaction);
 }
 
@@ -185,7 +185,8 @@ void move_instead(const WriteContext& context, const objects::View& view, const 
   objects::set_move(pod, objects::Move::requested, context.now);
   const auto object =
       view.snapshot().get(objects::key_of(kind, pod.metadata.namespace_, pod.metadata.name));
-  planned.transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{object->key, object->revision});
   put_object(view, kind, planned.object, FreeCapacity::unchanged, planned.transaction);
 }
 
@@ -224,7 +225,7 @@ Result<PlannedWrite> plan_eviction(const WriteContext& context, const objects::V
   if (moves) move_instead(context, view, *existing, planned);
   add_admission(std::move(admission), planned);
   auto& transaction = planned.transaction;
-  std::ranges::move(counted.guards, std::back_inserter(transaction.guards));
+  std::ranges::move(counted.preconditions, std::back_inserter(transaction.preconditions));
   std::ranges::move(counted.writes, std::back_inserter(transaction.writes));
   // Nothing is proposed for a dry run.
   if (asked.deleteOptions && !asked.deleteOptions->dryRun.empty()) planned.unchanged = true;

@@ -37,20 +37,20 @@ std::string without_kind(const std::string& message) {
 }
 
 // Adds a fault for each member that an operation of a JSON patch does not have.
-Status check_operations(const json::Value& operations, std::vector<std::string>& faults) {
+Status check_operations(const json::Value& operations, std::vector<std::string>& errors) {
   constexpr std::string_view known[] = {"op", "path", "from", "value"};
-  constexpr size_t faults_max = 100;
+  constexpr size_t errors_max = 100;
   for (size_t i = 0; operations.is_array() && i < operations.elements().size(); ++i) {
     const json::Value& operation = operations.elements()[i];
     if (!operation.is_object())
       return bad_request("error decoding patch: operation " + std::to_string(i) +
                          " is not an object");
     for (const json::Member& member : operation.members())
-      if (std::ranges::count(known, member.key) == 0 && faults.size() < faults_max)
-        faults.push_back("unknown field " +
+      if (std::ranges::count(known, member.key) == 0 && errors.size() < errors_max)
+        errors.push_back("unknown field " +
                          schema::quoted("[" + std::to_string(i) + "]." + member.key));
   }
-  for (std::string& fault : faults) fault.insert(0, "json patch ");
+  for (std::string& failure : errors) failure.insert(0, "json patch ");
   return {};
 }
 
@@ -59,7 +59,7 @@ Result<Body> read_with_faults(const Expected& expected, const Patch& patch,
                               const json::Value& patched, FieldValidation validation) {
   if (validation == FieldValidation::ignore) return read_tree(expected, patched, validation);
   SHOAL_ASSIGN(Body body, read_tree(expected, patched, FieldValidation::warn));
-  body.warnings.insert(body.warnings.begin(), patch.faults.begin(), patch.faults.end());
+  body.warnings.insert(body.warnings.begin(), patch.errors.begin(), patch.errors.end());
   if (validation == FieldValidation::warn || body.warnings.empty()) return body;
   return strict_error(body.warnings);
 }
@@ -68,19 +68,19 @@ Result<Body> read_with_faults(const Expected& expected, const Patch& patch,
 
 Result<Patch> read_patch(PatchType type, std::string_view text) {
   SHOAL_TRY(json::check_values(text));
-  std::vector<std::string> faults;
-  auto tree = json::parse(text, {}, &faults);
+  std::vector<std::string> errors;
+  auto tree = json::parse(text, {}, &errors);
   if (!tree.ok()) {
-    const Status& fault = tree.status();
+    const Status& failure = tree.status();
     const bool exceeds_limit =
-        fault.code() == Code::too_large || fault.message().ends_with("exceeded max depth");
-    return exceeds_limit ? fault : bad_request("invalid JSON patch");
+        failure.code() == Code::too_large || failure.message().ends_with("exceeded max depth");
+    return exceeds_limit ? failure : bad_request("invalid JSON patch");
   }
   if (type == PatchType::merge && !tree->is_object())
     return bad_request("error decoding patch: the patch is not an object");
-  for (std::string& path : faults) path = "duplicate field " + schema::quoted(path);
-  if (type == PatchType::json) SHOAL_TRY(check_operations(*tree, faults));
-  return Patch{type, std::move(*tree), std::move(faults)};
+  for (std::string& path : errors) path = "duplicate field " + schema::quoted(path);
+  if (type == PatchType::json) SHOAL_TRY(check_operations(*tree, errors));
+  return Patch{type, std::move(*tree), std::move(errors)};
 }
 
 Result<json::Value> Patch::applied_to(json::Value document, const schema::Struct& structure) const {

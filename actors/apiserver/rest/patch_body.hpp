@@ -10,7 +10,7 @@ namespace shoal::api {
 struct Patch {
   PatchType type;
   json::Value tree;
-  std::vector<std::string> faults;  // such as repeated fields
+  std::vector<std::string> errors;  // such as repeated fields
 
   Result<json::Value> applied_to(json::Value document, const schema::Struct& structure) const;
 };

@@ -83,7 +83,8 @@ Result<PlannedWrite> plan_forced_removal(const WriteContext& context, const obje
   const auto stored =
       view.snapshot().get(objects::key_of(kind, call.target.namespace_, call.target.name));
   PlannedWrite planned;
-  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{stored->key, stored->revision});
   planned.transaction.writes.push_back({.key = stored->key, .uid = stored->uid});
   planned.removed = true;
   planned.object = schema::Box(*kind.structure);

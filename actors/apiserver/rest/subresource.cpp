@@ -76,10 +76,10 @@ Status check_binding(const core::Binding& asked, const std::string& name) {
     return {Code::internal, "target.kind: Unsupported value: \"" + kind +
                                 "\": supported values: \"Node\", \"<empty>\""};
   if (asked.target.name.empty()) return {Code::internal, "target.name: Required value"};
-  const auto faults = schema::check_dns1123_subdomain(asked.target.name);
-  if (faults.empty()) return {};
+  const auto errors = schema::check_dns1123_subdomain(asked.target.name);
+  if (errors.empty()) return {};
   return bad_request("target.name: " +
-                     schema::invalid("", schema::quoted(asked.target.name), faults[0]).message);
+                     schema::invalid("", schema::quoted(asked.target.name), errors[0]).message);
 }
 
 // The pod gets the labels and annotations of its Binding.

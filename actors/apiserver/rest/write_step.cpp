@@ -29,7 +29,7 @@
 namespace shoal::api {
 namespace {
 
-// Planning again can only help if a guard did not hold.
+// Planning again can only help if a precondition did not hold.
 bool worth_a_retry(store::Refusal refusal) {
   switch (refusal) {
     case store::Refusal::absent:
@@ -82,12 +82,12 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
 }
 
 bool is_waiting(const WriteContext& context) {
-  return context.inquiry && context.inquiry->is_waiting();
+  return context.webhook_calls && context.webhook_calls->is_waiting();
 }
 
 // Objects that could not be converted lack fields, so nothing that was planned with them is used.
 Status conversion_failure(const WriteContext& context) {
-  return context.inquiry ? context.inquiry->conversions()->failure() : Status();
+  return context.webhook_calls ? context.webhook_calls->conversions()->failure() : Status();
 }
 
 // The context of a write whose body has this content.
@@ -212,7 +212,7 @@ Status WriteStep::read_request() {
 Answer refusal_answer(const Status& status, const ResponseFormat& response_format,
                       const WriteContext& context) {
   Answer answer = status_answer(status, response_format);
-  const auto* exact = context.inquiry ? context.inquiry->refusal_of(status) : nullptr;
+  const auto* exact = context.webhook_calls ? context.webhook_calls->refusal_of(status) : nullptr;
   if (!exact) return answer;
   answer.status = exact->http;
   answer.body = exact->status_json;
@@ -222,7 +222,7 @@ Answer refusal_answer(const Status& status, const ResponseFormat& response_forma
 
 WriteDecision WriteStep::decide(const objects::View& view, WriteContext context) {
   context.dry_run = options_.dry_run;
-  if (context.inquiry) context.options = admission_options(call_, options_, remove_options_);
+  if (context.webhook_calls) context.options = admission_options(call_, options_, remove_options_);
   if (call_.target.verb == Verb::remove_collection) {
     const objects::ReadCheck reads;
     auto decision = plan_collection(view, context);

@@ -2,10 +2,10 @@
 // WriteStep handles one write request in steps, without a socket or a log. Pure.
 //
 // plan() uses a view of the local replica, which may be outdated. A transaction that is planned
-// with it can safely be proposed, because its guards are checked when it is applied. All other
-// answers (an error, "nothing to change", a dry run) depend only on the view, so plan() first asks
-// for a current one. finish() takes the outcomes and returns the answer, or nothing if another plan
-// is needed. The number of attempts is limited.
+// with it can safely be proposed, because its preconditions are checked when it is applied. All
+// other answers (an error, "nothing to change", a dry run) depend only on the view, so plan() first
+// asks for a current one. finish() takes the outcomes and returns the answer, or nothing if another
+// plan is needed. The number of attempts is limited.
 
 #include <optional>
 #include <string>

@@ -13,7 +13,7 @@ namespace shoal::api {
 
 void RequestActor::connect(const DoRead& m) {
   if (!setup_->connect) return respond(*m.exchange, status_answer(no_such_resource(), {}));
-  if (const auto still = standstill())
+  if (const auto still = held_state())
     return respond(*m.exchange, status_answer({Code::unavailable, still->why}, {}));
   when_current({context().now() + request_timeout, [this, m](Status status) {
                   // The permission may have been revoked while the request waited.
@@ -27,8 +27,9 @@ void RequestActor::connect(const DoRead& m) {
 void RequestActor::admit_connection(const DoRead& m, const WriteContext& admission,
                                     const objects::View& view) {
   const auto connection = plan_connect(m.call, view, admission);
-  if (admission.inquiry && admission.inquiry->is_waiting())
-    return webhook::ask_all(setup_->webhooks.asker, admission.inquiry, context().reentry(),
+  if (admission.webhook_calls && admission.webhook_calls->is_waiting())
+    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, admission.webhook_calls,
+                            context().reentry(),
                             [this, m, admission, view] { admit_connection(m, admission, view); });
   if (!connection.ok())
     return respond(*m.exchange, refusal_answer(connection.status(), {}, admission));

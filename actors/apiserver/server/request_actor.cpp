@@ -41,7 +41,7 @@ bool timed_out(const std::vector<Result<store::Outcome>>& outcomes) {
                      [](const auto& outcome) { return outcome.status().code() == Code::timeout; });
 }
 
-void refuse(const Call& call, http::Exchange& exchange, const Standstill& still) {
+void refuse(const Call& call, http::Exchange& exchange, const HeldState& still) {
   respond(exchange, status_answer({Code::unavailable, still.why}, call.response_format));
 }
 
@@ -51,8 +51,8 @@ RequestActor::RequestActor(Context& context, std::shared_ptr<const ApiSetup> set
                            WatchRef watches)
     : Actor(context), setup_(std::move(setup)), watches_(std::move(watches)) {}
 
-std::optional<Standstill> RequestActor::standstill() const {
-  return setup_->standstill ? setup_->standstill() : std::nullopt;
+std::optional<HeldState> RequestActor::held_state() const {
+  return setup_->held_state ? setup_->held_state() : std::nullopt;
 }
 
 WriteContext RequestActor::write_context(const Call& call) {
@@ -67,13 +67,13 @@ WriteContext RequestActor::write_context(const Call& call) {
   made.disabled_plugins = setup_->disabled_plugins;
   made.not_ready_toleration = setup_->not_ready_toleration;
   made.unreachable_toleration = setup_->unreachable_toleration;
-  made.inquiry = setup_->webhooks.new_inquiry();
+  made.webhook_calls = setup_->webhooks.new_webhook_calls();
   made.pod_runtime = setup_->pod_runtime;
   return made;
 }
 
 void RequestActor::on(const DoWrite& m) {
-  if (const auto still = standstill()) return refuse(m.step->call(), *m.exchange, *still);
+  if (const auto still = held_state()) return refuse(m.step->call(), *m.exchange, *still);
   if (setup_->shortage) {
     const auto& call = m.step->call();
     auto accepted = check_disk_space(call, setup_->shortage(), setup_->view());
@@ -83,7 +83,7 @@ void RequestActor::on(const DoWrite& m) {
       std::make_shared<Write>(Write{m.step, m.exchange, write_context(m.step->call()), {}, {}, 0});
   if (needs_conversion(*setup_, m.step->call()))
     m.step->set_kind(
-        custom::with_converter(*m.step->call().kind, write->context.inquiry->conversions()));
+        custom::with_converter(*m.step->call().kind, write->context.webhook_calls->conversions()));
   write->deadline = context().now() + request_timeout;
   if (setup_->leadership->sole_replica()) m.step->views_are_current();
   if (!setup_->external_tokens || !ask_issuers(write)) plan(write, setup_->view());
@@ -118,11 +118,11 @@ void RequestActor::plan(const WritePtr& write, const objects::View& view) {
 }
 
 // Plans again with the same view, so that the questions stay the same although objects change. If
-// the state has changed in a way that matters, the guards of the transaction refuse it.
+// the state has changed in a way that matters, the preconditions of the transaction refuse it.
 void RequestActor::ask_webhooks(const WritePtr& write, const objects::View& view) {
   const MonoTime asked_at = context().now();
-  webhook::ask_all(setup_->webhooks.asker, write->context.inquiry, context().reentry(),
-                   [this, write, view, asked_at] {
+  webhook::ask_all(setup_->webhooks.webhook_dispatcher, write->context.webhook_calls,
+                   context().reentry(), [this, write, view, asked_at] {
                      write->deadline += context().now() - asked_at;
                      plan(write, view);
                    });
@@ -163,7 +163,7 @@ void RequestActor::on(const DoRead& m) {
   if (!needed.ok())
     return respond(*m.exchange, status_answer(needed.status(), m.call.response_format));
   if (!needed->linearizable) return read_at(m, needed->at_least);
-  if (const auto still = standstill()) {
+  if (const auto still = held_state()) {
     if (!still->readable) return refuse(m.call, *m.exchange, *still);
     return read(m.call, m.exchange);
   }
@@ -290,10 +290,10 @@ void RequestActor::read(const Call& call, const std::shared_ptr<http::Exchange>&
     return;
   }
   if (needs_conversion(*setup_, call)) {
-    const auto inquiry = setup_->webhooks.new_inquiry();
+    const auto webhook_calls = setup_->webhooks.new_webhook_calls();
     Call converted = call;
-    converted.kind = custom::with_converter(*call.kind, inquiry->conversions());
-    return read_converted(converted, exchange, inquiry, setup_->view());
+    converted.kind = custom::with_converter(*call.kind, webhook_calls->conversions());
+    return read_converted(converted, exchange, webhook_calls, setup_->view());
   }
   if (!call.subresource || call.subresource->name != "log")
     return respond(*exchange, read_answer(*setup_, call, setup_->view()));
@@ -302,14 +302,15 @@ void RequestActor::read(const Call& call, const std::shared_ptr<http::Exchange>&
 }
 
 void RequestActor::read_converted(const Call& call, const std::shared_ptr<http::Exchange>& exchange,
-                                  const std::shared_ptr<webhook::Inquiry>& inquiry,
+                                  const std::shared_ptr<webhook::WebhookCalls>& webhook_calls,
                                   const objects::View& view) {
   Answer answer = read_answer(*setup_, call, view);
-  if (inquiry->is_waiting())
-    return webhook::ask_all(
-        setup_->webhooks.asker, inquiry, context().reentry(),
-        [this, call, exchange, inquiry, view] { read_converted(call, exchange, inquiry, view); });
-  const Status& failure = inquiry->conversions()->failure();
+  if (webhook_calls->is_waiting())
+    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
+                            [this, call, exchange, webhook_calls, view] {
+                              read_converted(call, exchange, webhook_calls, view);
+                            });
+  const Status& failure = webhook_calls->conversions()->failure();
   respond(*exchange,
           failure.ok() ? std::move(answer) : status_answer(failure, call.response_format));
 }
@@ -320,10 +321,10 @@ Answer read_answer(const ApiSetup& setup, const Call& call, const objects::View&
       call.target.verb == Verb::get
           ? answer_get(call, view, now)
           : answer_list(call, {view, setup.store->window(), *setup.cache, *setup.encodings}, now);
-  auto told =
+  auto reported =
       answer.ok() ? std::move(*answer) : status_answer(answer.status(), call.response_format);
-  add_kind_warnings(call, told);
-  return told;
+  add_kind_warnings(call, reported);
+  return reported;
 }
 
 }  // namespace shoal::api

@@ -62,7 +62,7 @@ class RequestActor final
     MonoTime deadline;
     std::function<void(Status)> then;
   };
-  std::optional<Standstill> standstill() const;
+  std::optional<HeldState> held_state() const;
   WriteContext write_context(const Call& call);
   void connect(const DoRead& m);
   void admit_connection(const DoRead& m, const WriteContext& admission, const objects::View& view);
@@ -73,7 +73,8 @@ class RequestActor final
   void outcome(const WritePtr& write, size_t i, Result<store::Outcome> outcome);
   void read(const Call& call, const std::shared_ptr<http::Exchange>& exchange);
   void read_converted(const Call& call, const std::shared_ptr<http::Exchange>& exchange,
-                      const std::shared_ptr<webhook::Inquiry>& inquiry, const objects::View& view);
+                      const std::shared_ptr<webhook::WebhookCalls>& webhook_calls,
+                      const objects::View& view);
   void read_at(const DoRead& m, Revision at_least);
   // Calls `then` when this node's replica includes everything that was acknowledged before this
   // call, or with an error at the deadline. Waits for a leader if there is none.

@@ -80,7 +80,7 @@ class GroupProposer final
 };
 
 // Keeps the questions for webhooks until a test answers them.
-class Hooks final : public webhook::Asker {
+class Hooks final : public webhook::WebhookDispatcher {
  public:
   void ask(webhook::Question question, std::function<void(webhook::Response)> done) override {
     asked.emplace_back(std::move(question), std::move(done));

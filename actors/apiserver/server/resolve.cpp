@@ -77,9 +77,9 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
   if (target.verb == Verb::create && !target.name.empty()) return method_not_allowed();
   bool object_verb = target.verb == Verb::update || target.verb == Verb::patch;
   if (object_verb && target.name.empty()) return method_not_allowed();
-  const auto faults = schema::check_path_segment(target.name);
-  if (faults.empty()) return {};
-  return bad_request("Name parameter invalid: " + schema::quoted(target.name) + ": " + faults[0]);
+  const auto errors = schema::check_path_segment(target.name);
+  if (errors.empty()) return {};
+  return bad_request("Name parameter invalid: " + schema::quoted(target.name) + ": " + errors[0]);
 }
 
 Status authorize(Call& call, const std::function<objects::View()>& view) {
@@ -160,7 +160,8 @@ Answer not_served(const Call& call, const Status& status) {
 }
 
 bool needs_conversion(const ApiSetup& setup, const Call& call) {
-  return setup.webhooks.asker && call.kind && custom::is_converted_by_webhook(*call.kind);
+  return setup.webhooks.webhook_dispatcher && call.kind &&
+         custom::is_converted_by_webhook(*call.kind);
 }
 
 }  // namespace shoal::api

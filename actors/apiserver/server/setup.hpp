@@ -52,7 +52,7 @@ using NodeStream =
     std::function<Status(const Call& call, std::shared_ptr<http::Exchange> exchange)>;
 
 // The state of a node that has stopped applying log entries because the next one crashes it.
-struct Standstill {
+struct HeldState {
   std::string why;
   bool readable = false;  // whether reads of the outdated state are allowed
 };
@@ -85,7 +85,7 @@ struct ApiSetup {
   // empty if no node is. Not set: this never happens.
   std::function<std::string()> shortage;
   // Returns the reason if this node has stopped applying entries. Not set: this never happens.
-  std::function<std::optional<Standstill>()> standstill;
+  std::function<std::optional<HeldState>()> held_state;
   // Answers with a sentence about the voters that are missing. None: nothing is known about them.
   std::function<void(Reply<std::string>)> why_no_leader;
   // Carries out an admitted request for exec, attach, portforward or proxy. May be empty.

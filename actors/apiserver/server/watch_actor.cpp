@@ -11,7 +11,7 @@
 namespace shoal::api {
 namespace {
 
-constexpr Duration look_every = std::chrono::milliseconds(500);
+constexpr Duration check_every = std::chrono::milliseconds(500);
 
 // A watch outlives changes of its CustomResourceDefinition. With the old kind, it could not read
 // objects that are stored in a new version.
@@ -38,11 +38,11 @@ Status WatchActor::start() {
 
 // Runs only while there are watches. All actors that poll do so at the same multiples of the
 // period, so that the process wakes up only once.
-void WatchActor::look_later() {
-  if (looking_ || watches_.empty()) return;
-  looking_ = true;
+void WatchActor::check_later() {
+  if (reconciling_ || watches_.empty()) return;
+  reconciling_ = true;
   context().later(
-      look_every - context().now().time_since_epoch() % look_every, [this] { look(); }, "look");
+      check_every - context().now().time_since_epoch() % check_every, [this] { look(); }, "look");
 }
 
 void WatchActor::on(const OpenWatch& m) {
@@ -52,23 +52,23 @@ void WatchActor::on(const OpenWatch& m) {
   // Set this before reading the view, so that this actor is notified about all later changes.
   setup_->watches->store(watches_.size() + 1);
   if (!needs_conversion(*setup_, m.call)) return open(m, setup_->view(), nullptr);
-  const auto inquiry = setup_->webhooks.new_inquiry();
+  const auto webhook_calls = setup_->webhooks.new_webhook_calls();
   OpenWatch converted = m;
-  converted.call.kind = custom::with_converter(*m.call.kind, inquiry->conversions());
-  open(converted, setup_->view(), inquiry);
+  converted.call.kind = custom::with_converter(*m.call.kind, webhook_calls->conversions());
+  open(converted, setup_->view(), webhook_calls);
 }
 
 void WatchActor::open(const OpenWatch& m, const objects::View& view,
-                      const std::shared_ptr<webhook::Inquiry>& inquiry) {
+                      const std::shared_ptr<webhook::WebhookCalls>& webhook_calls) {
   auto session = WatchSession::open(m.call, view);
-  if (inquiry && inquiry->is_waiting())
-    return webhook::ask_all(setup_->webhooks.asker, inquiry, context().reentry(),
-                            [this, m, view, inquiry] { open(m, view, inquiry); });
-  if (inquiry && !inquiry->conversions()->failure().ok())
-    session = inquiry->conversions()->failure();
+  if (webhook_calls && webhook_calls->is_waiting())
+    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
+                            [this, m, view, webhook_calls] { open(m, view, webhook_calls); });
+  if (webhook_calls && !webhook_calls->conversions()->failure().ok())
+    session = webhook_calls->conversions()->failure();
   if (!session.ok())
     return respond(*m.exchange, status_answer(session.status(), m.call.response_format));
-  if (inquiry) session->set_kind(custom::as_custom(*m.call.kind)->origin);
+  if (webhook_calls) session->set_kind(custom::as_custom(*m.call.kind)->origin);
   uint64_t id = next_id_++;
   auto seconds = session->timeout_s();
   Duration lasts = seconds
@@ -96,7 +96,7 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
       id, Watch{std::move(*session), m.exchange, now + lasts, now + bookmark_every});
   if (setup_->measures) place->second.events = &setup_->measures->watch_events(m.call);
   pump(id, place->second);
-  look_later();
+  check_later();
 }
 
 void WatchActor::on(const Changed& m) {
@@ -121,25 +121,27 @@ Result<std::string> WatchActor::next(Watch& watch) {
 
 // Returns an empty chunk until the webhook has answered. The same events are then computed again.
 Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
-  if (watch.inquiry && watch.inquiry->is_asking()) return std::string();
-  if (!watch.inquiry) {
-    watch.inquiry = setup_->webhooks.new_inquiry();
+  if (watch.webhook_calls && watch.webhook_calls->is_asking()) return std::string();
+  if (!watch.webhook_calls) {
+    watch.webhook_calls = setup_->webhooks.new_webhook_calls();
     watch.until = setup_->store->window().last();
   }
-  const auto inquiry = watch.inquiry;
+  const auto webhook_calls = watch.webhook_calls;
   const schema::KindPtr kind = watch.session.call().kind;
   WatchSession session = watch.session;
-  session.set_kind(custom::with_converter(*kind, inquiry->conversions()));
+  session.set_kind(custom::with_converter(*kind, webhook_calls->conversions()));
   auto chunk = session.next(setup_->store->window(), *setup_->cache, watch_chunk_bytes,
                             context().wall(), watch.until);
-  if (inquiry->is_waiting()) {
-    webhook::ask_all(setup_->webhooks.asker, inquiry, context().reentry(), [this, id] {
-      if (auto found = watches_.find(id); found != watches_.end()) pump(id, found->second);
-    });
+  if (webhook_calls->is_waiting()) {
+    webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
+                     [this, id] {
+                       if (auto found = watches_.find(id); found != watches_.end())
+                         pump(id, found->second);
+                     });
     return std::string();
   }
-  watch.inquiry = nullptr;
-  if (!inquiry->conversions()->failure().ok()) return inquiry->conversions()->failure();
+  watch.webhook_calls = nullptr;
+  if (!webhook_calls->conversions()->failure().ok()) return webhook_calls->conversions()->failure();
   session.set_kind(kind);
   watch.session = std::move(session);
   return chunk;
@@ -178,7 +180,7 @@ void WatchActor::close(uint64_t id) {
 }
 
 void WatchActor::look() {
-  looking_ = false;
+  reconciling_ = false;
   auto now = context().now();
   for (auto& [id, watch] : watches_) {
     if (watch.full && watch.exchange->buffered() <= watch_chunk_bytes) watch.full = false;
@@ -192,7 +194,7 @@ void WatchActor::look() {
     }
   }
   pump_all();
-  look_later();
+  check_later();
 }
 
 }  // namespace shoal::api

@@ -48,11 +48,11 @@ class WatchActor final : public Actor<WatchActor, OpenWatch, Changed> {
     Bytes unsent = {};    // events that the session has produced and the client has not accepted
     bool failed = false;  // `unsent` is the error that ends the watch
     // Set while a webhook converts the objects of the next events, see convert().
-    std::shared_ptr<webhook::Inquiry> inquiry;
+    std::shared_ptr<webhook::WebhookCalls> webhook_calls;
     Revision until;  // the last change that these events include
   };
   void open(const OpenWatch& m, const objects::View& view,
-            const std::shared_ptr<webhook::Inquiry>& inquiry);
+            const std::shared_ptr<webhook::WebhookCalls>& webhook_calls);
   Result<std::string> next(Watch& watch);
   Result<std::string> next_converted(uint64_t id, Watch& watch);
   bool prepare_chunk(uint64_t id, Watch& watch);
@@ -60,14 +60,14 @@ class WatchActor final : public Actor<WatchActor, OpenWatch, Changed> {
   bool pump_all();
   void close(uint64_t id);
   void look();
-  void look_later();
+  void check_later();
 
   std::shared_ptr<const ApiSetup> setup_;
   std::map<uint64_t, Watch> watches_;
   std::vector<uint64_t> closed_;
   uint64_t next_id_ = 1;
   Revision seen_;
-  bool looking_ = false;  // a timer is set
+  bool reconciling_ = false;  // a timer is set
 };
 
 using WatchRef = Ref<WatchActor::Mail>;

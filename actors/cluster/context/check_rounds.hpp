@@ -12,16 +12,16 @@ namespace shoal::cluster {
 
 class CheckTimer {
  public:
-  CheckTimer(Context& context, Duration soon, Duration seldom, std::function<void()> look)
-      : context_(context), soon_(soon), seldom_(seldom), look_(std::move(look)) {}
+  CheckTimer(Context& context, Duration soon, Duration seldom, std::function<void()> reconcile)
+      : context_(context), soon_(soon), seldom_(seldom), look_(std::move(reconcile)) {}
 
-  void begin() { look_within(soon_); }
+  void begin() { requeue_within(soon_); }
   // Call this in `look` if something is still pending.
-  void soon() { look_within(soon_); }
-  void look_at(MonoTime when) { look_within(std::max(when - context_.now(), Duration{})); }
+  void soon() { requeue_within(soon_); }
+  void check(MonoTime when) { requeue_within(std::max(when - context_.now(), Duration{})); }
 
  private:
-  void look_within(Duration wait) {
+  void requeue_within(Duration wait) {
     const MonoTime at = context_.now() + wait;
     if (next_ != MonoTime{} && next_ <= at) return;
     next_ = at;
@@ -31,7 +31,7 @@ class CheckTimer {
           if (number != number_) return;
           next_ = {};
           look_();
-          look_within(seldom_);
+          requeue_within(seldom_);
         },
         "look");
   }

@@ -6,7 +6,7 @@
 
 namespace shoal::cluster {
 
-void Core::open(std::unique_ptr<Links> links) {
+void ClusterContext::open(std::unique_ptr<Links> links) {
   {
     std::unique_lock lock(links_mutex_);
     links_ = std::move(links);
@@ -16,19 +16,19 @@ void Core::open(std::unique_ptr<Links> links) {
   if (setup.seed.port) suggest(setup.seed);
 }
 
-void Core::suggest(const PeerAddress& place) const {
+void ClusterContext::suggest(const PeerAddress& place) const {
   std::shared_lock lock(links_mutex_);
   if (links_) links_->suggest(place);
 }
 
-std::unique_ptr<Links> Core::close() {
+std::unique_ptr<Links> ClusterContext::close() {
   std::unique_lock lock(links_mutex_);
   return std::move(links_);
 }
 
 // A member that has never been observed counts as silent from now on, because it may have died
 // before this node started.
-void Core::remember(const Member& member) {
+void ClusterContext::remember(const Member& member) {
   if (member.name == name()) return;
   {
     std::shared_lock lock(links_mutex_);
@@ -41,7 +41,7 @@ void Core::remember(const Member& member) {
         setup.clock->mono());
 }
 
-void Core::refresh() {
+void ClusterContext::refresh() {
   const auto state = snapshot();
   auto now = members_of(state);
   // There is no replicated state yet, so keep the list received when joining.
@@ -62,7 +62,7 @@ void Core::refresh() {
     if (member.witness || leads()) send_members(member);
 }
 
-void Core::send_members(const Member& to) const {
+void ClusterContext::send_members(const Member& to) const {
   if (!role_allows(setup.self, PeerFrame::members) || to.name == name() || !is_up(to.name)) return;
   const auto state = snapshot();
   if (!unreadable_members(state).empty()) return;  // the receiver would forget them
@@ -72,26 +72,26 @@ void Core::send_members(const Member& to) const {
              LinkClass::bulk);
 }
 
-void Core::receive_members(const Bytes& payload) {
-  auto told = decode_member_list(payload);
-  if (!told.ok() || !told->all.contains(name())) return;
-  if (witness() && setup.on_feature_level && told->feature_level)
-    setup.on_feature_level(told->feature_level);
-  if (!witness() && told->as_of <= snapshot().revision()) return;
+void ClusterContext::receive_members(const Bytes& payload) {
+  auto reported = decode_member_list(payload);
+  if (!reported.ok() || !reported->all.contains(name())) return;
+  if (witness() && setup.on_feature_level && reported->feature_level)
+    setup.on_feature_level(reported->feature_level);
+  if (!witness() && reported->as_of <= snapshot().revision()) return;
   std::lock_guard lock(heard_mutex_);
-  if (told->as_of <= heard_) return;
-  heard_ = told->as_of;
-  follow(std::move(told->all));
+  if (reported->as_of <= heard_) return;
+  heard_ = reported->as_of;
+  follow(std::move(reported->all));
 }
 
-void Core::send_addresses(const NodeName& to) const {
-  Members told;
+void ClusterContext::send_addresses(const NodeName& to) const {
+  Members reported;
   auto add = [&](const NodeName& of, const PeerAddress& at) {
     auto member = directory.find(of);
     if (!member) return;
     member->host = at.host;
     member->port = at.port;
-    told[of] = std::move(*member);
+    reported[of] = std::move(*member);
   };
   {
     std::lock_guard lock(moved_mutex_);
@@ -99,19 +99,20 @@ void Core::send_addresses(const NodeName& to) const {
       if (of != to) add(of, at);
   }
   add(name(), setup.self.address());
-  (void)send(to, PeerFrame::addresses, encode(told), LinkClass::control);  // again when it is up
+  (void)send(to, PeerFrame::addresses, encode(reported),
+             LinkClass::control);  // again when it is up
 }
 
-void Core::receive_addresses(const NodeName& from, const Bytes& payload) {
-  const auto told = decode_members(payload);
-  if (!told.ok()) return;
+void ClusterContext::receive_addresses(const NodeName& from, const Bytes& payload) {
+  const auto reported = decode_members(payload);
+  if (!reported.ok()) return;
   bool news = false;
-  for (const auto& [of, said] : *told) {
+  for (const auto& [of, place] : *reported) {
     const auto member = directory.find(of);
-    if (!member || of == name() || said.port == 0 || !has_link_to(*member)) continue;
-    const bool moved = said.address() != member->address();
-    if (moved) suggest(said.address());
-    if (of == from) news = note_moved(said.address(), moved);
+    if (!member || of == name() || place.port == 0 || !has_link_to(*member)) continue;
+    const bool moved = place.address() != member->address();
+    if (moved) suggest(place.address());
+    if (of == from) news = note_moved(place.address(), moved);
   }
   // Only what a member says of itself is passed on: old addresses can't go in circles.
   if (!news) return;
@@ -120,28 +121,28 @@ void Core::receive_addresses(const NodeName& from, const Bytes& payload) {
     if (other != name() && other != from && is_up(other)) send_addresses(other);
 }
 
-bool Core::note_moved(const PeerAddress& at, bool moved) {
+bool ClusterContext::note_moved(const PeerAddress& at, bool moved) {
   std::lock_guard lock(moved_mutex_);
   if (!moved) return moved_.erase(at.name), false;
   auto& known = moved_[at.name];
   return std::exchange(known, at) != at;
 }
 
-void Core::send_disk_report(const NodeName& to) const {
-  const auto said = disks.said();
-  const auto own = said.find(name());
-  if (to == name() || own == said.end()) return;
+void ClusterContext::send_disk_report(const NodeName& to) const {
+  const auto reported = disks.reported();
+  const auto own = reported.find(name());
+  if (to == name() || own == reported.end()) return;
   // If this fails, it is sent again after a reconnect.
   (void)send(to, PeerFrame::disk, encode(own->second), LinkClass::control);
 }
 
-void Core::receive_disk_report(const NodeName& from, const Bytes& payload) {
+void ClusterContext::receive_disk_report(const NodeName& from, const Bytes& payload) {
   auto report = decode_disk_report(payload);
   if (report.ok() && directory.find(from) && disks.note(from, *report) && notify_actors)
     notify_actors();
 }
 
-void Core::follow(Members now) {
+void ClusterContext::follow(Members now) {
   // A replica that is catching up passes through roles that it had earlier.
   if (auto own = now.find(name());
       own != now.end() && own->second.role_changes < setup.self.role_changes) {
@@ -161,7 +162,7 @@ void Core::follow(Members now) {
   if (notify_actors) notify_actors();
 }
 
-void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
+void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (edge() || !peer_observations.note(name(), peer, health, since)) return;
   const Bytes observation = encode(Observation{peer, health});
   const auto members = directory.members();
@@ -172,7 +173,8 @@ void Core::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (notify_actors) notify_actors();
 }
 
-void Core::receive_unheard(const NodeName& from, const std::vector<Observation>& unheard) {
+void ClusterContext::receive_unheard(const NodeName& from,
+                                     const std::vector<Observation>& unheard) {
   const auto members = directory.members();
   if (const auto sender = members->find(from); sender == members->end() || sender->second.edge)
     return;
@@ -185,17 +187,17 @@ void Core::receive_unheard(const NodeName& from, const std::vector<Observation>&
   if (changed && notify_actors) notify_actors();
 }
 
-void Core::beats_began() const {
+void ClusterContext::beats_began() const {
   std::shared_lock lock(links_mutex_);
   if (links_) links_->beats_began();
 }
 
-bool Core::is_up(const NodeName& node, LinkClass lane) const {
+bool ClusterContext::is_up(const NodeName& node, LinkClass lane) const {
   std::shared_lock lock(links_mutex_);
   return node == name() || (links_ && links_->is_up(node, lane));
 }
 
-std::set<NodeName> Core::linked_replicas() const {
+std::set<NodeName> ClusterContext::linked_replicas() const {
   std::set<NodeName> linked;
   const auto members = directory.members();
   for (const auto& [other, member] : *members)
@@ -203,7 +205,7 @@ std::set<NodeName> Core::linked_replicas() const {
   return linked;
 }
 
-Sent Core::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const {
+Sent ClusterContext::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const {
   Frame frame;
   frame.type = static_cast<uint32_t>(type);
   frame.payload = std::move(payload);
@@ -211,8 +213,8 @@ Sent Core::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lan
   return links_ ? links_->send(to, std::move(frame), lane) : Sent::refused_down;
 }
 
-void Core::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane,
-                   Duration deadline, std::function<void(Result<Frame>)> done) const {
+void ClusterContext::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane,
+                             Duration deadline, std::function<void(Result<Frame>)> done) const {
   const auto members = directory.members();
   NodeName next = to;
   if (auto found = members->find(to); found != members->end() && !has_link_to(found->second)) {
@@ -230,8 +232,9 @@ void Core::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass 
   done(Status(Code::unavailable, "this node is stopping"));
 }
 
-void Core::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
-                        std::function<void(Result<Bytes>)> done) const {
+void ClusterContext::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request,
+                                  Duration deadline,
+                                  std::function<void(Result<Bytes>)> done) const {
   {
     std::shared_lock lock(links_mutex_);
     if (links_) return links_->join(at, pin, std::move(request), deadline, std::move(done));
@@ -239,13 +242,13 @@ void Core::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request,
   done(Status(Code::unavailable, "this node is stopping"));
 }
 
-void Core::respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
-                   LinkClass lane) const {
+void ClusterContext::respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
+                             LinkClass lane) const {
   std::shared_lock lock(links_mutex_);
   if (links_) links_->respond(to, request, std::move(answer), lane);
 }
 
-void Core::refuse(const NodeName& from, const Frame& frame) {
+void ClusterContext::refuse(const NodeName& from, const Frame& frame) {
   const Status why(Code::forbidden, "the role of " + from + " does not allow messages of type " +
                                         std::to_string(frame.type));
   if (frame.kind == FrameKind::request) respond(from, frame, why, LinkClass::control);
@@ -255,8 +258,8 @@ void Core::refuse(const NodeName& from, const Frame& frame) {
   setup.log("cluster: refused a message: " + why.message());
 }
 
-void Core::propose(log::Transaction transaction, Duration timeout,
-                   std::function<void(Result<store::Outcome>)> done) const {
+void ClusterContext::propose(log::Transaction transaction, Duration timeout,
+                             std::function<void(Result<store::Outcome>)> done) const {
   transaction.user = "system:shoal:cluster";
   replica::Propose message;
   message.transaction = std::move(transaction);
@@ -270,9 +273,9 @@ void put_member(log::Transaction& transaction, const Member& member,
                 const store::ObjectPtr& before) {
   auto key = member_key(member.name);
   if (before)
-    transaction.guards.push_back(log::guard::AtRevision{key, before->revision});
+    transaction.preconditions.push_back(log::precondition::AtRevision{key, before->revision});
   else
-    transaction.guards.push_back(log::guard::Absent{key});
+    transaction.preconditions.push_back(log::precondition::Absent{key});
   log::Write write;
   write.key = key;
   write.uid = pin_text(member.pin).substr(0, 32);

@@ -1,7 +1,7 @@
 #pragma once
-// Core contains what the parts of a node's Cluster share. There is one per node. Parts and
-// callbacks hold a shared pointer to it, so it still exists when a late answer arrives. For this
-// folder only. Thread safe.
+// ClusterContext contains what the parts of a node's Cluster share. There is one per node. Parts
+// and callbacks hold a shared pointer to it, so it still exists when a late answer arrives. For
+// this folder only. Thread safe.
 
 #include <memory>
 #include <mutex>
@@ -20,8 +20,8 @@
 
 namespace shoal::cluster {
 
-struct Core {
-  explicit Core(ClusterSetup s)
+struct ClusterContext {
+  explicit ClusterContext(ClusterSetup s)
       : setup(std::move(s)), directory(setup.identity.known), hashes(setup.metrics) {}
 
   ClusterSetup setup;
@@ -109,7 +109,7 @@ struct Core {
   mutable std::shared_mutex links_mutex_;
   std::unique_ptr<Links> links_;
 };
-using CorePtr = std::shared_ptr<Core>;
+using ClusterContextPtr = std::shared_ptr<ClusterContext>;
 
 inline constexpr Duration write_timeout = std::chrono::seconds(5);
 inline constexpr Duration status_deadline =
@@ -119,7 +119,7 @@ inline Status no_replica_here() {
   return {Code::unavailable, "this is an edge node; ask a node with a replica"};
 }
 
-// Adds a write of the member's record to the transaction, with a guard for the stored object
+// Adds a write of the member's record to the transaction, with a precondition for the stored object
 // `before`, which is null for a new member.
 void put_member(log::Transaction& transaction, const Member& member,
                 const store::ObjectPtr& before);

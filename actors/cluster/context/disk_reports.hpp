@@ -24,7 +24,7 @@ class DiskReportTable {
     std::lock_guard lock(mutex_);
     reported_.erase(member);
   }
-  std::map<NodeName, DiskReport> said() const {
+  std::map<NodeName, DiskReport> reported() const {
     std::lock_guard lock(mutex_);
     return reported_;
   }

@@ -14,46 +14,46 @@ HashExchange::HashExchange(metrics::Registry* registry) {
       "Compared state hashes that differed, which means that one replica is damaged");
 }
 
-std::deque<StateHash> HashExchange::own(const Core& core) const {
+std::deque<StateHash> HashExchange::own(const ClusterContext& cluster) const {
   std::lock_guard lock(mutex_);
-  const auto found = reported_.find(core.setup.self.id);
+  const auto found = reported_.find(cluster.setup.self.id);
   return found == reported_.end() ? std::deque<StateHash>() : found->second;
 }
 
-void HashExchange::applied(const Core& core, StateHash hash) {
-  if (core.witness() || hash.index.value % core.setup.hash_every != 0) return;
+void HashExchange::applied(const ClusterContext& cluster, StateHash hash) {
+  if (cluster.witness() || hash.index.value % cluster.setup.hash_every != 0) return;
   {
     std::lock_guard lock(mutex_);
-    remember(reported_, core.setup.self.id, hash);
+    remember(reported_, cluster.setup.self.id, hash);
     for (const auto& [member, hashes] : reported_)
-      if (member != core.setup.self.id) count(hashes, hash);
+      if (member != cluster.setup.self.id) count(hashes, hash);
   }
-  const Bytes told = encode(std::deque<StateHash>{hash});
-  const auto members = core.directory.members();
+  const Bytes reported = encode(std::deque<StateHash>{hash});
+  const auto members = cluster.directory.members();
   for (const auto& [name, member] : *members)
-    if (name != core.name() && !member.witness)
-      (void)core.send(name, PeerFrame::state_hashes, told, LinkClass::control);
-  judge(core);
+    if (name != cluster.name() && !member.witness)
+      (void)cluster.send(name, PeerFrame::state_hashes, reported, LinkClass::control);
+  judge(cluster);
 }
 
-void HashExchange::send_own(const Core& core, const NodeName& to) const {
-  const auto hashes = own(core);
+void HashExchange::send_own(const ClusterContext& cluster, const NodeName& to) const {
+  const auto hashes = own(cluster);
   if (!hashes.empty())
-    (void)core.send(to, PeerFrame::state_hashes, encode(hashes), LinkClass::control);
+    (void)cluster.send(to, PeerFrame::state_hashes, encode(hashes), LinkClass::control);
 }
 
-void HashExchange::hear(const Core& core, MemberId from, const Bytes& payload) {
+void HashExchange::hear(const ClusterContext& cluster, MemberId from, const Bytes& payload) {
   const auto hashes = decode_state_hashes(payload);
   if (!hashes.ok()) return;
   {
     std::lock_guard lock(mutex_);
-    const auto& own = reported_[core.setup.self.id];
+    const auto& own = reported_[cluster.setup.self.id];
     for (const auto& hash : *hashes) {
       remember(reported_, from, hash);
       count(own, hash);
     }
   }
-  judge(core);
+  judge(cluster);
 }
 
 // Updates the metrics for the hashes of the same entry.
@@ -66,16 +66,16 @@ void HashExchange::count(const std::deque<StateHash>& hashes, StateHash other) {
   }
 }
 
-void HashExchange::judge(const Core& core) {
-  const auto meta = core.setup.disk->log().snapshot();
+void HashExchange::judge(const ClusterContext& cluster) {
+  const auto meta = cluster.setup.disk->log().snapshot();
   if (!meta) return;
   HashComparison verdict;
   {
     std::lock_guard lock(mutex_);
     std::erase_if(reported_, [&](const auto& one) {
-      return one.first != core.setup.self.id && !meta->membership.contains(one.first);
+      return one.first != cluster.setup.self.id && !meta->membership.contains(one.first);
     });
-    verdict = compare_hashes(reported_, core.setup.self.id, meta->membership);
+    verdict = compare_hashes(reported_, cluster.setup.self.id, meta->membership);
     if (verdict.kind == HashComparison::Kind::disputed) {
       if (verdict.index <= disputed_) return;
       disputed_ = verdict.index;
@@ -83,11 +83,13 @@ void HashExchange::judge(const Core& core) {
   }
   const auto at = std::to_string(verdict.index.value);
   if (verdict.kind == HashComparison::Kind::disputed)
-    core.setup.alarm("event=states_differ index=" + at +
-                     " what=\"replicas differ and no majority agrees: compare them before anything "
-                     "is rebuilt\"");
-  if (verdict.kind == HashComparison::Kind::wrong && core.setup.rebuild && !wrong_.exchange(true))
-    core.setup.rebuild("at entry " + at + " a majority has another state than this replica");
+    cluster.setup.alarm(
+        "event=states_differ index=" + at +
+        " what=\"replicas differ and no majority agrees: compare them before anything "
+        "is rebuilt\"");
+  if (verdict.kind == HashComparison::Kind::wrong && cluster.setup.rebuild &&
+      !wrong_.exchange(true))
+    cluster.setup.rebuild("at entry " + at + " a majority has another state than this replica");
 }
 
 }  // namespace shoal::cluster

@@ -11,22 +11,22 @@
 
 namespace shoal::cluster {
 
-struct Core;
+struct ClusterContext;
 
 class HashExchange {
  public:
   explicit HashExchange(metrics::Registry* registry);  // may be null
 
   // Called after each applied entry, on the executor that applies entries.
-  void applied(const Core& core, StateHash hash);
-  void hear(const Core& core, MemberId from, const Bytes& payload);
+  void applied(const ClusterContext& cluster, StateHash hash);
+  void hear(const ClusterContext& cluster, MemberId from, const Bytes& payload);
   // Sends this replica's hashes to a node that has just connected and may have missed them.
-  void send_own(const Core& core, const NodeName& to) const;
+  void send_own(const ClusterContext& cluster, const NodeName& to) const;
 
  private:
-  void judge(const Core& core);
+  void judge(const ClusterContext& cluster);
   void count(const std::deque<StateHash>& hashes, StateHash other);
-  std::deque<StateHash> own(const Core& core) const;
+  std::deque<StateHash> own(const ClusterContext& cluster) const;
 
   mutable std::mutex mutex_;
   StateHashes reported_;

@@ -6,45 +6,48 @@ namespace shoal::cluster {
 namespace {
 
 // The keys are read after the state, so they can decrypt all of it.
-Bytes current_secrets(const Core& core) {
-  Secrets secrets = core.setup.identity.secrets;
-  if (core.setup.rotated_keys) secrets.rotated_keys = core.setup.rotated_keys();
+Bytes current_secrets(const ClusterContext& cluster) {
+  Secrets secrets = cluster.setup.identity.secrets;
+  if (cluster.setup.rotated_keys) secrets.rotated_keys = cluster.setup.rotated_keys();
   return encode(secrets);
 }
 
 // Runs on the thread that reads snapshots.
-Result<Bytes> read_part(Core& core, const NodeName& client, uint64_t id, uint64_t number) {
-  auto source = core.exports.find(id, client, core.setup.clock->mono());
+Result<Bytes> read_part(ClusterContext& cluster, const NodeName& client, uint64_t id,
+                        uint64_t number) {
+  auto source = cluster.exports.find(id, client, cluster.setup.clock->mono());
   if (!source)
     return Status(Code::gone, "the snapshot was closed because it was not read in time; try again");
   auto part = source->chunk(number);
-  if (!part.ok() || part->empty()) core.exports.close(id);
+  if (!part.ok() || part->empty()) cluster.exports.close(id);
   if (!part.ok()) return part.status();
   const auto& head = source->head();
-  const Bytes secrets = part->empty() ? current_secrets(core) : Bytes();
+  const Bytes secrets = part->empty() ? current_secrets(cluster) : Bytes();
   return encode(SnapshotPart{id, head.applied, head.term, std::move(*part), secrets});
 }
 
-void begin(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
-  auto id = core->exports.reserve(client, core->setup.clock->mono());
+void begin(const ClusterContextPtr& cluster, const NodeName& client, const Reply<Bytes>& reply) {
+  auto id = cluster->exports.reserve(client, cluster->setup.clock->mono());
   if (!id.ok()) return reply.answer(id.status());
-  core->setup.disk->export_snapshot([core, client, reply,
-                                     id = *id](Result<replica::Disk::Exported> exported) {
-    if (!exported.ok()) {
-      core->exports.close(id);
-      return reply.answer(exported.status());
-    }
-    core->exports.fill(id, std::move(exported->source));
-    core->read_later([core, client, reply, id] { reply.answer(read_part(*core, client, id, 0)); });
-  });
+  cluster->setup.disk->export_snapshot(
+      [cluster, client, reply, id = *id](Result<replica::Disk::Exported> exported) {
+        if (!exported.ok()) {
+          cluster->exports.close(id);
+          return reply.answer(exported.status());
+        }
+        cluster->exports.fill(id, std::move(exported->source));
+        cluster->read_later(
+            [cluster, client, reply, id] { reply.answer(read_part(*cluster, client, id, 0)); });
+      });
 }
 
 // A backup contains the writes that other nodes have acknowledged. If the node cannot catch up, its
 // state may still be the newest that is left.
-void begin_when_current(const CorePtr& core, const NodeName& client, const Reply<Bytes>& reply) {
-  if (core->setup.leadership->leader() == MemberId{} || core->setup.disk->held_at())
-    return begin(core, client, reply);
-  core->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(core, client, reply); }));
+void begin_when_current(const ClusterContextPtr& cluster, const NodeName& client,
+                        const Reply<Bytes>& reply) {
+  if (cluster->setup.leadership->leader() == MemberId{} || cluster->setup.disk->held_at())
+    return begin(cluster, client, reply);
+  cluster->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(cluster, client, reply); }));
 }
 
 }  // namespace
@@ -91,16 +94,16 @@ void LiveExports::expire(MonoTime now) {
   count_ = open_.size();
 }
 
-void read_snapshot(const CorePtr& core, const NodeName& client, const Bytes& request,
+void read_snapshot(const ClusterContextPtr& cluster, const NodeName& client, const Bytes& request,
                    Reply<Bytes> reply) {
-  if (core->witness())
+  if (cluster->witness())
     return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
-  if (core->edge()) return reply.answer(no_replica_here());
+  if (cluster->edge()) return reply.answer(no_replica_here());
   auto ask = decode_snapshot_request(request);
   if (!ask.ok()) return reply.answer(ask.status());
-  if (!ask->export_id) return begin_when_current(core, client, reply);
-  core->read_later([core, client, reply, ask = *ask] {
-    reply.answer(read_part(*core, client, ask.export_id, ask.number));
+  if (!ask->export_id) return begin_when_current(cluster, client, reply);
+  cluster->read_later([cluster, client, reply, ask = *ask] {
+    reply.answer(read_part(*cluster, client, ask.export_id, ask.number));
   });
 }
 

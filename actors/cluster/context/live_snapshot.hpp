@@ -18,7 +18,7 @@
 
 namespace shoal::cluster {
 
-struct Core;
+struct ClusterContext;
 
 inline constexpr size_t live_exports_max = 4;
 inline constexpr Duration live_export_idle_max = std::chrono::minutes(1);
@@ -51,7 +51,7 @@ class LiveExports {
 };
 
 // Answers PeerFrame::snapshot_read. Does not block; the parts are read on another thread.
-void read_snapshot(const std::shared_ptr<Core>& core, const NodeName& client, const Bytes& request,
-                   Reply<Bytes> reply);
+void read_snapshot(const std::shared_ptr<ClusterContext>& cluster, const NodeName& client,
+                   const Bytes& request, Reply<Bytes> reply);
 
 }  // namespace shoal::cluster

@@ -11,12 +11,13 @@ namespace {
 // another thread, so that the disk delays neither the links nor the applier.
 constexpr uint64_t entries_in_memory = log::tail_bytes_max / replica::entry_bytes_max;
 
-ChangesAnswer changes_after(const Core& core, LogIndex applied, store::SnapshotHead position) {
-  const auto state = core.snapshot();
-  const auto& log = core.setup.disk->log();
+ChangesAnswer changes_after(const ClusterContext& cluster, LogIndex applied,
+                            store::SnapshotHead position) {
+  const auto state = cluster.snapshot();
+  const auto& log = cluster.setup.disk->log();
   ChangesAnswer answer;
-  answer.leader = core.setup.leadership->leader();
-  answer.term = core.setup.leadership->term();
+  answer.leader = cluster.setup.leadership->leader();
+  answer.term = cluster.setup.leadership->term();
   if (applied >= position.applied) return answer;
   answer.group = log.snapshot().value_or(raft::SnapshotMeta());
   // While a snapshot is being installed, the state is new and the log may still contain entries
@@ -33,18 +34,18 @@ ChangesAnswer changes_after(const Core& core, LogIndex applied, store::SnapshotH
 
 }  // namespace
 
-EdgeService::EdgeService(CorePtr core) : core_(std::move(core)) {
-  position_.applied = core_->snapshot().applied();
-  position_.term = core_->setup.disk->log().term(position_.applied).value_or(Term{});
+EdgeService::EdgeService(ClusterContextPtr cluster) : cluster_(std::move(cluster)) {
+  position_.applied = cluster_->snapshot().applied();
+  position_.term = cluster_->setup.disk->log().term(position_.applied).value_or(Term{});
 }
 
 void EdgeService::take(const NodeName& from, Frame frame) {
-  if (frame.kind != FrameKind::request || !core_->directory.find(from)) return;
+  if (frame.kind != FrameKind::request || !cluster_->directory.find(from)) return;
   frame.credit = {};  // the answer may take long
   const auto type = peer_frame(frame.type);
-  if (!core_->setup.self.has_replica())
-    return core_->respond(from, frame, Status(Code::unavailable, "this node has no replica"),
-                          type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control);
+  if (!cluster_->setup.self.has_replica())
+    return cluster_->respond(from, frame, Status(Code::unavailable, "this node has no replica"),
+                             type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control);
   if (type == PeerFrame::changes) take_changes(from, frame);
   if (type == PeerFrame::read_index) take_read_index(from, frame);
   if (type == PeerFrame::relay) take_relay(from, frame);
@@ -52,7 +53,7 @@ void EdgeService::take(const NodeName& from, Frame frame) {
 
 void EdgeService::take_changes(const NodeName& from, const Frame& frame) {
   const auto request = decode_changes_request(frame.payload);
-  if (!request.ok()) return core_->respond(from, frame, request.status(), LinkClass::bulk);
+  if (!request.ok()) return cluster_->respond(from, frame, request.status(), LinkClass::bulk);
   {
     std::lock_guard lock(mutex_);
     if (!has_news(*request)) return void(waiting_[from] = {frame, *request});
@@ -61,7 +62,7 @@ void EdgeService::take_changes(const NodeName& from, const Frame& frame) {
 }
 
 bool EdgeService::has_news(const ChangesRequest& request) const {
-  const auto& leadership = *core_->setup.leadership;
+  const auto& leadership = *cluster_->setup.leadership;
   return position_.applied > request.applied || leadership.leader() != request.leader ||
          leadership.term() != request.term;
 }
@@ -95,31 +96,32 @@ void EdgeService::answer(const NodeName& to, const Waiting& waiting) {
   std::unique_lock lock(mutex_);
   const auto position = position_;
   lock.unlock();
-  auto send = [core = core_, to, waiting, position] {
-    const auto changes = changes_after(*core, waiting.request.applied, position);
-    core->respond(to, waiting.frame, encode(changes), LinkClass::bulk);
+  auto send = [cluster = cluster_, to, waiting, position] {
+    const auto changes = changes_after(*cluster, waiting.request.applied, position);
+    cluster->respond(to, waiting.frame, encode(changes), LinkClass::bulk);
   };
   if (position.applied.value <= waiting.request.applied.value + entries_in_memory) return send();
-  core_->read_later(send);
+  cluster_->read_later(send);
 }
 
 void EdgeService::take_read_index(const NodeName& from, const Frame& frame) {
-  auto send = [core = core_, from, frame](const Result<LogIndex>& index) {
+  auto send = [cluster = cluster_, from, frame](const Result<LogIndex>& index) {
     auto answer = index.ok() ? Result<Bytes>(encode_read_index(*index)) : index.status();
-    core->respond(from, frame, std::move(answer), LinkClass::control);
+    cluster->respond(from, frame, std::move(answer), LinkClass::control);
   };
   // If this fails, the reply is destroyed and reports the error.
-  (void)core_->setup.raft.send(replica::ReadIndex{Reply<LogIndex>(send)});
+  (void)cluster_->setup.raft.send(replica::ReadIndex{Reply<LogIndex>(send)});
 }
 
 void EdgeService::take_relay(const NodeName& from, const Frame& frame) {
   const auto relayed = decode_relayed(frame.payload);
-  if (!relayed.ok()) return core_->respond(from, frame, relayed.status(), LinkClass::control);
-  core_->request(relayed->to, relayed->type, relayed->payload, relayed->lane, view_deadline,
-                 [core = core_, from, frame, lane = relayed->lane](const Result<Frame>& answer) {
-                   auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
-                   core->respond(from, frame, std::move(bytes), lane);
-                 });
+  if (!relayed.ok()) return cluster_->respond(from, frame, relayed.status(), LinkClass::control);
+  cluster_->request(
+      relayed->to, relayed->type, relayed->payload, relayed->lane, view_deadline,
+      [cluster = cluster_, from, frame, lane = relayed->lane](const Result<Frame>& answer) {
+        auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
+        cluster->respond(from, frame, std::move(bytes), lane);
+      });
 }
 
 }  // namespace shoal::cluster

@@ -13,7 +13,7 @@ inline constexpr size_t changes_bytes_max = 1u << 20;
 
 class EdgeService {
  public:
-  explicit EdgeService(CorePtr core);
+  explicit EdgeService(ClusterContextPtr cluster);
 
   // Handles PeerFrame::changes, read_index and relay.
   void take(const NodeName& from, Frame frame);
@@ -35,7 +35,7 @@ class EdgeService {
   bool has_news(const ChangesRequest& request) const;  // requires mutex_
   void answer(const NodeName& to, const Waiting& waiting);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::mutex mutex_;
   store::SnapshotHead position_;  // the last applied entry
   std::map<NodeName, Waiting> waiting_;

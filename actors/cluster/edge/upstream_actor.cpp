@@ -22,8 +22,8 @@ Status UpstreamActor::start() {
     choose();
     check();
   };
-  core_->setup.disk->open(context().generation(), [back = context().reentry(),
-                                                   opened](const Result<raft::Start>& start) {
+  cluster_->setup.disk->open(context().generation(), [back = context().reentry(),
+                                                      opened](const Result<raft::Start>& start) {
     back.post([opened, status = start.status()] { opened(status); }, "opened");
   });
   return {};
@@ -33,31 +33,32 @@ Status UpstreamActor::start() {
 void UpstreamActor::ask(const NodeName& to, PeerFrame type, Bytes payload, Duration deadline,
                         std::function<void(Result<Bytes>)> then) {
   const auto lane = type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control;
-  core_->request(to, type, std::move(payload), lane, deadline,
-                 [back = context().reentry(), then = std::move(then)](const Result<Frame>& answer) {
-                   auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
-                   back.post([then, bytes = std::move(bytes)] { then(bytes); }, "answer");
-                 });
+  cluster_->request(
+      to, type, std::move(payload), lane, deadline,
+      [back = context().reentry(), then = std::move(then)](const Result<Frame>& answer) {
+        auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
+        back.post([then, bytes = std::move(bytes)] { then(bytes); }, "answer");
+      });
 }
 
 NodeName UpstreamActor::best_upstream() const {
-  auto candidates = core_->linked_replicas();
+  auto candidates = cluster_->linked_replicas();
   for (const auto& name : failed_) candidates.erase(name);
-  return choose_upstream(*core_->directory.members(), core_->setup.self, candidates);
+  return choose_upstream(*cluster_->directory.members(), cluster_->setup.self, candidates);
 }
 
 void UpstreamActor::choose() {
   if (best_upstream().empty()) failed_.clear();
   const NodeName before = std::exchange(upstream_, best_upstream());
   if (upstream_.empty()) return leave("");
-  if (upstream_ != before) core_->setup.log("event=upstream node=" + upstream_);
+  if (upstream_ != before) cluster_->setup.log("event=upstream node=" + upstream_);
   healthy_at_ = context().now();
   poll();
 }
 
 void UpstreamActor::leave(const std::string& why) {
   if (!upstream_.empty()) {
-    core_->setup.log("cluster: stopped following " + upstream_ + ": " + why);
+    cluster_->setup.log("cluster: stopped following " + upstream_ + ": " + why);
     failed_.insert(upstream_);
   }
   ++poll_;
@@ -87,15 +88,16 @@ void UpstreamActor::take(ChangesAnswer answer) {
   publish_leader();
   if (answer.needs_snapshot) return fetch_snapshot(0);
   if (answer.entries.empty()) return poll();
-  core_->setup.disk->apply(context().generation(), std::move(answer.entries),
-                           std::move(answer.group), [back = context().reentry(), this](LogIndex) {
-                             back.post([this] { advanced(); }, "applied");
-                           });
+  cluster_->setup.disk->apply(context().generation(), std::move(answer.entries),
+                              std::move(answer.group),
+                              [back = context().reentry(), this](LogIndex) {
+                                back.post([this] { advanced(); }, "applied");
+                              });
 }
 
 // The upstream sends the parts as it does to a new replica, and Transport receives them.
 void UpstreamActor::fetch_snapshot(uint64_t parts_seen) {
-  const FeedRequest request{core_->setup.self.id, applied().next(), parts_seen};
+  const FeedRequest request{cluster_->setup.self.id, applied().next(), parts_seen};
   ask(upstream_, PeerFrame::snapshot_feed, encode(request), upstream_deadline,
       [this](const Result<Bytes>& bytes) {
         const auto progress = bytes.ok() ? decode_feed_progress(*bytes) : bytes.status();
@@ -105,7 +107,7 @@ void UpstreamActor::fetch_snapshot(uint64_t parts_seen) {
 }
 
 void UpstreamActor::install(const Bytes& meta) {
-  auto& disk = *core_->setup.disk;
+  auto& disk = *cluster_->setup.disk;
   const auto snapshot = raft::decode_snapshot_meta(meta);
   if (!snapshot.ok() || snapshot->index <= applied() || !disk.staged(*snapshot))
     return leave("its snapshot is incomplete or too old");
@@ -158,13 +160,13 @@ void UpstreamActor::link_changed() {
 
 // Like a follower, an edge node has no leader while it cannot reach it.
 void UpstreamActor::publish_leader() {
-  const auto member = core_->directory.find(leader_);
-  const bool reached = member && member->name != core_->name() && core_->is_up(member->name);
+  const auto member = cluster_->directory.find(leader_);
+  const bool reached = member && member->name != cluster_->name() && cluster_->is_up(member->name);
   const MemberId leader = reached ? leader_ : MemberId{};
-  auto& leadership = *core_->setup.leadership;
+  auto& leadership = *cluster_->setup.leadership;
   if (leadership.leader() == leader && leadership.term() == term_) return;
   leadership.set(leader, term_);
-  core_->setup.proposer.send_unbounded(replica::LeaderChanged{leader, term_, false});
+  cluster_->setup.proposer.send_unbounded(replica::LeaderChanged{leader, term_, false});
 }
 
 void UpstreamActor::on(const replica::ReadIndex& m) {
@@ -186,7 +188,7 @@ void UpstreamActor::forward_reads() {
     for (const auto& read : reads) read.answer(index);
     forward_reads();
   };
-  const auto leader = core_->directory.find(core_->setup.leadership->leader());
+  const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
   if (!leader) return finish(Status(Code::unavailable, "no leader is known"));
   reading_ = true;
   ask(leader->name, PeerFrame::read_index, {}, forwarded_read_deadline, std::move(finish));
@@ -194,12 +196,12 @@ void UpstreamActor::forward_reads() {
 
 void UpstreamActor::on(const replica::GetStatus& m) {
   raft::RaftStatus status;
-  status.id = core_->setup.self.id;
-  status.leader = core_->setup.leadership->leader();
+  status.id = cluster_->setup.self.id;
+  status.leader = cluster_->setup.leadership->leader();
   status.term = term_;
   status.last = status.committed = status.applied = applied();
   status.first = status.last.next();
-  if (const auto group = core_->setup.disk->log().snapshot()) {
+  if (const auto group = cluster_->setup.disk->log().snapshot()) {
     status.membership = group->membership;
     status.membership_index = group->membership_index;
   }

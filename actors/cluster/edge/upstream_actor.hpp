@@ -26,7 +26,8 @@ class UpstreamActor final
                    replica::PeerRefused, replica::PeerReached, replica::PeerUnreachable,
                    replica::SnapshotReport, replica::Stalled> {
  public:
-  UpstreamActor(Context& context, CorePtr core) : Actor(context), core_(std::move(core)) {}
+  UpstreamActor(Context& context, ClusterContextPtr cluster)
+      : Actor(context), cluster_(std::move(cluster)) {}
   Status start() override;
   void on(const replica::ReadIndex& m);
   void on(const replica::GetStatus& m);
@@ -42,7 +43,7 @@ class UpstreamActor final
   void on(const replica::Stalled&) {}
 
  private:
-  LogIndex applied() const { return core_->snapshot().applied(); }
+  LogIndex applied() const { return cluster_->snapshot().applied(); }
   void ask(const NodeName& to, PeerFrame type, Bytes payload, Duration deadline,
            std::function<void(Result<Bytes>)> then);
   NodeName best_upstream() const;
@@ -59,7 +60,7 @@ class UpstreamActor final
   void publish_leader();
   void forward_reads();
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   NodeName upstream_;
   std::set<NodeName> failed_;  // upstreams that were left since the state was last healthy
   uint64_t poll_ = 0;     // number of the newest request for changes; older answers are ignored

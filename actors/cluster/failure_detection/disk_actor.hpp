@@ -13,21 +13,21 @@
 namespace shoal::cluster {
 
 // Something may have changed; check the disks now.
-struct LookAtDisks {};
+struct CheckDisks {};
 
-class DiskActor final : public Actor<DiskActor, LookAtDisks> {
+class DiskActor final : public Actor<DiskActor, CheckDisks> {
  public:
-  DiskActor(Context& context, CorePtr core);
+  DiskActor(Context& context, ClusterContextPtr cluster);
   Status start() override;
-  void on(const LookAtDisks& m);
+  void on(const CheckDisks& m);
 
  private:
-  void look();
-  void look_at_own();
+  void reconcile();
+  void check_own();
   void judge(const raft::RaftStatus& status);
   void conclude(const DiskDecision& decision);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   CheckTimer rounds_;
   MonoTime free_disk_space_next_{};
   bool asking_ = false;  // for an answer with Raft's status

@@ -38,35 +38,35 @@ std::string describe_write(const NodeName& host, const Member* stored, const Mem
 
 }  // namespace
 
-WatchActor::WatchActor(Context& context, CorePtr core)
+FailureDetectorActor::FailureDetectorActor(Context& context, ClusterContextPtr cluster)
     : Actor(context),
-      core_(std::move(core)),
+      cluster_(std::move(cluster)),
       cache_(std::make_shared<objects::Cache>(node_cache_bytes_max)),
-      rounds_(context, watch_soon, watch_round, [this] { look(); }) {}
+      rounds_(context, watch_soon, watch_round, [this] { reconcile(); }) {}
 
-Status WatchActor::start() {
+Status FailureDetectorActor::start() {
   rounds_.begin();
   return {};
 }
 
-void WatchActor::on(const LookAtDeaths&) {
-  look();
+void FailureDetectorActor::on(const CheckLiveness&) {
+  reconcile();
 }
 
-void WatchActor::look() {
+void FailureDetectorActor::reconcile() {
   const MonoTime now = context().now();
   // All actors that poll do so at multiples of their period, so that the process wakes up less.
-  rounds_.look_at(now + watch_round - now.time_since_epoch() % watch_round);
-  const MonoTime running_since = core_->peer_observations.note_running(now);
-  if (!core_->leads()) return tenure_.reset();
-  if (tenure_ && tenure_->term != core_->setup.leadership->term()) tenure_.reset();
+  rounds_.check(now + watch_round - now.time_since_epoch() % watch_round);
+  const MonoTime running_since = cluster_->peer_observations.note_running(now);
+  if (!cluster_->leads()) return tenure_.reset();
+  if (tenure_ && tenure_->term != cluster_->setup.leadership->term()) tenure_.reset();
   if (tenure_ && tenure_->leader.running_since != running_since) {
     tenure_->leader.running_since = running_since;
     tenure_->stalls = StallDetector();
   }
   if (tenure_) judge();
   if (std::exchange(asking_raft_, true)) return;
-  core_->setup.raft.send_unbounded(replica::GetStatus{
+  cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
         asking_raft_ = false;
         if (status.ok()) take_status(*status);
@@ -74,24 +74,25 @@ void WatchActor::look() {
 }
 
 // The role and the term come from one answer, so a verdict never gets the term of a successor.
-void WatchActor::take_status(const raft::RaftStatus& status) {
+void FailureDetectorActor::take_status(const raft::RaftStatus& status) {
   if (status.role != raft::Role::leader) return tenure_.reset();
   if (!tenure_ || tenure_->term != status.term) {
-    const MonoTime running_since = core_->peer_observations.running_since(context().now());
-    tenure_ = Tenure{status.term, {core_->name(), {}, running_since}};
+    const MonoTime running_since = cluster_->peer_observations.running_since(context().now());
+    tenure_ = Tenure{status.term, {cluster_->name(), {}, running_since}};
     rounds_.soon();
   }
   tenure_->leader.group = status.membership;
   tenure_->stalls.note_committed(status.committed, context().now());
 }
 
-void WatchActor::judge() {
+void FailureDetectorActor::judge() {
   const MonoTime now = context().now();
-  tenure_->stalls.note_applied(core_->name(), LogIndex{core_->notified.load()}, now);
-  const objects::View view(core_->snapshot(), cache_);
+  tenure_->stalls.note_applied(cluster_->name(), LogIndex{cluster_->notified.load()}, now);
+  const objects::View view(cluster_->snapshot(), cache_);
   const auto stored = view.derived<StoredMembers>();
   const Members& members = stored->all;
-  const auto deaths = decide_deaths(members, core_->peer_observations.seen(), tenure_->leader, now);
+  const auto deaths =
+      decide_deaths(members, cluster_->peer_observations.seen(), tenure_->leader, now);
   const auto stalls = tenure_->stalls.decide(members, deaths.suspected, now);
   Members wanted = members;
   for (const auto& name : deaths.dead) wanted.at(name).dead = true;
@@ -99,7 +100,7 @@ void WatchActor::judge() {
   for (const auto& name : stalls.stalled) wanted.at(name).stalled = true;
   for (const auto& name : stalls.recovered) wanted.at(name).stalled = false;
   reconcile(view, members, wanted);
-  if (stalls.stalled.contains(core_->name())) hand_over(members, stalls.keeping_up);
+  if (stalls.stalled.contains(cluster_->name())) hand_over(members, stalls.keeping_up);
   std::erase_if(tenure_->asked,
                 [&](const auto& each) { return now - each.second >= member_ask_gap; });
   for (const auto& name : stalls.ask) ask(name);
@@ -109,57 +110,59 @@ void WatchActor::judge() {
       if (!member.dead && !member.edge) ask(name);
   if (!deaths.ask_again) return;
   probe_disks();
-  rounds_.look_at(*deaths.ask_again);
+  rounds_.check(*deaths.ask_again);
 }
 
 // Asks a member for its position in the log, and for the members that it does not hear.
-void WatchActor::ask(const NodeName& name) {
-  if (name == core_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
-  core_->request(name, PeerFrame::status, {}, LinkClass::control, member_ask_deadline,
-                 [back = context().reentry(), core = core_, this, name](Result<Frame> answer) {
-                   if (!answer.ok()) return;
-                   const auto status = decode_node_status(answer->payload);
-                   if (!status.ok()) return;
-                   core->receive_unheard(name, status->unheard);
-                   back.post(
-                       [this, name, index = status->notified] {
-                         if (tenure_) tenure_->stalls.note_applied(name, index, context().now());
-                       },
-                       "position");
-                 });
+void FailureDetectorActor::ask(const NodeName& name) {
+  if (name == cluster_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
+  cluster_->request(
+      name, PeerFrame::status, {}, LinkClass::control, member_ask_deadline,
+      [back = context().reentry(), cluster = cluster_, this, name](Result<Frame> answer) {
+        if (!answer.ok()) return;
+        const auto status = decode_node_status(answer->payload);
+        if (!status.ok()) return;
+        cluster->receive_unheard(name, status->unheard);
+        back.post(
+            [this, name, index = status->notified] {
+              if (tenure_) tenure_->stalls.note_applied(name, index, context().now());
+            },
+            "position");
+      });
 }
 
 // In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace
 // period of a suspected node, so that working controllers take over its pods when it is dead.
-void WatchActor::probe_disks() {
+void FailureDetectorActor::probe_disks() {
   if (context().now() - tenure_->probed < disk_probe_gap) return;
   tenure_->probed = context().now();
-  core_->propose({}, write_timeout, [](const auto&) {});
+  cluster_->propose({}, write_timeout, [](const auto&) {});
 }
 
 // A leader that does not apply the log decides about an old state.
-void WatchActor::hand_over(const Members& members, const std::vector<NodeName>& keeping_up) {
+void FailureDetectorActor::hand_over(const Members& members,
+                                     const std::vector<NodeName>& keeping_up) {
   if (context().now() - tenure_->handed_over < hand_over_gap) return;
   const auto successor = std::ranges::find_if(keeping_up, [&](const NodeName& name) {
     return tenure_->leader.group.is_voter(members.at(name).id);
   });
   if (successor == keeping_up.end()) return;
   tenure_->handed_over = context().now();
-  core_->setup.log("event=leader_stalled successor=" + *successor);
+  cluster_->setup.log("event=leader_stalled successor=" + *successor);
   context().later(
       hand_over_delay,
       [this, to = members.at(*successor).id] {
-        core_->setup.raft.send_unbounded(replica::TransferLeadership{to, {}});
+        cluster_->setup.raft.send_unbounded(replica::TransferLeadership{to, {}});
       },
       "hand over");
 }
 
-void WatchActor::reconcile(const objects::View& view, const Members& stored,
-                           const Members& wanted) {
+void FailureDetectorActor::reconcile(const objects::View& view, const Members& stored,
+                                     const Members& wanted) {
   std::erase_if(tenure_->writes, [&](const auto& each) {
     return !each.second.in_flight && context().now() - each.second.ended >= write_backoff_reset;
   });
-  auto outdated = nodes_.outdated(view, wanted, core_->name());
+  auto outdated = nodes_.outdated(view, wanted, cluster_->name());
   for (const auto& [name, member] : wanted) {
     auto nodes = outdated.extract(name);
     if (nodes.empty() && member == stored.at(name)) continue;
@@ -170,8 +173,9 @@ void WatchActor::reconcile(const objects::View& view, const Members& stored,
 }
 
 // `stored` and `wanted` are null if the host is no longer a member.
-void WatchActor::write(const objects::View& view, const NodeName& host, const Member* stored,
-                       const Member* wanted, OutdatedNodes outdated) {
+void FailureDetectorActor::write(const objects::View& view, const NodeName& host,
+                                 const Member* stored, const Member* wanted,
+                                 OutdatedNodes outdated) {
   const bool verdict = stored && *stored != *wanted;
   const bool lost = outdated.host == HostState::lost;
   if (planted::on(planted::Bug::verdict_after_own_pause) && lost && !verdict) return;
@@ -181,12 +185,12 @@ void WatchActor::write(const objects::View& view, const NodeName& host, const Me
   Writes& writes = tenure_->writes[host];
   if (writes.in_flight) return;
   const MonoTime due = writes.ended + (verdict ? write_backoff_first : writes.backoff);
-  if (due > context().now()) return rounds_.look_at(due);
+  if (due > context().now()) return rounds_.check(due);
   // A Node that keeps changing must not delay the verdict.
   if (verdict && writes.failed) outdated.nodes.clear();
   auto transaction = correct_nodes(view, host, outdated, context().wall(), context().random());
   // The backoff grows while the same Nodes are corrected again, because a client undoes that.
-  const bool advances = verdict || transaction.guards.size() < outdated.nodes.size();
+  const bool advances = verdict || transaction.preconditions.size() < outdated.nodes.size();
   writes.backoff = advances
                        ? write_backoff_first
                        : std::clamp(2 * writes.backoff, write_backoff_first, write_backoff_max);
@@ -194,9 +198,10 @@ void WatchActor::write(const objects::View& view, const NodeName& host, const Me
   if (verdict)
     put_member(transaction, *wanted, record);
   else if (record)
-    transaction.guards.push_back(log::guard::AtRevision{record->key, record->revision});
+    transaction.preconditions.push_back(
+        log::precondition::AtRevision{record->key, record->revision});
   else
-    transaction.guards.push_back(log::guard::Absent{member_key(host)});
+    transaction.preconditions.push_back(log::precondition::Absent{member_key(host)});
   // Writes of the dead node are refused from now on, also if its Node needs no change.
   if (verdict && lost && (outdated.nodes.empty() || outdated.nodes.front() != host))
     transaction.records.push_back(
@@ -204,21 +209,22 @@ void WatchActor::write(const objects::View& view, const NodeName& host, const Me
   propose(host, std::move(transaction), describe_write(host, stored, wanted));
 }
 
-void WatchActor::propose(const NodeName& host, log::Transaction transaction, std::string line) {
+void FailureDetectorActor::propose(const NodeName& host, log::Transaction transaction,
+                                   std::string line) {
   if (!planted::on(planted::Bug::verdict_after_own_pause))
-    transaction.guards.push_back(log::in_term(tenure_->term));
+    transaction.preconditions.push_back(log::in_term(tenure_->term));
   tenure_->writes[host].in_flight = true;
   auto reply = reply_here<store::Outcome>(
       2 * write_timeout, [this, host, line = std::move(line)](Result<store::Outcome> outcome) {
         const bool committed = outcome.ok() && outcome->committed();
-        if (committed && !line.empty()) core_->setup.log(line);
+        if (committed && !line.empty()) cluster_->setup.log(line);
         if (!tenure_) return;
         Writes& writes = tenure_->writes[host];
         writes = {false, !committed, context().now(), writes.backoff};
         rounds_.soon();
       });
-  core_->propose(std::move(transaction), write_timeout,
-                 [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+  cluster_->propose(std::move(transaction), write_timeout,
+                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
 }
 
 }  // namespace shoal::cluster

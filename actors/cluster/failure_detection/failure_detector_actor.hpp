@@ -17,13 +17,13 @@
 
 namespace shoal::cluster {
 
-struct LookAtDeaths {};
+struct CheckLiveness {};
 
-class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
+class FailureDetectorActor final : public Actor<FailureDetectorActor, CheckLiveness> {
  public:
-  WatchActor(Context& context, CorePtr core);
+  FailureDetectorActor(Context& context, ClusterContextPtr cluster);
   Status start() override;
-  void on(const LookAtDeaths& m);
+  void on(const CheckLiveness& m);
 
  private:
   // The recent transactions about one member.
@@ -44,7 +44,7 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
     MonoTime probed{};
   };
 
-  void look();
+  void reconcile();
   void take_status(const raft::RaftStatus& status);
   void judge();
   void ask(const NodeName& name);
@@ -55,7 +55,7 @@ class WatchActor final : public Actor<WatchActor, LookAtDeaths> {
              const Member* wanted, OutdatedNodes outdated);
   void propose(const NodeName& host, log::Transaction transaction, std::string line);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::shared_ptr<objects::Cache> cache_;
   NodeLiveness nodes_;
   std::optional<Tenure> tenure_;

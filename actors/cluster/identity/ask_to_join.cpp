@@ -83,12 +83,12 @@ Result<std::unique_ptr<RealLinks>> asking_links(const NodeName& name, const std:
 
 Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, const Clock& clock) {
   SHOAL_ASSIGN(auto links, asking_links(options.self.name, options.token.cluster, key));
-  JoinRequest said{options.token.id, options.token.secret, options.self, {}};
-  said.member.pin = key.pin;
-  const Bytes request = encode(said);
+  JoinRequest reported{options.token.id, options.token.secret, options.self, {}};
+  reported.member.pin = key.pin;
+  const Bytes request = encode(reported);
   if (request.size() > join_token_max)
     return Status(Code::too_large, "this node's name and addresses are too long to join with");
-  const Bytes question = encode(JoinRequest{said.token_id, "", said.member, {}, true});
+  const Bytes question = encode(JoinRequest{reported.token_id, "", reported.member, {}, true});
   auto addresses = options.addresses;
   const auto attempt = [&]() -> Result<Bytes> {
     for (MemberAddress& address : addresses) {

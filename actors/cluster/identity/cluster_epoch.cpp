@@ -12,7 +12,7 @@ namespace shoal::cluster {
 namespace {
 
 // The newest ones; entries of elections do not contain the epoch.
-constexpr uint64_t entries_looked_at_max = 64;
+constexpr uint64_t entries_examined_max = 64;
 
 // The answers of the members.
 struct Answers {
@@ -65,7 +65,7 @@ ClusterEpoch cluster_epoch_of(const log::LogStore& log, const store::Store& stor
   // Entries of the first cluster epoch do not contain a number yet.
   const ClusterEpoch epoch = std::max(ClusterEpoch{1}, store.snapshot().cluster_epoch());
   LogIndex index = log.last_index();
-  for (uint64_t n = 0; n < entries_looked_at_max && index >= log.first_index() && index; ++n) {
+  for (uint64_t n = 0; n < entries_examined_max && index >= log.first_index() && index; ++n) {
     for (const auto& entry : log.entries(index, index.next(), log::entry_bytes_max)) {
       auto decoded = entry.kind == raft::EntryKind::normal ? log::decode_entry(entry.data)
                                                            : Result<log::Entry>(Code::invalid, "");

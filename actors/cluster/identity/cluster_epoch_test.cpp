@@ -25,9 +25,9 @@ TEST(ClusterEpochCheck, a_node_with_an_older_epoch_is_refused) {
   (void)store.apply({1}, {1}, entry_of({1}));
   EXPECT_TRUE(judge_cluster_epoch(store.snapshot(), asked_in({1})).ok());
   (void)store.apply({2}, {1}, entry_of({2}));
-  const auto told = judge_cluster_epoch(store.snapshot(), asked_in({1}));
-  EXPECT_EQ(told.code(), Code::gone);
-  EXPECT_NE(told.message().find("the membership of n2: epoch 2"), std::string::npos);
+  const auto reported = judge_cluster_epoch(store.snapshot(), asked_in({1}));
+  EXPECT_EQ(reported.code(), Code::gone);
+  EXPECT_NE(reported.message().find("the membership of n2: epoch 2"), std::string::npos);
   EXPECT_TRUE(judge_cluster_epoch(store.snapshot(), asked_in({2})).ok());
   EXPECT_TRUE(judge_cluster_epoch(store.snapshot(), asked_in({3})).ok())
       << "it is this node that is behind";
@@ -76,7 +76,8 @@ Code ask_successor(const Result<Bytes>& introduction) {
     done(Status(pin == KeyPin(pin_bytes, 'r') ? Code::gone : Code::not_found, ""));
   };
   Code code = Code::ok;
-  ask_membership(question, {}, KeyPin(pin_bytes, 'm'), [&](Status said) { code = said.code(); });
+  ask_membership(question, {}, KeyPin(pin_bytes, 'm'),
+                 [&](Status reported) { code = reported.code(); });
   return code;
 }
 

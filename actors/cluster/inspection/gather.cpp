@@ -23,18 +23,18 @@ struct Gathering {
 
 }  // namespace
 
-void gather(const CorePtr& core, PeerFrame question, LinkClass lane,
+void gather(const ClusterContextPtr& cluster, PeerFrame question, LinkClass lane,
             std::function<void(const std::map<NodeName, Bytes>&)> done, const Bytes& payload) {
   auto gathering = std::make_shared<Gathering>();
   gathering->done = std::move(done);
   std::vector<NodeName> asked;
-  const auto members = core->directory.members();
+  const auto members = cluster->directory.members();
   for (const auto& [name, member] : *members)
-    if (name != core->name()) asked.push_back(name);
+    if (name != cluster->name()) asked.push_back(name);
   gathering->missing = asked.size();
   if (asked.empty()) return gathering->done({});
   for (const auto& name : asked)
-    core->request(
+    cluster->request(
         name, question, payload, lane, view_deadline,
         [gathering, name](Result<Frame> answer) { gathering->take(name, std::move(answer)); });
 }

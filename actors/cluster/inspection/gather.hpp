@@ -7,7 +7,7 @@
 namespace shoal::cluster {
 
 // `done` is called once, on any thread, with the payloads of all answers.
-void gather(const CorePtr& core, PeerFrame question, LinkClass lane,
+void gather(const ClusterContextPtr& cluster, PeerFrame question, LinkClass lane,
             std::function<void(const std::map<NodeName, Bytes>&)> done, const Bytes& payload = {});
 
 }  // namespace shoal::cluster

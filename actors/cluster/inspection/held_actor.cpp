@@ -5,38 +5,39 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr Duration look_every = std::chrono::milliseconds(500);
+constexpr Duration check_every = std::chrono::milliseconds(500);
 
 }  // namespace
 
 Status HeldActor::start() {
-  look();
+  reconcile();
   return {};
 }
 
-void HeldActor::on(const LookAtPositions&) {
-  look();
+void HeldActor::on(const CheckPositions&) {
+  reconcile();
 }
 
-void HeldActor::look_later() {
+void HeldActor::check_later() {
   context().later(
-      look_every, [this] { look(); }, "look");
+      check_every, [this] { reconcile(); }, "look");
 }
 
 // The configuration must be taken from the log. The one in the state is from the time when the
 // replica stopped.
-void HeldActor::look() {
-  const auto held = core_->setup.disk->held_at();
+void HeldActor::reconcile() {
+  const auto held = cluster_->setup.disk->held_at();
   if (!held) {
-    core_->readable = false;
-    core_->setup.log("event=held_no_more");
+    cluster_->readable = false;
+    cluster_->setup.log("event=held_no_more");
     return;
   }
-  core_->setup.raft.send_unbounded(replica::GetStatus{
+  cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this, held](Result<raft::RaftStatus> status) {
-        if (!status.ok()) return look_later();
-        ask_positions(core_, [back = context().reentry(), this, held,
-                              group = status->membership](std::vector<ReplicaPosition> reachable) {
+        if (!status.ok()) return check_later();
+        ask_positions(cluster_, [back = context().reentry(), this, held,
+                                 group =
+                                     status->membership](std::vector<ReplicaPosition> reachable) {
           back.post([this, held, group,
                      reachable = std::move(reachable)] { judge(held, reachable, group); },
                     "standing");
@@ -46,13 +47,13 @@ void HeldActor::look() {
 
 void HeldActor::judge(LogIndex held, const std::vector<ReplicaPosition>& reachable,
                       const raft::Membership& group) {
-  const auto verdict = decide_held(core_->name(), reachable, group);
-  core_->readable = verdict.readable;
-  if (verdict.rebuild && core_->setup.rebuild)
-    return core_->setup.rebuild("entry " + std::to_string(held.value) +
-                                " kills this replica, and " + *verdict.applied_by +
-                                " has applied it");
-  look_later();
+  const auto verdict = decide_held(cluster_->name(), reachable, group);
+  cluster_->readable = verdict.readable;
+  if (verdict.rebuild && cluster_->setup.rebuild)
+    return cluster_->setup.rebuild("entry " + std::to_string(held.value) +
+                                   " kills this replica, and " + *verdict.applied_by +
+                                   " has applied it");
+  check_later();
 }
 
 }  // namespace shoal::cluster

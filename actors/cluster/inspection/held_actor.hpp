@@ -10,20 +10,21 @@
 
 namespace shoal::cluster {
 
-struct LookAtPositions {};
+struct CheckPositions {};
 
-class HeldActor final : public Actor<HeldActor, LookAtPositions> {
+class HeldActor final : public Actor<HeldActor, CheckPositions> {
  public:
-  HeldActor(Context& context, CorePtr core) : Actor(context), core_(std::move(core)) {}
+  HeldActor(Context& context, ClusterContextPtr cluster)
+      : Actor(context), cluster_(std::move(cluster)) {}
   Status start() override;
-  void on(const LookAtPositions& m);
+  void on(const CheckPositions& m);
 
  private:
-  void look();
-  void look_later();
+  void reconcile();
+  void check_later();
   void judge(LogIndex held, const std::vector<ReplicaPosition>& reachable,
              const raft::Membership& group);
-  CorePtr core_;
+  ClusterContextPtr cluster_;
 };
 
 }  // namespace shoal::cluster

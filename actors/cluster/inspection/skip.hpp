@@ -8,11 +8,12 @@
 namespace shoal::cluster {
 
 // Returns the positions of the replicas that answer within view_deadline, starting with this node.
-void ask_positions(const CorePtr& core, std::function<void(std::vector<ReplicaPosition>)> done);
+void ask_positions(const ClusterContextPtr& cluster,
+                   std::function<void(std::vector<ReplicaPosition>)> done);
 
 // Answers PeerFrame::skip. The answer is empty if this replica has already skipped the entry. It
 // contains one byte if the leader was asked to skip it; the client may then ask again. An error
 // says why the entry cannot be skipped.
-void serve_skip(const CorePtr& core, const Bytes& request, Reply<Bytes> reply);
+void serve_skip(const ClusterContextPtr& cluster, const Bytes& request, Reply<Bytes> reply);
 
 }  // namespace shoal::cluster

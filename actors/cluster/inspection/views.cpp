@@ -11,12 +11,12 @@
 namespace shoal::cluster {
 namespace {
 
-std::string role_of(const Core& core) {
-  if (core.leads()) return "Leader";
-  if (core.witness()) return "Witness";
-  if (core.edge()) return "Edge";
-  auto meta = core.setup.disk->log().snapshot();
-  bool voter = meta && meta->membership.is_voter(core.setup.self.id);
+std::string role_of(const ClusterContext& cluster) {
+  if (cluster.leads()) return "Leader";
+  if (cluster.witness()) return "Witness";
+  if (cluster.edge()) return "Edge";
+  auto meta = cluster.setup.disk->log().snapshot();
+  bool voter = meta && meta->membership.is_voter(cluster.setup.self.id);
   return voter ? "Voter" : "Learner";
 }
 
@@ -37,43 +37,43 @@ ActorRow row_of(const ActorView& view) {
   return row;
 }
 
-std::vector<ActorRow> local_rows(const Core& core) {
+std::vector<ActorRow> local_rows(const ClusterContext& cluster) {
   std::vector<ActorRow> rows;
-  if (!core.setup.tree) return rows;
-  for (const auto& view : core.setup.tree()) rows.push_back(row_of(view));
+  if (!cluster.setup.tree) return rows;
+  for (const auto& view : cluster.setup.tree()) rows.push_back(row_of(view));
   return rows;
 }
 
-NodeStatus status_of(const Core& core) {
-  return {core.setup.self.id,
-          role_of(core),
-          core.setup.leadership->term(),
-          core.setup.disk->store().applied(),
-          core.setup.disk->held_at(),
-          LogIndex{core.notified.load()},
-          core.peer_observations.unheard_by(core.name())};
+NodeStatus status_of(const ClusterContext& cluster) {
+  return {cluster.setup.self.id,
+          role_of(cluster),
+          cluster.setup.leadership->term(),
+          cluster.setup.disk->store().applied(),
+          cluster.setup.disk->held_at(),
+          LogIndex{cluster.notified.load()},
+          cluster.peer_observations.unheard_by(cluster.name())};
 }
 
 }  // namespace
 
-Bytes local_status(const Core& core) {
-  return encode(status_of(core));
+Bytes local_status(const ClusterContext& cluster) {
+  return encode(status_of(cluster));
 }
-Bytes local_tree(const Core& core) {
-  return encode(local_rows(core));
+Bytes local_tree(const ClusterContext& cluster) {
+  return encode(local_rows(cluster));
 }
 
-void list_peers(const CorePtr& core, Reply<std::string> reply) {
-  gather(core, PeerFrame::status, LinkClass::control,
-         [core, reply](const std::map<NodeName, Bytes>& answers) {
+void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+  gather(cluster, PeerFrame::status, LinkClass::control,
+         [cluster, reply](const std::map<NodeName, Bytes>& answers) {
            std::vector<PeerRow> rows;
-           const auto members = core->directory.members();
-           const auto placed = hosts(core->setup.shards.shards, shard_hosts(*members));
+           const auto members = cluster->directory.members();
+           const auto placed = hosts(cluster->setup.shards.shards, shard_hosts(*members));
            for (const auto& [name, member] : *members) {
-             PeerRow row{member, {}, name == core->name()};
+             PeerRow row{member, {}, name == cluster->name()};
              for (const auto& [shard, host] : placed)
                if (host == name) row.shards.push_back(shard);
-             if (row.connected) row.status = status_of(*core);
+             if (row.connected) row.status = status_of(*cluster);
              auto answer = answers.find(name);
              auto status = answer == answers.end() ? Result<NodeStatus>(Code::unavailable, "")
                                                    : decode_node_status(answer->second);
@@ -84,96 +84,98 @@ void list_peers(const CorePtr& core, Reply<std::string> reply) {
          });
 }
 
-void list_actors(const CorePtr& core, Reply<std::string> reply) {
-  gather(core, PeerFrame::actor_tree, LinkClass::bulk,
-         [core, reply](const std::map<NodeName, Bytes>& answers) {
-           auto rows = local_rows(*core);
+void list_actors(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+  gather(cluster, PeerFrame::actor_tree, LinkClass::bulk,
+         [cluster, reply](const std::map<NodeName, Bytes>& answers) {
+           auto rows = local_rows(*cluster);
            for (const auto& [name, answer] : answers) {
              auto theirs = decode_actor_rows(answer);
              if (theirs.ok()) rows.insert(rows.end(), theirs->begin(), theirs->end());
            }
            std::sort(rows.begin(), rows.end(),
                      [](const ActorRow& a, const ActorRow& b) { return a.path < b.path; });
-           reply.answer(actors_document(rows, core->setup.clock->wall()));
+           reply.answer(actors_document(rows, cluster->setup.clock->wall()));
          });
 }
 
-void raft_status(const CorePtr& core, Reply<std::string> reply) {
-  auto respond = [core, reply](Result<raft::RaftStatus> raft) {
-    const auto& log = core->setup.disk->log();
+void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+  auto respond = [cluster, reply](Result<raft::RaftStatus> raft) {
+    const auto& log = cluster->setup.disk->log();
     RaftReport report;
-    report.node = core->name();
-    report.id = core->setup.self.id;
+    report.node = cluster->name();
+    report.id = cluster->setup.self.id;
     if (raft.ok()) report.raft = std::move(*raft);
     report.log_first = log.first_index();
     report.log_last = log.last_index();
-    report.applied = core->setup.disk->store().applied();
-    if (core->edge()) {
+    report.applied = cluster->setup.disk->store().applied();
+    if (cluster->edge()) {
       report.log_first = report.applied.next();
       report.log_last = report.applied;
     } else {
       report.offered = log.snapshot();
     }
-    if (!core->witness())
-      report.level = level_status(core->snapshot(), report.raft ? report.raft->membership.members()
-                                                                : std::vector<MemberId>());
-    reply.answer(raft_item(report, *core->directory.members()));
+    if (!cluster->witness())
+      report.level =
+          level_status(cluster->snapshot(),
+                       report.raft ? report.raft->membership.members() : std::vector<MemberId>());
+    reply.answer(raft_item(report, *cluster->directory.members()));
   };
-  core->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(respond)});
+  cluster->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(respond)});
 }
 
-void list_raft(const CorePtr& core, Reply<std::string> reply) {
-  auto with_own = [core, reply](Result<std::string> own) {
-    gather(core, PeerFrame::raft_status, LinkClass::control,
-           [core, reply, own](const std::map<NodeName, Bytes>& answers) {
+void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+  auto with_own = [cluster, reply](Result<std::string> own) {
+    gather(cluster, PeerFrame::raft_status, LinkClass::control,
+           [cluster, reply, own](const std::map<NodeName, Bytes>& answers) {
              std::map<NodeName, std::string> items;
-             if (own.ok()) items[core->name()] = *own;
+             if (own.ok()) items[cluster->name()] = *own;
              for (const auto& [name, answer] : answers) items[name] = answer.view();
              std::vector<std::string> sorted;
              for (auto& [name, item] : items) sorted.push_back(std::move(item));
              reply.answer(raft_list(sorted));
            });
   };
-  raft_status(core, Reply<std::string>(with_own));
+  raft_status(cluster, Reply<std::string>(with_own));
 }
 
-void ask_usage(const CorePtr& core, const Bytes& question, Reply<std::vector<Bytes>> reply) {
-  const auto with_own = [core, question, reply](Result<Bytes> own) {
+void ask_usage(const ClusterContextPtr& cluster, const Bytes& question,
+               Reply<std::vector<Bytes>> reply) {
+  const auto with_own = [cluster, question, reply](Result<Bytes> own) {
     const auto finish = [reply, own](const std::map<NodeName, Bytes>& answers) {
       std::vector<Bytes> all;
       if (own.ok()) all.push_back(*own);
       for (const auto& [name, answer] : answers) all.push_back(answer);
       reply.answer(std::move(all));
     };
-    gather(core, PeerFrame::pod_usage, LinkClass::bulk, finish, question);
+    gather(cluster, PeerFrame::pod_usage, LinkClass::bulk, finish, question);
   };
-  core->setup.usage(question, Reply<Bytes>(with_own));
+  cluster->setup.usage(question, Reply<Bytes>(with_own));
 }
 
-void answer_usage(const CorePtr& core, const NodeName& from, const Frame& request) {
-  const auto respond = [core, from, request](Result<Bytes> samples) {
-    core->respond(from, request, std::move(samples), LinkClass::bulk);
+void answer_usage(const ClusterContextPtr& cluster, const NodeName& from, const Frame& request) {
+  const auto respond = [cluster, from, request](Result<Bytes> samples) {
+    cluster->respond(from, request, std::move(samples), LinkClass::bulk);
   };
-  core->setup.usage(request.payload, Reply<Bytes>(respond));
+  cluster->setup.usage(request.payload, Reply<Bytes>(respond));
 }
 
-void kill_actor(const CorePtr& core, const std::string& name, Reply<Done> reply) {
+void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply) {
   const std::string path = actor_path(name);
   const NodeName node = path.substr(0, path.find('/'));
-  if (node == core->name()) {
-    auto status = core->setup.kill ? core->setup.kill(path)
-                                   : Status(Code::unavailable, "no actor can be killed here");
+  if (node == cluster->name()) {
+    auto status = cluster->setup.kill ? cluster->setup.kill(path)
+                                      : Status(Code::unavailable, "no actor can be killed here");
     return status.ok() ? reply.answer(Done{}) : reply.answer(status);
   }
-  if (!core->directory.find(node))
+  if (!cluster->directory.find(node))
     return reply.answer(Status(Code::not_found, "there is no node " + node));
-  core->request(node, PeerFrame::actor_kill, Bytes::copy(path), LinkClass::control, view_deadline,
-                [reply](Result<Frame> answer) {
-                  if (answer.ok())
-                    reply.answer(Done{});
-                  else
-                    reply.answer(answer.status());
-                });
+  cluster->request(node, PeerFrame::actor_kill, Bytes::copy(path), LinkClass::control,
+                   view_deadline, [reply](Result<Frame> answer) {
+                     if (answer.ok())
+                       reply.answer(Done{});
+                     else
+                       reply.answer(answer.status());
+                   });
 }
 
 }  // namespace shoal::cluster

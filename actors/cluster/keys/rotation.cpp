@@ -22,9 +22,9 @@ log::Transaction replacement(const store::Snapshot& state, const std::string& ke
                              std::optional<Bytes> body) {
   log::Transaction transaction;
   if (const auto old = state.get(key))
-    transaction.guards.push_back(log::guard::AtRevision{key, old->revision});
+    transaction.preconditions.push_back(log::precondition::AtRevision{key, old->revision});
   else
-    transaction.guards.push_back(log::guard::Absent{key});
+    transaction.preconditions.push_back(log::precondition::Absent{key});
   transaction.writes.push_back({.key = key, .uid = key, .body = std::move(body)});
   return transaction;
 }
@@ -169,8 +169,8 @@ log::Transaction plan_cleanup(const store::Snapshot& state) {
   return transaction;
 }
 
-// Activation needs no guard for the members. One that is missing in `state` joins after the new key
-// was stored, so it receives that key when it joins.
+// Activation needs no precondition for the members. One that is missing in `state` joins after the
+// new key was stored, so it receives that key when it joins.
 log::Transaction plan_distribution(const store::Snapshot& state, const KeySet& keys) {
   KeyRecord record = record_of(state);
   if (keys.generation == 0 || record.generation > keys.generation || record.unreadable) return {};
@@ -195,7 +195,8 @@ log::Transaction plan_encryption(const store::Snapshot& state, const KeySet& key
     if (objects::sealed_with(body.view()) == active) return true;
     const auto text = keyring->open(secret->key, body.view());
     if (!text.ok()) return true;
-    transaction.guards.push_back(log::guard::AtRevision{secret->key, secret->revision});
+    transaction.preconditions.push_back(
+        log::precondition::AtRevision{secret->key, secret->revision});
     transaction.writes.push_back({.key = secret->key,
                                   .uid = secret->uid,
                                   .flags = secret->flags,

@@ -1,8 +1,8 @@
 #pragma once
 // Plans the steps of a rotation as transactions (docs/how-to/key-rotation.md). The functions depend
 // only on their arguments, except that new keys are random. `keys` must be at least as new as
-// `state`. Guards refuse a transaction that was planned on an outdated state. A transaction without
-// writes means that there is nothing to do.
+// `state`. Preconditions refuse a transaction that was planned on an outdated state. A transaction
+// without writes means that there is nothing to do.
 
 #include "actors/cluster/keys/key_set.hpp"
 #include "storage/log/transaction.hpp"

@@ -11,22 +11,27 @@ namespace {
 constexpr int claim_tries_max = 8;
 
 // A witness does not get secrets that it does not need.
-JoinAnswer answer_of(const Core& core, bool witness) {
-  const Secrets& secrets = core.setup.identity.secrets;
+JoinAnswer answer_of(const ClusterContext& cluster, bool witness) {
+  const Secrets& secrets = cluster.setup.identity.secrets;
   if (witness)
-    return {secrets.cluster, secrets.ca_certificate_pem, {}, {}, {}, members_of(core.snapshot())};
-  return {secrets.cluster,          secrets.ca_certificate_pem,
-          secrets.ca_key_pem,       secrets.service_account_key_pem,
-          secrets.data_key,         members_of(core.snapshot()),
-          core.setup.rotated_keys()};
+    return {
+        secrets.cluster, secrets.ca_certificate_pem, {}, {}, {}, members_of(cluster.snapshot())};
+  return {secrets.cluster,
+          secrets.ca_certificate_pem,
+          secrets.ca_key_pem,
+          secrets.service_account_key_pem,
+          secrets.data_key,
+          members_of(cluster.snapshot()),
+          cluster.setup.rotated_keys()};
 }
 
 // The feature level may be raised before the transaction is applied, above what the new member's
 // program supports.
-void put_level_guard(log::Transaction& transaction, const store::Snapshot& snapshot,
-                     const Member& member) {
-  const log::Guard guard = log::guard::LevelAtMost{member.levels().highest};
-  if (log::level_of(guard) <= snapshot.feature_level()) transaction.guards.push_back(guard);
+void put_level_precondition(log::Transaction& transaction, const store::Snapshot& snapshot,
+                            const Member& member) {
+  const log::Precondition precondition = log::precondition::LevelAtMost{member.levels().highest};
+  if (log::level_of(precondition) <= snapshot.feature_level())
+    transaction.preconditions.push_back(precondition);
 }
 
 // Writes the record and reserves a range of pod addresses in one transaction. A witness needs no
@@ -35,7 +40,7 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
   if (member.witness) {
     log::Transaction transaction;
     member.pod_cidr.clear();
-    put_level_guard(transaction, snapshot, member);
+    put_level_precondition(transaction, snapshot, member);
     put_member(transaction, member, snapshot.get(member_key(member.name)));
     return transaction;
   }
@@ -47,8 +52,9 @@ Result<log::Transaction> registration(const store::Snapshot& snapshot, Member& m
   }
   member.pod_cidr = *range;
   log::Transaction transaction;
-  put_level_guard(transaction, snapshot, member);
-  transaction.guards.push_back(log::guard::Claim{std::string(pod_cidr_pool), *range, member.name});
+  put_level_precondition(transaction, snapshot, member);
+  transaction.preconditions.push_back(
+      log::precondition::Claim{std::string(pod_cidr_pool), *range, member.name});
   put_member(transaction, member, snapshot.get(member_key(member.name)));
   return transaction;
 }
@@ -62,88 +68,90 @@ bool stands(const store::Snapshot& snapshot, const Member& member) {
 
 // A machine that was installed anew has another key and asks for the name it had. It goes on asking
 // (unavailable), so that it joins once the old member was removed.
-Status name_is_taken(const Core& core, const NodeName& name, const Status& why) {
+Status name_is_taken(const ClusterContext& cluster, const NodeName& name, const Status& why) {
   return {Code::unavailable, why.message() + "; if that node is gone for good, run this on " +
-                                 core.name() +
+                                 cluster.name() +
                                  ", and the new one joins by itself: shoal raft remove " + name +
-                                 " --data-dir " + core.setup.data_dir};
+                                 " --data-dir " + cluster.setup.data_dir};
 }
 
-void write_record(const CorePtr& core, JoinRequest request, KeyPin pin, std::string hash,
-                  int tries_left, JoinDone done) {
-  const auto snapshot = core->snapshot();
-  const auto validity = token_validity(*core);
+void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin pin,
+                  std::string hash, int tries_left, JoinDone done) {
+  const auto snapshot = cluster->snapshot();
+  const auto validity = token_validity(*cluster);
   if (!validity.ok()) return done(validity.status());
   auto member = admit(snapshot, request, pin, hash, *validity);
   if (member.status().code() == Code::already_exists)
-    return done(name_is_taken(*core, request.member.name, member.status()));
+    return done(name_is_taken(*cluster, request.member.name, member.status()));
   if (!member.ok()) return done(member.status());
   const bool witness = member->witness;
-  if (stands(snapshot, *member)) return done(encode(answer_of(*core, witness)));
+  if (stands(snapshot, *member)) return done(encode(answer_of(*cluster, witness)));
   auto transaction = registration(snapshot, *member);
   if (!transaction.ok()) return done(transaction.status());
-  if (!request.token_id.empty()) guard_by_token(*transaction, snapshot, request.token_id);
-  core->propose(std::move(*transaction), write_timeout,
-                [core, request = std::move(request), pin, hash = std::move(hash), tries_left,
-                 witness, done = std::move(done)](Result<store::Outcome> outcome) mutable {
-                  if (!outcome.ok())
-                    return done(Status(Code::unavailable,
-                                       "no leader confirms the "
-                                       "join; try again"));
-                  if (outcome->committed()) return done(encode(answer_of(*core, witness)));
-                  // Another node has taken the range, or the token has ended in the meantime.
-                  if (tries_left == 0) return done(store::to_status(*outcome));
-                  write_record(core, std::move(request), std::move(pin), std::move(hash),
-                               tries_left - 1, std::move(done));
-                });
+  if (!request.token_id.empty()) require_token(*transaction, snapshot, request.token_id);
+  cluster->propose(std::move(*transaction), write_timeout,
+                   [cluster, request = std::move(request), pin, hash = std::move(hash), tries_left,
+                    witness, done = std::move(done)](Result<store::Outcome> outcome) mutable {
+                     if (!outcome.ok())
+                       return done(Status(Code::unavailable,
+                                          "no leader confirms the "
+                                          "join; try again"));
+                     if (outcome->committed()) return done(encode(answer_of(*cluster, witness)));
+                     // Another node has taken the range, or the token has ended in the meantime.
+                     if (tries_left == 0) return done(store::to_status(*outcome));
+                     write_record(cluster, std::move(request), std::move(pin), std::move(hash),
+                                  tries_left - 1, std::move(done));
+                   });
 }
 
 // A restored node may start under another name. Its old record goes first, so that it then
 // registers like the founder of a cluster.
-void drop_former_name(const CorePtr& core, const store::Snapshot& snapshot, const Member& former) {
+void drop_former_name(const ClusterContextPtr& cluster, const store::Snapshot& snapshot,
+                      const Member& former) {
   const auto object = snapshot.get(member_key(former.name));
   log::Transaction transaction;
-  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.preconditions.push_back(log::precondition::AtRevision{object->key, object->revision});
   transaction.writes.push_back({.key = object->key, .uid = object->uid});
   if (!former.pod_cidr.empty())
     transaction.records.push_back(
         log::record::Release{std::string(pod_cidr_pool), former.pod_cidr, former.name});
-  core->propose(std::move(transaction), write_timeout, [](auto) {});
+  cluster->propose(std::move(transaction), write_timeout, [](auto) {});
 }
 
-Result<Bytes> introduce_self(const Core& core) {
-  SHOAL_ASSIGN(const auto key, join_key_of(core));
-  const Identity& identity = core.setup.identity;
+Result<Bytes> introduce_self(const ClusterContext& cluster) {
+  SHOAL_ASSIGN(const auto key, join_key_of(cluster));
+  const Identity& identity = cluster.setup.identity;
   SHOAL_ASSIGN(const auto introduction, key.introduce(identity.secrets.cluster, identity.key.pin));
   return encode(introduction);
 }
 
 // Checks the token first, so that the new node learns why an old one does not work.
-Result<Bytes> introduce_to_new_node(const Core& core, const std::string& token_id) {
-  const auto snapshot = core.snapshot();
-  SHOAL_ASSIGN(const auto validity, token_validity(core));
+Result<Bytes> introduce_to_new_node(const ClusterContext& cluster, const std::string& token_id) {
+  const auto snapshot = cluster.snapshot();
+  SHOAL_ASSIGN(const auto validity, token_validity(cluster));
   SHOAL_TRY(valid_token(snapshot, token_id, validity));
-  return introduce_self(core);
+  return introduce_self(cluster);
 }
 
-void answer_membership(const CorePtr& core, const JoinRequest& request, JoinDone done) {
-  if (request.wants_introduction) return done(introduce_self(*core));
-  const auto snapshot = core->snapshot();
+void answer_membership(const ClusterContextPtr& cluster, const JoinRequest& request,
+                       JoinDone done) {
+  if (request.wants_introduction) return done(introduce_self(*cluster));
+  const auto snapshot = cluster->snapshot();
   if (auto ended = judge_cluster_epoch(snapshot, request); !ended.ok()) return done(ended);
   if (judge_removal(snapshot, request).ok()) return done(Bytes());
   // The node may just have joined through another member.
-  core->setup.catch_up(Reply<Done>([core, request, done](const Result<Done>& current) {
+  cluster->setup.catch_up(Reply<Done>([cluster, request, done](const Result<Done>& current) {
     if (!current.ok()) return done(Status(Code::unavailable, "no leader confirms the members"));
-    const Status removed = judge_removal(core->snapshot(), request);
+    const Status removed = judge_removal(cluster->snapshot(), request);
     done(removed.ok() ? Result<Bytes>(Bytes()) : removed);
   }));
 }
 
-Result<Bytes> answer_as_witness(const Core& core, const JoinRequest& request) {
+Result<Bytes> answer_as_witness(const ClusterContext& cluster, const JoinRequest& request) {
   Introduction introduction;
-  const auto members = core.directory.members();
+  const auto members = cluster.directory.members();
   for (const auto& [name, member] : *members)
-    if (member.has_replica() && core.is_up(name) &&
+    if (member.has_replica() && cluster.is_up(name) &&
         introduction.others.size() < introduced_others_max)
       introduction.others.push_back(member.address());
   if (request.wants_introduction && !introduction.others.empty()) return encode(introduction);
@@ -152,39 +160,39 @@ Result<Bytes> answer_as_witness(const Core& core, const JoinRequest& request) {
 
 }  // namespace
 
-void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done) {
+void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done) {
   auto request = decode_join_request(hello.token);
   if (!request.ok()) return done(request.status());
-  if (core->witness()) return done(answer_as_witness(*core, *request));
-  if (request->asks_membership) return answer_membership(core, *request, std::move(done));
+  if (cluster->witness()) return done(answer_as_witness(*cluster, *request));
+  if (request->asks_membership) return answer_membership(cluster, *request, std::move(done));
   // The token may just have been created or revoked through another node.
-  core->setup.catch_up(Reply<Done>([core, request = std::move(*request), pin = hello.pin,
-                                    done = std::move(done)](const Result<Done>& current) {
+  cluster->setup.catch_up(Reply<Done>([cluster, request = std::move(*request), pin = hello.pin,
+                                       done = std::move(done)](const Result<Done>& current) {
     if (!current.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
-    if (request.wants_introduction) return done(introduce_to_new_node(*core, request.token_id));
-    write_record(core, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
+    if (request.wants_introduction) return done(introduce_to_new_node(*cluster, request.token_id));
+    write_record(cluster, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
   }));
 }
 
-bool register_self(const CorePtr& core) {
-  const auto snapshot = core->snapshot();
+bool register_self(const ClusterContextPtr& cluster) {
+  const auto snapshot = cluster->snapshot();
   const auto known = members_of(snapshot);
-  Member self = with_known_role(core->setup.self, known);
-  self.pin = core->setup.identity.key.pin;
+  Member self = with_known_role(cluster->setup.self, known);
+  self.pin = cluster->setup.identity.key.pin;
   auto mine = known.find(self.name);
   if (mine == known.end() && snapshot.get(member_key(self.name))) {
     // The record cannot be decoded, and this node knows what it should contain.
-    if (const auto last = core->directory.find(self.name)) self.pod_cidr = last->pod_cidr;
+    if (const auto last = cluster->directory.find(self.name)) self.pod_cidr = last->pod_cidr;
   } else if (mine == known.end()) {
     if (const auto* former = find_member(known, self.id); former && known.size() == 1) {
-      drop_former_name(core, snapshot, *former);
+      drop_former_name(cluster, snapshot, *former);
       return false;
     }
     // Only the first member of a cluster adds itself. A member that was removed must not return
     // this way.
-    if (!known.empty() || !core->founder()) return !known.empty();
-    if (!core->leads()) return false;
+    if (!known.empty() || !cluster->founder()) return !known.empty();
+    if (!cluster->leads()) return false;
   } else {
     if (mine->second.id != self.id || mine->second.pin != self.pin) return true;
     self.pod_cidr = mine->second.pod_cidr;
@@ -195,23 +203,23 @@ bool register_self(const CorePtr& core) {
   }
   auto transaction = registration(snapshot, self);
   if (transaction.ok())
-    core->propose(std::move(*transaction), write_timeout, [](auto) {});
+    cluster->propose(std::move(*transaction), write_timeout, [](auto) {});
   else
-    core->setup.log("cluster: cannot register this node: " + transaction.status().message());
+    cluster->setup.log("cluster: cannot register this node: " + transaction.status().message());
   return false;
 }
 
-void note_program(const CorePtr& core, const NodeName& from, const Bytes& payload) {
-  const auto object = core->snapshot().get(member_key(from));
+void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Bytes& payload) {
+  const auto object = cluster->snapshot().get(member_key(from));
   auto stored =
       object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
-  const auto said = decode_member(payload);
-  if (!said.ok() || !stored.ok() || said->id != stored->id) return;
-  if (said->levels() == stored->levels()) return;
-  stored->set_levels(said->levels());
+  const auto reported = decode_member(payload);
+  if (!reported.ok() || !stored.ok() || reported->id != stored->id) return;
+  if (reported->levels() == stored->levels()) return;
+  stored->set_levels(reported->levels());
   log::Transaction transaction;
   put_member(transaction, *stored, object);
-  core->propose(std::move(transaction), write_timeout, [](auto) {});
+  cluster->propose(std::move(transaction), write_timeout, [](auto) {});
 }
 
 }  // namespace shoal::cluster

@@ -11,14 +11,14 @@ using JoinDone = std::function<void(Result<Bytes>)>;
 // Handles a join: checks the token, assigns a range of pod addresses, and writes the new member's
 // record. When that is committed, the new member gets the cluster's secrets. A witness only names
 // members that can do this.
-void let_join(const CorePtr& core, const JoinHello& hello, JoinDone done);
+void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone done);
 
 // Writes this node's own record if it is missing or if its address or program has changed. Returns
 // true if nothing has to be written or if another node must do it.
-bool register_self(const CorePtr& core);
+bool register_self(const ClusterContextPtr& cluster);
 
 // Updates the record of a witness with the version of its program. Witnesses have no proposer to do
 // this themselves.
-void note_program(const CorePtr& core, const NodeName& from, const Bytes& payload);
+void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Bytes& payload);
 
 }  // namespace shoal::cluster

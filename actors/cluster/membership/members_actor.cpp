@@ -10,51 +10,52 @@ namespace shoal::cluster {
 namespace {
 
 // While members are changing.
-constexpr Duration members_look_soon = std::chrono::milliseconds(100);
-constexpr Duration members_look_seldom = std::chrono::seconds(2);
+constexpr Duration members_check_soon = std::chrono::milliseconds(100);
+constexpr Duration members_check_seldom = std::chrono::seconds(2);
 constexpr Duration change_deadline = std::chrono::seconds(2);
-constexpr Duration tokens_look_every = std::chrono::minutes(1);
+constexpr Duration tokens_check_every = std::chrono::minutes(1);
 
 }  // namespace
 
-MembersActor::MembersActor(Context& context, CorePtr core)
+MembersActor::MembersActor(Context& context, ClusterContextPtr cluster)
     : Actor(context),
-      core_(std::move(core)),
-      rounds_(context, members_look_soon, members_look_seldom, [this] { look(); }),
-      spread_(core_->setup.spread_after),
-      membership_(context, core_) {}
+      cluster_(std::move(cluster)),
+      rounds_(context, members_check_soon, members_check_seldom, [this] { reconcile(); }),
+      spread_(cluster_->setup.spread_after),
+      membership_(context, cluster_) {}
 
 Status MembersActor::start() {
   rounds_.begin();
   return {};
 }
 
-void MembersActor::on(const LookAtMembers&) {
-  look();
+void MembersActor::on(const CheckMembers&) {
+  reconcile();
 }
 
-void MembersActor::look() {
-  membership_.look();
+void MembersActor::reconcile() {
+  membership_.reconcile();
   if (asking_) {
-    look_again_ = true;
+    requeue_after_ = true;
     return;
   }
   keep_members_file();
   follow_own_role();
-  if (core_->witness()) return report_levels();  // never leads, and was registered when it joined
-  if (!register_self(core_)) rounds_.soon();
-  if (!core_->leads()) return void(role_change_ = {});
+  if (cluster_->witness())
+    return report_levels();  // never leads, and was registered when it joined
+  if (!register_self(cluster_)) rounds_.soon();
+  if (!cluster_->leads()) return void(role_change_ = {});
   write_token_file();
   drop_expired_tokens();
   asking_ = true;
-  core_->setup.raft.send_unbounded(replica::GetStatus{
+  cluster_->setup.raft.send_unbounded(replica::GetStatus{
       reply_here<raft::RaftStatus>(status_deadline, [this](Result<raft::RaftStatus> status) {
         asking_ = false;
         if (status.ok() && status->role == raft::Role::leader)
           judge(*status);
         else
           rounds_.soon();  // RaftActor has not yet published its latest state
-        if (std::exchange(look_again_, false)) look();
+        if (std::exchange(requeue_after_, false)) reconcile();
       })});
 }
 
@@ -62,21 +63,21 @@ void MembersActor::look() {
 // entries would be unknown and be removed. Therefore it waits until it has applied an entry of its
 // own term.
 bool MembersActor::knows_members(const raft::RaftStatus& status) const {
-  return core_->setup.disk->log().term(core_->snapshot().applied()) == status.term;
+  return cluster_->setup.disk->log().term(cluster_->snapshot().applied()) == status.term;
 }
 
 void MembersActor::judge(const raft::RaftStatus& status) {
   if (!knows_members(status)) return rounds_.soon();
-  if (!unreadable_members(core_->snapshot()).empty()) return;
+  if (!unreadable_members(cluster_->snapshot()).empty()) return;
   raise_level(status);
   // Uses the state and not the directory, which is updated later.
-  const auto members = std::make_shared<const Members>(members_of(core_->snapshot()));
+  const auto members = std::make_shared<const Members>(members_of(cluster_->snapshot()));
   if (!settled(*members, status)) rounds_.soon();
   // This leader is being removed from the cluster, so another member must complete the change.
   if (!members->empty() && !find_member(*members, status.id)) {
     for (MemberId id : status.membership.voters) {
       if (id == status.id || status.membership.is_witness(id)) continue;
-      core_->setup.raft.send_unbounded(replica::TransferLeadership{id, {}});
+      cluster_->setup.raft.send_unbounded(replica::TransferLeadership{id, {}});
       return;
     }
     return;
@@ -85,64 +86,67 @@ void MembersActor::judge(const raft::RaftStatus& status) {
   if (!change) change = spread_.due(decide_spread(*members, status), context().now());
   if (!change) return assign_roles(status);
   asking_ = true;
-  core_->setup.raft.send_unbounded(replica::ChangeMembers{
+  cluster_->setup.raft.send_unbounded(replica::ChangeMembers{
       std::move(*change), reply_here<Done>(change_deadline, [this](Result<Done> done) {
         asking_ = false;
         if (!done.ok() && done.status().code() != Code::conflict)
-          core_->setup.log("cluster: cannot change the membership: " + done.status().message());
+          cluster_->setup.log("cluster: cannot change the membership: " + done.status().message());
       })});
 }
 
 // Saves the addresses of members, in case this node loses its log (identity.hpp).
 void MembersActor::keep_members_file() {
-  const auto& directory = core_->setup.identity_dir;
+  const auto& directory = cluster_->setup.identity_dir;
   if (directory.empty()) return;
-  auto now = std::make_shared<Members>(*core_->directory.members());
-  if (!now->contains(core_->name())) return;
+  auto now = std::make_shared<Members>(*cluster_->directory.members());
+  if (!now->contains(cluster_->name())) return;
   // Verdicts are not saved. This node learns that it is stalled when its disk hangs.
   for (auto& [name, member] : *now) member.dead = member.stalled = false;
   if (kept_ && *kept_ == *now) return;
-  if (core_->setup.init)
-    if (auto noted = keep_cluster_note(core_->setup.data_dir, core_->name(), *now); !noted.ok())
-      core_->setup.alarm("cluster: remove --init, because this machine would not notice the loss " +
-                         ("of its data directory: " + noted.message()));
+  if (cluster_->setup.init)
+    if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *now);
+        !noted.ok())
+      cluster_->setup.alarm(
+          "cluster: remove --init, because this machine would not notice the loss " +
+          ("of its data directory: " + noted.message()));
   auto status = keep_members(directory, *now);
   if (status.ok())
     kept_ = std::move(now);
   else
-    core_->setup.log("cluster: cannot save the list of members: " + status.message());
+    cluster_->setup.log("cluster: cannot save the list of members: " + status.message());
 }
 
 // A node that has created or restored a cluster writes a first token for its administrator, but
 // only while it is alone.
 void MembersActor::write_token_file() {
-  const auto& directory = core_->setup.data_dir;
-  if (token_asked_ || directory.empty() || !core_->founder()) return;
-  if (!core_->directory.find(core_->setup.self.id) || core_->directory.members()->size() > 1)
+  const auto& directory = cluster_->setup.data_dir;
+  if (token_asked_ || directory.empty() || !cluster_->founder()) return;
+  if (!cluster_->directory.find(cluster_->setup.self.id) ||
+      cluster_->directory.members()->size() > 1)
     return;
   const std::string path = directory + "/join-token";
   token_asked_ = true;
   std::error_code error;
   if (std::filesystem::exists(path, error)) return;
-  make_token(core_, join_token_life, JoinRole::node,
+  make_token(cluster_, join_token_life, JoinRole::node,
              reply_here<std::string>(write_timeout, [this, path](Result<std::string> text) {
                auto status =
                    text.ok() ? tls::write_private_file(path, *text + "\n") : text.status();
                if (status.ok()) return;
                token_asked_ = false;
-               core_->setup.log("cluster: no join token was written: " + status.message());
+               cluster_->setup.log("cluster: no join token was written: " + status.message());
              }));
 }
 
 void MembersActor::drop_expired_tokens() {
-  if (context().now() - tokens_looked_at_ < tokens_look_every) return;
-  tokens_looked_at_ = context().now();
-  const auto state = core_->snapshot();
-  const auto validity = token_validity(*core_);
+  if (context().now() - tokens_checked_at_ < tokens_check_every) return;
+  tokens_checked_at_ = context().now();
+  const auto state = cluster_->snapshot();
+  const auto validity = token_validity(*cluster_);
   if (!validity.ok()) return;
   auto transaction = plan_token_cleanup(state, *validity);
   if (!transaction.writes.empty())
-    core_->propose(std::move(transaction), write_timeout, [](auto) {});
+    cluster_->propose(std::move(transaction), write_timeout, [](auto) {});
 }
 
 }  // namespace shoal::cluster

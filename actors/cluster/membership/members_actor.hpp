@@ -14,16 +14,16 @@
 namespace shoal::cluster {
 
 // Something may have changed; check the members now.
-struct LookAtMembers {};
+struct CheckMembers {};
 
-class MembersActor final : public Actor<MembersActor, LookAtMembers> {
+class MembersActor final : public Actor<MembersActor, CheckMembers> {
  public:
-  MembersActor(Context& context, CorePtr core);
+  MembersActor(Context& context, ClusterContextPtr cluster);
   Status start() override;
-  void on(const LookAtMembers& m);
+  void on(const CheckMembers& m);
 
  private:
-  void look();
+  void reconcile();
   bool knows_members(const raft::RaftStatus& status) const;
   void judge(const raft::RaftStatus& status);
   void raise_level(const raft::RaftStatus& status);
@@ -34,19 +34,19 @@ class MembersActor final : public Actor<MembersActor, LookAtMembers> {
   void write_token_file();
   void drop_expired_tokens();
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   CheckTimer rounds_;
   SpreadDelay spread_;
   MembershipCheck membership_;
   bool asking_ = false;  // waits for a status or for a change of the configuration
-  bool look_again_ = false;
+  bool requeue_after_ = false;
   bool raising_ = false;
   bool assigning_ = false;
   RoleChange role_change_;  // the last decision, which has been the same since role_change_since_
   MonoTime role_change_since_{};
   bool token_asked_ = false;
   std::shared_ptr<const Members> kept_;  // the members saved in identity/members
-  MonoTime tokens_looked_at_{};
+  MonoTime tokens_checked_at_{};
 };
 
 }  // namespace shoal::cluster

@@ -5,17 +5,17 @@
 namespace shoal::cluster {
 
 void MembersActor::assign_roles(const raft::RaftStatus& status) {
-  const auto state = core_->snapshot();
+  const auto state = cluster_->snapshot();
   const auto members = members_of(state);
   const auto change = decide_edge_roles(members, status.membership);
   if (std::exchange(role_change_, change) != change) role_change_since_ = context().now();
   if (assigning_ || change.empty()) return;
   // The dead replica may only be restarting. A pause of this node does not count as its absence.
   const auto since =
-      std::max(role_change_since_, core_->peer_observations.running_since(context().now()));
-  if (change.is_swap() && context().now() - since < core_->setup.spread_after) return;
+      std::max(role_change_since_, cluster_->peer_observations.running_since(context().now()));
+  if (change.is_swap() && context().now() - since < cluster_->setup.spread_after) return;
   log::Transaction transaction;
-  transaction.guards.push_back(log::in_term(status.term));
+  transaction.preconditions.push_back(log::in_term(status.term));
   for (const auto& name : {change.to_replica, change.to_edge}) {
     if (name.empty()) continue;
     Member member = members.at(name);
@@ -28,16 +28,16 @@ void MembersActor::assign_roles(const raft::RaftStatus& status) {
     assigning_ = false;
     rounds_.soon();
   });
-  core_->propose(std::move(transaction), write_timeout,
-                 [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+  cluster_->propose(std::move(transaction), write_timeout,
+                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
 }
 
 // The next process reads its role from the saved members, so only those count.
 void MembersActor::follow_own_role() {
-  const auto members = core_->setup.identity_dir.empty() ? core_->directory.members() : kept_;
+  const auto members = cluster_->setup.identity_dir.empty() ? cluster_->directory.members() : kept_;
   if (!members) return;
-  const bool edge = with_known_role(core_->setup.self, *members).edge;
-  if (edge != core_->edge()) core_->setup.change_role(edge);
+  const bool edge = with_known_role(cluster_->setup.self, *members).edge;
+  if (edge != cluster_->edge()) cluster_->setup.change_role(edge);
 }
 
 }  // namespace shoal::cluster

@@ -6,29 +6,29 @@ namespace shoal::cluster {
 
 void MembersActor::raise_level(const raft::RaftStatus& status) {
   if (raising_) return;
-  auto transaction = plan_raise(core_->snapshot(), status.membership.members());
+  auto transaction = plan_raise(cluster_->snapshot(), status.membership.members());
   if (!transaction) return;
   raising_ = true;
   auto reply =
       reply_here<store::Outcome>(2 * write_timeout, [this](Result<store::Outcome> outcome) {
         raising_ = false;
         if (!outcome.ok() || !outcome->committed()) return;  // the next check will try again
-        const auto level = core_->snapshot().feature_level();
-        core_->setup.log("event=feature_level level=" + std::to_string(level));
-        look();
+        const auto level = cluster_->snapshot().feature_level();
+        cluster_->setup.log("event=feature_level level=" + std::to_string(level));
+        reconcile();
       });
-  core_->propose(std::move(*transaction), write_timeout,
-                 [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
+  cluster_->propose(std::move(*transaction), write_timeout,
+                    [reply](Result<store::Outcome> outcome) { reply.answer(std::move(outcome)); });
 }
 
 // Repeated at every check until the member record is correct.
 void MembersActor::report_levels() {
-  const auto own = core_->directory.find(core_->name());
-  const auto leader = core_->directory.find(core_->setup.leadership->leader());
-  if (!own || !leader || own->levels() == core_->setup.self.levels()) return;
+  const auto own = cluster_->directory.find(cluster_->name());
+  const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
+  if (!own || !leader || own->levels() == cluster_->setup.self.levels()) return;
   Member self = *own;
-  self.set_levels(core_->setup.self.levels());
-  (void)core_->send(leader->name, PeerFrame::program, encode(self), LinkClass::control);
+  self.set_levels(cluster_->setup.self.levels());
+  (void)cluster_->send(leader->name, PeerFrame::program, encode(self), LinkClass::control);
 }
 
 }  // namespace shoal::cluster

@@ -13,32 +13,32 @@ constexpr Duration membership_alarm_gap = std::chrono::minutes(1);
 
 }  // namespace
 
-MembershipCheck::MembershipCheck(Context& context, CorePtr core)
-    : context_(context), core_(std::move(core)), asked_at_(context.now()) {}
+MembershipCheck::MembershipCheck(Context& context, ClusterContextPtr cluster)
+    : context_(context), cluster_(std::move(cluster)), asked_at_(context.now()) {}
 
 // Witnesses and edge nodes do not campaign, so they do not forget a lost leader.
 bool MembershipCheck::is_served() const {
-  if (!core_->setup.self.has_replica()) return !core_->linked_replicas().empty();
-  return core_->setup.leadership->leader() != MemberId{};
+  if (!cluster_->setup.self.has_replica()) return !cluster_->linked_replicas().empty();
+  return cluster_->setup.leadership->leader() != MemberId{};
 }
 
 // The node at --join has neither a name nor a key here.
 std::vector<Member> MembershipCheck::members_to_ask() const {
-  const PeerAddress& seed = core_->setup.seed;
+  const PeerAddress& seed = cluster_->setup.seed;
   bool seed_is_member = false;
   std::vector<Member> unlinked;
-  const auto members = core_->directory.members();
+  const auto members = cluster_->directory.members();
   for (const auto& [name, member] : *members) {
     seed_is_member |= member.host == seed.host && member.port == seed.port;
-    if (member.has_replica() && !core_->is_up(name)) unlinked.push_back(member);
+    if (member.has_replica() && !cluster_->is_up(name)) unlinked.push_back(member);
   }
   if (seed.port && !seed_is_member && !unlinked.empty())
     unlinked.push_back({.host = seed.host, .port = seed.port});
   return unlinked;
 }
 
-void MembershipCheck::look() {
-  const ClusterSetup& setup = core_->setup;
+void MembershipCheck::reconcile() {
+  const ClusterSetup& setup = cluster_->setup;
   if (!setup.end_membership) return;
   const MonoTime now = context_.now();
   const bool served = is_served();
@@ -51,13 +51,13 @@ void MembershipCheck::look() {
   if (members.empty()) return;
   MembershipQuestion question{setup.self, {}, setup.identity.secrets.cluster};
   question.self.pin = setup.identity.key.pin;
-  if (!core_->witness()) {
-    if (const auto state = core_->snapshot(); state.applied())
+  if (!cluster_->witness()) {
+    if (const auto state = cluster_->snapshot(); state.applied())
       question.epoch = std::max(ClusterEpoch{1}, state.cluster_epoch());
-    if (const auto key = join_key_of(*core_); key.ok()) question.issuer = key->issuer();
+    if (const auto key = join_key_of(*cluster_); key.ok()) question.issuer = key->issuer();
   }
-  question.send = [core = core_](const auto& at, const auto& pin, Bytes request, auto done) {
-    core->ask_stranger(at, pin, std::move(request), membership_ask_deadline, std::move(done));
+  question.send = [cluster = cluster_](const auto& at, const auto& pin, Bytes request, auto done) {
+    cluster->ask_stranger(at, pin, std::move(request), membership_ask_deadline, std::move(done));
   };
   for (const Member& member : members)
     ask_membership(question, member.address(), member.pin,
@@ -72,7 +72,7 @@ void MembershipCheck::take(const Member& asked, const Status& answer) {
   const MonoTime now = context_.now();
   if (ended && !is_served()) {
     if (cut_off_since_ && now - *cut_off_since_ >= cut_off_after)
-      core_->setup.end_membership(answer);
+      cluster_->setup.end_membership(answer);
     return;
   }
   const std::string event = ended ? "second_cluster" : "stranger_at_member_address";
@@ -85,8 +85,8 @@ void MembershipCheck::take(const Member& asked, const Status& answer) {
             : "the node there is not " + asked.name +
                   " and lacks the keys of this cluster; if a backup was restored there, stop this "
                   "node; if it has created a new cluster by mistake, let it join this one";
-  core_->setup.alarm("event=" + event + " address=" + asked.host + ":" +
-                     std::to_string(asked.port) + " remedy=\"" + remedy + "\"");
+  cluster_->setup.alarm("event=" + event + " address=" + asked.host + ":" +
+                        std::to_string(asked.port) + " remedy=\"" + remedy + "\"");
 }
 
 }  // namespace shoal::cluster

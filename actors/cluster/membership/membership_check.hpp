@@ -12,9 +12,9 @@ namespace shoal::cluster {
 
 class MembershipCheck {
  public:
-  MembershipCheck(Context& context, CorePtr core);
+  MembershipCheck(Context& context, ClusterContextPtr cluster);
   // Call this every few seconds, and when the leader changes.
-  void look();
+  void reconcile();
 
  private:
   bool is_served() const;
@@ -22,7 +22,7 @@ class MembershipCheck {
   void take(const Member& asked, const Status& answer);
 
   Context& context_;
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::optional<MonoTime> cut_off_since_;  // the node has had no leader since then
   MonoTime asked_at_;
   std::map<std::string, MonoTime> alarmed_at_;  // by event

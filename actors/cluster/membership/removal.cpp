@@ -15,46 +15,47 @@ log::Record close_origin(const store::Snapshot& state, const NodeName& node) {
 
 }  // namespace
 
-void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done> reply) {
-  const auto state = core.snapshot();
+void remove_member(ClusterContext& cluster, const NodeName& node, Removal removal,
+                   Reply<Done> reply) {
+  const auto state = cluster.snapshot();
   auto object = state.get(member_key(node));
   if (!object) return reply.answer(Status(Code::not_found, "there is no member " + node));
   auto member = decode_member(store::body_of(*object));
   if (!member.ok()) {  // no verdict could be recorded for it
-    member = core.directory.find(node).value_or(Member{.edge = true});
-    member->dead = !core.is_up(node);
+    member = cluster.directory.find(node).value_or(Member{.edge = true});
+    member->dead = !cluster.is_up(node);
   }
   if (removal == Removal::gone && !member->dead)
     return reply.answer(
         Status(Code::conflict, node + " is not dead: stop it, wait a few seconds, and try again"));
-  if (member->has_replica() && count_replicas(*core.directory.members()) < 2)
+  if (member->has_replica() && count_replicas(*cluster.directory.members()) < 2)
     return reply.answer(Status(Code::conflict, "the last member with a replica cannot leave"));
   log::Transaction transaction;
-  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.preconditions.push_back(log::precondition::AtRevision{object->key, object->revision});
   if (!member->pod_cidr.empty())
     transaction.records.push_back(
         log::record::Release{std::string(pod_cidr_pool), member->pod_cidr, node});
   // A node that removes itself still needs the outcome of this transaction.
-  if (node != core.name()) transaction.records.push_back(close_origin(state, node));
+  if (node != cluster.name()) transaction.records.push_back(close_origin(state, node));
   log::Write write;
   write.key = object->key;
   write.uid = object->uid;
   transaction.writes.push_back(std::move(write));
-  core.propose(std::move(transaction), write_timeout, [reply](Result<store::Outcome> outcome) {
+  cluster.propose(std::move(transaction), write_timeout, [reply](Result<store::Outcome> outcome) {
     if (!outcome.ok()) return reply.answer(outcome.status());
     auto status = store::to_status(*outcome);
     status.ok() ? reply.answer(Done{}) : reply.answer(status);
   });
 }
 
-void serve_removal(const CorePtr& core, const Bytes& name, Reply<Bytes> answer) {
+void serve_removal(const ClusterContextPtr& cluster, const Bytes& name, Reply<Bytes> answer) {
   const NodeName node(name.view());
   auto reply = Reply<Done>([answer](const Result<Done>& removed) {
     answer.answer(removed.ok() ? Result<Bytes>(Bytes()) : removed.status());
   });
-  if (core->witness())
+  if (cluster->witness())
     return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));
-  remove_member(*core, node, Removal::gone, std::move(reply));
+  remove_member(*cluster, node, Removal::gone, std::move(reply));
 }
 
 }  // namespace shoal::cluster

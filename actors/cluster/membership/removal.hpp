@@ -14,10 +14,11 @@ enum class Removal : uint8_t { leaves, gone };
 // addresses. MembersActor then removes it
 // from the Raft group. Returns not_found if there is no such member, and conflict if it is the last
 // one or, with `gone`, not declared dead.
-void remove_member(Core& core, const NodeName& node, Removal removal, Reply<Done> reply);
+void remove_member(ClusterContext& cluster, const NodeName& node, Removal removal,
+                   Reply<Done> reply);
 
 // Answers PeerFrame::remove_member for a member that is gone. The answer is empty after the
 // removal.
-void serve_removal(const CorePtr& core, const Bytes& name, Reply<Bytes> answer);
+void serve_removal(const ClusterContextPtr& cluster, const Bytes& name, Reply<Bytes> answer);
 
 }  // namespace shoal::cluster

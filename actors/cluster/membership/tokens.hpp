@@ -8,16 +8,17 @@
 namespace shoal::cluster {
 
 // Take the snapshot of the state before these calls: the key is then at least as new as the state.
-[[nodiscard]] Result<JoinKey> join_key_of(const Core& core);
-[[nodiscard]] Result<TokenValidity> token_validity(const Core& core);
+[[nodiscard]] Result<JoinKey> join_key_of(const ClusterContext& cluster);
+[[nodiscard]] Result<TokenValidity> token_validity(const ClusterContext& cluster);
 
 // Creates a token and stores its hash. Answers with its text, which is a secret.
-void make_token(const CorePtr& core, Duration lifetime, JoinRole role, Reply<std::string> reply);
+void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,
+                Reply<std::string> reply);
 
 // Answers PeerFrame::join_tokens:
 //   create ROLE SECONDS   {"token":..,"id":..,"role":..,"expires":..,"join":"HOST:PORT"}
 //   list                  [{"id":..,"role":..,"expires":..}]
 //   revoke ID             nothing
-void serve_tokens(const CorePtr& core, const Bytes& request, Reply<Bytes> reply);
+void serve_tokens(const ClusterContextPtr& cluster, const Bytes& request, Reply<Bytes> reply);
 
 }  // namespace shoal::cluster

@@ -5,27 +5,27 @@
 namespace shoal::cluster {
 
 Status PlacementActor::start() {
-  on(LookAtPlacement{});
+  on(CheckPlacement{});
   return {};
 }
 
-void PlacementActor::on(const LookAtPlacement&) {
-  const auto& shards = core_->setup.shards;
-  const auto members = core_->directory.members();
+void PlacementActor::on(const CheckPlacement&) {
+  const auto& shards = cluster_->setup.shards;
+  const auto members = cluster_->directory.members();
   log_stalls(*members);
   std::set<std::string> wanted;
   // A node hosts no shards before it is a member.
-  if (members->contains(core_->name()))
+  if (members->contains(cluster_->name()))
     for (const auto& [shard, node] : hosts(shards.shards, shard_hosts(*members)))
-      if (node == core_->name()) wanted.insert(shard);
+      if (node == cluster_->name()) wanted.insert(shard);
   // A new incarnation does not know which shards are running, so it stops all that should not.
   for (const auto& shard : shards.shards)
-    if (!wanted.contains(shard) && (first_look_ || running_.contains(shard)) && shards.stop)
+    if (!wanted.contains(shard) && (first_reconcile_ || running_.contains(shard)) && shards.stop)
       shards.stop(shard);
   for (const auto& shard : wanted)
     if (!running_.contains(shard) && shards.start) shards.start(shard);
   running_ = std::move(wanted);
-  first_look_ = false;
+  first_reconcile_ = false;
 }
 
 void PlacementActor::log_stalls(const Members& members) {
@@ -33,9 +33,9 @@ void PlacementActor::log_stalls(const Members& members) {
   for (const auto& [name, member] : members) {
     if (member.stalled) stalled_.insert(name);
     if (member.stalled == before.contains(name)) continue;
-    core_->setup.log(member.stalled ? "event=node_stalled node=" + name +
-                                          " reason=\"it does not apply the log; check its disk\""
-                                    : "event=node_makes_progress node=" + name);
+    cluster_->setup.log(member.stalled ? "event=node_stalled node=" + name +
+                                             " reason=\"it does not apply the log; check its disk\""
+                                       : "event=node_makes_progress node=" + name);
   }
 }
 

@@ -14,21 +14,22 @@
 
 namespace shoal::cluster {
 
-struct LookAtPlacement {};
+struct CheckPlacement {};
 
-class PlacementActor final : public Actor<PlacementActor, LookAtPlacement> {
+class PlacementActor final : public Actor<PlacementActor, CheckPlacement> {
  public:
-  PlacementActor(Context& context, CorePtr core) : Actor(context), core_(std::move(core)) {}
+  PlacementActor(Context& context, ClusterContextPtr cluster)
+      : Actor(context), cluster_(std::move(cluster)) {}
   Status start() override;
-  void on(const LookAtPlacement& m);
+  void on(const CheckPlacement& m);
 
  private:
   void log_stalls(const Members& members);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::set<std::string> running_;  // the shards started by this incarnation
   std::set<NodeName> stalled_;
-  bool first_look_ = true;
+  bool first_reconcile_ = true;
 };
 
 }  // namespace shoal::cluster

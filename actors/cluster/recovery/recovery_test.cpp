@@ -248,19 +248,19 @@ TEST(Recovery, a_snapshot_of_a_stopped_node_has_what_was_committed_and_begins_a_
 // Another process that keeps the directory open until this object is destroyed.
 struct Holder {
   explicit Holder(const std::string& directory) {
-    int told[2];
-    EXPECT_EQ(pipe(told), 0);
+    int reported[2];
+    EXPECT_EQ(pipe(reported), 0);
     pid = fork();
     if (pid == 0) {
       auto held = engine::open_rocks(directory, engine::Durability::log);
-      (void)!::write(told[1], held.ok() ? "y" : "n", 1);
+      (void)!::write(reported[1], held.ok() ? "y" : "n", 1);
       pause();
     }
     char opened = 0;
-    EXPECT_EQ(::read(told[0], &opened, 1), 1);
+    EXPECT_EQ(::read(reported[0], &opened, 1), 1);
     EXPECT_EQ(opened, 'y');
-    ::close(told[0]);
-    ::close(told[1]);
+    ::close(reported[0]);
+    ::close(reported[1]);
   }
   ~Holder() {
     kill(pid, SIGKILL);

@@ -64,7 +64,7 @@ bool has_better_voter_disk(const Members& members, const DiskReports& reports) {
 
 Bytes encode(const DiskReport& report) {
   capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::DiskSaying>();
+  auto out = message.initRoot<wire::DiskReport>();
   out.setState(static_cast<uint8_t>(report.state));
   out.setFree(report.space.free);
   out.setSize(report.space.size);
@@ -73,7 +73,7 @@ Bytes encode(const DiskReport& report) {
 }
 
 Result<DiskReport> decode_disk_report(const Bytes& bytes) {
-  return io::read<wire::DiskSaying>(bytes.view(), [](auto in) -> Result<DiskReport> {
+  return io::read<wire::DiskReport>(bytes.view(), [](auto in) -> Result<DiskReport> {
     if (in.getState() > static_cast<uint8_t>(DiskState::critical))
       return Status(Code::bad_request, "an unknown state of a disk");
     return DiskReport{
@@ -96,8 +96,9 @@ bool creates_objects(const log::Transaction& transaction) {
         if (!write.body) return false;
         for (const auto& prefix : always_taken)
           if (write.key.starts_with(prefix)) return false;
-        return std::find(transaction.guards.begin(), transaction.guards.end(),
-                         log::Guard(log::guard::Absent{write.key})) != transaction.guards.end();
+        return std::find(transaction.preconditions.begin(), transaction.preconditions.end(),
+                         log::Precondition(log::precondition::Absent{write.key})) !=
+               transaction.preconditions.end();
       });
 }
 

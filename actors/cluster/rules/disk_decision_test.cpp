@@ -98,9 +98,9 @@ TEST(DiskDecisions, a_report_survives_a_round_trip_and_malformed_bytes_are_refus
 log::Transaction writes(const std::string& key, bool is_new, bool deletes = false) {
   log::Transaction transaction;
   if (is_new)
-    transaction.guards.push_back(log::guard::Absent{key});
+    transaction.preconditions.push_back(log::precondition::Absent{key});
   else
-    transaction.guards.push_back(log::guard::AtRevision{key, {7}});
+    transaction.preconditions.push_back(log::precondition::AtRevision{key, {7}});
   log::Write write;
   write.key = key;
   if (!deletes) write.body = Bytes::copy("body");
@@ -120,7 +120,7 @@ TEST(DiskDecisions, only_new_objects_count_as_growth) {
   epoch.records.push_back(log::record::ShardEpochRaise{"deployment-0", {2}, "n1"});
   EXPECT_FALSE(creates_objects(epoch));
   auto both = writes("/pods/default/web", false);
-  both.guards.push_back(log::guard::Absent{"/pods/default/other"});
+  both.preconditions.push_back(log::precondition::Absent{"/pods/default/other"});
   EXPECT_FALSE(creates_objects(both)) << "something else is to be absent";
 }
 

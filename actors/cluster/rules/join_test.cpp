@@ -124,8 +124,8 @@ TEST(Join, a_token_ends_when_it_expires_is_revoked_or_keys_are_rotated) {
 TEST(Join, a_join_that_was_planned_before_its_token_ended_is_refused) {
   JoinedCluster cluster;
   log::Transaction by_node, by_edge;
-  guard_by_token(by_node, cluster.store.snapshot(), "node");
-  guard_by_token(by_edge, cluster.store.snapshot(), "edge");
+  require_token(by_node, cluster.store.snapshot(), "node");
+  require_token(by_edge, cluster.store.snapshot(), "edge");
   EXPECT_TRUE(cluster.apply(*plan_revocation(cluster.store.snapshot(), "node")));
   EXPECT_FALSE(cluster.apply(by_node));
   EXPECT_TRUE(cluster.apply(by_edge));

@@ -36,13 +36,14 @@ Result<StoredToken> if_valid(const store::ObjectPtr& object, const TokenValidity
   return token;
 }
 
-log::Guard guard_unchanged(const store::Snapshot& state, const std::string& key) {
-  if (const auto object = state.get(key)) return log::guard::AtRevision{key, object->revision};
-  return log::guard::Absent{key};
+log::Precondition require_unchanged(const store::Snapshot& state, const std::string& key) {
+  if (const auto object = state.get(key))
+    return log::precondition::AtRevision{key, object->revision};
+  return log::precondition::Absent{key};
 }
 
 void delete_token(log::Transaction& transaction, const store::ObjectPtr& object) {
-  transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+  transaction.preconditions.push_back(log::precondition::AtRevision{object->key, object->revision});
   transaction.writes.push_back({.key = object->key, .uid = object->uid});
 }
 
@@ -124,7 +125,7 @@ std::map<std::string, StoredToken> valid_tokens(const store::Snapshot& state,
 
 log::Transaction plan_token(const std::string& id, const StoredToken& token) {
   log::Transaction transaction;
-  transaction.guards.push_back(log::guard::Absent{token_key(id)});
+  transaction.preconditions.push_back(log::precondition::Absent{token_key(id)});
   transaction.writes.push_back({.key = token_key(id), .uid = id, .body = encode(token)});
   return transaction;
 }
@@ -147,10 +148,10 @@ log::Transaction plan_token_cleanup(const store::Snapshot& state, const TokenVal
   return transaction;
 }
 
-void guard_by_token(log::Transaction& transaction, const store::Snapshot& state,
-                    std::string_view id) {
-  transaction.guards.push_back(guard_unchanged(state, token_key(id)));
-  transaction.guards.push_back(guard_unchanged(state, std::string(keys_record_key)));
+void require_token(log::Transaction& transaction, const store::Snapshot& state,
+                   std::string_view id) {
+  transaction.preconditions.push_back(require_unchanged(state, token_key(id)));
+  transaction.preconditions.push_back(require_unchanged(state, std::string(keys_record_key)));
 }
 
 }  // namespace shoal::cluster

@@ -67,7 +67,7 @@ log::Transaction plan_token(const std::string& id, const StoredToken& token);
 // Deletes tokens that are no longer valid. Has no writes if there are none.
 log::Transaction plan_token_cleanup(const store::Snapshot& state, const TokenValidity& validity);
 // Refuses a transaction if the token was revoked or keys were rotated after `state`.
-void guard_by_token(log::Transaction& transaction, const store::Snapshot& state,
-                    std::string_view id);
+void require_token(log::Transaction& transaction, const store::Snapshot& state,
+                   std::string_view id);
 
 }  // namespace shoal::cluster

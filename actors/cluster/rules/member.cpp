@@ -67,14 +67,14 @@ Result<Member> decode_member(const Bytes& bytes) {
   return io::read<wire::Member>(bytes.view(), [](auto in) { return get(in); });
 }
 
-Bytes encode(const MemberList& told) {
+Bytes encode(const MemberList& reported) {
   capnp::MallocMessageBuilder message;
   auto root = message.initRoot<wire::Members>();
-  root.setRevision(told.as_of.value);
-  root.setFeatureLevel(told.feature_level);
-  auto all = root.initAll(static_cast<unsigned>(told.all.size()));
+  root.setRevision(reported.as_of.value);
+  root.setFeatureLevel(reported.feature_level);
+  auto all = root.initAll(static_cast<unsigned>(reported.all.size()));
   unsigned at = 0;
-  for (const auto& [name, member] : told.all) put(all[at++], member);
+  for (const auto& [name, member] : reported.all) put(all[at++], member);
   return io::flat(message);
 }
 
@@ -97,8 +97,8 @@ Result<MemberList> decode_member_list(const Bytes& bytes) {
 }
 
 Result<Members> decode_members(const Bytes& bytes) {
-  SHOAL_ASSIGN(auto told, decode_member_list(bytes));
-  return std::move(told.all);
+  SHOAL_ASSIGN(auto reported, decode_member_list(bytes));
+  return std::move(reported.all);
 }
 
 Members members_of(const store::Snapshot& snapshot) {

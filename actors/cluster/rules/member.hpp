@@ -66,7 +66,7 @@ struct MemberList {
   Revision as_of;  // the revision of the state it was read from
   uint32_t feature_level = 0;
 };
-Bytes encode(const MemberList& told);
+Bytes encode(const MemberList& reported);
 [[nodiscard]] Result<MemberList> decode_member_list(const Bytes& bytes);
 
 // Returns the members in the replicated state whose records can be decoded.

@@ -8,7 +8,7 @@ namespace {
 struct Case {
   std::vector<MemberId> voters, outgoing;
   std::set<NodeName> reached;  // by n1
-  std::string said;
+  std::string reported;
 };
 
 TEST(NoLeader, names_the_voters_that_are_missing_and_how_many_are_needed) {
@@ -18,7 +18,7 @@ TEST(NoLeader, names_the_voters_that_are_missing_and_how_many_are_needed) {
     members[name].name = name;
     members[name].id = {id};
   }
-  for (const auto& [voters, outgoing, reached, said] : std::vector<Case>{
+  for (const auto& [voters, outgoing, reached, reported] : std::vector<Case>{
            {{{1}, {2}, {3}}, {}, {}, "n1 reaches 1 of 3 voters, and 2 are needed. Start n2 or n3,"},
            {{{1}, {2}, {3}, {4}, {5}},
             {},
@@ -29,7 +29,7 @@ TEST(NoLeader, names_the_voters_that_are_missing_and_how_many_are_needed) {
            {{{1}, {2}, {3}}, {}, {"n2"}, "although n1 reaches enough voters"},
            {{{1}, {9}}, {}, {}, "Start member 9,"}}) {
     const auto why = why_no_leader(members, {voters, outgoing, {}, {}, {}, false}, "n1", reached);
-    EXPECT_NE(why.find(said), why.npos) << why;
+    EXPECT_NE(why.find(reported), why.npos) << why;
   }
 }
 

@@ -180,14 +180,15 @@ log::Transaction correct_nodes(const objects::View& view, const NodeName& host,
   log::Transaction transaction;
   size_t bytes = 0;
   for (const auto& name : outdated.nodes) {
-    if (transaction.guards.size() >= liveness_nodes_max || bytes >= liveness_bytes_max) break;
+    if (transaction.preconditions.size() >= liveness_nodes_max || bytes >= liveness_bytes_max)
+      break;
     const auto node = view.get<core::Node>("", name);
     if (!node) continue;
     core::Node next = corrected(*node, outdated.host, now);
     if (name == host) correct_range(next.spec, outdated.pod_cidr);
     auto write = write_of(std::move(next));
     bytes += write.body->size();
-    transaction.guards.push_back(log::guard::AtRevision{write.key, node.revision});
+    transaction.preconditions.push_back(log::precondition::AtRevision{write.key, node.revision});
     transaction.writes.push_back(std::move(write));
     if (outdated.host == HostState::lost) {
       const auto epoch = view.snapshot().node_epoch(name).next();

@@ -56,7 +56,7 @@ Result<FeedRequest> decode_feed_request(const Bytes& bytes) {
 
 Bytes encode(const FeedProgress& news) {
   capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::FeedNews>();
+  auto out = message.initRoot<wire::FeedUpdate>();
   out.setTaken(news.taken);
   out.setDone(news.done);
   out.setMeta(io::data(news.meta.view()));
@@ -64,7 +64,7 @@ Bytes encode(const FeedProgress& news) {
 }
 
 Result<FeedProgress> decode_feed_progress(const Bytes& bytes) {
-  return io::read<wire::FeedNews>(bytes.view(), [](auto in) -> Result<FeedProgress> {
+  return io::read<wire::FeedUpdate>(bytes.view(), [](auto in) -> Result<FeedProgress> {
     return FeedProgress{in.getTaken(), in.getDone(), Bytes::copy(io::view(in.getMeta()))};
   });
 }

@@ -58,7 +58,7 @@ void StallDetector::judge(const Member& member, bool suspected, MonoTime now,
   const Duration lag = lag_of(position, now);
   if (lag >= (member.edge && !member.stalled ? rules_.ask_edge_lag : rules_.ask_lag))
     verdict.ask.push_back(member.name);
-  const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.standstill;
+  const bool stands_still = std::min(lag, now - position.advanced_at) >= rules_.held_state;
   if (lag >= rules_.lag_max || (stands_still && (!member.edge || lag >= rules_.edge_lag)))
     verdict.stalled.insert(member.name);
   if (!keeps_up(position, now)) return position.keeps_up_since.reset();

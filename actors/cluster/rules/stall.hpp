@@ -20,7 +20,7 @@ namespace shoal::cluster {
 
 struct StallRules {
   // A member is stalled if it has applied nothing for this time although entries were waiting.
-  Duration standstill = std::chrono::milliseconds(1200);
+  Duration held_state = std::chrono::milliseconds(1200);
   // An edge node must also have this lag, because it stands still while it changes its upstream.
   Duration edge_lag = std::chrono::milliseconds(2400);
   Duration lag_max = std::chrono::seconds(5);        // any member is stalled with this lag

@@ -24,7 +24,7 @@ struct StateHash {
 // By member, sorted by index. Contains at most members_max members.
 using StateHashes = std::map<MemberId, std::deque<StateHash>>;
 // Replaces an earlier hash of the same index, because the member may have been rebuilt since.
-void remember(StateHashes& said, MemberId member, StateHash hash);
+void remember(StateHashes& reported, MemberId member, StateHash hash);
 
 struct HashComparison {
   enum class Kind : uint8_t {
@@ -39,7 +39,7 @@ struct HashComparison {
 // `self` may be a voter or a learner. A difference is reported as disputed only when all voters
 // with a state have reported their hashes, or when this replica has reached a later entry that is
 // compared.
-HashComparison compare_hashes(const StateHashes& said, MemberId self,
+HashComparison compare_hashes(const StateHashes& reported, MemberId self,
                               const raft::Membership& group);
 
 }  // namespace shoal::cluster

@@ -11,10 +11,10 @@ namespace {
 
 using Kind = HashComparison::Kind;
 
-void say(StateHashes& said, uint64_t index, const std::string& text) {
+void say(StateHashes& reported, uint64_t index, const std::string& text) {
   std::istringstream in(text);
   for (std::string word; in >> word;)
-    remember(said, {std::stoul(word)}, {{index}, static_cast<uint64_t>(word.back())});
+    remember(reported, {std::stoul(word)}, {{index}, static_cast<uint64_t>(word.back())});
 }
 
 raft::Membership group(std::vector<MemberId> voters) {
@@ -25,7 +25,7 @@ raft::Membership group(std::vector<MemberId> voters) {
 
 TEST(StateHashes, are_compared_at_the_same_entry) {
   const struct {
-    const char* said;
+    const char* reported;
     uint64_t self;
     Kind kind;
   } rows[] = {
@@ -47,52 +47,52 @@ TEST(StateHashes, are_compared_at_the_same_entry) {
   auto three = group({{1}, {2}, {3}});
   three.learners = {{4}};
   for (const auto& row : rows) {
-    StateHashes said;
-    say(said, 8, row.said);
-    EXPECT_EQ(compare_hashes(said, {row.self}, three).kind, row.kind)
-        << row.said << " of " << row.self;
+    StateHashes reported;
+    say(reported, 8, row.reported);
+    EXPECT_EQ(compare_hashes(reported, {row.self}, three).kind, row.kind)
+        << row.reported << " of " << row.self;
   }
 }
 
 TEST(StateHashes, two_replicas_and_a_witness_cannot_decide_which_is_wrong) {
   auto two = group({{1}, {2}, {3}});
   two.witnesses = {{3}};
-  StateHashes said;
-  say(said, 8, "1:a 2:b");
-  EXPECT_EQ(compare_hashes(said, {1}, two), (HashComparison{Kind::disputed, {8}}));
-  EXPECT_EQ(compare_hashes(said, {2}, two), (HashComparison{Kind::disputed, {8}}));
+  StateHashes reported;
+  say(reported, 8, "1:a 2:b");
+  EXPECT_EQ(compare_hashes(reported, {1}, two), (HashComparison{Kind::disputed, {8}}));
+  EXPECT_EQ(compare_hashes(reported, {2}, two), (HashComparison{Kind::disputed, {8}}));
 }
 
 TEST(StateHashes, a_joint_membership_needs_both_halves) {
   auto joint = group({{1}, {2}, {3}});
   joint.voters_outgoing = {{3}, {4}, {5}};
-  StateHashes said;
-  say(said, 8, "3:b 1:a 2:a");
-  EXPECT_EQ(compare_hashes(said, {3}, joint).kind, Kind::none);
-  say(said, 8, "4:a 5:a");
-  EXPECT_EQ(compare_hashes(said, {3}, joint).kind, Kind::wrong);
+  StateHashes reported;
+  say(reported, 8, "3:b 1:a 2:a");
+  EXPECT_EQ(compare_hashes(reported, {3}, joint).kind, Kind::none);
+  say(reported, 8, "4:a 5:a");
+  EXPECT_EQ(compare_hashes(reported, {3}, joint).kind, Kind::wrong);
 }
 
 TEST(StateHashes, a_missing_report_is_awaited_until_the_next_compared_entry) {
   const auto three = group({{1}, {2}, {3}});
-  StateHashes said;
-  say(said, 8, "1:a 2:b");
-  EXPECT_EQ(compare_hashes(said, {1}, three), HashComparison{});
-  say(said, 16, "1:c");
-  EXPECT_EQ(compare_hashes(said, {1}, three), (HashComparison{Kind::disputed, {8}}));
-  say(said, 8, "3:b");
-  EXPECT_EQ(compare_hashes(said, {1}, three), (HashComparison{Kind::wrong, {8}}));
+  StateHashes reported;
+  say(reported, 8, "1:a 2:b");
+  EXPECT_EQ(compare_hashes(reported, {1}, three), HashComparison{});
+  say(reported, 16, "1:c");
+  EXPECT_EQ(compare_hashes(reported, {1}, three), (HashComparison{Kind::disputed, {8}}));
+  say(reported, 8, "3:b");
+  EXPECT_EQ(compare_hashes(reported, {1}, three), (HashComparison{Kind::wrong, {8}}));
 }
 
 TEST(StateHashes, the_newest_are_kept_and_a_rebuilt_replica_speaks_again) {
-  StateHashes said;
-  for (uint64_t index = 1; index <= state_hashes_kept + 3; ++index) say(said, index, "1:a");
-  EXPECT_EQ(said[{1}].size(), state_hashes_kept);
-  EXPECT_EQ(said[{1}].front().index, LogIndex{4});
-  say(said, 9, "1:b");
-  EXPECT_EQ(said[{1}].size(), state_hashes_kept);
-  say(said, 1, "1:b");
-  EXPECT_EQ(said[{1}].front().index, LogIndex{4}) << "older than what is kept";
+  StateHashes reported;
+  for (uint64_t index = 1; index <= state_hashes_kept + 3; ++index) say(reported, index, "1:a");
+  EXPECT_EQ(reported[{1}].size(), state_hashes_kept);
+  EXPECT_EQ(reported[{1}].front().index, LogIndex{4});
+  say(reported, 9, "1:b");
+  EXPECT_EQ(reported[{1}].size(), state_hashes_kept);
+  say(reported, 1, "1:b");
+  EXPECT_EQ(reported[{1}].front().index, LogIndex{4}) << "older than what is kept";
 }
 
 }  // namespace

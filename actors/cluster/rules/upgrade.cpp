@@ -40,9 +40,10 @@ std::optional<log::Transaction> plan_raise(const store::Snapshot& snapshot,
   const auto status = level_status(snapshot, group);
   if (!status.rises()) return std::nullopt;
   log::Transaction transaction;
-  transaction.guards.push_back(log::guard::Absent{std::string(level_hold_key)});
+  transaction.preconditions.push_back(log::precondition::Absent{std::string(level_hold_key)});
   snapshot.scan(members_prefix, "", [&](const store::ObjectPtr& object) {
-    transaction.guards.push_back(log::guard::AtRevision{object->key, object->revision});
+    transaction.preconditions.push_back(
+        log::precondition::AtRevision{object->key, object->revision});
     return true;
   });
   transaction.records.push_back(log::record::FeatureLevel{status.next()});
@@ -51,7 +52,7 @@ std::optional<log::Transaction> plan_raise(const store::Snapshot& snapshot,
 
 log::Transaction hold_level() {
   log::Transaction transaction;
-  transaction.guards.push_back(log::guard::Absent{std::string(level_hold_key)});
+  transaction.preconditions.push_back(log::precondition::Absent{std::string(level_hold_key)});
   log::Write write;
   write.key = level_hold_key;
   write.uid = "hold";

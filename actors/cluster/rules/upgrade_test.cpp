@@ -55,7 +55,7 @@ struct Cluster {
 TEST(Upgrade, reasons_to_keep_the_level) {
   struct Row {
     const char* members;
-    const char* said;
+    const char* reported;
   };
   constexpr const char* waits_end =
       ": start the newer shoald there, or remove nodes that will not return";
@@ -71,12 +71,12 @@ TEST(Upgrade, reasons_to_keep_the_level) {
   };
   for (const auto& row : rows) {
     Cluster cluster(row.members);
-    const std::string said(row.said);
-    EXPECT_EQ(cluster.look(), said + (said.find("waits") != said.npos ? waits_end : ""))
+    const std::string reported(row.reported);
+    EXPECT_EQ(cluster.look(), reported + (reported.find("waits") != reported.npos ? waits_end : ""))
         << row.members;
-    EXPECT_EQ(cluster.rises(), said.find("rises") != said.npos) << row.members;
+    EXPECT_EQ(cluster.rises(), reported.find("rises") != reported.npos) << row.members;
     const auto status = level_status(cluster.store.snapshot(), cluster.group);
-    EXPECT_EQ(!status.waits_for.empty(), said.find("waits") != said.npos) << row.members;
+    EXPECT_EQ(!status.waits_for.empty(), reported.find("waits") != reported.npos) << row.members;
   }
 }
 

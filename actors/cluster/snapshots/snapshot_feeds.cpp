@@ -27,17 +27,17 @@ struct SnapshotFeeds::Feed {
 
 void SnapshotFeeds::take_ask(const NodeName& from, const Frame& frame) {
   auto ask = decode_feed_request(frame.payload);
-  if (!ask.ok() || !core_->directory.find(from)) return;
+  if (!ask.ok() || !cluster_->directory.find(from)) return;
   Frame question = frame;
   question.credit = {};  // release the credit now, because the answer may take long
-  follow(*ask, [core = core_, from, question](Result<FeedProgress> news) {
-    core->respond(from, question, news.ok() ? Result<Bytes>(encode(*news)) : news.status(),
-                  LinkClass::control);
+  follow(*ask, [cluster = cluster_, from, question](Result<FeedProgress> news) {
+    cluster->respond(from, question, news.ok() ? Result<Bytes>(encode(*news)) : news.status(),
+                     LinkClass::control);
   });
 }
 
 void SnapshotFeeds::follow(const FeedRequest& ask, Callback callback) {
-  core_->read_later([weak = weak_from_this(), ask, callback = std::move(callback)]() mutable {
+  cluster_->read_later([weak = weak_from_this(), ask, callback = std::move(callback)]() mutable {
     if (auto self = weak.lock()) self->follow_here(ask, std::move(callback));
   });
 }
@@ -50,24 +50,24 @@ void SnapshotFeeds::follow_here(const FeedRequest& ask, Callback callback) {
     feed->followers.emplace_back(ask.seen, std::move(callback));
     return send_progress(*feed);
   }
-  const auto to = core_->directory.find(ask.receiver);
-  if (!begins || !to || to->witness || !core_->setup.self.has_replica())
+  const auto to = cluster_->directory.find(ask.receiver);
+  if (!begins || !to || to->witness || !cluster_->setup.self.has_replica())
     return callback(Status(Code::not_found, "this node is not sending that snapshot"));
   auto feed = std::make_shared<Feed>();
   feed->ask = ask;
   feed->to = to->name;
-  feed->began = core_->setup.clock->mono();
+  feed->began = cluster_->setup.clock->mono();
   feed->followers.emplace_back(ask.seen, std::move(callback));
   feeds_.emplace(ask.receiver, feed);
   feed->waits_for_link = true;
-  if (core_->is_up(feed->to, LinkClass::bulk)) begin(feed);
+  if (cluster_->is_up(feed->to, LinkClass::bulk)) begin(feed);
 }
 
 void SnapshotFeeds::reached(const NodeName& peer) {
-  core_->read_later([weak = weak_from_this(), peer] {
+  cluster_->read_later([weak = weak_from_this(), peer] {
     auto self = weak.lock();
-    const auto member = self ? self->core_->directory.find(peer) : std::nullopt;
-    if (!member || !self->core_->is_up(peer, LinkClass::bulk)) return;
+    const auto member = self ? self->cluster_->directory.find(peer) : std::nullopt;
+    if (!member || !self->cluster_->is_up(peer, LinkClass::bulk)) return;
     auto found = self->feeds_.find(member->id);
     if (found == self->feeds_.end()) return;
     const auto feed = found->second;
@@ -77,7 +77,7 @@ void SnapshotFeeds::reached(const NodeName& peer) {
 
 // The leader that requested a transfer without a link has chosen another member by now.
 bool SnapshotFeeds::gave_up(Feed& feed) {
-  if (core_->setup.clock->mono() - feed.began <= feed_link_timeout) return false;
+  if (cluster_->setup.clock->mono() - feed.began <= feed_link_timeout) return false;
   end(feed, {Code::unavailable, "there is no link to " + feed.to});
   return true;
 }
@@ -92,13 +92,13 @@ void SnapshotFeeds::forget_ended() {
 
 void SnapshotFeeds::begin(const FeedPtr& feed) {
   feed->waits_for_link = false;
-  core_->setup.disk->export_snapshot(
-      [weak = weak_from_this(), core = core_, feed](Result<replica::Disk::Exported> exported) {
-        auto result = std::make_shared<Result<replica::Disk::Exported>>(std::move(exported));
-        core->read_later([weak, feed, result] {
-          if (auto self = weak.lock()) self->exported(feed, std::move(*result));
-        });
-      });
+  cluster_->setup.disk->export_snapshot([weak = weak_from_this(), cluster = cluster_,
+                                         feed](Result<replica::Disk::Exported> exported) {
+    auto result = std::make_shared<Result<replica::Disk::Exported>>(std::move(exported));
+    cluster->read_later([weak, feed, result] {
+      if (auto self = weak.lock()) self->exported(feed, std::move(*result));
+    });
+  });
 }
 
 void SnapshotFeeds::exported(const FeedPtr& feed, Result<replica::Disk::Exported> exported) {
@@ -112,7 +112,7 @@ void SnapshotFeeds::exported(const FeedPtr& feed, Result<replica::Disk::Exported
 }
 
 void SnapshotFeeds::read_on(const FeedPtr& feed) {
-  core_->read_later([weak = weak_from_this(), feed] {
+  cluster_->read_later([weak = weak_from_this(), feed] {
     if (auto self = weak.lock()) self->read_chunk(feed);
   });
 }
@@ -125,14 +125,14 @@ void SnapshotFeeds::read_chunk(const FeedPtr& feed) {
   Chunk chunk{feed->meta, feed->number, part->data()[store::chunk_last_at] != 0, *part};
   feed->all_read = chunk.last;
   ++feed->number;
-  feed->inflight.emplace_back(core_->setup.clock->mono(), feed->inflight.size() + 1);
-  core_->request(feed->to, PeerFrame::snapshot_chunk, encode(chunk), LinkClass::bulk,
-                 chunk_deadline,
-                 [weak = weak_from_this(), core = core_, feed](Result<Frame> answer) {
-                   core->read_later([weak, feed, taken = answer.status()] {
-                     if (auto self = weak.lock()) self->answered(feed, taken);
-                   });
-                 });
+  feed->inflight.emplace_back(cluster_->setup.clock->mono(), feed->inflight.size() + 1);
+  cluster_->request(feed->to, PeerFrame::snapshot_chunk, encode(chunk), LinkClass::bulk,
+                    chunk_deadline,
+                    [weak = weak_from_this(), cluster = cluster_, feed](Result<Frame> answer) {
+                      cluster->read_later([weak, feed, taken = answer.status()] {
+                        if (auto self = weak.lock()) self->answered(feed, taken);
+                      });
+                    });
   read_on(feed);
 }
 
@@ -141,7 +141,7 @@ void SnapshotFeeds::answered(const FeedPtr& feed, const Status& taken) {
   const auto [sent, were] = feed->inflight.front();
   feed->inflight.pop_front();
   if (!taken.ok()) return end(*feed, taken);
-  feed->window.taken(core_->setup.clock->mono() - sent, were);
+  feed->window.taken(cluster_->setup.clock->mono() - sent, were);
   ++feed->taken;
   if (feed->all_read && feed->inflight.empty()) return end(*feed, {});
   send_progress(*feed);

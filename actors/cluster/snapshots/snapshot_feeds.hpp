@@ -20,7 +20,7 @@ inline constexpr uint64_t only_the_end = UINT64_MAX;
 
 class SnapshotFeeds : public std::enable_shared_from_this<SnapshotFeeds> {
  public:
-  explicit SnapshotFeeds(CorePtr core) : core_(std::move(core)) {}
+  explicit SnapshotFeeds(ClusterContextPtr cluster) : cluster_(std::move(cluster)) {}
 
   using Callback = std::function<void(Result<FeedProgress>)>;
   // Starts a transfer to ask.receiver or, if ask.seen > 0, follows the current one. Calls
@@ -49,7 +49,7 @@ class SnapshotFeeds : public std::enable_shared_from_this<SnapshotFeeds> {
   void end(Feed& feed, Status status);
   void send_progress(Feed& feed);
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::map<MemberId, FeedPtr> feeds_;  // by receiver
 };
 

@@ -17,9 +17,9 @@ void SnapshotSender::send(raft::Message message, const Member& to) {
 }
 
 void SnapshotSender::choose(const SendingPtr& sending) {
-  core_->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(
-      [weak = weak_from_this(), core = core_, sending](Result<raft::RaftStatus> status) {
-        core->read_later([weak, sending, status = std::move(status)] {
+  cluster_->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(
+      [weak = weak_from_this(), cluster = cluster_, sending](Result<raft::RaftStatus> status) {
+        cluster->read_later([weak, sending, status = std::move(status)] {
           if (auto self = weak.lock()) self->chosen(sending, status);
         });
       })});
@@ -28,8 +28,8 @@ void SnapshotSender::choose(const SendingPtr& sending) {
 void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftStatus>& status) {
   if (!status.ok()) return feed(sending);
   SourceQuestion question{sending->message.to, reached(), delegates(), sending->tried};
-  const auto source = choose_source(*status, *core_->directory.members(), question);
-  const auto delegate = source ? core_->directory.find(*source) : std::nullopt;
+  const auto source = choose_source(*status, *cluster_->directory.members(), question);
+  const auto delegate = source ? cluster_->directory.find(*source) : std::nullopt;
   if (!delegate) return feed(sending);
   {
     std::lock_guard lock(mutex_);
@@ -37,29 +37,30 @@ void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftSt
   }
   sending->tried.insert(*source);
   sending->at_least = status->first.previous();
-  core_->setup.log("cluster: " + delegate->name + " is asked to send the state to " + sending->to);
+  cluster_->setup.log("cluster: " + delegate->name + " is asked to send the state to " +
+                      sending->to);
   ask(sending, delegate->name, 0);
 }
 
 void SnapshotSender::ask(const SendingPtr& sending, const NodeName& delegate, uint64_t seen) {
   const FeedRequest ask{sending->message.to, sending->at_least, seen};
-  core_->request(delegate, PeerFrame::snapshot_feed, encode(ask), LinkClass::control,
-                 delegate_timeout,
-                 [weak = weak_from_this(), core = core_, sending, delegate](Result<Frame> answer) {
-                   auto news = answer.ok() ? decode_feed_progress(answer->payload)
-                                           : Result<FeedProgress>(answer.status());
-                   core->read_later([weak, sending, delegate, news = std::move(news)] {
-                     if (auto self = weak.lock()) self->heard(sending, delegate, news);
-                   });
-                 });
+  cluster_->request(
+      delegate, PeerFrame::snapshot_feed, encode(ask), LinkClass::control, delegate_timeout,
+      [weak = weak_from_this(), cluster = cluster_, sending, delegate](Result<Frame> answer) {
+        auto news = answer.ok() ? decode_feed_progress(answer->payload)
+                                : Result<FeedProgress>(answer.status());
+        cluster->read_later([weak, sending, delegate, news = std::move(news)] {
+          if (auto self = weak.lock()) self->heard(sending, delegate, news);
+        });
+      });
 }
 
 void SnapshotSender::heard(const SendingPtr& sending, const NodeName& delegate,
                            const Result<FeedProgress>& news) {
   if (news.ok() && news->done) return arrived(sending, news->meta);
   if (news.ok()) return ask(sending, delegate, news->taken);
-  core_->setup.log("cluster: " + delegate + " does not send the state to " + sending->to + ": " +
-                   news.status().message());
+  cluster_->setup.log("cluster: " + delegate + " does not send the state to " + sending->to + ": " +
+                      news.status().message());
   choose(sending);
 }
 
@@ -82,8 +83,8 @@ void SnapshotSender::arrived(const SendingPtr& sending, const Bytes& meta) {
   // A state with a newer term means that this member is not the leader any more.
   if (!snapshot.ok() || snapshot->term > message.term) return end(sending, false);
   message.snapshot = std::move(*snapshot);
-  end(sending, core_->send(sending->to, PeerFrame::raft, raft::encode(message),
-                           LinkClass::control) == Sent::queued);
+  end(sending, cluster_->send(sending->to, PeerFrame::raft, raft::encode(message),
+                              LinkClass::control) == Sent::queued);
 }
 
 void SnapshotSender::end(const SendingPtr& sending, bool delivered) {
@@ -93,14 +94,14 @@ void SnapshotSender::end(const SendingPtr& sending, bool delivered) {
   }
   // Also reported after a success, because the message or its answer may be lost. Raft sends a
   // snapshot again only after such a report.
-  core_->setup.raft.send_unbounded(replica::SnapshotReport{sending->message.to, delivered});
+  cluster_->setup.raft.send_unbounded(replica::SnapshotReport{sending->message.to, delivered});
 }
 
 std::set<MemberId> SnapshotSender::reached() const {
   std::set<MemberId> up;
-  const auto members = core_->directory.members();
+  const auto members = cluster_->directory.members();
   for (const auto& [name, member] : *members)
-    if (name != core_->name() && core_->is_up(name)) up.insert(member.id);
+    if (name != cluster_->name() && cluster_->is_up(name)) up.insert(member.id);
   return up;
 }
 

@@ -20,8 +20,8 @@ inline constexpr Duration delegate_timeout = std::chrono::seconds(3);
 
 class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
  public:
-  SnapshotSender(CorePtr core, std::shared_ptr<SnapshotFeeds> feeds)
-      : core_(std::move(core)), feeds_(std::move(feeds)) {}
+  SnapshotSender(ClusterContextPtr cluster, std::shared_ptr<SnapshotFeeds> feeds)
+      : cluster_(std::move(cluster)), feeds_(std::move(feeds)) {}
   // Reports the result to Raft with a SnapshotReport.
   void send(raft::Message message, const Member& to);
 
@@ -45,7 +45,7 @@ class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
   std::set<MemberId> reached() const;
   std::set<MemberId> delegates() const;
 
-  CorePtr core_;
+  ClusterContextPtr cluster_;
   std::shared_ptr<SnapshotFeeds> feeds_;
   mutable std::mutex mutex_;
   std::map<MemberId, SendingPtr> sending_;  // by receiver

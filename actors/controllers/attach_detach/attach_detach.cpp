@@ -71,7 +71,7 @@ std::optional<ObjectName> representative(const View& view, const std::string& un
 }
 
 bool needs_volumes(const core::Pod& pod) {
-  const bool stopped = is_going(pod.metadata) && pod.metadata.deletionGracePeriodSeconds == 0;
+  const bool stopped = is_terminating(pod.metadata) && pod.metadata.deletionGracePeriodSeconds == 0;
   return !pod.spec.nodeName.empty() && !is_finished(pod) && !stopped;
 }
 
@@ -113,7 +113,7 @@ bool may_detach(const std::string& unique, const OnNode& on, const Inputs& input
   if (on.node && reports_ready(*on.node)) return inputs.times->forget(fact), false;
   const Duration left = inputs.times->seen(fact) + unmount_wait_max - inputs.now;
   if (left <= Duration::zero()) return true;
-  plan.look_again = std::min(left, plan.look_again.value_or(left));
+  plan.requeue_after = std::min(left, plan.requeue_after.value_or(left));
   return false;
 }
 
@@ -137,42 +137,44 @@ void list_as_attached(core::Node node, const std::string& unique, bool attached,
   unit.operations.push_back(objects::update_status_of(std::move(node)));
 }
 
-void wake_volume(const View& view, const std::string& unique, std::vector<ObjectName>& out) {
+void enqueue_volume(const View& view, const std::string& unique, std::vector<ObjectName>& out) {
   if (auto object = representative(view, unique)) out.push_back(std::move(*object));
 }
 
-void wake_representative(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
-  for (const auto& box : {seen.before, seen.after}) wake_volume(view, unique_name_in(box), out);
+void enqueue_representative(const ObjectChange& seen, const View& view,
+                            std::vector<ObjectName>& out) {
+  for (const auto& box : {seen.before, seen.after}) enqueue_volume(view, unique_name_in(box), out);
 }
 
-void wake_bound_volume(const View& view, const core::PersistentVolumeClaim& claim,
-                       std::vector<ObjectName>& out) {
-  wake_volume(view, unique_name_in(view.get(volume_kind(), "", claim.spec.volumeName)), out);
+void enqueue_bound_volume(const View& view, const core::PersistentVolumeClaim& claim,
+                          std::vector<ObjectName>& out) {
+  enqueue_volume(view, unique_name_in(view.get(volume_kind(), "", claim.spec.volumeName)), out);
 }
 
-void wake_volumes_of(const View& view, const core::Pod& pod, std::vector<ObjectName>& out) {
+void enqueue_volumes_of(const View& view, const core::Pod& pod, std::vector<ObjectName>& out) {
   for (const auto& volume : pod.spec.volumes)
     if (const auto name = claim_of(pod, volume); !name.empty())
       if (const auto claim = view.get<core::PersistentVolumeClaim>(pod.metadata.namespace_, name))
-        wake_bound_volume(view, *claim, out);
+        enqueue_bound_volume(view, *claim, out);
 }
 
-void wake_for_claim(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_for_claim(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   const auto& box = seen.after ? seen.after : seen.before;
-  wake_bound_volume(view, box->as<core::PersistentVolumeClaim>(), out);
+  enqueue_bound_volume(view, box->as<core::PersistentVolumeClaim>(), out);
 }
 
-void wake_for_consumer(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_for_consumer(const ObjectChange& seen, const View& view,
+                          std::vector<ObjectName>& out) {
   const bool before = seen.before && needs_volumes(seen.before->as<core::Pod>());
   const bool after = seen.after && needs_volumes(seen.after->as<core::Pod>());
   if (before != after)
-    wake_volumes_of(view, (after ? seen.after : seen.before)->as<core::Pod>(), out);
+    enqueue_volumes_of(view, (after ? seen.after : seen.before)->as<core::Pod>(), out);
 }
 
-void wake_for_node(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_for_node(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (!seen.before)
     for (const auto& pod : view.by_index<core::Pod>("node", seen.metadata().name))
-      wake_volumes_of(view, *pod, out);
+      enqueue_volumes_of(view, *pod, out);
   // A volume that both versions list as attached and in use is affected only by the node's health.
   std::map<std::string, int> mentions;
   bool healthy = true;
@@ -184,10 +186,10 @@ void wake_for_node(const ObjectChange& seen, const View& view, std::vector<Objec
     healthy = healthy && reports_ready(node) && !is_out_of_service(node);
   }
   for (const auto& [unique, count] : mentions)
-    if (count != 4 || !healthy) wake_volume(view, unique, out);
+    if (count != 4 || !healthy) enqueue_volume(view, unique, out);
 }
 
-void wake_for_driver(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_for_driver(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   for (const auto& volume : view.list<core::PersistentVolume>(""))
     if (volume->spec.csi && volume->spec.csi->driver == seen.metadata().name)
       out.push_back({&volume_kind(), "", volume->metadata.name});
@@ -222,7 +224,7 @@ objects::Plan AttachDetachController::reconcile(const Observed& observed, const 
   bool taken = std::ranges::any_of(nodes, [](auto& each) { return bool(each.second.attachment); });
   for (const auto& [node, on] : nodes) {
     objects::Unit unit{.why = "update the attached volumes of " + node};
-    const bool exists = on.attachment && !is_going(on.attachment->metadata);
+    const bool exists = on.attachment && !is_terminating(on.attachment->metadata);
     bool attached = exists && on.attachment->status.attached;
     if (exists && on.wanted) inputs.times->forget(on.attachment->metadata.uid);
     if (exists && !on.wanted && may_detach(unique, on, inputs, plan)) {
@@ -240,12 +242,12 @@ objects::Plan AttachDetachController::reconcile(const Observed& observed, const 
 }
 
 std::vector<Watch> AttachDetachController::watches() {
-  return {watch<core::PersistentVolume>(wake_representative),
-          watch<VolumeAttachment>(wake_representative),
-          watch<core::PersistentVolumeClaim>(wake_for_claim),
-          watch<core::Pod>(wake_for_consumer),
-          watch<core::Node>(wake_for_node),
-          watch<storage::CSIDriver>(wake_for_driver)};
+  return {watch<core::PersistentVolume>(enqueue_representative),
+          watch<VolumeAttachment>(enqueue_representative),
+          watch<core::PersistentVolumeClaim>(enqueue_for_claim),
+          watch<core::Pod>(enqueue_for_consumer),
+          watch<core::Node>(enqueue_for_node),
+          watch<storage::CSIDriver>(enqueue_for_driver)};
 }
 
 }  // namespace shoal::controllers

@@ -68,7 +68,7 @@ class Evaluation {
     if (!(next_.status == observed_.autoscaler->status))
       unit_.operations.push_back(objects::update_status_of(std::move(next_)));
     if (!unit_.operations.empty()) plan_.units.push_back(std::move(unit_));
-    plan_.look_again = autoscale_every;
+    plan_.requeue_after = autoscale_every;
     return std::move(plan_);
   }
 
@@ -219,7 +219,7 @@ AutoscalerController::Observed AutoscalerController::observe(const objects::View
   observed.target = target_of(view, *observed.autoscaler);
   if (!observed.target.ok()) return observed;
   for (const auto& other : view.list<Autoscaler>(object.namespace_)) {
-    if (other->metadata.name == object.name || is_going(other->metadata) ||
+    if (other->metadata.name == object.name || is_terminating(other->metadata) ||
         other->spec.scaleTargetRef.name != observed.autoscaler->spec.scaleTargetRef.name)
       continue;
     const auto theirs = target_of(view, *other);
@@ -239,13 +239,13 @@ AutoscalerController::Observed AutoscalerController::observe(const objects::View
 }
 
 objects::Plan AutoscalerController::reconcile(const Observed& observed, const Inputs& inputs) {
-  if (!observed.autoscaler || is_going(observed.autoscaler->metadata)) return {};
+  if (!observed.autoscaler || is_terminating(observed.autoscaler->metadata)) return {};
   ScaleHistory history(*observed.autoscaler, inputs);
   if (const Duration wait = time_to_wait(*observed.autoscaler, inputs); wait > Duration())
-    return {.look_again = wait};
+    return {.requeue_after = wait};
   for (const auto& path : observed.adapter_paths)
     if (inputs.usage && path.ok() && !path->empty() && !inputs.usage->readings.contains(*path))
-      return {.look_again = await_samples};
+      return {.requeue_after = await_samples};
   inputs.times->forget("refused");
   return Evaluation(observed, inputs).plan(history);
 }

@@ -59,7 +59,7 @@ std::string reason_to_approve(const objects::View& view, const CertificateSignin
 }
 
 // A changed permission matters to requests that nobody has decided about.
-void wake_pending(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
+void enqueue_pending(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<CertificateSigningRequest>();
   view.each(kind, "", [&](const objects::BoxPtr& box) {
     const auto& request = box->as<CertificateSigningRequest>();
@@ -135,7 +135,8 @@ std::optional<Duration> time_left(const CertificateSigningRequest& request, cons
 }  // namespace
 
 std::vector<Watch> CertificateController::watches() {
-  return {watch<rbac::ClusterRole>(wake_pending), watch<rbac::ClusterRoleBinding>(wake_pending)};
+  return {watch<rbac::ClusterRole>(enqueue_pending),
+          watch<rbac::ClusterRoleBinding>(enqueue_pending)};
 }
 
 CertificateController::Observed CertificateController::observe(const objects::View& view,
@@ -163,7 +164,7 @@ objects::Plan CertificateController::reconcile(const Observed& observed, const I
   else if (to_sign)
     plan.units.push_back(answer(request, inputs));
   else
-    plan.look_again = left;
+    plan.requeue_after = left;
   return plan;
 }
 

@@ -26,7 +26,7 @@ struct CronStep {
   std::string why = "update the status";
   std::vector<Report> reports;  // about changes of this look
   std::vector<Report> notes;    // about anything else
-  std::optional<Duration> look_again;
+  std::optional<Duration> requeue_after;
 
   void note_once(const std::string& about, Report report) {
     report_once(inputs, about, std::move(report), notes);
@@ -144,7 +144,7 @@ void follow_schedule(WallTime begin, CronStep& step) {
                           {true, "InvalidSchedule",
                            "invalid schedule: " + spec.schedule +
                                " : time difference between two schedules is less than 1 second"});
-  step.look_again = std::min<Duration>(*next - now, check_clock_every);
+  step.requeue_after = std::min<Duration>(*next - now, check_clock_every);
 }
 
 }  // namespace
@@ -166,7 +166,7 @@ Plan CronJobController::reconcile(const Observed& observed, const Inputs& inputs
   const batch::CronJob& cron_job = *observed.cron_job;
   CronStep step{.cron_job = cron_job, .jobs = observed.jobs, .inputs = inputs};
   follow_jobs(observed.jobs, inputs, step.status, step.reports);
-  if (!is_going(cron_job.metadata)) {
+  if (!is_terminating(cron_job.metadata)) {
     for (const auto& job : outdated_jobs(cron_job, observed.jobs)) {
       plan.units.push_back(
           objects::unit_of(objects::remove_of(*job), "delete old job " + job->metadata.name));
@@ -177,7 +177,7 @@ Plan CronJobController::reconcile(const Observed& observed, const Inputs& inputs
     if (!cron_job.spec.suspend.value_or(false)) follow_schedule(begin, step);
   }
   plan.reports = std::move(step.notes);
-  plan.look_again = step.look_again;
+  plan.requeue_after = step.requeue_after;
   if (step.operations.empty() && step.status == cron_job.status) {
     std::ranges::move(step.reports, std::back_inserter(plan.reports));
     return plan;

@@ -138,12 +138,12 @@ void remove_instances(const CustomResourceController::Observed& observed, const 
         objects::remove_of(*observed.kind, objects::metadata_of(*observed.kind, *box)),
         "the definition " + definition.metadata.name + " is being deleted"));
   if (observed.remain) {
-    plan.look_again = observed.doomed.empty() ? instances_check_every : Duration(0);
+    plan.requeue_after = observed.doomed.empty() ? instances_check_every : Duration(0);
     return;
   }
   if (!observed.garbage.situations.empty()) {
     plan = GarbageCollector::reconcile(observed.garbage, inputs);
-    plan.look_again = instances_check_every;
+    plan.requeue_after = instances_check_every;
     return;
   }
   CustomResourceDefinition next = definition;
@@ -154,8 +154,8 @@ void remove_instances(const CustomResourceController::Observed& observed, const 
 
 // Definitions whose names were refused may be accepted when another one disappears or gives up its
 // names.
-void wake_refused(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_refused(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto& changed = (seen.after ? seen.after : seen.before)->as<CustomResourceDefinition>();
   for (const auto& other : view.list<CustomResourceDefinition>("")) {
     const Condition* accepted = find_condition(*other, "NamesAccepted");
@@ -167,7 +167,7 @@ void wake_refused(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 std::vector<Watch> CustomResourceController::watches() {
-  return {watch<CustomResourceDefinition>(wake_refused)};
+  return {watch<CustomResourceDefinition>(enqueue_refused)};
 }
 
 CustomResourceController::Observed CustomResourceController::observe(const objects::View& view,

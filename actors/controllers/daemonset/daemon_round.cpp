@@ -36,14 +36,14 @@ bool DaemonRound::is_available(const core::Pod& pod) {
 
 void DaemonRound::wait(Duration time) {
   time = std::max<Duration>(time, std::chrono::milliseconds(1));
-  plan.look_again = std::min(plan.look_again.value_or(time), time);
+  plan.requeue_after = std::min(plan.requeue_after.value_or(time), time);
 }
 
 void add_nodes(const DaemonSetController::Observed& observed, const NodeRules& rules,
                DaemonRound& round) {
   std::map<std::string, std::vector<const core::Pod*>> pods;
   for (const auto& pod : observed.owned) {
-    if (is_finished(*pod) && is_going(pod->metadata)) continue;
+    if (is_finished(*pod) && is_terminating(pod->metadata)) continue;
     auto node = target_node(pod->spec);
     if (!node.empty()) pods[std::move(node)].push_back(&*pod);
   }

@@ -106,8 +106,8 @@ void clean_up(const Observed& observed, Plan& plan) {
 }
 
 // Most changes of a node, such as its heartbeat, do not affect which DaemonSets run there.
-void wake_for_node(const ObjectChange& seen, const objects::View& view,
-                   std::vector<ObjectName>& out) {
+void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
+                      std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Node>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Node>() : nullptr;
   if (before && after && before->metadata.labels == after->metadata.labels &&
@@ -145,7 +145,7 @@ DaemonSetController::Observed DaemonSetController::observe(const objects::View& 
 
 objects::Plan DaemonSetController::reconcile(const Observed& seen, const Inputs& inputs) {
   Plan plan;
-  if (!seen.set || is_going(seen.set->metadata)) return plan;
+  if (!seen.set || is_terminating(seen.set->metadata)) return plan;
   const auto& set = *seen.set;
   Observed observed = seen;
   const auto selector = selector_of(set.spec.selector);
@@ -175,8 +175,8 @@ objects::Plan DaemonSetController::reconcile(const Observed& seen, const Inputs&
 }
 
 std::vector<Watch> DaemonSetController::watches() {
-  return {watch<core::Pod>(wake_keepers<apps::DaemonSet>), watch<apps::ControllerRevision>(),
-          watch<core::Node>(wake_for_node)};
+  return {watch<core::Pod>(enqueue_keepers<apps::DaemonSet>), watch<apps::ControllerRevision>(),
+          watch<core::Node>(enqueue_for_node)};
 }
 
 }  // namespace shoal::controllers

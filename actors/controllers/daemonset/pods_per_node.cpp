@@ -25,10 +25,10 @@ objects::Report ended_report(const NodePods& at, const core::Pod& pod) {
 bool remove_ended(DaemonRound& round, const NodePods& at, Running& running) {
   const core::Pod* failed = at.pods.empty() ? nullptr : at.pods.front();
   for (const auto* pod : at.pods)
-    if (pod->status.phase == "Failed" && !is_going(pod->metadata)) failed = pod;
+    if (pod->status.phase == "Failed" && !is_terminating(pod->metadata)) failed = pod;
   const Duration delay = replacement_delay(failed, at.name, round.inputs);
   for (const auto* pod : at.pods) {
-    if (is_going(pod->metadata)) continue;
+    if (is_terminating(pod->metadata)) continue;
     if (!is_finished(*pod)) {
       running.push_back(pod);
     } else if (delay == Duration::zero()) {
@@ -60,7 +60,7 @@ void correct_node(DaemonRound& round, const NodePods& at) {
   if (!at.node || !at.eligible.may_stay) {
     // The pod garbage collector removes pods that were bound to a node which no longer exists.
     for (const auto* pod : at.pods)
-      if (!is_going(pod->metadata) && (at.node || pod->spec.nodeName.empty()))
+      if (!is_terminating(pod->metadata) && (at.node || pod->spec.nodeName.empty()))
         round.remove.push_back({pod, {}});
     return;
   }

@@ -39,7 +39,7 @@ struct Versions {
 Versions versions_on(const DaemonRound& round, const NodePods& at) {
   Versions found;
   for (const auto* pod : at.pods) {
-    if (is_going(pod->metadata)) continue;
+    if (is_terminating(pod->metadata)) continue;
     auto& slot = round.is_updated(*pod) ? found.updated : found.old;
     found.too_many |= slot != nullptr;
     slot = pod;

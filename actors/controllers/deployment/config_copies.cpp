@@ -16,7 +16,7 @@ constexpr size_t copy_prefix_max = 240;  // names have at most 253 characters
 
 bool follows_config(const apps::Deployment& deployment) {
   const auto* value = deployment.metadata.annotations.get("shoal.dev/follow-config");
-  return value && *value == "true" && !is_going(deployment.metadata);
+  return value && *value == "true" && !is_terminating(deployment.metadata);
 }
 
 // The fields of a pod spec that name a ConfigMap or a Secret whose content containers read.
@@ -119,7 +119,7 @@ class CopyResolver {
 
   void add_unused(ConfigCopies& copies) const {
     for (const auto& [name, copy] : existing_)
-      if (!used_.contains(name) && !is_going(copy->metadata))
+      if (!used_.contains(name) && !is_terminating(copy->metadata))
         copies.unused.push_back(any_object(*copy));
   }
 
@@ -137,7 +137,7 @@ ConfigCopies observe_copies(const objects::View& view,
                             const objects::Typed<apps::Deployment>& deployment,
                             const std::vector<objects::Typed<apps::ReplicaSet>>& sets) {
   ConfigCopies copies{deployment.value, {}, {}};
-  if (is_going(deployment->metadata)) return copies;
+  if (is_terminating(deployment->metadata)) return copies;
   std::shared_ptr<apps::Deployment> resolved;
   if (follows_config(*deployment))
     copies.resolved = resolved = std::make_shared<apps::Deployment>(*deployment);
@@ -167,8 +167,8 @@ void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan
           {true, "FailedCreate", "Cannot " + refused.why + ": " + refused.status.message()});
 }
 
-void wake_followers(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out) {
+void enqueue_followers(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& deployment : view.list<apps::Deployment>(namespace_))
     if (follows_config(*deployment))

@@ -22,7 +22,7 @@ ConfigCopies observe_copies(const objects::View& view,
                             const std::vector<objects::Typed<apps::ReplicaSet>>& sets);
 void plan_copies(const ConfigCopies& copies, const LastPlan& last, objects::Plan& plan);
 // The watch of ConfigMaps and of Secrets.
-void wake_followers(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out);
+void enqueue_followers(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out);
 
 }  // namespace shoal::controllers

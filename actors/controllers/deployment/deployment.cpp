@@ -68,7 +68,7 @@ void count_stable(const Observed& observed, const Inputs& inputs, Rollout& rollo
 // Returns false if the look handled only a change of size.
 bool step(const Observed& observed, Rollout& rollout) {
   const auto& deployment = *observed.deployment;
-  if (is_going(deployment.metadata)) return false;
+  if (is_terminating(deployment.metadata)) return false;
   if (deployment.spec.paused || size_has_changed(rollout) || !observed.copies.missing.empty()) {
     sync_revision(rollout, false);
     scale_proportionally(rollout);
@@ -144,8 +144,8 @@ void push_deployments_selecting(const ObjectChange& seen, const objects::View& v
   });
 }
 
-void wake_for_set(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_for_set(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<apps::Deployment>();
   for (const auto& box : {seen.before, seen.after}) {
     if (!box) continue;
@@ -158,8 +158,8 @@ void wake_for_set(const ObjectChange& seen, const objects::View& view,
 
 // The strategy Recreate waits until old pods have ended, and a rolling update until new ones are
 // stable. The status of their ReplicaSets does not show this.
-void wake_for_pod(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
   const bool ended = !after || is_finished(*after);
@@ -222,7 +222,7 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
                             "required."});
     return plan;
   }
-  if (!is_going(deployment.metadata))
+  if (!is_terminating(deployment.metadata))
     claim(controller_reference(objects::View::kind_of<apps::Deployment>(), deployment.metadata),
           selector_of(deployment.spec.selector), true, observed.owned, observed.unowned, plan);
   if (!plan.units.empty())
@@ -241,8 +241,8 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
     return plan;
   }
   auto status = status_of(rollout, rolled, inputs);
-  if (const auto wait = refused ? retry_rollback : deadline_look(deployment, status, inputs))
-    plan.look_again = std::min(plan.look_again.value_or(*wait), *wait);
+  if (const auto wait = refused ? retry_rollback : deadline_interval(deployment, status, inputs))
+    plan.requeue_after = std::min(plan.requeue_after.value_or(*wait), *wait);
   note_completion(rollout, status);
   bool created = current && !current->read;
   for (auto& set : rollout.sets) write_set(set, plan);
@@ -251,8 +251,8 @@ objects::Plan DeploymentController::reconcile(const Observed& seen, const Inputs
 }
 
 std::vector<Watch> DeploymentController::watches() {
-  return {watch<apps::ReplicaSet>(wake_for_set), watch<core::Pod>(wake_for_pod),
-          watch<core::ConfigMap>(wake_followers), watch<core::Secret>(wake_followers)};
+  return {watch<apps::ReplicaSet>(enqueue_for_set), watch<core::Pod>(enqueue_for_pod),
+          watch<core::ConfigMap>(enqueue_followers), watch<core::Secret>(enqueue_followers)};
 }
 
 }  // namespace shoal::controllers

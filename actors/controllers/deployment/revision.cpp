@@ -130,7 +130,7 @@ void sync_revision(Rollout& rollout, bool create) {
 void clean_up(Rollout& rollout) {
   auto limit = rollout.deployment->spec.revisionHistoryLimit.value_or(10);
   auto old = rollout.old_sets();
-  std::erase_if(old, [](const RolloutSet* set) { return is_going(set->next.metadata); });
+  std::erase_if(old, [](const RolloutSet* set) { return is_terminating(set->next.metadata); });
   int64_t surplus = int64_t(old.size()) - limit;
   std::stable_sort(old.begin(), old.end(), [](const RolloutSet* a, const RolloutSet* b) {
     return revision_of(a->next) < revision_of(b->next);

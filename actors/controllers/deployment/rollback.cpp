@@ -53,7 +53,7 @@ RolloutSet* last_good_set(Rollout& rollout) {
   };
   auto sets = rollout.old_sets();
   std::erase_if(sets, [](const RolloutSet* set) {
-    return is_going(set->next.metadata) || result_of(*set) == "Failed" ||
+    return is_terminating(set->next.metadata) || result_of(*set) == "Failed" ||
            (result_of(*set).empty() && set->available() == 0);
   });
   return sets.empty() ? nullptr : std::ranges::max(sets, {}, rank);
@@ -73,7 +73,7 @@ void note_completion(Rollout& rollout, const apps::DeploymentStatus& status) {
 std::optional<std::string> rollback_cause(const objects::View& view, const Rollout& rollout) {
   const auto& deployment = *rollout.deployment;
   const auto* current = rollout.current_set();
-  if (!rolls_back(deployment) || deployment.spec.paused || is_going(deployment.metadata) ||
+  if (!rolls_back(deployment) || deployment.spec.paused || is_terminating(deployment.metadata) ||
       !current || result_of(*current) == "Restored" || !has_timed_out(deployment, current->next))
     return std::nullopt;
   for (const auto& condition : current->next.status.conditions)

@@ -78,7 +78,8 @@ bool is_complete(const apps::Deployment& deployment, const apps::DeploymentStatu
 // status.cpp. `rolled`: the look handled a rollout, not only a change of size.
 apps::DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& inputs);
 // How long to wait before the progress deadline has to be checked.
-std::optional<Duration> deadline_look(const apps::Deployment& deployment,
-                                      const apps::DeploymentStatus& status, const Inputs& inputs);
+std::optional<Duration> deadline_interval(const apps::Deployment& deployment,
+                                          const apps::DeploymentStatus& status,
+                                          const Inputs& inputs);
 
 }  // namespace shoal::controllers

@@ -56,21 +56,21 @@ void count(const Rollout& rollout, DeploymentStatus& status) {
   const auto& deployment = *rollout.deployment;
   status.observedGeneration = deployment.metadata.generation;
   status.replicas = status.readyReplicas = status.availableReplicas = 0;
-  int32_t going = 0;
+  int32_t terminating = 0;
   bool all_tell = true;
   for (const auto& set : rollout.sets) {
     const auto& of = set.next.status;
     status.replicas += of.replicas;
     status.readyReplicas += of.readyReplicas;
     status.availableReplicas += of.availableReplicas;
-    going += of.terminatingReplicas.value_or(0);
+    terminating += of.terminatingReplicas.value_or(0);
     all_tell &= of.terminatingReplicas.has_value() || !set.read;
   }
   const auto* current = rollout.current_set();
   status.updatedReplicas = current ? current->next.status.replicas : 0;
   status.unavailableReplicas = std::max(0, rollout.replicas() - status.availableReplicas);
   status.terminatingReplicas.reset();
-  if (all_tell) status.terminatingReplicas = going;
+  if (all_tell) status.terminatingReplicas = terminating;
 }
 
 void set_available(const Rollout& rollout, WallTime now, DeploymentStatus& status) {
@@ -185,8 +185,8 @@ DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& in
   return status;
 }
 
-std::optional<Duration> deadline_look(const apps::Deployment& deployment,
-                                      const DeploymentStatus& status, const Inputs& inputs) {
+std::optional<Duration> deadline_interval(const apps::Deployment& deployment,
+                                          const DeploymentStatus& status, const Inputs& inputs) {
   const auto* progressing = find(status, "Progressing");
   if (!has_deadline(deployment) || deployment.spec.paused || !progressing ||
       progressing->reason == "NewReplicaSetAvailable" ||

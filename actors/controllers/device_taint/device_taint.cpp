@@ -69,8 +69,8 @@ bool has_evicting_taint(const objects::BoxPtr& object) {
       [](const auto& device) { return std::ranges::any_of(device.taints, evicts); });
 }
 
-void wake_reserved_claims(const ObjectChange& seen, const objects::View& view,
-                          std::vector<ObjectName>& out) {
+void enqueue_reserved_claims(const ObjectChange& seen, const objects::View& view,
+                             std::vector<ObjectName>& out) {
   if (!has_evicting_taint(seen.before) && !has_evicting_taint(seen.after)) return;
   for (const auto& claim : view.list<resource::ResourceClaim>(""))
     if (!claim->status.reservedFor.empty())
@@ -127,8 +127,8 @@ objects::Plan DeviceTaintController::reconcile(const Observed& observed, const I
     if (until && *until <= inputs.now)
       cause = fact;
     else if (until)
-      plan.look_again =
-          std::min<Duration>(plan.look_again.value_or(Duration::max()), *until - inputs.now);
+      plan.requeue_after =
+          std::min<Duration>(plan.requeue_after.value_or(Duration::max()), *until - inputs.now);
   }
   if (cause.empty()) return plan;
   for (const auto& pod : observed.pods) {
@@ -142,8 +142,8 @@ objects::Plan DeviceTaintController::reconcile(const Observed& observed, const I
 }
 
 std::vector<Watch> DeviceTaintController::watches() {
-  return {watch<resource::ResourceSlice>(wake_reserved_claims),
-          watch<resource::DeviceTaintRule>(wake_reserved_claims)};
+  return {watch<resource::ResourceSlice>(enqueue_reserved_claims),
+          watch<resource::DeviceTaintRule>(enqueue_reserved_claims)};
 }
 
 }  // namespace shoal::controllers

@@ -85,13 +85,13 @@ api::StringMap<api::Time> still_disrupted(const DisruptionController::Observed& 
   api::StringMap<api::Time> kept;
   for (const auto& pod : observed.pods) {
     const auto* evicted = observed.budget->status.disruptedPods.get(pod->metadata.name);
-    if (!evicted || is_going(pod->metadata)) continue;
+    if (!evicted || is_terminating(pod->metadata)) continue;
     const WallTime since =
         inputs.times->began("eviction of " + pod->metadata.uid, wall_of(*evicted));
     const Duration left = since + eviction_max - inputs.now;
     if (left > Duration(0)) {
       kept[pod->metadata.name] = *evicted;
-      plan.look_again = std::min(plan.look_again.value_or(left), left);
+      plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     } else {
       plan.reports.push_back({true, "NotDeleted",
                               "Pod was expected by PDB " + pod->metadata.namespace_ + "/" +
@@ -121,7 +121,7 @@ void count_pods(const DisruptionController::Observed& observed, const Needs& nee
                 const Inputs& inputs, objects::Plan& plan, PodDisruptionBudgetStatus& status) {
   status.disruptedPods = still_disrupted(observed, inputs, plan);
   const auto healthy = std::ranges::count_if(observed.pods, [&](const auto& pod) {
-    return !is_going(pod->metadata) && !status.disruptedPods.get(pod->metadata.name) &&
+    return !is_terminating(pod->metadata) && !status.disruptedPods.get(pod->metadata.name) &&
            is_ready(*pod) && objects::move_of(*pod) == objects::Move::none;
   });
   const int64_t allowed = needs.pods > 0 ? std::max<int64_t>(healthy - needs.healthy, 0) : 0;
@@ -143,8 +143,8 @@ bool overlooks_pods(const DisruptionController::Observed& observed) {
 }
 
 // Looks at the budgets that select the pod before or after the change.
-void wake_budgets(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_budgets(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<PodDisruptionBudget>();
   view.each(kind, seen.metadata().namespace_, [&](const objects::BoxPtr& box) {
     const auto& budget = box->as<PodDisruptionBudget>();
@@ -161,7 +161,7 @@ void wake_budgets(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 std::vector<Watch> DisruptionController::watches() {
-  return {watch<core::Pod>(wake_budgets)};
+  return {watch<core::Pod>(enqueue_budgets)};
 }
 
 DisruptionController::Observed DisruptionController::observe(const objects::View& view,

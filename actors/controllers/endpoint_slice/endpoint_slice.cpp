@@ -25,7 +25,8 @@ void dress(const core::Service& service, EndpointSlice& slice) {
         controller_reference(objects::View::kind_of<core::Service>(), service.metadata));
 }
 
-void wake_for_slice(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
+void enqueue_for_slice(const ObjectChange& seen, const objects::View&,
+                       std::vector<ObjectName>& out) {
   for (const auto* box : {seen.before.get(), seen.after.get()}) {
     if (!box) continue;
     const auto& metadata = box->as<EndpointSlice>().metadata;
@@ -46,7 +47,7 @@ bool is_ours(const EndpointSlice& slice) {
 
 std::vector<Watch> EndpointSliceController::watches() {
   auto all = service_watches();
-  all.push_back(watch<EndpointSlice>(wake_for_slice));
+  all.push_back(watch<EndpointSlice>(enqueue_for_slice));
   return all;
 }
 

@@ -54,8 +54,8 @@ void push_services(const objects::View& view, const core::Pod& pod, std::vector<
     out.push_back({&kind, pod.metadata.namespace_, std::move(name)});
 }
 
-void wake_for_pod(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &seen.before->as<core::Pod>() : nullptr;
   const auto* after = seen.after ? &seen.after->as<core::Pod>() : nullptr;
   if (before && before->status.podIP.empty()) before = nullptr;  // it is not an endpoint
@@ -66,8 +66,8 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
     push_services(view, *before, out);
 }
 
-void wake_for_node(const ObjectChange& seen, const objects::View& view,
-                   std::vector<ObjectName>& out) {
+void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
+                      std::vector<ObjectName>& out) {
   if (seen.before && seen.after) {
     const auto& before = seen.before->as<core::Node>();
     const auto& after = seen.after->as<core::Node>();
@@ -95,7 +95,7 @@ bool ServicePods::ours() const {
 }
 
 std::vector<Watch> service_watches() {
-  return {watch<core::Pod>(wake_for_pod), watch<core::Node>(wake_for_node)};
+  return {watch<core::Pod>(enqueue_for_pod), watch<core::Node>(enqueue_for_node)};
 }
 
 ServicePods observe_service(const objects::View& view, const ObjectName& object) {

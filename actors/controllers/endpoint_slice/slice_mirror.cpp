@@ -80,8 +80,8 @@ std::vector<SliceContent> groups_of(const core::Endpoints& endpoints, bool ipv6)
   return groups;
 }
 
-void wake_for_service(const ObjectChange& seen, const objects::View&,
-                      std::vector<ObjectName>& out) {
+void enqueue_for_service(const ObjectChange& seen, const objects::View&,
+                         std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   out.push_back({&objects::View::kind_of<core::Endpoints>(), metadata.namespace_, metadata.name});
 }
@@ -89,7 +89,7 @@ void wake_for_service(const ObjectChange& seen, const objects::View&,
 }  // namespace
 
 std::vector<Watch> EndpointSliceMirror::watches() {
-  return {watch<core::Service>(wake_for_service), watch<EndpointSlice>()};
+  return {watch<core::Service>(enqueue_for_service), watch<EndpointSlice>()};
 }
 
 EndpointSliceMirror::Observed EndpointSliceMirror::observe(const objects::View& view,
@@ -102,7 +102,7 @@ EndpointSliceMirror::Observed EndpointSliceMirror::observe(const objects::View& 
       service && service->spec.selector.empty() && wants_mirror(*observed.endpoints);
   for (auto& slice : view.owned_by<EndpointSlice>(observed.endpoints->metadata.uid)) {
     const auto* by = slice->metadata.labels.get(slice_names::managed_by);
-    if (by && *by == mirror_manager && !is_going(slice->metadata))
+    if (by && *by == mirror_manager && !is_terminating(slice->metadata))
       observed.slices.push_back(std::move(slice));
   }
   return observed;
@@ -110,7 +110,7 @@ EndpointSliceMirror::Observed EndpointSliceMirror::observe(const objects::View& 
 
 objects::Plan EndpointSliceMirror::reconcile(const Observed& observed, const Inputs&) {
   objects::Plan plan;
-  if (!observed.endpoints || is_going(observed.endpoints->metadata)) return plan;
+  if (!observed.endpoints || is_terminating(observed.endpoints->metadata)) return plan;
   const auto& endpoints = *observed.endpoints;
   for (const std::string_view type : {"IPv4", "IPv6"}) {
     std::vector<SliceContent> wanted;

@@ -11,8 +11,8 @@ using flowcontrol::FlowSchema;
 using flowcontrol::FlowSchemaCondition;
 using flowcontrol::PriorityLevelConfiguration;
 
-void wake_schemas(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_schemas(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   for (const auto& one : view.list<FlowSchema>(""))
     if (one->spec.priorityLevelConfiguration.name == seen.metadata().name)
       out.push_back({&objects::View::kind_of<FlowSchema>(), "", one->metadata.name});
@@ -21,7 +21,7 @@ void wake_schemas(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 std::vector<Watch> FlowSchemaController::watches() {
-  return {watch<PriorityLevelConfiguration>(wake_schemas)};
+  return {watch<PriorityLevelConfiguration>(enqueue_schemas)};
 }
 
 FlowSchemaController::Observed FlowSchemaController::observe(const objects::View& view,

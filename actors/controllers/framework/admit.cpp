@@ -9,11 +9,12 @@ namespace shoal::controllers {
 namespace {
 
 // Counters add up, so equal ones are kept.
-void merge_guards(std::vector<log::Guard>& into, std::vector<log::Guard> more) {
-  for (auto& guard : more) {
-    if (std::holds_alternative<log::guard::Counter>(guard) ||
-        std::find(into.begin(), into.end(), guard) == into.end())
-      into.push_back(std::move(guard));
+void merge_preconditions(std::vector<log::Precondition>& into,
+                         std::vector<log::Precondition> more) {
+  for (auto& precondition : more) {
+    if (std::holds_alternative<log::precondition::Counter>(precondition) ||
+        std::find(into.begin(), into.end(), precondition) == into.end())
+      into.push_back(std::move(precondition));
   }
 }
 
@@ -23,7 +24,7 @@ Status merge(log::Transaction& into, log::Transaction more) {
                              [&](const log::Write& other) { return other.key == write.key; });
     if (taken) return {Code::internal, "one unit writes " + write.key + " twice"};
   }
-  merge_guards(into.guards, std::move(more.guards));
+  merge_preconditions(into.preconditions, std::move(more.preconditions));
   for (auto& write : more.writes) into.writes.push_back(std::move(write));
   for (auto& record : more.records) into.records.push_back(std::move(record));
   return {};
@@ -38,8 +39,8 @@ Result<log::Transaction> admit_unit(api::WriteContext context, const objects::Vi
   for (const auto& operation : unit.operations) {
     context.seed = random.next();
     auto planned = api::plan_operation(context, view, operation);
-    if (context.inquiry && !context.inquiry->conversions()->failure().ok())
-      return context.inquiry->conversions()->failure();
+    if (context.webhook_calls && !context.webhook_calls->conversions()->failure().ok())
+      return context.webhook_calls->conversions()->failure();
     if (!planned.ok()) return planned.status();
     if (planned->unchanged) continue;
     SHOAL_TRY(merge(transaction, std::move(planned->transaction)));

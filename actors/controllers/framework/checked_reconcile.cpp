@@ -10,10 +10,10 @@ constexpr Duration unreadable_retry = std::chrono::seconds(10);
 
 }  // namespace
 
-objects::Plan checked_look(const ControllerRow& row, const objects::View& view,
-                           const ObjectName& object, const Inputs& inputs) {
+objects::Plan checked_reconcile(const ControllerRow& row, const objects::View& view,
+                                const ObjectName& object, const Inputs& inputs) {
   const objects::ReadCheck reads;
-  auto plan = row.look(view, object, inputs);
+  auto plan = row.reconcile(view, object, inputs);
   if (reads.ok()) return plan;
   objects::Plan instead;
   report_unreadable(reads.status(), instead);
@@ -22,7 +22,7 @@ objects::Plan checked_look(const ControllerRow& row, const objects::View& view,
 
 void report_unreadable(const Status& failure, objects::Plan& plan) {
   plan.reports.push_back({true, "StorageReadError", failure.message()});
-  plan.look_again = std::min(plan.look_again.value_or(unreadable_retry), unreadable_retry);
+  plan.requeue_after = std::min(plan.requeue_after.value_or(unreadable_retry), unreadable_retry);
 }
 
 }  // namespace shoal::controllers

@@ -7,8 +7,8 @@
 
 namespace shoal::controllers {
 
-objects::Plan checked_look(const ControllerRow& row, const objects::View& view,
-                           const ObjectName& object, const Inputs& inputs);
+objects::Plan checked_reconcile(const ControllerRow& row, const objects::View& view,
+                                const ObjectName& object, const Inputs& inputs);
 
 // Adds the Event and the retry for a failed read to a plan.
 void report_unreadable(const Status& failure, objects::Plan& plan);

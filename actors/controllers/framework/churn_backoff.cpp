@@ -66,7 +66,7 @@ void ChurnBackoff::check_pod(const std::string& fact, const std::string& name,
     ++followed_;
     if (!is_ready(*pod)) return;
     times.seen(ready);
-    return look_again_at(created + young_pod_age_max);  // to free the memory of these facts
+    return requeue_at(created + young_pod_age_max);  // to free the memory of these facts
   }
   times.forget(fact);
   times.forget(ready);
@@ -76,7 +76,8 @@ void ChurnBackoff::check_pod(const std::string& fact, const std::string& name,
 bool ChurnBackoff::ended_badly(const core::Pod* pod, bool was_ready) const {
   // After a refusal, the pod may never have existed.
   if (!pod) return counts_ == Counts::all_ends && !was_ready && inputs_.last.refused == 0;
-  if (!is_going(pod->metadata)) return counts_ == Counts::all_ends && pod->status.phase == "Failed";
+  if (!is_terminating(pod->metadata))
+    return counts_ == Counts::all_ends && pod->status.phase == "Failed";
   return was_disrupted(*pod) || (pod->status.phase == "Failed" && !was_ready);
 }
 
@@ -99,7 +100,7 @@ bool ChurnBackoff::may_create(const std::string& place) {
   if (found == failures_.end()) return true;
   const WallTime until = found->second.last + delay_after(found->second.count);
   if (until <= inputs_.now) return true;
-  look_again_at(until);
+  requeue_at(until);
   if (!std::exchange(reported_, true))
     plan_.reports.push_back({true, "BackOff",
                              "Back-off creating pods: the last ones were rejected, evicted or "
@@ -113,9 +114,9 @@ void ChurnBackoff::note_created(const core::Pod& pod, const std::string& place) 
   inputs_.times->seen(prefix_ + "pod " + pod.metadata.name + " " + place);
 }
 
-void ChurnBackoff::look_again_at(WallTime when) {
+void ChurnBackoff::requeue_at(WallTime when) {
   const Duration left = when - inputs_.now;
-  plan_.look_again = std::min(plan_.look_again.value_or(left), left);
+  plan_.requeue_after = std::min(plan_.requeue_after.value_or(left), left);
 }
 
 }  // namespace shoal::controllers

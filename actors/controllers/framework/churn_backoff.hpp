@@ -45,7 +45,7 @@ class ChurnBackoff {
   bool ended_badly(const core::Pod* pod, bool was_ready) const;
   void count_failure(const std::string& place, WallTime created);
   std::string failures_fact(const std::string& place, int count) const;
-  void look_again_at(WallTime when);
+  void requeue_at(WallTime when);
 
   const Inputs& inputs_;
   objects::Plan& plan_;

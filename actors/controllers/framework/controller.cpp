@@ -70,8 +70,8 @@ bool ControllerRow::watches_every_kind() const {
                      [](const Watch& watch) { return !watch.kind; });
 }
 
-std::vector<ObjectName> woken_by(const ControllerRow& row, const ObjectChange& seen,
-                                 const objects::View& view) {
+std::vector<ObjectName> keys_to_enqueue(const ControllerRow& row, const ObjectChange& seen,
+                                        const objects::View& view) {
   std::vector<ObjectName> out;
   if (std::find(row.primaries.begin(), row.primaries.end(), seen.kind.get()) !=
       row.primaries.end()) {
@@ -80,8 +80,8 @@ std::vector<ObjectName> woken_by(const ControllerRow& row, const ObjectChange& s
   }
   for (const auto& watch : row.watches) {
     if (watch.kind && watch.kind != seen.kind.get()) continue;
-    if (watch.wakes) {
-      watch.wakes(seen, view, out);
+    if (watch.enqueues) {
+      watch.enqueues(seen, view, out);
     } else {
       push_owners(row, seen, out);
     }

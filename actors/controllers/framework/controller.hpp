@@ -17,7 +17,7 @@
 // What a controller may rely on:
 //  - It looks at every primary object when its shard starts, when the object or something it
 //  watches has
-//    changed, and when its own `look_again` is due. Looks may be merged, repeated or come late;
+//    changed, and when its own `requeue_after` is due. Looks may be merged, repeated or come late;
 //    only what *is* counts. An object that is gone is looked at once more: observe() must stand
 //    that.
 //  - No look is made for an object while units of its last plan have no outcome, and the next
@@ -116,14 +116,14 @@ struct ObjectChange {
 // because of a change to `out`. Without `wakes`, this is the object's controller (the
 // ownerReference with controller: true) before and after the change.
 struct Watch {
-  using Wakes = void (*)(const ObjectChange& seen, const objects::View& view,
-                         std::vector<ObjectName>& out);
+  using Enqueues = void (*)(const ObjectChange& seen, const objects::View& view,
+                            std::vector<ObjectName>& out);
   const schema::Kind* kind = nullptr;
-  Wakes wakes = nullptr;
+  Enqueues enqueues = nullptr;
 };
 template <class T>
-Watch watch(Watch::Wakes wakes = nullptr) {
-  return {&objects::View::kind_of<T>(), wakes};
+Watch watch(Watch::Enqueues enqueues = nullptr) {
+  return {&objects::View::kind_of<T>(), enqueues};
 }
 
 // A controller with its type erased, as stored in the table and run by the actors.
@@ -133,7 +133,8 @@ struct ControllerRow {
   uint32_t shards = 1;
   std::vector<const schema::Kind*> primaries;
   std::vector<Watch> watches;
-  objects::Plan (*look)(const objects::View& view, const ObjectName& object, const Inputs& inputs);
+  objects::Plan (*reconcile)(const objects::View& view, const ObjectName& object,
+                             const Inputs& inputs);
 
   // system:serviceaccount:kube-system:deployment-controller
   std::string user() const;
@@ -144,8 +145,8 @@ struct ControllerRow {
 
 // Returns the objects that must be looked at because of this change, primary objects included;
 // sorted, without duplicates.
-std::vector<ObjectName> woken_by(const ControllerRow& row, const ObjectChange& seen,
-                                 const objects::View& view);
+std::vector<ObjectName> keys_to_enqueue(const ControllerRow& row, const ObjectChange& seen,
+                                        const objects::View& view);
 // Returns the kind of the object with this key. If it is a custom resource whose definition has
 // been deleted, the result can only be used to read its metadata.
 schema::KindPtr kind_of_key(const objects::View& view, std::string_view key);
@@ -162,7 +163,7 @@ ControllerRow row() {
     made.primaries = {&objects::View::kind_of<typename C::Primary>()};
   }
   made.watches = C::watches();
-  made.look = [](const objects::View& view, const ObjectName& object, const Inputs& inputs) {
+  made.reconcile = [](const objects::View& view, const ObjectName& object, const Inputs& inputs) {
     return C::reconcile(C::observe(view, object), inputs);
   };
   return made;

@@ -101,10 +101,10 @@ WallTime EventAggregator::distinct(WallTime now) {
   return last_time_;
 }
 
-void EventAggregator::note(const About& about, const objects::Report& said, WallTime now,
+void EventAggregator::note(const About& about, const objects::Report& reported, WallTime now,
                            MonoTime mono) {
   if (pending_.size() >= bounds_.kept_max || !allowed(about.uid, mono)) return;
-  objects::Report report = said;
+  objects::Report report = reported;
   std::string key = line_key(about, report, mono);
   auto [at, fresh] = lines_.try_emplace(key);
   Line& line = at->second;

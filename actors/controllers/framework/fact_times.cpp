@@ -11,10 +11,10 @@ std::string key_of(const std::string& fact, WallTime stamp) {
 
 }  // namespace
 
-void FactTimes::begin_look(WallTime now, MonoTime mono, bool first_look) {
+void FactTimes::begin_reconcile(WallTime now, MonoTime mono, bool first_reconcile) {
   now_ = now;
   mono_ = mono;
-  first_look_ = first_look;
+  first_reconcile_ = first_reconcile;
   if (now_known_.empty()) return;
   known_ = std::move(now_known_);
   now_known_.clear();
@@ -25,7 +25,7 @@ WallTime FactTimes::seen(const std::string& fact) {
 }
 
 WallTime FactTimes::began(const std::string& fact, WallTime stamp) {
-  return time_of(key_of(fact, stamp), first_look_ ? age_of(stamp) : Duration());
+  return time_of(key_of(fact, stamp), first_reconcile_ ? age_of(stamp) : Duration());
 }
 
 WallTime FactTimes::stamped(const std::string& fact, WallTime stamp) {

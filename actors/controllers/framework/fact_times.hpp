@@ -24,12 +24,12 @@ WallTime wall_of(const Time& stamp) {
 
 class FactTimes {
  public:
-  // `first_look`: this process has not looked at the object before, so facts may be old.
-  void begin_look(WallTime now, MonoTime mono, bool first_look);
+  // `first_reconcile`: this process has not looked at the object before, so facts may be old.
+  void begin_reconcile(WallTime now, MonoTime mono, bool first_reconcile);
   bool empty() const { return known_.empty() && now_known_.empty(); }
 
-  // All return a time on the wall clock that begin_look() was given: `now` minus the age of the
-  // fact. `fact` must be unique within the object and change when the fact begins anew.
+  // All return a time on the wall clock that begin_reconcile() was given: `now` minus the age of
+  // the fact. `fact` must be unique within the object and change when the fact begins anew.
 
   // Counts from the first look that saw the fact.
   WallTime seen(const std::string& fact);
@@ -51,7 +51,7 @@ class FactTimes {
 
   WallTime now_{};
   MonoTime mono_{};
-  bool first_look_ = true;
+  bool first_reconcile_ = true;
   std::map<std::string, MonoTime> known_;      // by earlier looks
   std::map<std::string, MonoTime> now_known_;  // by this one
 };

@@ -14,27 +14,27 @@ WallTime stamp(Duration since) {
 
 TEST(FactTimes, a_fact_counts_from_the_look_that_first_saw_it) {
   FactTimes times;
-  times.begin_look(wall, mono, true);
-  times.begin_look(wall + 10s, mono + 10s, false);
+  times.begin_reconcile(wall, mono, true);
+  times.begin_reconcile(wall + 10s, mono + 10s, false);
   // The machine that wrote the timestamp is a minute behind.
   EXPECT_EQ(times.began("ready", stamp(-50s)), wall + 10s);
-  times.begin_look(wall + 15s, mono + 15s, false);
+  times.begin_reconcile(wall + 15s, mono + 15s, false);
   EXPECT_EQ(times.began("ready", stamp(-50s)), wall + 10s);
 }
 
 TEST(FactTimes, setting_the_wall_clock_changes_no_age) {
   FactTimes times;
-  times.begin_look(wall, mono, true);
+  times.begin_reconcile(wall, mono, true);
   times.seen("taint");
-  times.begin_look(wall + 1h, mono + 5s, false);
+  times.begin_reconcile(wall + 1h, mono + 5s, false);
   EXPECT_EQ(times.seen("taint"), wall + 1h - 5s);
-  times.begin_look(wall - 1h, mono + 6s, false);
+  times.begin_reconcile(wall - 1h, mono + 6s, false);
   EXPECT_EQ(times.seen("taint"), wall - 1h - 6s);
 }
 
 TEST(FactTimes, at_the_first_look_a_timestamp_is_believed_unless_it_is_in_the_future) {
   FactTimes times;
-  times.begin_look(wall, mono, true);
+  times.begin_reconcile(wall, mono, true);
   EXPECT_EQ(times.began("ready", stamp(-30s)), wall - 30s);
   EXPECT_EQ(times.began("other", stamp(30s)), wall);
   EXPECT_EQ(times.seen("taint"), wall);
@@ -42,29 +42,29 @@ TEST(FactTimes, at_the_first_look_a_timestamp_is_believed_unless_it_is_in_the_fu
 
 TEST(FactTimes, a_fact_that_was_interrupted_starts_again) {
   FactTimes times;
-  times.begin_look(wall, mono, false);
+  times.begin_reconcile(wall, mono, false);
   times.began("ready", stamp(0s));
   times.seen("taint");
-  times.begin_look(wall + 10s, mono + 10s, false);
+  times.begin_reconcile(wall + 10s, mono + 10s, false);
   EXPECT_EQ(times.began("ready", stamp(9s)), wall + 10s);
-  times.begin_look(wall + 20s, mono + 20s, false);
+  times.begin_reconcile(wall + 20s, mono + 20s, false);
   EXPECT_EQ(times.seen("taint"), wall + 20s);
-  times.begin_look(wall + 30s, mono + 30s, false);  // and asks for nothing
-  times.begin_look(wall + 40s, mono + 40s, false);
+  times.begin_reconcile(wall + 30s, mono + 30s, false);  // and asks for nothing
+  times.begin_reconcile(wall + 40s, mono + 40s, false);
   EXPECT_EQ(times.seen("taint"), wall + 20s);
 }
 
 TEST(FactTimes, a_fact_that_is_only_asked_about_does_not_begin) {
   FactTimes times;
-  times.begin_look(wall, mono, false);
+  times.begin_reconcile(wall, mono, false);
   EXPECT_EQ(times.known("failing"), std::nullopt);
   EXPECT_EQ(times.seen("failing"), wall);
-  times.begin_look(wall + 10s, mono + 10s, false);
+  times.begin_reconcile(wall + 10s, mono + 10s, false);
   EXPECT_EQ(times.known("failing"), wall);
-  times.begin_look(wall + 20s, mono + 20s, false);
+  times.begin_reconcile(wall + 20s, mono + 20s, false);
   EXPECT_EQ(times.known("failing"), wall);
   times.forget("failing");
-  times.begin_look(wall + 30s, mono + 30s, false);
+  times.begin_reconcile(wall + 30s, mono + 30s, false);
   EXPECT_EQ(times.known("failing"), std::nullopt);
 }
 

@@ -26,7 +26,7 @@ void remove_after_lease(const core::Pod& pod, std::optional<WallTime> leaves, co
       inputs.times->seen("lease of " + metadata.uid + " " + metadata.resourceVersion) +
       core::pod_lease_duration + core::pod_lease_margin;
   if (const Duration left = std::max(*leaves, expired) - inputs.now; left > Duration::zero()) {
-    plan.look_again = std::min(plan.look_again.value_or(left), left);
+    plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     return;
   }
   auto removal = remove_abandoned(pod, node_is_lost, inputs.now);

@@ -31,7 +31,7 @@ meta::OwnerReference controller_reference(const schema::Kind& kind, const meta::
 // Returns the parsed selector. An absent or malformed selector matches nothing.
 schema::LabelSelector selector_of(const schema::Boxed<meta::LabelSelector>& selector);
 
-inline bool is_going(const meta::ObjectMeta& metadata) {
+inline bool is_terminating(const meta::ObjectMeta& metadata) {
   return !metadata.deletionTimestamp.is_zero();
 }
 
@@ -44,7 +44,7 @@ void claim(const meta::OwnerReference& reference, const schema::LabelSelector& s
            const std::vector<objects::Typed<T>>& unowned, objects::Plan& plan) {
   std::vector<objects::Typed<T>> kept;
   for (auto& child : children) {
-    if (selector.matches(child->metadata.labels) || is_going(child->metadata)) {
+    if (selector.matches(child->metadata.labels) || is_terminating(child->metadata)) {
       kept.push_back(std::move(child));
       continue;
     }
@@ -55,7 +55,7 @@ void claim(const meta::OwnerReference& reference, const schema::LabelSelector& s
     plan.units.push_back(objects::unit_of(objects::update_of(std::move(next)), std::move(why)));
   }
   for (const auto& child : unowned) {
-    if (!may_adopt || is_going(child->metadata) || !selector.matches(child->metadata.labels))
+    if (!may_adopt || is_terminating(child->metadata) || !selector.matches(child->metadata.labels))
       continue;
     T next = *child;
     next.metadata.ownerReferences.push_back(reference);

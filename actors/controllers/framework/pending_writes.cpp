@@ -5,15 +5,16 @@
 namespace shoal::controllers {
 namespace {
 
-// Checks the guards about objects. The other guards are checked when the transaction is applied.
+// Checks the preconditions about objects. The other preconditions are checked when the transaction
+// is applied.
 struct Holds {
   const store::Snapshot& now;
-  bool operator()(const log::guard::Absent& g) const { return !now.get(g.key); }
-  bool operator()(const log::guard::HasUid& g) const {
+  bool operator()(const log::precondition::Absent& g) const { return !now.get(g.key); }
+  bool operator()(const log::precondition::HasUid& g) const {
     auto found = now.get(g.key);
     return found && found->uid == g.uid;
   }
-  bool operator()(const log::guard::AtRevision& g) const {
+  bool operator()(const log::precondition::AtRevision& g) const {
     auto found = now.get(g.key);
     return found && found->revision == g.revision;
   }
@@ -54,8 +55,9 @@ std::vector<std::string> written_keys(const log::Transaction& transaction) {
 }
 
 bool is_overtaken(const log::Transaction& transaction, const store::Snapshot& now) {
-  return !std::all_of(transaction.guards.begin(), transaction.guards.end(),
-                      [&](const auto& guard) { return std::visit(Holds{now}, guard); });
+  return !std::all_of(
+      transaction.preconditions.begin(), transaction.preconditions.end(),
+      [&](const auto& precondition) { return std::visit(Holds{now}, precondition); });
 }
 
 }  // namespace shoal::controllers

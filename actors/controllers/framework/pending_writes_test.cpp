@@ -47,38 +47,38 @@ class Overtaken : public ::testing::Test {
   ManualClock clock_;
   testing::Model model_{clock_};
 
-  bool with(log::Guard guard) {
+  bool with(log::Precondition precondition) {
     log::Transaction transaction;
-    transaction.guards.push_back(std::move(guard));
+    transaction.preconditions.push_back(std::move(precondition));
     return is_overtaken(transaction, model_.view().snapshot());
   }
 };
 
 TEST_F(Overtaken, a_transaction_planned_on_the_current_version_is_proposed) {
   auto stored = model_.view().snapshot().get(key_);
-  EXPECT_FALSE(with(log::guard::AtRevision{key_, stored->revision}));
-  EXPECT_FALSE(with(log::guard::HasUid{key_, stored->uid}));
-  EXPECT_FALSE(with(log::guard::Absent{key_ + "-new"}));
+  EXPECT_FALSE(with(log::precondition::AtRevision{key_, stored->revision}));
+  EXPECT_FALSE(with(log::precondition::HasUid{key_, stored->uid}));
+  EXPECT_FALSE(with(log::precondition::Absent{key_ + "-new"}));
 }
 
 TEST_F(Overtaken, a_transaction_planned_on_an_older_version_is_outdated) {
   auto stored = model_.view().snapshot().get(key_);
   model_.put(kind_, model_.view().get(kind_, "", "default")->clone());
-  EXPECT_TRUE(with(log::guard::AtRevision{key_, stored->revision}));
-  EXPECT_FALSE(with(log::guard::HasUid{key_, stored->uid}));
+  EXPECT_TRUE(with(log::precondition::AtRevision{key_, stored->revision}));
+  EXPECT_FALSE(with(log::precondition::HasUid{key_, stored->uid}));
 }
 
 TEST_F(Overtaken, a_transaction_is_outdated_if_its_object_was_created_or_deleted) {
   auto stored = model_.view().snapshot().get(key_);
-  EXPECT_TRUE(with(log::guard::Absent{key_}));
+  EXPECT_TRUE(with(log::precondition::Absent{key_}));
   model_.drop(kind_, "", "default");
-  EXPECT_TRUE(with(log::guard::AtRevision{key_, stored->revision}));
-  EXPECT_TRUE(with(log::guard::HasUid{key_, stored->uid}));
+  EXPECT_TRUE(with(log::precondition::AtRevision{key_, stored->revision}));
+  EXPECT_TRUE(with(log::precondition::HasUid{key_, stored->uid}));
 }
 
 TEST_F(Overtaken, epochs_and_counters_are_for_the_log_to_judge) {
-  EXPECT_FALSE(with(log::guard::AtShardEpoch{"deployment-0", ShardEpoch{7}}));
-  EXPECT_FALSE(with(log::guard::Counter{"quota", 5, 1}));
+  EXPECT_FALSE(with(log::precondition::AtShardEpoch{"deployment-0", ShardEpoch{7}}));
+  EXPECT_FALSE(with(log::precondition::Counter{"quota", 5, 1}));
 }
 
 }  // namespace

@@ -25,8 +25,8 @@ inline schema::LabelSelector selector_of(const core::ReplicationController& cont
 // Wakes the controller of the pod before and after the change. A pod without one may be adopted by
 // any object that selects it.
 template <class Keeper>
-void wake_keepers(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_keepers(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<Keeper>();
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& box : {seen.before, seen.after}) {

@@ -12,21 +12,21 @@ struct FailingPlace {
   MonoTime mono{1000s};
   int pods = 0;
 
-  Duration look(const core::Pod* pod) {
-    times.begin_look(inputs.now, mono, false);
+  Duration reconcile(const core::Pod* pod) {
+    times.begin_reconcile(inputs.now, mono, false);
     return replacement_delay(pod, "web-0", inputs);
   }
   void wait(Duration d) { inputs.now += d, mono += d; }
   // Returns how long a new pod stays that fails after `lived`.
   Duration fail(Duration lived = {}) {
-    look(nullptr);
+    reconcile(nullptr);
     wait(lived);
     core::Pod pod;
     pod.metadata.uid = "pod-" + std::to_string(++pods);
     pod.status.phase = "Failed";
-    const Duration delay = look(&pod);
+    const Duration delay = reconcile(&pod);
     wait(delay);
-    EXPECT_EQ(look(&pod), Duration());
+    EXPECT_EQ(reconcile(&pod), Duration());
     return delay;
   }
 };
@@ -48,7 +48,7 @@ TEST(ReplacementDelay, begins_again_after_a_pod_has_run) {
   core::Pod pod;
   pod.status.phase = "Failed";
   pod.status.containerStatuses.emplace_back().containerID = "process://1";
-  EXPECT_EQ(place.look(&pod), Duration());
+  EXPECT_EQ(place.reconcile(&pod), Duration());
   EXPECT_EQ(place.fail(), 1s);
 }
 

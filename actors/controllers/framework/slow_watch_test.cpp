@@ -11,23 +11,24 @@ namespace {
 // Watches and looks are plain functions, so they reach the test through this.
 struct Counts {
   testing::World* world;
-  size_t wakes = 0;
-  std::vector<size_t> wakes_before_looks;
+  size_t enqueues = 0;
+  std::vector<size_t> enqueues_before_reconciles;
 };
 Counts* run = nullptr;
 
 TEST(SlowWatch, reads_each_change_once_and_in_several_messages) {
   const auto& kind = objects::View::kind_of<core::ConfigMap>();
-  const ControllerRow row{.name = "slow",
-                          .primaries = {&kind},
-                          .watches = {watch<core::ConfigMap>([](const auto&, const auto&, auto&) {
-                            ++run->wakes;
-                            run->world->clock().advance(60ms);
-                          })},
-                          .look = [](const objects::View&, const ObjectName&, const Inputs&) {
-                            run->wakes_before_looks.push_back(run->wakes);
-                            return objects::Plan();
-                          }};
+  const ControllerRow row{
+      .name = "slow",
+      .primaries = {&kind},
+      .watches = {watch<core::ConfigMap>([](const auto&, const auto&, auto&) {
+        ++run->enqueues;
+        run->world->clock().advance(60ms);
+      })},
+      .reconciliation = [](const objects::View&, const ObjectName&, const Inputs&) {
+        run->enqueues_before_reconciles.push_back(run->enqueues);
+        return objects::Plan();
+      }};
   testing::World world({&row, 1});
   Counts own{&world};
   run = &own;
@@ -39,9 +40,9 @@ TEST(SlowWatch, reads_each_change_once_and_in_several_messages) {
     world.model().put(kind, schema::Box::of(std::move(map)));
   }
   world.run_for(20s);
-  EXPECT_EQ(own.wakes, 100u);
-  ASSERT_EQ(own.wakes_before_looks.size(), 100u);
-  EXPECT_LT(own.wakes_before_looks.front(), 100u);
+  EXPECT_EQ(own.enqueues, 100u);
+  ASSERT_EQ(own.enqueues_before_reconciles.size(), 100u);
+  EXPECT_LT(own.enqueues_before_reconciles.front(), 100u);
 }
 
 }  // namespace

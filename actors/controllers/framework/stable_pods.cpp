@@ -34,7 +34,7 @@ bool StablePods::contain(const core::Pod& pod) {
   const WallTime since = followed_before_ ? times.began(fact, stamp) : times.stamped(fact, stamp);
   const Duration left = since + stable_after - inputs_.now;
   if (left <= Duration::zero()) return true;
-  plan_.look_again = std::min(plan_.look_again.value_or(left), left);
+  plan_.requeue_after = std::min(plan_.requeue_after.value_or(left), left);
   return false;
 }
 

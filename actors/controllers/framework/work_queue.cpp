@@ -16,9 +16,9 @@ void WorkQueue::wait_until(const ObjectName& name, Entry& entry, MonoTime at) {
 
 void WorkQueue::add(const ObjectName& name, MonoTime now) {
   Entry& entry = entries_[name];
-  if (!entry.due && !entry.woken) ++added_;
+  if (!entry.due && !entry.enqueued) ++added_;
   if (entry.in_hand) {
-    entry.woken = true;
+    entry.enqueued = true;
   } else {
     wait_until(name, entry, now);
   }
@@ -34,7 +34,7 @@ std::vector<ObjectName> WorkQueue::take(MonoTime now) {
     Entry& entry = entries_[name];
     entry.due.reset();
     entry.in_hand = true;
-    entry.woken = false;
+    entry.enqueued = false;
     ++in_hand_;
     taken.push_back(std::move(name));
   }
@@ -57,10 +57,10 @@ void WorkQueue::done(const ObjectName& name, MonoTime now, const Done& result) {
   entry.not_before = now + bounds_.gap;
   entry.failures = result.failed ? entry.failures + 1 : 0;
   if (result.failed) wait_until(name, entry, now + back_off(entry.failures, result.jitter));
-  if (entry.woken && !result.failed) wait_until(name, entry, now);
+  if (entry.enqueued && !result.failed) wait_until(name, entry, now);
   const bool stuck = result.failed && !result.progress;
-  if (result.look_again && (!stuck || *result.look_again > Duration::zero()))
-    wait_until(name, entry, now + *result.look_again);
+  if (result.requeue_after && (!stuck || *result.requeue_after > Duration::zero()))
+    wait_until(name, entry, now + *result.requeue_after);
   if (!entry.due) entries_.erase(found);
 }
 

@@ -40,7 +40,7 @@ class WorkQueue {
     bool failed = false;
     bool progress = false;  // at least one unit was committed
     // Zero: there is more to do. After a failure without progress, this does not end the back-off.
-    std::optional<Duration> look_again;
+    std::optional<Duration> requeue_after;
     uint64_t jitter = 0;  // a random number
   };
   void done(const ObjectName& name, MonoTime now, const Done& result);
@@ -59,7 +59,7 @@ class WorkQueue {
  private:
   struct Entry {
     bool in_hand = false;
-    bool woken = false;           // added again while in hand
+    bool enqueued = false;        // added again while in hand
     uint32_t failures = 0;        // consecutive failures
     std::optional<MonoTime> due;  // set while the name is in due_
     MonoTime not_before{};        // the end of the gap after the last look

@@ -49,10 +49,10 @@ TEST(WorkQueue, further_work_does_not_end_the_back_off_of_a_plan_that_is_always_
   WorkQueue queue({.gap = 0ms, .back_off = 5ms});
   queue.add(named("a"), at(1s));
   (void)queue.take(at(1s));
-  queue.done(named("a"), at(1s), {.failed = true, .look_again = 0ms});
+  queue.done(named("a"), at(1s), {.failed = true, .requeue_after = 0ms});
   EXPECT_EQ(queue.next_due(), at(1s + 5ms));
   (void)queue.take(at(2s));
-  queue.done(named("a"), at(2s), {.failed = true, .progress = true, .look_again = 0ms});
+  queue.done(named("a"), at(2s), {.failed = true, .progress = true, .requeue_after = 0ms});
   EXPECT_EQ(queue.next_due(), at(2s));
 }
 
@@ -69,7 +69,7 @@ TEST(WorkQueue, requeues_after_the_requested_time_or_after_a_change) {
   WorkQueue queue({.gap = 0ms});
   queue.add(named("a"), at(1s));
   (void)queue.take(at(1s));
-  queue.done(named("a"), at(1s), {.look_again = 60s});
+  queue.done(named("a"), at(1s), {.requeue_after = 60s});
   EXPECT_EQ(queue.next_due(), at(61s));
   queue.add(named("a"), at(2s));
   EXPECT_EQ(queue.take(at(2s)).size(), 1u);

@@ -15,7 +15,7 @@ bool has_finalizer(const meta::ObjectMeta& metadata, std::string_view finalizer)
 }
 
 bool waits_for_dependents(const meta::ObjectMeta& metadata) {
-  return is_going(metadata) && has_finalizer(metadata, api::finalizer_foreground);
+  return is_terminating(metadata) && has_finalizer(metadata, api::finalizer_foreground);
 }
 
 OwnerState owner_state(const objects::View& view, const schema::Kind& kind,

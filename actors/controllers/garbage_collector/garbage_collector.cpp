@@ -156,7 +156,7 @@ std::vector<const schema::Kind*> GarbageCollector::primaries() {
 }
 
 std::vector<Watch> GarbageCollector::watches() {
-  return {{nullptr, wake_collector}};
+  return {{nullptr, enqueue_collector}};
 }
 
 GarbageCollector::Observed GarbageCollector::observe(const objects::View& view,
@@ -181,8 +181,8 @@ Plan GarbageCollector::reconcile(const Observed& observed, const Inputs& inputs)
     act(situation, plan);
     again |= situation.orphans();
   }
-  if (observed.sweep) plan.look_again = sweep_every;
-  if (again && !plan.units.empty()) plan.look_again = Duration(0);
+  if (observed.sweep) plan.requeue_after = sweep_every;
+  if (again && !plan.units.empty()) plan.requeue_after = Duration(0);
   if (!observed.unreadable.ok()) report_unreadable(observed.unreadable, plan);
   return plan;
 }

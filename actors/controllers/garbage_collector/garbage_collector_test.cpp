@@ -37,7 +37,8 @@ TEST(GarbageCollector, an_owner_that_cannot_be_read_is_not_gone) {
   damage.writes.push_back(
       {.key = "/secrets/a/damaged", .uid = "damaged", .body = Bytes::copy("x")});
   ASSERT_TRUE(model.commit(std::move(damage)).committed());
-  const auto plan = checked_look(row<GarbageCollector>(), model.view(), {&namespaces, "", "a"}, {});
+  const auto plan =
+      checked_reconcile(row<GarbageCollector>(), model.view(), {&namespaces, "", "a"}, {});
   ASSERT_EQ(plan.units.size(), 1u);
   EXPECT_EQ(plan.units[0].operations.at(0).name, "of-gone");
   EXPECT_EQ(plan.reports.at(0).reason, "StorageReadError");

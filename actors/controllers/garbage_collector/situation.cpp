@@ -51,7 +51,7 @@ bool blocks(const meta::ObjectMeta& dependent, const meta::ObjectMeta& owner) {
 }  // namespace
 
 bool Judged::needs_action() const {
-  return !is_going(object.metadata()) &&
+  return !is_terminating(object.metadata()) &&
          std::any_of(owners.begin(), owners.end(),
                      [](const auto& owner) { return owner.state != OwnerState::solid; });
 }
@@ -62,7 +62,7 @@ bool Situation::waits() const {
 
 bool Situation::orphans() const {
   const auto& metadata = self.object.metadata();
-  return is_going(metadata) && has_finalizer(metadata, api::finalizer_orphan);
+  return is_terminating(metadata) && has_finalizer(metadata, api::finalizer_orphan);
 }
 
 bool Situation::needs_action() const {

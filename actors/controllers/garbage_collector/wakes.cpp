@@ -14,8 +14,8 @@ void push(const schema::Kind& kind, const meta::ObjectMeta& metadata,
 }
 
 // Adds the owners of this object that are being deleted and may have waited for it.
-void push_going_owners(const objects::View& view, const meta::ObjectMeta& metadata,
-                       std::vector<ObjectName>& out) {
+void push_terminating_owners(const objects::View& view, const meta::ObjectMeta& metadata,
+                             std::vector<ObjectName>& out) {
   if (metadata.ownerReferences.empty()) return;
   const auto kinds = view.kinds();
   for (const auto& reference : metadata.ownerReferences) {
@@ -24,18 +24,18 @@ void push_going_owners(const objects::View& view, const meta::ObjectMeta& metada
       auto box = view.get(kind, metadata.namespace_, reference.name);
       if (!box) continue;
       const auto& owner = objects::metadata_of(kind, *box);
-      if (owner.uid == reference.uid && is_going(owner)) push(kind, owner, out);
+      if (owner.uid == reference.uid && is_terminating(owner)) push(kind, owner, out);
     }
   }
 }
 
 }  // namespace
 
-void wake_collector(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out) {
+void enqueue_collector(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out) {
   const auto* before = seen.before ? &objects::metadata_of(*seen.kind, *seen.before) : nullptr;
   if (!seen.after) {
-    push_going_owners(view, *before, out);
+    push_terminating_owners(view, *before, out);
     each_dependent(view, *seen.kind, *before, [&](const AnyObject& dependent) {
       push(*dependent.kind, dependent.metadata(), out);
       return true;
@@ -44,9 +44,9 @@ void wake_collector(const ObjectChange& seen, const objects::View& view,
   }
   const auto& after = objects::metadata_of(*seen.kind, *seen.after);
   bool owners_changed = !before || !(before->ownerReferences == after.ownerReferences);
-  if (before && owners_changed) push_going_owners(view, *before, out);
-  bool just_going = is_going(after);
-  if (!owners_changed && !just_going) return;
+  if (before && owners_changed) push_terminating_owners(view, *before, out);
+  bool just_terminating = is_terminating(after);
+  if (!owners_changed && !just_terminating) return;
   AnyObject object{seen.kind, seen.after};
   if (situation_of(view, object, 1).needs_action()) push(*seen.kind, after, out);
 }

@@ -9,7 +9,7 @@
 
 namespace shoal::controllers {
 
-void wake_collector(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out);
+void enqueue_collector(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out);
 
 }  // namespace shoal::controllers

@@ -209,8 +209,8 @@ class StatusWriter {
 };
 
 // Adds the objects whose spec contains a text. A few too many do no harm.
-void wake(const schema::Kind& kind, const std::string& text, const View& view,
-          std::vector<ObjectName>& out) {
+void enqueue(const schema::Kind& kind, const std::string& text, const View& view,
+             std::vector<ObjectName>& out) {
   for (const auto& each : routing::list_resources(view, kind.plural))
     if (each->spec.text().find(text) != std::string::npos)
       out.push_back({&kind, each->metadata.namespace_, each->metadata.name});
@@ -220,29 +220,29 @@ bool is_irrelevant(const ObjectChange& seen) {
   return seen.before && seen.after && routing::same_for_routing(*seen.before, *seen.after);
 }
 
-void wake_gateways(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
-  wake(stand_ins().gateways, "", view, out);
+void enqueue_gateways(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
+  enqueue(stand_ins().gateways, "", view, out);
 }
 
-void wake_gateways_and_routes(const ObjectChange& seen, const View& view,
-                              std::vector<ObjectName>& out) {
+void enqueue_gateways_and_routes(const ObjectChange& seen, const View& view,
+                                 std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
-  wake_gateways(seen, view, out);
-  wake(stand_ins().routes, "", view, out);
+  enqueue_gateways(seen, view, out);
+  enqueue(stand_ins().routes, "", view, out);
 }
 
 // A host's owner may have changed, or the number of regular expressions in a namespace.
-void wake_for_hosts(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_for_hosts(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
-  wake_gateways(seen, view, out);
+  enqueue_gateways(seen, view, out);
   for (const auto* text : {R"("hostnames")", R"("RegularExpression")"})
-    wake(stand_ins().routes, text, view, out);
+    enqueue(stand_ins().routes, text, view, out);
 }
 
-void wake_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
+void enqueue_users(const ObjectChange& seen, const View& view, std::vector<ObjectName>& out) {
   if (is_irrelevant(seen)) return;
   const auto& users = seen.kind->plural == "secrets" ? stand_ins().gateways : stand_ins().routes;
-  wake(users, '"' + seen.metadata().name + '"', view, out);
+  enqueue(users, '"' + seen.metadata().name + '"', view, out);
 }
 
 }  // namespace
@@ -274,20 +274,20 @@ objects::Plan GatewayController::reconcile(const Observed& observed, const Input
 
 std::vector<Watch> GatewayController::watches() {
   const auto& [classes, gateways, routes, grants] = stand_ins();
-  return {{&classes, wake_gateways_and_routes},
-          {&grants, wake_gateways_and_routes},
-          {&gateways, wake_for_hosts},
-          {&gateways, wake_users},
-          {&routes, wake_for_hosts},
-          watch<core::Namespace>(wake_gateways_and_routes),
-          watch<core::Service>(wake_users),
-          watch<core::Secret>(wake_users),
-          watch<networking::Ingress>(wake_for_hosts),
-          watch<networking::IngressClass>(wake_for_hosts),
+  return {{&classes, enqueue_gateways_and_routes},
+          {&grants, enqueue_gateways_and_routes},
+          {&gateways, enqueue_for_hosts},
+          {&gateways, enqueue_users},
+          {&routes, enqueue_for_hosts},
+          watch<core::Namespace>(enqueue_gateways_and_routes),
+          watch<core::Service>(enqueue_users),
+          watch<core::Secret>(enqueue_users),
+          watch<networking::Ingress>(enqueue_for_hosts),
+          watch<networking::IngressClass>(enqueue_for_hosts),
           watch<core::Node>([](const ObjectChange& seen, const View& view, auto& out) {
             if (routing::serving_address(seen.before) != routing::serving_address(seen.after) ||
                 routing::ingress_labels(seen.before) != routing::ingress_labels(seen.after))
-              wake_gateways(seen, view, out);
+              enqueue_gateways(seen, view, out);
           })};
 }
 

@@ -11,15 +11,15 @@ namespace {
 
 using routing::serving_address;
 
-void wake_all(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
+void enqueue_all(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
   for (const auto& each : view.list<networking::Ingress>(""))
     out.push_back({&objects::View::kind_of<networking::Ingress>(), each->metadata.namespace_,
                    each->metadata.name});
 }
 
-void wake_for_node(const ObjectChange& seen, const objects::View& view,
-                   std::vector<ObjectName>& out) {
-  if (serving_address(seen.before) != serving_address(seen.after)) wake_all(seen, view, out);
+void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
+                      std::vector<ObjectName>& out) {
+  if (serving_address(seen.before) != serving_address(seen.after)) enqueue_all(seen, view, out);
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ objects::Plan IngressController::reconcile(const Observed& observed, const Input
 }
 
 std::vector<Watch> IngressController::watches() {
-  return {watch<core::Node>(wake_for_node), watch<networking::IngressClass>(wake_all)};
+  return {watch<core::Node>(enqueue_for_node), watch<networking::IngressClass>(enqueue_all)};
 }
 
 }  // namespace shoal::controllers

@@ -19,7 +19,7 @@ Duration remaining(const core::Pod& failed, int32_t failures, const Inputs& inpu
 
 // Whether the pod has failed by itself. Deleted pods are replaced at once.
 bool has_failed(const core::Pod& pod) {
-  return pod.status.phase == "Failed" && !is_going(pod.metadata);
+  return pod.status.phase == "Failed" && !is_terminating(pod.metadata);
 }
 
 }  // namespace

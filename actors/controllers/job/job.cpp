@@ -9,7 +9,7 @@ namespace {
 
 using objects::Plan;
 
-void wake_job(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
+void enqueue_job(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<batch::Job>();
   const auto& namespace_ = seen.metadata().namespace_;
   for (const auto& box : {seen.before, seen.after}) {
@@ -36,14 +36,14 @@ void follow_ownership(Plan& plan) {
 // Deletes the Job when its time after the end has passed.
 Plan plan_finished(const batch::Job& job, const Inputs& inputs) {
   Plan plan;
-  if (!job.spec.ttlSecondsAfterFinished || is_going(job.metadata)) return plan;
+  if (!job.spec.ttlSecondsAfterFinished || is_terminating(job.metadata)) return plan;
   const auto* complete = true_condition(job, "Complete");
   const auto* end = complete ? complete : true_condition(job, "Failed");
   const WallTime ended = inputs.times->stamped("end", wall_of(end->lastTransitionTime));
   const Duration left =
       ended + std::chrono::seconds(*job.spec.ttlSecondsAfterFinished) - inputs.now;
   if (left > Duration::zero()) {
-    plan.look_again = left;
+    plan.requeue_after = left;
     return plan;
   }
   objects::Operation operation =
@@ -75,7 +75,7 @@ Plan JobController::reconcile(const Observed& observed, const Inputs& inputs) {
   if (is_managed_elsewhere(job)) return {};
   Plan plan;
   JobPods pods = observed.owned;
-  if (!is_going(job.metadata))
+  if (!is_terminating(job.metadata))
     claim(controller_reference(objects::View::kind_of<batch::Job>(), job.metadata),
           selector_of(job.spec.selector), true, pods, observed.unowned, plan);
   follow_ownership(plan);
@@ -83,12 +83,12 @@ Plan JobController::reconcile(const Observed& observed, const Inputs& inputs) {
   if (!plan.units.empty()) return plan;
   plan = plan_job(job, pods, inputs);
   if (job.spec.manualSelector.value_or(false))
-    plan.look_again = std::min(plan.look_again.value_or(adopt_every), adopt_every);
+    plan.requeue_after = std::min(plan.requeue_after.value_or(adopt_every), adopt_every);
   return plan;
 }
 
 std::vector<Watch> JobController::watches() {
-  return {watch<core::Pod>(wake_job)};
+  return {watch<core::Pod>(enqueue_job)};
 }
 
 }  // namespace shoal::controllers

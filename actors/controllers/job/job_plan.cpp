@@ -15,8 +15,8 @@ namespace {
 using objects::Plan;
 using objects::Report;
 
-void look_again_in(Duration delay, Plan& plan) {
-  plan.look_again = std::min(plan.look_again.value_or(delay), delay);
+void requeue_in(Duration delay, Plan& plan) {
+  plan.requeue_after = std::min(plan.requeue_after.value_or(delay), delay);
 }
 
 api::Time time_of(const Inputs& inputs) {
@@ -32,7 +32,7 @@ bool past_deadline(const batch::Job& job, const Inputs& inputs, Plan& plan) {
     return false;
   const WallTime start = inputs.times->stamped("start", wall_of(job.status.startTime));
   const Duration left = start + bounded_seconds(*job.spec.activeDeadlineSeconds) - inputs.now;
-  if (left > Duration::zero()) look_again_in(left, plan);
+  if (left > Duration::zero()) requeue_in(left, plan);
   return left <= Duration::zero();
 }
 
@@ -81,7 +81,7 @@ void change_pods(const JobPods& pods, Step& step, Plan& plan) {
                      ChurnBackoff::Counts::deletions);
   if (step.verdict)
     step.changes.stopped = step.progress.active;
-  else if (!is_going(step.job.metadata))
+  else if (!is_terminating(step.job.metadata))
     step.changes = pod_changes(step.job, pods, step.progress, step.inputs);
   auto& [created, stopped, wait] = step.changes;
   if (!created.empty() && !churn.may_create()) created.clear();
@@ -124,7 +124,8 @@ void count(const core::Pod& pod, Step& step) {
 // Whether the result of the pod is known and need not be kept for its replacement.
 bool may_count(const core::Pod& pod, const Step& step) {
   if (!is_tracked(pod)) return false;
-  if (step.verdict || is_going(step.job.metadata) || pod.status.phase == "Succeeded") return true;
+  if (step.verdict || is_terminating(step.job.metadata) || pod.status.phase == "Succeeded")
+    return true;
   if (!counts_as_failed(pod, step.job)) return false;
   const auto index = index_of(pod, step.job);
   const auto kept = index ? step.progress.to_replace.find(*index) : step.progress.to_replace.end();
@@ -143,7 +144,7 @@ void stop_pods(Step& step) {
 }
 
 void count_pods(const JobPods& pods, Step& step) {
-  const bool only_finished = step.verdict || !is_going(step.job.metadata);
+  const bool only_finished = step.verdict || !is_terminating(step.job.metadata);
   for (const auto& pod : pods) {
     if (only_finished && is_active(*pod)) continue;
     if (!may_count(*pod, step)) continue;
@@ -221,7 +222,7 @@ bool may_wait(const Step& step, Plan& plan) {
   if (!(same == step.job.status)) return false;
   const WallTime since = step.inputs.times->seen("ready " + std::to_string(*step.status.ready));
   const Duration left = since + ready_delay - step.inputs.now;
-  if (left > Duration::zero()) look_again_in(left, plan);
+  if (left > Duration::zero()) requeue_in(left, plan);
   return left > Duration::zero();
 }
 
@@ -250,11 +251,11 @@ Plan plan_job(const batch::Job& job, const JobPods& pods, const Inputs& inputs) 
   }
   step.verdict = verdict_on(job, pods, step.progress, past_deadline(job, inputs, plan));
   change_pods(pods, step, plan);
-  if (step.changes.wait) look_again_in(*step.changes.wait, plan);
+  if (step.changes.wait) requeue_in(*step.changes.wait, plan);
   if (!step.verdict) step.verdict = verdict_on_completions(job, step.progress, step.active_left());
   if (step.status.startTime.is_zero() && !is_suspended(job))
     step.status.startTime = time_of(inputs);
-  if (!step.verdict && !is_going(job.metadata)) set_suspended(step);
+  if (!step.verdict && !is_terminating(job.metadata)) set_suspended(step);
   stop_pods(step);
   count_pods(pods, step);
   set_counts(step);

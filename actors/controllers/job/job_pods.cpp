@@ -31,16 +31,16 @@ std::optional<WallTime> last_container_ended_at(const core::Pod& pod) {
   };
   std::optional<WallTime> latest;
   bool all_ended = true;
-  const auto look_at = [&](const core::ContainerStatus& status) {
+  const auto reconcile_object = [&](const core::ContainerStatus& status) {
     const auto& ended = status.state.terminated;
     if (!ended || ended->finishedAt.is_zero())
       all_ended = false;
     else
       latest = std::max(latest.value_or(WallTime::min()), wall_of(ended->finishedAt));
   };
-  std::ranges::for_each(pod.status.containerStatuses, look_at);
+  std::ranges::for_each(pod.status.containerStatuses, reconcile_object);
   for (const auto& status : pod.status.initContainerStatuses)
-    if (is_sidecar(status)) look_at(status);
+    if (is_sidecar(status)) reconcile_object(status);
   return all_ended ? latest : std::nullopt;
 }
 
@@ -87,7 +87,7 @@ std::optional<int32_t> index_of(const core::Pod& pod, const batch::Job& job) {
 bool counts_as_failed(const core::Pod& pod, const batch::Job& job) {
   if (pod.status.phase == "Failed") return true;
   // A deleted pod may never reach the phase Failed.
-  return !replaces_only_stopped_pods(job) && is_going(pod.metadata) &&
+  return !replaces_only_stopped_pods(job) && is_terminating(pod.metadata) &&
          pod.status.phase != "Succeeded";
 }
 
@@ -100,7 +100,7 @@ WallTime finished_at(const core::Pod& pod) {
   const auto* ready = condition_of(pod, "Ready");
   if (ready && ready->status == "False" && !ready->lastTransitionTime.is_zero())
     return wall_of(ready->lastTransitionTime);
-  if (is_going(pod.metadata))
+  if (is_terminating(pod.metadata))
     return wall_of(pod.metadata.deletionTimestamp) -
            std::chrono::seconds(pod.metadata.deletionGracePeriodSeconds.value_or(0));
   return wall_of(pod.metadata.creationTimestamp);

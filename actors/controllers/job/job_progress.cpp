@@ -93,7 +93,7 @@ JobProgress progress_of(const batch::Job& job, const JobPods& pods) {
   }
   for (const auto& pod : pods) {
     if (is_active(*pod)) progress.active.push_back(pod);
-    if (is_going(pod->metadata) && !is_finished(*pod)) progress.terminating.push_back(pod);
+    if (is_terminating(pod->metadata) && !is_finished(*pod)) progress.terminating.push_back(pod);
     if (is_tracked(*pod)) add_result(job, *pod, progress);
   }
   if (is_indexed(job)) progress.succeeded = progress.succeeded_indexes.size();

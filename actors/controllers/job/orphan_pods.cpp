@@ -18,7 +18,8 @@ bool is_orphan(const core::Pod& pod, const objects::View& view) {
   return is_finished(*job) && !is_managed_elsewhere(*job);
 }
 
-void wake_pod(const ObjectChange& seen, const objects::View& view, std::vector<ObjectName>& out) {
+void enqueue_pod(const ObjectChange& seen, const objects::View& view,
+                 std::vector<ObjectName>& out) {
   if (seen.after && is_orphan(seen.after->as<core::Pod>(), view))
     out.push_back({seen.kind, seen.metadata().namespace_, seen.metadata().name});
 }
@@ -46,12 +47,12 @@ objects::Plan OrphanPodController::reconcile(const Observed& observed, const Inp
   for (const auto& pod : observed.orphans)
     plan.units.push_back(
         objects::unit_of(without_tracking(*pod), "no Job will count pod " + pod->metadata.name));
-  if (observed.more) plan.look_again = Duration(0);
+  if (observed.more) plan.requeue_after = Duration(0);
   return plan;
 }
 
 std::vector<Watch> OrphanPodController::watches() {
-  return {watch<core::Pod>(wake_pod)};
+  return {watch<core::Pod>(enqueue_pod)};
 }
 
 }  // namespace shoal::controllers

@@ -87,7 +87,7 @@ IPAddress assignment(const std::string& ip, const meta::ObjectMeta& service) {
   return address;
 }
 
-void wake_all(const View& view, std::vector<ObjectName>& out) {
+void enqueue_all(const View& view, std::vector<ObjectName>& out) {
   for (const auto& each : view.list<core::Service>(""))
     if (needs_address(*each))
       out.push_back(
@@ -157,10 +157,10 @@ std::vector<Watch> LoadBalancerController::watches() {
   return {watch<core::ConfigMap>([](const ObjectChange& seen, const View& view, auto& out) {
             const auto& metadata = seen.metadata();
             if (metadata.namespace_ == "kube-system" && metadata.name == config_name)
-              wake_all(view, out);
+              enqueue_all(view, out);
           }),
           watch<IPAddress>([](const ObjectChange& seen, const View& view, auto& out) {
-            if (!seen.after) wake_all(view, out);
+            if (!seen.after) enqueue_all(view, out);
           })};
 }
 

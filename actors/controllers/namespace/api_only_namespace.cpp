@@ -34,7 +34,7 @@ objects::Plan ApiOnlyNamespaceController::reconcile(const Observed& observed,
   const auto deleted =
       inputs.times->began("deleted", wall_of(namespace_->metadata.deletionTimestamp));
   if (const Duration left = deleted + shown_terminating - inputs.now; left > Duration(0)) {
-    plan.look_again = left;
+    plan.requeue_after = left;
     return plan;
   }
   if (observed.pods.empty())
@@ -45,7 +45,7 @@ objects::Plan ApiOnlyNamespaceController::reconcile(const Observed& observed,
     plan.units.push_back(
         objects::unit_of(std::move(removal), "empty namespace " + namespace_->metadata.name));
   }
-  plan.look_again = Duration(0);
+  plan.requeue_after = Duration(0);
   return plan;
 }
 

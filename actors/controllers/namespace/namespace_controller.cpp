@@ -20,8 +20,8 @@ bool is_terminating(const objects::View& view, const std::string& namespace_) {
 }
 
 // After a deletion, the namespace may be empty or its conditions may change.
-void wake_namespace(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out) {
+void enqueue_namespace(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out) {
   const auto& namespace_ = seen.metadata().namespace_;
   if (!namespace_.empty() && is_terminating(view, namespace_))
     out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
@@ -75,7 +75,7 @@ objects::Unit release(const core::Namespace& namespace_) {
 }  // namespace
 
 std::vector<Watch> NamespaceController::watches() {
-  return {{nullptr, wake_namespace}};
+  return {{nullptr, enqueue_namespace}};
 }
 
 NamespaceController::Observed NamespaceController::observe(const objects::View& view,
@@ -101,7 +101,7 @@ objects::Plan NamespaceController::reconcile(const Observed& observed, const Inp
   const WallTime deleted =
       inputs.times->began("deleted", wall_of(observed.namespace_->metadata.deletionTimestamp));
   const Duration left = deleted + content_kept_for - inputs.now;
-  if (left > Duration(0)) return {.look_again = left};
+  if (left > Duration(0)) return {.requeue_after = left};
   return remove_content(observed, inputs);
 }
 
@@ -130,7 +130,7 @@ objects::Plan NamespaceController::remove_content(const Observed& observed, cons
                                             "what is left in " + namespace_.metadata.name));
     }
   } else {
-    plan.look_again = Duration(0);
+    plan.requeue_after = Duration(0);
   }
   return plan;
 }

@@ -33,14 +33,15 @@ TEST(NamespaceController, a_namespace_with_an_unreadable_object_is_not_empty) {
   model.put(*name.kind, schema::Box::of(doomed));
   FactTimes times;
   const Inputs inputs{.now = clock.wall(), .times = &times};
-  times.begin_look(inputs.now, clock.mono(), true);
-  EXPECT_EQ(checked_look(row<NamespaceController>(), model.view(), name, inputs).units.size(), 1u);
+  times.begin_reconcile(inputs.now, clock.mono(), true);
+  EXPECT_EQ(checked_reconcile(row<NamespaceController>(), model.view(), name, inputs).units.size(),
+            1u);
   log::Transaction damage;
   damage.writes.push_back({.key = "/secrets/a/s", .uid = "u", .body = Bytes::copy("x")});
   ASSERT_TRUE(model.commit(std::move(damage)).committed());
-  const auto plan = checked_look(row<NamespaceController>(), model.view(), name, inputs);
+  const auto plan = checked_reconcile(row<NamespaceController>(), model.view(), name, inputs);
   EXPECT_TRUE(plan.units.empty());
-  EXPECT_TRUE(plan.look_again);
+  EXPECT_TRUE(plan.requeue_after);
   EXPECT_NE(plan.reports.at(0).message.find("/secrets/a/s"), std::string::npos);
 }
 

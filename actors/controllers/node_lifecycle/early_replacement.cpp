@@ -37,7 +37,7 @@ objects::Typed<Owner> controller(const objects::View& view, const meta::ObjectMe
 std::shared_ptr<const core::PodSpec> replacement_of(const objects::View& view,
                                                     const core::Pod& pod) {
   const auto agrees = [](const auto& owner) {
-    return !is_going(owner->metadata) && !opts_out(owner->metadata);
+    return !is_terminating(owner->metadata) && !opts_out(owner->metadata);
   };
   if (const auto set = controller<apps::ReplicaSet>(view, pod.metadata); set && agrees(set)) {
     const auto deployment = controller<apps::Deployment>(view, set->metadata);

@@ -51,7 +51,8 @@ bool concerns_pods(const core::Node& node) {
                      [](const auto& taint) { return taint.effect == "NoExecute"; });
 }
 
-void wake_node(const ObjectChange& seen, const objects::View& view, std::vector<ObjectName>& out) {
+void enqueue_node(const ObjectChange& seen, const objects::View& view,
+                  std::vector<ObjectName>& out) {
   const auto& pod = (seen.after ? seen.after : seen.before)->as<core::Pod>();
   if (pod.spec.nodeName.empty()) return;
   auto node = view.get<core::Node>("", pod.spec.nodeName);
@@ -86,7 +87,7 @@ WallTime stamped_arrival(const core::Pod& pod) {
 }
 
 // The state of a node, and the changes that follow from it for each of its pods.
-struct Look {
+struct Reconciliation {
   const NodeLifecycleController::Observed& observed;
   const Inputs& inputs;
   const core::Node& node = *observed.node;
@@ -103,10 +104,10 @@ struct Look {
   objects::Plan plan = {};
 
   bool full() const { return plan.units.size() >= node_pods_at_once_max; }
-  void look_again_at(WallTime when) {
+  void requeue_at(WallTime when) {
     auto wait = std::max<Duration>(when - now, Duration(0));
     if (observed.census) wait = std::min(wait, check_other_nodes_every);
-    if (!plan.look_again || wait < *plan.look_again) plan.look_again = wait;
+    if (!plan.requeue_after || wait < *plan.requeue_after) plan.requeue_after = wait;
   }
 
   // A timer that stands still always begins a little later than now.
@@ -169,7 +170,7 @@ struct Look {
   // Returns when the pod must be deleted, or, on a lost node, when its object must be removed.
   std::optional<WallTime> leaves_at(const core::Pod& pod) const {
     const auto tolerated = tolerated_until(pod);
-    if (!is_going(pod.metadata)) return tolerated;
+    if (!is_terminating(pod.metadata)) return tolerated;
     if (!may_force(pod) || awaits_only_finalizers(pod)) return {};
     const auto grace = pod.metadata.deletionGracePeriodSeconds.value_or(0);
     if (grace == 0) return now;
@@ -238,7 +239,7 @@ struct Look {
         core::pod_lease_duration;
     const WallTime since = std::max(*stalled_since, arrival_of(pod));
     const auto dead = no_execute_taint(unreachable_taint, since);
-    if (!core::is_lease_suspended(pod) && expired > now) return look_again_at(expired);
+    if (!core::is_lease_suspended(pod) && expired > now) return requeue_at(expired);
     remove_after_lease(pod, must_leave_at(pod.spec.tolerations, {dead}), inputs, plan);
   }
 
@@ -249,7 +250,7 @@ struct Look {
                                     : remove_disrupted(pod, tainted, now);
     auto unit = objects::unit_of(std::move(operation),
                                  "evict " + pod.metadata.name + " from " + node.metadata.name);
-    if (!is_going(pod.metadata))
+    if (!is_terminating(pod.metadata))
       unit.reports.push_back(eviction_report(
           pod, "TaintManagerEviction",
           "it no longer tolerates the NoExecute taints of node " + node.metadata.name));
@@ -276,7 +277,7 @@ struct Look {
     if (!is_ready(pod)) return;
     if (readiness == Readiness::lost && has_claim(pod))
       if (const WallTime due = lost_since(pod) + stateful_readiness_grace; due > now)
-        return look_again_at(due);
+        return requeue_at(due);
     core::Pod next = pod;
     set_not_ready(next, objects::node_not_ready_reason, now);
     plan.units.push_back(objects::unit_of(objects::update_status_of(std::move(next)),
@@ -287,19 +288,19 @@ struct Look {
   void pod(const core::Pod& pod) {
     const auto leaves = leaves_at(pod), replaced = replaced_at(pod), given_up = given_up_at(pod);
     pods_wait |= leaves || given_up;
-    if (full()) return look_again_at(now);
+    if (full()) return requeue_at(now);
     if (observed.has_left && drop_stale_address(pod, now, plan)) return;
     if (readiness == Readiness::lost && core::is_lease_bound(pod))
       return remove_after_lease(pod, leaves, inputs, plan);
     if (leaves && *leaves <= now) return evict(pod);
-    if (leaves) look_again_at(*leaves);
+    if (leaves) requeue_at(*leaves);
     if (stalled_since && core::is_lease_bound(pod) && !is_finished(pod))
       return fence_on_stalled_node(pod);
     if (given_up && *given_up <= now) return give_up(pod);
     if (replaced && *replaced <= now) return replace(pod);
     mark_not_ready(pod);
     for (const auto& when : {replaced, given_up})
-      if (when) look_again_at(*when);
+      if (when) requeue_at(*when);
   }
 
   // Something about the node now drives pods away that did not before.
@@ -315,7 +316,7 @@ struct Look {
   void update_node() {
     core::Node next = node;
     next.spec.taints = taints;
-    if (const auto due = timers.save(pods_wait, next.metadata)) look_again_at(*due);
+    if (const auto due = timers.save(pods_wait, next.metadata)) requeue_at(*due);
     const bool retaints = taints != node.spec.taints;
     if (!retaints && next.metadata.annotations == node.metadata.annotations) return;
     auto unit = objects::unit_of(objects::update_of(std::move(next)),
@@ -330,7 +331,7 @@ struct Look {
 }  // namespace
 
 std::vector<Watch> NodeLifecycleController::watches() {
-  return {watch<core::Pod>(wake_node)};
+  return {watch<core::Pod>(enqueue_node)};
 }
 
 NodeLifecycleController::Observed NodeLifecycleController::observe(const objects::View& view,
@@ -355,13 +356,13 @@ NodeLifecycleController::Observed NodeLifecycleController::observe(const objects
 
 objects::Plan NodeLifecycleController::reconcile(const Observed& observed, const Inputs& inputs) {
   if (!observed.node) return {};
-  Look look{observed, inputs};
-  look.start_timers();
-  if (look.timed.empty() && !look.stalled_since)
+  Reconciliation reconciliation{observed, inputs};
+  reconciliation.start_timers();
+  if (reconciliation.timed.empty() && !reconciliation.stalled_since)
     for (const auto& fact : inputs.times->starting_with("")) inputs.times->forget(fact);
-  for (const auto& pod : observed.pods) look.pod(*pod);
-  look.update_node();
-  return std::move(look.plan);
+  for (const auto& pod : observed.pods) reconciliation.pod(*pod);
+  reconciliation.update_node();
+  return std::move(reconciliation.plan);
 }
 
 }  // namespace shoal::controllers

@@ -49,7 +49,7 @@ TEST(EvictionTimers, are_restarted_by_new_hosts_after_an_outage_but_not_for_ever
     Duration counted{};
     for (const Duration passed : {Duration(), Duration(1min)}) {
       inputs.now = WallTime(passed);
-      times.begin_look(inputs.now, MonoTime(passed), passed == Duration());
+      times.begin_reconcile(inputs.now, MonoTime(passed), passed == Duration());
       EvictionTimers timers(node, inputs);
       counted = inputs.now - timers.since("dead", EvictionTimers::AfterOutage::restarts);
       timers.save(true, node.metadata);

@@ -158,7 +158,7 @@ Plan plan_claim(const VolumeBinder::Observed& observed, WallTime now) {
   const Claim& claim = *observed.claim;
   const auto& volume = observed.volume;
   if (!claim.metadata.annotations.contains(bind_completed_key)) {
-    if (is_going(claim.metadata)) return {};
+    if (is_terminating(claim.metadata)) return {};
     if (!claim.spec.volumeName.empty())
       return volume ? bind_requested(claim, *volume, now) : Plan();
     return volume ? bind_together(claim, *volume, now)
@@ -206,17 +206,18 @@ Plan plan_volume(const Volume& volume, const Typed<Claim>& claim, WallTime now) 
       objects::unit_of(objects::update_of(std::move(next)), "its claim has another volume"));
 }
 
-void wake_claims_of_volume(const ObjectChange& seen, const View& view,
-                           std::vector<ObjectName>& out) {
+void enqueue_claims_of_volume(const ObjectChange& seen, const View& view,
+                              std::vector<ObjectName>& out) {
   for (const auto& box : {seen.before, seen.after})
     if (const auto* volume = box ? &box->as<Volume>() : nullptr; volume && volume->spec.claimRef)
       out.push_back({&View::kind_of<Claim>(), volume->spec.claimRef->namespace_,
                      volume->spec.claimRef->name});
-  if (seen.after && !seen.after->as<Volume>().spec.claimRef) wake_unbound_claims(seen, view, out);
+  if (seen.after && !seen.after->as<Volume>().spec.claimRef)
+    enqueue_unbound_claims(seen, view, out);
 }
 
-void wake_volumes_of_claim(const ObjectChange& seen, const View& view,
-                           std::vector<ObjectName>& out) {
+void enqueue_volumes_of_claim(const ObjectChange& seen, const View& view,
+                              std::vector<ObjectName>& out) {
   if (!seen.before) return;
   const auto& claim = seen.before->as<Claim>();
   if (!claim.spec.volumeName.empty())
@@ -229,7 +230,7 @@ void wake_volumes_of_claim(const ObjectChange& seen, const View& view,
 
 }  // namespace
 
-void wake_unbound_claims(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
+void enqueue_unbound_claims(const ObjectChange&, const View& view, std::vector<ObjectName>& out) {
   for (const auto& claim : view.list<Claim>(""))
     if (claim->status.phase != "Bound")
       out.push_back({&View::kind_of<Claim>(), claim->metadata.namespace_, claim->metadata.name});
@@ -266,8 +267,8 @@ Plan VolumeBinder::reconcile(const Observed& observed, const Inputs& inputs) {
 }
 
 std::vector<Watch> VolumeBinder::watches() {
-  return {watch<Volume>(wake_claims_of_volume), watch<Claim>(wake_volumes_of_claim),
-          watch<storage::StorageClass>(wake_unbound_claims)};
+  return {watch<Volume>(enqueue_claims_of_volume), watch<Claim>(enqueue_volumes_of_claim),
+          watch<storage::StorageClass>(enqueue_unbound_claims)};
 }
 
 }  // namespace shoal::controllers

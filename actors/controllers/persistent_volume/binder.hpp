@@ -31,7 +31,7 @@ inline objects::Plan plan_with(objects::Unit unit) {
 }
 
 // A Watch::Wakes that returns all claims that are not bound.
-void wake_unbound_claims(const ObjectChange& seen, const objects::View& view,
-                         std::vector<ObjectName>& out);
+void enqueue_unbound_claims(const ObjectChange& seen, const objects::View& view,
+                            std::vector<ObjectName>& out);
 
 }  // namespace shoal::controllers

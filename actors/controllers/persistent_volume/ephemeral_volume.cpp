@@ -12,15 +12,15 @@ bool has_ephemeral_volume(const core::Pod& pod) {
   return false;
 }
 
-void wake_new_pod(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
+void enqueue_new_pod(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
   if (seen.before) return;  // the volumes of a pod never change
   if (has_ephemeral_volume(seen.after->as<core::Pod>()))
     out.push_back({seen.kind, seen.metadata().namespace_, seen.metadata().name});
 }
 
 // A deleted claim frees the name POD-VOLUME, in which any hyphen may be the separator.
-void wake_pods_by_name(const ObjectChange& seen, const objects::View& view,
-                       std::vector<ObjectName>& out) {
+void enqueue_pods_by_name(const ObjectChange& seen, const objects::View& view,
+                          std::vector<ObjectName>& out) {
   if (seen.after) return;
   const auto& claim = seen.metadata();
   for (size_t end = 0; (end = claim.name.find('-', end + 1)) != std::string::npos;)
@@ -50,7 +50,7 @@ EphemeralVolumeController::Observed EphemeralVolumeController::observe(const obj
                         : objects::pods_by_outline(view, object.name, has_ephemeral_volume);
   Observed observed;
   for (const auto& pod : pods) {
-    if (!pod || is_going(pod->metadata)) continue;
+    if (!pod || is_terminating(pod->metadata)) continue;
     for (const auto& volume : pod->spec.volumes) {
       if (!volume.ephemeral || !volume.ephemeral->volumeClaimTemplate) continue;
       const auto claim =
@@ -80,7 +80,8 @@ objects::Plan EphemeralVolumeController::reconcile(const Observed& observed, con
 }
 
 std::vector<Watch> EphemeralVolumeController::watches() {
-  return {watch<core::Pod>(wake_new_pod), watch<core::PersistentVolumeClaim>(wake_pods_by_name)};
+  return {watch<core::Pod>(enqueue_new_pod),
+          watch<core::PersistentVolumeClaim>(enqueue_pods_by_name)};
 }
 
 }  // namespace shoal::controllers

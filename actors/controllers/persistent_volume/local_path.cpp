@@ -81,7 +81,7 @@ bool is_disposable(const core::PersistentVolume& volume) {
 }
 
 objects::Plan reclaim(const core::PersistentVolume& volume, bool node_exists) {
-  if (!is_going(volume.metadata)) {
+  if (!is_terminating(volume.metadata)) {
     if (!is_disposable(volume)) return {};
     return plan_with(
         objects::unit_of(objects::remove_unchanged(objects::View::kind_of<core::PersistentVolume>(),
@@ -92,16 +92,16 @@ objects::Plan reclaim(const core::PersistentVolume& volume, bool node_exists) {
   return finish_deletion(volume);
 }
 
-void wake_volumes_of_node(const ObjectChange& seen, const objects::View& view,
-                          std::vector<ObjectName>& out) {
+void enqueue_volumes_of_node(const ObjectChange& seen, const objects::View& view,
+                             std::vector<ObjectName>& out) {
   if (seen.after) return;
   for (const auto& volume : view.list<core::PersistentVolume>(""))
     if (awaits_deletion(*volume))
       out.push_back({&objects::View::kind_of<core::PersistentVolume>(), "", volume->metadata.name});
 }
 
-void wake_claim_of_deleted(const ObjectChange& seen, const objects::View&,
-                           std::vector<ObjectName>& out) {
+void enqueue_claim_of_deleted(const ObjectChange& seen, const objects::View&,
+                              std::vector<ObjectName>& out) {
   if (seen.after) return;
   if (const auto& claim = seen.before->as<core::PersistentVolume>().spec.claimRef)
     out.push_back(
@@ -130,7 +130,7 @@ objects::Plan finish_creation(core::PersistentVolume volume) {
 }
 
 bool awaits_deletion(const core::PersistentVolume& volume) {
-  return is_going(volume.metadata) && is_disposable(volume) &&
+  return is_terminating(volume.metadata) && is_disposable(volume) &&
          std::ranges::count(volume.metadata.finalizers, folder_finalizer) > 0;
 }
 
@@ -162,7 +162,8 @@ LocalPathProvisioner::Observed LocalPathProvisioner::observe(const objects::View
     const auto folder = volume ? local_folder_of(*volume) : std::nullopt;
     if (!folder) return {};
     // The phase is outdated for a moment when an administrator gives the volume to a new claim.
-    if (const auto& reference = volume->spec.claimRef; reference && !is_going(volume->metadata)) {
+    if (const auto& reference = volume->spec.claimRef;
+        reference && !is_terminating(volume->metadata)) {
       const auto claim =
           view.get<core::PersistentVolumeClaim>(reference->namespace_, reference->name);
       if (claim && is_reserved_for(*volume, *claim) &&
@@ -172,7 +173,7 @@ LocalPathProvisioner::Observed LocalPathProvisioner::observe(const objects::View
     return {.volume = volume, .node = view.get<core::Node>("", folder->node)};
   }
   const auto claim = view.get<core::PersistentVolumeClaim>(object.namespace_, object.name);
-  if (!claim || is_going(claim->metadata) || !claim->spec.volumeName.empty()) return {};
+  if (!claim || is_terminating(claim->metadata) || !claim->spec.volumeName.empty()) return {};
   const auto storage_class = view.get<storage::StorageClass>("", storage_class_of(*claim));
   if (!storage_class || storage_class->provisioner != driver ||
       !claim->metadata.annotations.contains(provisioner_key) ||
@@ -188,9 +189,9 @@ objects::Plan LocalPathProvisioner::reconcile(const Observed& observed, const In
 }
 
 std::vector<Watch> LocalPathProvisioner::watches() {
-  return {watch<core::Node>(wake_volumes_of_node),
-          watch<core::PersistentVolume>(wake_claim_of_deleted),
-          watch<storage::StorageClass>(wake_unbound_claims)};
+  return {watch<core::Node>(enqueue_volumes_of_node),
+          watch<core::PersistentVolume>(enqueue_claim_of_deleted),
+          watch<storage::StorageClass>(enqueue_unbound_claims)};
 }
 
 }  // namespace shoal::controllers

@@ -59,8 +59,8 @@ void find_surplus(const objects::View& view, const std::string& namespace_,
     observed.surplus.push_back(objects::get_pod_outline(view, namespace_, name));
 }
 
-void wake_for_pod(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
   const auto& namespace_ = pod.metadata.namespace_;
@@ -68,8 +68,8 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
     push_namespace(namespace_, out);
 }
 
-void wake_for_node(const ObjectChange& seen, const objects::View& view,
-                   std::vector<ObjectName>& out) {
+void enqueue_for_node(const ObjectChange& seen, const objects::View& view,
+                      std::vector<ObjectName>& out) {
   if (seen.before && seen.after) return;
   for (const auto& pod : view.by_index<core::Pod>("node", seen.metadata().name))
     push_namespace(pod->metadata.namespace_, out);
@@ -79,7 +79,7 @@ void plan_without_node(core::Pod pod, Membership membership, const Inputs& input
                        objects::Plan& plan) {
   const auto has_come = [&](WallTime when) {
     const Duration left = when - inputs.now;
-    if (left > Duration(0)) plan.look_again = std::min(plan.look_again.value_or(left), left);
+    if (left > Duration(0)) plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     return left <= Duration(0);
   };
   const std::string name = pod.metadata.name, node = pod.spec.nodeName;
@@ -108,7 +108,7 @@ void plan_without_node(core::Pod pod, Membership membership, const Inputs& input
 }  // namespace
 
 std::vector<Watch> PodGarbageController::watches() {
-  return {watch<core::Pod>(wake_for_pod), watch<core::Node>(wake_for_node)};
+  return {watch<core::Pod>(enqueue_for_pod), watch<core::Node>(enqueue_for_node)};
 }
 
 PodGarbageController::Observed PodGarbageController::observe(const objects::View& view,
@@ -151,7 +151,7 @@ objects::Plan PodGarbageController::reconcile(const Observed& observed, const In
     plan.units.push_back(
         objects::unit_of(objects::remove_of(*pod),
                          pod->metadata.name + " is among the oldest pods that have ended"));
-  if (observed.more && !plan.units.empty()) plan.look_again = Duration(0);
+  if (observed.more && !plan.units.empty()) plan.requeue_after = Duration(0);
   return plan;
 }
 

@@ -45,7 +45,7 @@ std::optional<objects::Operation::Verb> verb_after(Duration absence, Membership 
   objects::Plan plan;
   for (const Duration passed : {Duration(), absence}) {
     const Inputs inputs{.now = WallTime(std::chrono::hours(1) + passed), .times = &times};
-    times.begin_look(inputs.now, MonoTime(passed), false);
+    times.begin_reconcile(inputs.now, MonoTime(passed), false);
     plan = PodGarbageController::reconcile(
         {.lost = {{pod, {}}}, .absent_nodes = {{"n1", membership}}}, inputs);
   }
@@ -70,7 +70,7 @@ TEST(PodGarbage, waits_while_all_pods_that_fit_into_a_plan_are_young) {
   const auto plan = PodGarbageController::reconcile(
       {.lost = {{pod, {}}}, .more = true, .absent_nodes = {{"absent", Membership::none}}}, inputs);
   EXPECT_TRUE(plan.units.empty());
-  EXPECT_EQ(plan.look_again, absent_node_grace);
+  EXPECT_EQ(plan.requeue_after, absent_node_grace);
 }
 
 }  // namespace

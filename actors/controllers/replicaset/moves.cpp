@@ -35,7 +35,7 @@ void finish_move(const core::Pod& pod, const Inputs& inputs, objects::Plan& plan
   const Duration left =
       inputs.times->seen("replaced " + pod.metadata.uid) + endpoint_removal - inputs.now;
   if (left > Duration()) {
-    plan.look_again = std::min(plan.look_again.value_or(left), left);
+    plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
     return;
   }
   auto unit = objects::unit_of(objects::remove_of(pod), "remove replaced pod " + pod.metadata.name);
@@ -129,8 +129,8 @@ LostPods plan_lost_pods(const ReplicaSetController::Observed& observed,
     } else if (needed) {
       ++counts.kept;
     } else if (observed.most_nodes_are_unhealthy && awaits_its_node(*pod)) {
-      plan.look_again =
-          std::min(plan.look_again.value_or(check_other_nodes_every), check_other_nodes_every);
+      plan.requeue_after =
+          std::min(plan.requeue_after.value_or(check_other_nodes_every), check_other_nodes_every);
     } else {
       remove_superseded(*pod, inputs, plan);
     }

@@ -107,7 +107,7 @@ apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods
   if (observed.counts_terminating)
     status.terminatingReplicas =
         static_cast<int32_t>(std::ranges::count_if(observed.owned, [](const auto& pod) {
-          return is_going(pod->metadata) && !is_finished(*pod);
+          return is_terminating(pod->metadata) && !is_finished(*pod);
         }));
   status.observedGeneration = set.metadata.generation;
   set_failure(observed, int64_t{wanted(set)} - int64_t(pods.size()), inputs, status);
@@ -125,7 +125,7 @@ void wait_for_availability(const Observed& observed, const Pods& pods, const Inp
   }
   if (next == not_ready) return;
   const auto left = std::max<Duration>(next - inputs.now, std::chrono::milliseconds(1));
-  plan.look_again = std::min(plan.look_again.value_or(left), left);
+  plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
 }
 
 }  // namespace
@@ -168,20 +168,20 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
   if (!seen.set) return plan;
   const auto& set = *seen.set;
   Observed observed = seen;
-  bool going = is_going(set.metadata);
-  if (!going)
+  bool terminating = is_terminating(set.metadata);
+  if (!terminating)
     claim(controller_reference(*observed.kind, set.metadata), selector_of(set.spec.selector), true,
           observed.owned, observed.unowned, plan);
   follow_readiness(set.spec.minReadySeconds, *inputs.times);
   Pods pods = active(observed.owned);
-  const LostPods lost = going ? LostPods() : plan_lost_pods(observed, pods, inputs, plan);
-  const Pods stand_ins = going ? Pods() : plan_moves(set, pods, inputs, plan);
+  const LostPods lost = terminating ? LostPods() : plan_lost_pods(observed, pods, inputs, plan);
+  const Pods stand_ins = terminating ? Pods() : plan_moves(set, pods, inputs, plan);
   int64_t diff = int64_t{wanted(set)} - int64_t(pods.size());
   Duration back_off = diff > 0 ? creation_back_off(observed.owned, inputs.now) : Duration::zero();
   ChurnBackoff churn(set.metadata.generation, observed.owned, inputs, plan);
-  if (!going && diff > lost.returned && back_off == Duration::zero() && churn.may_create())
+  if (!terminating && diff > lost.returned && back_off == Duration::zero() && churn.may_create())
     create_pods(observed, size_t(diff - lost.returned), inputs, churn, plan);
-  if (!going && diff < 0) remove_pods(observed, pods, size_t(-diff), inputs, plan);
+  if (!terminating && diff < 0) remove_pods(observed, pods, size_t(-diff), inputs, plan);
   if (const auto* refused = refused_creation(inputs.last))
     plan.reports.push_back({true, "FailedCreate", "Error creating: " + refused->status.message()});
 
@@ -196,13 +196,13 @@ objects::Plan ReplicaSetController::reconcile(const Observed& seen, const Inputs
         objects::unit_of(observed.write_status(std::move(next)), "tell the status"));
   wait_for_availability(observed, pods, inputs, plan);
   wait_for_availability(observed, stand_ins, inputs, plan);
-  if (!going && back_off > Duration::zero())
-    plan.look_again = std::min(plan.look_again.value_or(back_off), back_off);
+  if (!terminating && back_off > Duration::zero())
+    plan.requeue_after = std::min(plan.requeue_after.value_or(back_off), back_off);
   return plan;
 }
 
 std::vector<Watch> ReplicaSetController::watches() {
-  return {watch<core::Pod>(wake_keepers<apps::ReplicaSet>)};
+  return {watch<core::Pod>(enqueue_keepers<apps::ReplicaSet>)};
 }
 
 }  // namespace shoal::controllers

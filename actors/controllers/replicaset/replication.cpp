@@ -65,7 +65,7 @@ objects::Plan ReplicationController::reconcile(const Observed& observed, const I
 }
 
 std::vector<Watch> ReplicationController::watches() {
-  return {watch<core::Pod>(wake_keepers<core::ReplicationController>)};
+  return {watch<core::Pod>(enqueue_keepers<core::ReplicationController>)};
 }
 
 }  // namespace shoal::controllers

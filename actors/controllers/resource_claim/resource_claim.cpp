@@ -50,7 +50,8 @@ objects::Unit create_claim(const resource::ResourceClaimTemplate& from, core::Po
   return unit;
 }
 
-void wake_templates(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
+void enqueue_templates(const ObjectChange& seen, const objects::View&,
+                       std::vector<ObjectName>& out) {
   if (!seen.after) return;
   const auto& pod = seen.after->as<core::Pod>();
   for (const auto& entry : pod.spec.resourceClaims)
@@ -59,17 +60,17 @@ void wake_templates(const ObjectChange& seen, const objects::View&, std::vector<
                      pod.metadata.namespace_, *entry.resourceClaimTemplateName});
 }
 
-void wake_claims(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
-  const auto wake = [&](const auto& entries) {
+void enqueue_claims(const ObjectChange& seen, const objects::View&, std::vector<ObjectName>& out) {
+  const auto enqueue = [&](const auto& entries) {
     for (const auto& entry : entries)
       if (entry.resourceClaimName)
         out.push_back({&objects::View::kind_of<resource::ResourceClaim>(),
                        seen.metadata().namespace_, *entry.resourceClaimName});
   };
   const auto& pod = (seen.after ? seen.after : seen.before)->as<core::Pod>();
-  wake(pod.spec.resourceClaims);
-  wake(pod.status.resourceClaimStatuses);
-  if (seen.before) wake(seen.before->as<core::Pod>().status.resourceClaimStatuses);
+  enqueue(pod.spec.resourceClaims);
+  enqueue(pod.status.resourceClaimStatuses);
+  if (seen.before) enqueue(seen.before->as<core::Pod>().status.resourceClaimStatuses);
 }
 
 // The scheduler reserves a claim when it binds the pod, so these pods have bypassed it.
@@ -118,7 +119,7 @@ objects::Plan ResourceClaimTemplateController::reconcile(const Observed& observe
 }
 
 std::vector<Watch> ResourceClaimTemplateController::watches() {
-  return {watch<core::Pod>(wake_templates)};
+  return {watch<core::Pod>(enqueue_templates)};
 }
 
 ResourceClaimController::Observed ResourceClaimController::observe(const objects::View& view,
@@ -128,12 +129,12 @@ ResourceClaimController::Observed ResourceClaimController::observe(const objects
   const auto has_ended = [&](const auto& reference) {
     const auto pod = view.get<core::Pod>(object.namespace_, reference.name);
     return !pod || pod->metadata.uid != reference.uid || is_finished(*pod) ||
-           (is_going(pod->metadata) && pod->spec.nodeName.empty());
+           (is_terminating(pod->metadata) && pod->spec.nodeName.empty());
   };
   for (const auto& consumer : observed.claim->status.reservedFor)
     if (!consumer.apiGroup.empty() || consumer.resource != "pods" || !has_ended(consumer))
       observed.consumers.push_back(consumer);
-  if (observed.claim->status.allocation && !is_going(observed.claim->metadata))
+  if (observed.claim->status.allocation && !is_terminating(observed.claim->metadata))
     add_bound_pods(view, observed.claim->metadata, observed.consumers);
   const auto* owner = controller_of(observed.claim->metadata);
   observed.owner_ended =
@@ -146,8 +147,8 @@ objects::Plan ResourceClaimController::reconcile(const Observed& observed, const
   if (!observed.claim) return plan;
   Primary next = *observed.claim;
   const bool is_protected = std::ranges::count(next.metadata.finalizers, allocation_finalizer) > 0;
-  const bool released =
-      observed.consumers.empty() && (!next.status.reservedFor.empty() || is_going(next.metadata));
+  const bool released = observed.consumers.empty() &&
+                        (!next.status.reservedFor.empty() || is_terminating(next.metadata));
   next.status.reservedFor = observed.consumers;
   if (released && is_protected) next.status = {};
   // The finalizer stays until the deletion: a scheduler may have added it for its next allocation.
@@ -159,14 +160,14 @@ objects::Plan ResourceClaimController::reconcile(const Observed& observed, const
     std::erase(next.metadata.finalizers, allocation_finalizer);
     plan.units.push_back(
         objects::unit_of(objects::update_of(std::move(next)), "allow the deletion"));
-  } else if (observed.consumers.empty() && observed.owner_ended && !is_going(next.metadata)) {
+  } else if (observed.consumers.empty() && observed.owner_ended && !is_terminating(next.metadata)) {
     plan.units.push_back(objects::unit_of(objects::remove_of(next), "its pod has ended"));
   }
   return plan;
 }
 
 std::vector<Watch> ResourceClaimController::watches() {
-  return {watch<core::Pod>(wake_claims)};
+  return {watch<core::Pod>(enqueue_claims)};
 }
 
 }  // namespace shoal::controllers

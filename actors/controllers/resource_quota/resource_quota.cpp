@@ -72,8 +72,8 @@ bool changes_usage(const ObjectChange& seen, const core::ResourceQuotaSpec& quot
 }
 
 // Looks at the quotas of the namespace that limit the changed object.
-void wake_quotas(const ObjectChange& seen, const objects::View& view,
-                 std::vector<ObjectName>& out) {
+void enqueue_quotas(const ObjectChange& seen, const objects::View& view,
+                    std::vector<ObjectName>& out) {
   if (!seen.kind->namespaced) return;
   const auto& quotas = objects::View::kind_of<core::ResourceQuota>();
   view.each(quotas, seen.metadata().namespace_, [&](const objects::BoxPtr& box) {
@@ -87,7 +87,7 @@ void wake_quotas(const ObjectChange& seen, const objects::View& view,
 }  // namespace
 
 std::vector<Watch> ResourceQuotaController::watches() {
-  return {{nullptr, wake_quotas}};
+  return {{nullptr, enqueue_quotas}};
 }
 
 ResourceQuotaController::Observed ResourceQuotaController::observe(const objects::View& view,
@@ -113,7 +113,7 @@ objects::Plan ResourceQuotaController::reconcile(const Observed& observed, const
     const WallTime since = inputs.times->began("deletion of " + pod.uid, pod.since);
     const Duration left = since + 2 * pod.grace - inputs.now;
     if (left > Duration(0)) {
-      plan.look_again = std::min(plan.look_again.value_or(left), left);
+      plan.requeue_after = std::min(plan.requeue_after.value_or(left), left);
       add(pod.usage, used);
     } else if (const auto* count = pod.usage.get("count/pods")) {
       used["count/pods"] += *count;

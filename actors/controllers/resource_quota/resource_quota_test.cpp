@@ -24,12 +24,12 @@ TEST(ResourceQuota, counts_again_only_if_the_usage_of_a_pod_has_changed) {
     pod.status.phase = phase;
     return std::make_shared<const schema::Box>(schema::Box::of(pod));
   };
-  const auto woken = [&](const char* from, const char* to) {
+  const auto enqueued = [&](const char* from, const char* to) {
     const ObjectChange change{&objects::View::kind_of<core::Pod>(), pod_in(from), pod_in(to)};
-    return woken_by(row<ResourceQuotaController>(), change, log.view()).size();
+    return keys_to_enqueue(row<ResourceQuotaController>(), change, log.view()).size();
   };
-  EXPECT_EQ(woken("Pending", "Running"), 0u);
-  EXPECT_EQ(woken("Running", "Succeeded"), 1u);
+  EXPECT_EQ(enqueued("Pending", "Running"), 0u);
+  EXPECT_EQ(enqueued("Running", "Succeeded"), 1u);
 }
 
 }  // namespace

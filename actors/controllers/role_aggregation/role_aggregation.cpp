@@ -8,7 +8,8 @@
 namespace shoal::controllers {
 namespace {
 
-void wake_aggregated(const ObjectChange&, const objects::View& view, std::vector<ObjectName>& out) {
+void enqueue_aggregated(const ObjectChange&, const objects::View& view,
+                        std::vector<ObjectName>& out) {
   for (const auto& role : view.list<rbac::ClusterRole>(""))
     if (role->aggregationRule)
       out.push_back({&objects::View::kind_of<rbac::ClusterRole>(), "", role->metadata.name});
@@ -22,7 +23,7 @@ void add_rules(const std::vector<rbac::PolicyRule>& from, std::vector<rbac::Poli
 }  // namespace
 
 std::vector<Watch> RoleAggregationController::watches() {
-  return {watch<rbac::ClusterRole>(wake_aggregated)};
+  return {watch<rbac::ClusterRole>(enqueue_aggregated)};
 }
 
 RoleAggregationController::Observed RoleAggregationController::observe(const objects::View& view,

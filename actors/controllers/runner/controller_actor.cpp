@@ -39,7 +39,7 @@ void ControllerActor::pump() {
   if (measures_)
     for (auto waited : queue_.waited()) measures_->took(waited);
   measure();
-  for (const auto& name : names) look_at(name);
+  for (const auto& name : names) reconcile_object(name);
   auto due = queue_.next_due();
   if (!due || (pump_at_ && *pump_at_ <= *due)) return;
   pump_at_ = *due;
@@ -53,8 +53,8 @@ void ControllerActor::pump() {
       "due");
 }
 
-void ControllerActor::look_at(const ObjectName& name) {
-  LookAt request;
+void ControllerActor::reconcile_object(const ObjectName& name) {
+  Reconcile request;
   request.at_least = std::max({seen_, committed_, world_.setup->view().revision()});
   if (request.at_least > seen_) looked_ahead_[name] = request.at_least;
   if (auto found = last_.find(name); found != last_.end()) {
@@ -65,13 +65,14 @@ void ControllerActor::look_at(const ObjectName& name) {
     request.times = std::move(found->second);
     times_.erase(found);
   }
-  request.first_look = unseen_.contains(name);
+  request.first_reconcile = unseen_.contains(name);
   request.leader_since = check_leader();
   auto round = round_;
-  request.reply = reply_here<LookPtr>(world_.setup->bounds.look_deadline,
-                                      [this, name, round](Result<LookPtr> result) {
-                                        if (round == round_) looked(name, std::move(result));
-                                      });
+  request.reply =
+      reply_here<ReconciliationPtr>(world_.setup->bounds.reconcile_deadline,
+                                    [this, name, round](Result<ReconciliationPtr> result) {
+                                      if (round == round_) looked(name, std::move(result));
+                                    });
   jobs_[name] = {};
   jobs_[name].began = context().now();
   // If the mailbox is full, the message is destroyed, and its reply reports the error.
@@ -96,23 +97,24 @@ WorkloadRef ControllerActor::workload(const ObjectName& name) {
   return ref;
 }
 
-void ControllerActor::looked(const ObjectName& name, Result<LookPtr> result) {
+void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> result) {
   auto found = jobs_.find(name);
   if (found == jobs_.end()) return;
   if (!result.ok()) {
     unseen_.insert(name);  // what was remembered is lost
     return finish(name, true);
   }
-  Look& look = **result;
+  Reconciliation& reconciliation = **result;
   unseen_.erase(name);
-  if (!look.about.uid.empty() && !look.times.empty()) times_[name] = std::move(look.times);
+  if (!reconciliation.about.uid.empty() && !reconciliation.times.empty())
+    times_[name] = std::move(reconciliation.times);
   Job& job = found->second;
-  job.about = look.about;
-  job.look_again = look.look_again;
-  job.last = std::move(look.settled);
-  for (auto& proposal : look.proposals) job.waiting.push_back(std::move(proposal));
+  job.about = reconciliation.about;
+  job.requeue_after = reconciliation.requeue_after;
+  job.last = std::move(reconciliation.settled);
+  for (auto& proposal : reconciliation.proposals) job.waiting.push_back(std::move(proposal));
   if (!job.about.uid.empty()) {
-    for (const auto& report : look.reports)
+    for (const auto& report : reconciliation.reports)
       events_.note(job.about, report, context().wall(), context().now());
     write_events_later();
   }
@@ -151,7 +153,7 @@ bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& tran
 
 void ControllerActor::propose(std::shared_ptr<const Unit> unit, log::Transaction transaction) {
   ++in_flight_;
-  transaction.guards.push_back(log::guard::AtShardEpoch{shard_, epoch_});
+  transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard_, epoch_});
   auto round = round_;
   auto reply = reply_here<store::Outcome>(
       world_.setup->bounds.outcome_deadline,
@@ -205,7 +207,7 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   jobs_.erase(found);
   if (measures_) measures_->worked(context().now() - job.began, failed);
   const bool progress = job.last.committed > 0;
-  WorkQueue::Done done{failed, progress, job.look_again, context().random().next()};
+  WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
   // Looks at the object again, because the plan's changes may call for another step and may not
   // have been read yet.
   if (progress && !failed) queue_.add(name, context().now());

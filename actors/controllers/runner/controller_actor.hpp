@@ -10,7 +10,8 @@
 //    that writes the same object has no outcome yet. The object is looked at again instead.
 //
 // The actor may be killed at any point: the next incarnation starts with step 1. The actor also
-// returns to step 1 when the outcome of a proposal is unknown or when the epoch guard refused it.
+// returns to step 1 when the outcome of a proposal is unknown or when the epoch precondition
+// refused it.
 
 #include <deque>
 #include <map>
@@ -54,7 +55,7 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
     size_t in_flight = 0;
     MonoTime began{};
     LastPlan last;
-    std::optional<Duration> look_again;
+    std::optional<Duration> requeue_after;
   };
   // A unit that was proposed and has no outcome yet.
   struct Unit {
@@ -73,16 +74,16 @@ class ControllerActor final : public Actor<ControllerActor, Changed> {
   void raise_epoch();
   void hosting_if_included();
   void lose();
-  void look_at_everything(const objects::View& view);
+  void check_everything(const objects::View& view);
   void read_changes();
-  void wake(const store::Change& change, const objects::View& view);
+  void enqueue(const store::Change& change, const objects::View& view);
   schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
 
   // controller_actor.cpp: looks, proposals and outcomes
   void pump();
-  void look_at(const ObjectName& name);
+  void reconcile_object(const ObjectName& name);
   WorkloadRef workload(const ObjectName& name);
-  void looked(const ObjectName& name, Result<LookPtr> result);
+  void looked(const ObjectName& name, Result<ReconciliationPtr> result);
   void propose_waiting();
   bool may_propose(const Unit& unit, const log::Transaction& transaction);
   void propose(std::shared_ptr<const Unit> unit, log::Transaction transaction);

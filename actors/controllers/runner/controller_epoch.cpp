@@ -12,7 +12,7 @@ constexpr Duration raise_again = 50ms;  // after a failed attempt to raise the e
 // How often to check whether the local replica includes the new epoch.
 constexpr Duration include_again = 2ms;
 // A change may have to be compared with all selectors of its namespace. After this time, the
-// remaining changes wait for a pause, so that the guard does not take this for a hang.
+// remaining changes wait for a pause, so that the precondition does not take this for a hang.
 constexpr Duration read_step_max = 100ms, read_pause = 1ms;
 
 // Uses FNV-1a because every node and every version must compute the same shard.
@@ -42,7 +42,7 @@ void ControllerActor::on(const Changed&) {
   read_changes();
 }
 
-// Returns the value for LookAt::leader_since.
+// Returns the value for Reconcile::leader_since.
 MonoTime ControllerActor::check_leader() {
   if (!world_.setup->has_leader) return leader_since_;
   if (!world_.setup->has_leader()) return MonoTime::max();
@@ -111,7 +111,7 @@ void ControllerActor::hosting_if_included() {
   phase_ = Phase::hosting;
   for (const auto& name : all_primaries(*world_.row, view))
     if (mine(name)) unseen_.insert(name);
-  look_at_everything(view);
+  check_everything(view);
   pump();
   write_events_later();
 }
@@ -139,7 +139,7 @@ void ControllerActor::lose() {
       "host again");
 }
 
-void ControllerActor::look_at_everything(const objects::View& view) {
+void ControllerActor::check_everything(const objects::View& view) {
   seen_ = view.revision();
   for (const auto& name : all_primaries(*world_.row, view)) {
     if (mine(name)) queue_.add(name, context().now());
@@ -151,19 +151,20 @@ void ControllerActor::read_changes() {
   auto changes = world_.setup->changes(watched_resources_, seen_, world_.setup->bounds.changes_max);
   objects::View view = world_.setup->view();
   if (!changes.ok()) {  // the watch window no longer contains all changes since seen_
-    look_at_everything(view);
+    check_everything(view);
     return pump();
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
-    wake(change, view);
+    enqueue(change, view);
     if (context().now() > end) through = change.revision;
   }
   bool more = through > seen_;
   seen_ = std::max(seen_, through);
-  std::erase_if(looked_ahead_, [&](const auto& look) { return look.second <= seen_; });
+  std::erase_if(looked_ahead_,
+                [&](const auto& reconciliation) { return reconciliation.second <= seen_; });
   pump();
   const auto read_on = [this] { read_changes(); };
   // Only a timer frees the thread; the actor would handle a message to itself at once.
@@ -179,7 +180,7 @@ schema::KindPtr ControllerActor::watched_kind(std::string_view key, const object
   return world_.row->watches_every_kind() ? kind_of_key(view, key) : nullptr;
 }
 
-void ControllerActor::wake(const store::Change& change, const objects::View& view) {
+void ControllerActor::enqueue(const store::Change& change, const objects::View& view) {
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
   if (!kind) return;
@@ -190,9 +191,10 @@ void ControllerActor::wake(const store::Change& change, const objects::View& vie
   ObjectChange seen = decoded_as(is_pod ? objects::pod_outline_kind() : *kind);
   if (is_pod) seen.whole = [&] { return decoded_as(*kind); };
   if (!seen.before && !seen.after) return;
-  for (const auto& name : woken_by(*world_.row, seen, view)) {
-    const auto look = looked_ahead_.find(name);
-    if (look != looked_ahead_.end() && look->second >= change.revision) continue;
+  for (const auto& name : keys_to_enqueue(*world_.row, seen, view)) {
+    const auto reconciliation = looked_ahead_.find(name);
+    if (reconciliation != looked_ahead_.end() && reconciliation->second >= change.revision)
+      continue;
     if (mine(name)) queue_.add(name, context().now());
   }
 }

@@ -34,7 +34,7 @@ struct ControllerBounds {
   // Includes the time in which webhooks answer. Each of them can take 30 seconds, and is asked
   // about a part of the plan at a time. A look that takes longer would never succeed. The end of
   // the workload actor is noticed at once.
-  Duration look_deadline = std::chrono::minutes(10);
+  Duration reconcile_deadline = std::chrono::minutes(10);
   Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
   // A time without a leader, or a pause of this process, restarts the timers of evictions if it is
   // longer than this. An ordinary election is shorter.
@@ -52,7 +52,7 @@ struct ControllersSetup {
   std::shared_ptr<objects::Cache> cache;
   // The local replica's WatchWindow::changes_of.
   std::function<Result<store::Changes>(store::Resources wanted, Revision after,
-                                       size_t looked_at_max)>
+                                       size_t examined_max)>
       changes;
   // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
   // The error `timeout` or `unavailable` means that the outcome will never be known; after any
@@ -79,23 +79,23 @@ struct ControllersSetup {
 struct Changed {};
 
 // The result of one look.
-struct Look {
+struct Reconciliation {
   About about;  // empty if the object no longer exists
   std::vector<Proposal> proposals;
   LastPlan settled;
   std::vector<objects::Report> reports;
-  std::optional<Duration> look_again;
+  std::optional<Duration> requeue_after;
   FactTimes times;
 };
-using LookPtr = std::shared_ptr<Look>;
+using ReconciliationPtr = std::shared_ptr<Reconciliation>;
 
 // Sent to a workload actor. The view it uses includes everything up to `at_least`.
-struct LookAt {
+struct Reconcile {
   Revision at_least;
   LastPlan last;
   FactTimes times;          // as the last look left them
-  bool first_look = false;  // since this node hosts the shard
-  Reply<LookPtr> reply;
+  bool first_reconcile = false;  // since this node hosts the shard
+  Reply<ReconciliationPtr> reply;
   MonoTime leader_since = MonoTime::min();  // see Inputs
 };
 

@@ -32,7 +32,7 @@ WorkloadActor::WorkloadActor(Context& context, std::shared_ptr<const Controllers
                              std::shared_ptr<const ControllerRow> row, ObjectName name)
     : Actor(context), setup_(std::move(setup)), row_(std::move(row)), name_(std::move(name)) {}
 
-void WorkloadActor::on(const LookAt& m) {
+void WorkloadActor::on(const Reconcile& m) {
   if (const auto rest = rests_until_ - context().now(); rest > Duration::zero()) {
     send_later(rest, m);
     return;
@@ -42,7 +42,7 @@ void WorkloadActor::on(const LookAt& m) {
     send_later(view_retry, m);
     return;
   }
-  look(view, m);
+  reconcile(view, m);
 }
 
 // A plan on its way through admission.
@@ -50,27 +50,27 @@ struct WorkloadActor::Planned {
   objects::View view;
   objects::Plan plan;
   api::WriteContext context;
-  LookPtr look = std::make_shared<Look>();
-  Reply<LookPtr> reply;
+  ReconciliationPtr reconciliation = std::make_shared<Reconciliation>();
+  Reply<ReconciliationPtr> reply;
 };
 
-void WorkloadActor::look(const objects::View& view, const LookAt& request) {
+void WorkloadActor::reconcile(const objects::View& view, const Reconcile& request) {
   auto planned = std::make_shared<Planned>(Planned{view, {}, {}});
   planned->reply = request.reply;
-  Look& look = *planned->look;
-  look.about = about(name_, view);
-  look.times = request.times;
+  Reconciliation& reconciliation = *planned->reconciliation;
+  reconciliation.about = about(name_, view);
+  reconciliation.times = request.times;
   const auto usage = setup_->usage();
-  Inputs inputs{context().wall(), context().random().next(), request.last,
-                &look.times,      setup_->tokens.get(),      usage.get()};
+  Inputs inputs{context().wall(),      context().random().next(), request.last,
+                &reconciliation.times, setup_->tokens.get(),      usage.get()};
   inputs.failover = {setup_->unreachable_toleration, setup_->early_replacement};
   if (request.leader_since == MonoTime::max())
     inputs.leader_since = WallTime::max();
   else if (request.leader_since != MonoTime::min())
     inputs.leader_since = inputs.now - (context().now() - request.leader_since);
-  look.times.begin_look(inputs.now, context().now(), request.first_look);
+  reconciliation.times.begin_reconcile(inputs.now, context().now(), request.first_reconcile);
   const MonoTime began = context().now();
-  planned->plan = checked_look(*row_, view, name_, inputs);
+  planned->plan = checked_reconcile(*row_, view, name_, inputs);
   // A single slow reconcile may only mean that the thread was preempted.
   const Duration cost = context().now() - began;
   if (planned->plan.units.size() < large_plan_units)
@@ -85,22 +85,22 @@ void WorkloadActor::look(const objects::View& view, const LookAt& request) {
   write.disabled_plugins = setup_->disabled_plugins;
   write.not_ready_toleration = setup_->not_ready_toleration;
   write.unreachable_toleration = setup_->unreachable_toleration;
-  write.inquiry = setup_->webhooks.new_inquiry();
+  write.webhook_calls = setup_->webhooks.new_webhook_calls();
   admit_plan(planned);
 }
 
 void WorkloadActor::admit_plan(const std::shared_ptr<Planned>& planned) {
-  const auto& inquiry = planned->context.inquiry;
+  const auto& webhook_calls = planned->context.webhook_calls;
   Admitted admitted = admit(planned->context, planned->view, planned->plan);
-  if (inquiry && inquiry->is_waiting())
-    return webhook::ask_all(setup_->webhooks.asker, inquiry, context().reentry(),
+  if (webhook_calls && webhook_calls->is_waiting())
+    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
                             [this, planned] { admit_plan(planned); });
-  Look& look = *planned->look;
-  look.proposals = std::move(admitted.proposals);
-  look.settled = std::move(admitted.settled);
-  look.reports = std::move(planned->plan.reports);
-  look.look_again = planned->plan.look_again;
-  planned->reply.answer(planned->look);
+  Reconciliation& reconciliation = *planned->reconciliation;
+  reconciliation.proposals = std::move(admitted.proposals);
+  reconciliation.settled = std::move(admitted.settled);
+  reconciliation.reports = std::move(planned->plan.reports);
+  reconciliation.requeue_after = planned->plan.requeue_after;
+  planned->reply.answer(planned->reconciliation);
 }
 
 }  // namespace shoal::controllers

@@ -12,15 +12,15 @@
 
 namespace shoal::controllers {
 
-class WorkloadActor final : public Actor<WorkloadActor, LookAt> {
+class WorkloadActor final : public Actor<WorkloadActor, Reconcile> {
  public:
   WorkloadActor(Context& context, std::shared_ptr<const ControllersSetup> setup,
                 std::shared_ptr<const ControllerRow> row, ObjectName name);
-  void on(const LookAt& m);
+  void on(const Reconcile& m);
 
  private:
   struct Planned;
-  void look(const objects::View& view, const LookAt& request);
+  void reconcile(const objects::View& view, const Reconcile& request);
   void admit_plan(const std::shared_ptr<Planned>& planned);
 
   std::shared_ptr<const ControllersSetup> setup_;

@@ -12,14 +12,14 @@ void push_namespace(const std::string& namespace_, std::vector<ObjectName>& out)
   out.push_back({&objects::View::kind_of<core::Namespace>(), "", namespace_});
 }
 
-void wake_for_account(const ObjectChange& seen, const objects::View&,
-                      std::vector<ObjectName>& out) {
+void enqueue_for_account(const ObjectChange& seen, const objects::View&,
+                         std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   if (metadata.name == default_account) push_namespace(metadata.namespace_, out);
 }
 
-void wake_for_certificate(const ObjectChange& seen, const objects::View& view,
-                          std::vector<ObjectName>& out) {
+void enqueue_for_certificate(const ObjectChange& seen, const objects::View& view,
+                             std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   if (metadata.name != root_certificate_name) return;
   push_namespace(metadata.namespace_, out);
@@ -35,7 +35,7 @@ bool is_active(const objects::Typed<core::Namespace>& namespace_) {
 }  // namespace
 
 std::vector<Watch> ServiceAccountController::watches() {
-  return {watch<core::ServiceAccount>(wake_for_account)};
+  return {watch<core::ServiceAccount>(enqueue_for_account)};
 }
 
 ServiceAccountController::Observed ServiceAccountController::observe(const objects::View& view,
@@ -56,7 +56,7 @@ objects::Plan ServiceAccountController::reconcile(const Observed& observed, cons
 }
 
 std::vector<Watch> RootCertificatePublisher::watches() {
-  return {watch<core::ConfigMap>(wake_for_certificate)};
+  return {watch<core::ConfigMap>(enqueue_for_certificate)};
 }
 
 RootCertificatePublisher::Observed RootCertificatePublisher::observe(const objects::View& view,

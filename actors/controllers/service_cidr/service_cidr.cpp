@@ -28,8 +28,8 @@ std::pair<std::string, std::string> reason_and_message(const networking::Service
   return {"", "Kubernetes Service CIDR is ready"};
 }
 
-void wake_deleted_cidrs(const ObjectChange&, const objects::View& view,
-                        std::vector<ObjectName>& out) {
+void enqueue_deleted_cidrs(const ObjectChange&, const objects::View& view,
+                           std::vector<ObjectName>& out) {
   for (const auto& cidr : view.list<networking::ServiceCIDR>(""))
     if (!cidr->metadata.deletionTimestamp.is_zero())
       out.push_back({&objects::View::kind_of<networking::ServiceCIDR>(), "", cidr->metadata.name});
@@ -47,7 +47,7 @@ void plan_finalizer(const ServiceCidrController::Observed& observed, const Input
   } else {
     const WallTime due = inputs.times->seen("deletion of " + metadata.uid) + deletion_delay;
     if (!is_protected || !observed.needed_by.empty()) return;
-    if (inputs.now < due) return void(plan.look_again = due - inputs.now);
+    if (inputs.now < due) return void(plan.requeue_after = due - inputs.now);
   }
   plan.units.push_back(objects::unit_of(objects::update_of(std::move(next)),
                                         is_protected ? "allow the deletion" : "protect the range"));
@@ -73,7 +73,7 @@ ServiceCidrController::Observed ServiceCidrController::observe(const objects::Vi
 }
 
 std::vector<Watch> ServiceCidrController::watches() {
-  return {watch<core::Service>(wake_deleted_cidrs), watch<Primary>(wake_deleted_cidrs)};
+  return {watch<core::Service>(enqueue_deleted_cidrs), watch<Primary>(enqueue_deleted_cidrs)};
 }
 
 objects::Plan ServiceCidrController::reconcile(const Observed& observed, const Inputs& inputs) {

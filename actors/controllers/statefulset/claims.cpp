@@ -126,7 +126,7 @@ std::string claims_in_the_way(const apps::StatefulSet& set, const Claims& claims
     const auto found = claims.find(claim_name(set, from, ordinal));
     if (found == claims.end()) continue;
     const auto& metadata = found->second->metadata;
-    if (is_going(metadata)) return "pvc " + metadata.name + " is being deleted";
+    if (is_terminating(metadata)) return "pvc " + metadata.name + " is being deleted";
     const bool of_earlier_pod = std::ranges::any_of(metadata.ownerReferences, [&](const auto& o) {
       return refers_to(o, objects::View::kind_of<core::Pod>(), pod);
     });
@@ -153,7 +153,7 @@ void write_claims(const apps::StatefulSet& set, const Claims& claims, int64_t or
     }
     const auto& claim = *found->second;
     auto owners = owners_of(set, ordinal, pod, claim, unit);
-    if (owners == claim.metadata.ownerReferences || is_going(claim.metadata)) continue;
+    if (owners == claim.metadata.ownerReferences || is_terminating(claim.metadata)) continue;
     core::PersistentVolumeClaim next = claim;
     next.metadata.ownerReferences = std::move(owners);
     unit.operations.push_back(objects::update_of(std::move(next)));

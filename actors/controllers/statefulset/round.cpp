@@ -13,7 +13,7 @@ namespace {
 
 Member member_of(const core::Pod& pod, int64_t ordinal, Round& round) {
   Member member{.ordinal = ordinal, .pod = &pod};
-  member.terminating = is_going(pod.metadata);
+  member.terminating = is_terminating(pod.metadata);
   member.ready = pod.status.phase == "Running" && is_ready(pod);
   const WallTime at = available_at(pod, round.set.spec.minReadySeconds, *round.inputs.times);
   member.available = at <= round.inputs.now;
@@ -36,7 +36,7 @@ bool Round::is_updated(int64_t ordinal) const {
 
 void Round::wait(Duration time) {
   time = std::max<Duration>(time, std::chrono::milliseconds(1));
-  plan.look_again = std::min(plan.look_again.value_or(time), time);
+  plan.requeue_after = std::min(plan.requeue_after.value_or(time), time);
 }
 
 std::vector<int64_t> missing_ordinals(const apps::StatefulSet& set,

@@ -81,8 +81,8 @@ void report_refusal(const apps::StatefulSet& set, const LastPlan& last, Plan& pl
 }
 
 // Claims of a StatefulSet have no owner by default; only their names tell where they belong.
-void wake_for_claim(const ObjectChange& seen, const objects::View& view,
-                    std::vector<ObjectName>& out) {
+void enqueue_for_claim(const ObjectChange& seen, const objects::View& view,
+                       std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   for (auto& name : sets_of_claim(metadata.name))
     if (view.get<apps::StatefulSet>(metadata.namespace_, name))
@@ -115,8 +115,8 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
   if (!seen.set) return plan;
   const auto& set = *seen.set;
   Observed observed = seen;
-  const bool going = is_going(set.metadata);
-  if (!going) {
+  const bool terminating = is_terminating(set.metadata);
+  if (!terminating) {
     claim_all(observed, plan);
     if (!plan.units.empty() || prepare_history(observed, plan)) return plan;
   }
@@ -134,7 +134,7 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
               .churn = churn};
   add_members(observed.owned, round);
   report_refusal(set, inputs.last, plan);
-  if (!going) {
+  if (!terminating) {
     make_steps(round);
     clean_up(observed, round, plan);
   }
@@ -143,8 +143,8 @@ objects::Plan StatefulSetController::reconcile(const Observed& seen, const Input
 }
 
 std::vector<Watch> StatefulSetController::watches() {
-  return {watch<core::Pod>(wake_keepers<apps::StatefulSet>), watch<apps::ControllerRevision>(),
-          watch<core::PersistentVolumeClaim>(wake_for_claim)};
+  return {watch<core::Pod>(enqueue_keepers<apps::StatefulSet>), watch<apps::ControllerRevision>(),
+          watch<core::PersistentVolumeClaim>(enqueue_for_claim)};
 }
 
 }  // namespace shoal::controllers

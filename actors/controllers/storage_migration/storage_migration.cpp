@@ -67,7 +67,7 @@ std::vector<std::string> outdated_objects(const objects::View& view, const Defin
 }
 
 objects::Plan rewrite(const StorageMigrationController::Observed& observed, const Inputs& inputs) {
-  objects::Plan plan{.look_again = Duration(0)};
+  objects::Plan plan{.requeue_after = Duration(0)};
   for (const auto& key : observed.outdated) {
     const auto parts = objects::split_key(key);
     // An update without an object stores it again.
@@ -79,7 +79,7 @@ objects::Plan rewrite(const StorageMigrationController::Observed& observed, cons
   }
   if (inputs.last.reasons.empty()) return plan;
   plan.reports.push_back({true, "MigrationDelayed", inputs.last.reasons.front().status.message()});
-  plan.look_again = std::chrono::seconds(1);
+  plan.requeue_after = std::chrono::seconds(1);
   return plan;
 }
 
@@ -97,8 +97,8 @@ objects::Plan migrate(const StorageMigrationController::Observed& observed, cons
   return plan;
 }
 
-void wake_migrations(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_migrations(const ObjectChange& seen, const objects::View& view,
+                        std::vector<ObjectName>& out) {
   for (const auto& one : view.list<Migration>(""))
     if (resource_of(*one) == seen.metadata().name)
       out.push_back({&objects::View::kind_of<Migration>(), "", one->metadata.name});
@@ -127,13 +127,13 @@ objects::Plan StorageMigrationController::reconcile(const Observed& observed,
   if (observed.definition) return migrate(observed, inputs);
   const WallTime since = inputs.times->seen("no definition for " + migration.metadata.uid);
   if (const Duration left = since + definition_wait_max - inputs.now; left > Duration::zero())
-    return {.look_again = left};
+    return {.requeue_after = left};
   return conclude(migration, "Failed", "The resource " + resource_of(migration) + " does not exist",
                   inputs);
 }
 
 std::vector<Watch> StorageMigrationController::watches() {
-  return {watch<Definition>(wake_migrations)};
+  return {watch<Definition>(enqueue_migrations)};
 }
 
 }  // namespace shoal::controllers

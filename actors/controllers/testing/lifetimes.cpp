@@ -60,7 +60,7 @@ bool remove(World& world, const ObjectName& name, objects::Propagation propagati
 
 // Deletes the primary objects and creates them again, with other uids. Returns their number.
 size_t replace_primaries(const Scenario& scenario, World& world, bool rest_between) {
-  constexpr int looks_max = 2'000;
+  constexpr int reconciles_max = 2'000;
   auto primaries = given_primaries(scenario, world);
   for (auto& object : primaries) {
     auto& metadata = objects::metadata_of(*object.kind, object.object);
@@ -69,7 +69,7 @@ size_t replace_primaries(const Scenario& scenario, World& world, bool rest_betwe
       return world.model().view().get(*name.kind, name.namespace_, name.name) != nullptr;
     };
     remove(world, name, objects::Propagation::background);
-    for (int i = 0; i < looks_max && exists(); ++i) world.run_for(1ms);
+    for (int i = 0; i < reconciles_max && exists(); ++i) world.run_for(1ms);
     // As if a user had removed the finalizers that still hold it.
     if (exists()) world.model().drop(*name.kind, name.namespace_, name.name);
     // Nodes do not own their pods: a new node with the same name takes them over, unless they have

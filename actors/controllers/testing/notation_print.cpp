@@ -151,8 +151,9 @@ std::string print(const objects::Plan& plan, const objects::View& view, bool ful
     for (const auto& report : unit.reports) out += "  says " + print_report(report);
   }
   for (const auto& report : plan.reports) out += print_report(report);
-  if (plan.look_again)
-    out += "look again in " + api::Duration::from_ns(plan.look_again->count()).to_string() + "\n";
+  if (plan.requeue_after)
+    out +=
+        "look again in " + api::Duration::from_ns(plan.requeue_after->count()).to_string() + "\n";
   return out.empty() ? "nothing to do\n" : out;
 }
 

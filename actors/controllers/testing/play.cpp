@@ -16,7 +16,7 @@ constexpr Duration rest = 60s;
 // Longer than the longest backoff with its jitter. Otherwise a controller whose writes are refused
 // repeatedly would seem to be at rest, and the next command would run too early.
 constexpr Duration quiet = 2 * QueueBounds{}.back_off_max;
-constexpr size_t writes_told_max = 64;
+constexpr size_t writes_reported_max = 64;
 
 std::vector<std::string> blocks_of(const std::string& text) {
   std::vector<std::string> blocks(1);
@@ -139,7 +139,7 @@ std::string dangling_in(const objects::View& view) {
 
 // Returns the names of the objects written since then, each once; empty if there are none.
 std::string written_since(const Model& model, Revision since) {
-  auto changes = model.store().window().changes_since(since, "", writes_told_max);
+  auto changes = model.store().window().changes_since(since, "", writes_reported_max);
   if (!changes.ok()) return " much";
   std::set<std::string> keys;
   for (const auto& change : changes->changes)

@@ -29,7 +29,7 @@ Result<Place> place_of(const std::string& kind, const std::string& name, const K
   return place;
 }
 
-std::string told(const Status& status) {
+std::string reported(const Status& status) {
   return status.ok() ? "" : status.to_string() + "\n";
 }
 
@@ -56,7 +56,7 @@ Stage::Stage(std::span<const ControllerRow> rows, uint64_t seed, Faults faults)
 
 std::string Stage::given(const std::string& body) {
   auto objects = objects_of(body, world_.clock().wall(), *world_.kinds());
-  if (!objects.ok()) return told(objects.status());
+  if (!objects.ok()) return reported(objects.status());
   for (auto& given : *objects) world_.model().put(*given.kind, std::move(given.object));
   return "";
 }
@@ -69,17 +69,17 @@ std::string Stage::reconcile(Words words, bool write) {
   if (!row) return "no controller " + words[0] + "\n";
   auto place = place_of(words.size() > 2 ? words[2] : std::string(row->primaries.front()->plural),
                         words[1], *world_.kinds());
-  if (!place.ok()) return told(place.status());
+  if (!place.ok()) return reported(place.status());
   ObjectName name{place->kind, place->namespace_, place->name};
   objects::View view = world_.model().view();
   const std::string key = std::string(row->name) + " " + name.path();
   LastPlan& last = last_[key];
-  auto [times, first_look] = times_.try_emplace(key);
-  times->second.begin_look(world_.clock().wall(), world_.clock().mono(), first_look);
+  auto [times, first_reconcile] = times_.try_emplace(key);
+  times->second.begin_reconcile(world_.clock().wall(), world_.clock().mono(), first_reconcile);
   const auto usage = world_.usage();
   Inputs inputs{world_.clock().wall(), random_.next(),        std::exchange(last, {}),
                 &times->second,        world_.tokens().get(), usage.get()};
-  auto plan = checked_look(*row, view, name, inputs);
+  auto plan = checked_reconcile(*row, view, name, inputs);
   std::string out = print(plan, view, full);
   if (!write) return out;
   api::WriteContext context;
@@ -106,7 +106,7 @@ std::string Stage::patch(const Words& words, const std::string& body, bool statu
   if (words.size() < 2) return "which object?\n";
   auto place = place_of(words[0], words[1], *world_.kinds());
   auto change = yaml::parse(body);
-  if (!place.ok() || !change.ok()) return told(place.ok() ? change.status() : place.status());
+  if (!place.ok() || !change.ok()) return reported(place.ok() ? change.status() : place.status());
   const auto& kind = *place->kind;
   auto& model = world_.model();
   auto stored = model.view().get(kind, place->namespace_, place->name);
@@ -120,9 +120,9 @@ std::string Stage::patch(const Words& words, const std::string& body, bool statu
   schema::Box next(*kind.structure);
   auto decoded =
       schema::decode_json_tree(tree, *kind.structure, next.get(), {schema::Strictness::strict});
-  if (!decoded.ok()) return told(decoded);
+  if (!decoded.ok()) return reported(decoded);
   if (!status)
-    return told(
+    return reported(
         model.commit(api::plan_update(model.context(), model.view(), kind, place->namespace_,
                                       place->name, std::move(next), api::Part::main)));
   model.put(kind, std::move(next));
@@ -132,7 +132,7 @@ std::string Stage::patch(const Words& words, const std::string& body, bool statu
 std::string Stage::remove(const Words& words) {
   if (words.size() < 3) return "which object?\n";
   auto place = place_of(words[1], words[2], *world_.kinds());
-  if (!place.ok()) return told(place.status());
+  if (!place.ok()) return reported(place.status());
   auto& model = world_.model();
   if (words[0] == "drop") {
     model.drop(*place->kind, place->namespace_, place->name);
@@ -142,8 +142,8 @@ std::string Stage::remove(const Words& words) {
   if (words.size() > 3)
     options.propagation =
         words[3] == "orphan" ? objects::Propagation::orphan : objects::Propagation::foreground;
-  return told(model.commit(api::plan_remove(model.context(), model.view(), *place->kind,
-                                            place->namespace_, place->name, options)));
+  return reported(model.commit(api::plan_remove(model.context(), model.view(), *place->kind,
+                                                place->namespace_, place->name, options)));
 }
 
 std::string Stage::show(const Words& words) {
@@ -196,7 +196,7 @@ std::string Stage::control(const Words& words) {
   if (verb == "leader") return world_.set_leader(words[1] == "on"), "";
   if (verb == "load") return world_.set_load(std::stoll(words[1])), "";
   auto duration = duration_of(words[1]);
-  if (!duration.ok()) return told(duration.status());
+  if (!duration.ok()) return reported(duration.status());
   if (verb == "run") return world_.run_for(*duration), "";
   if (verb == "advance") return world_.clock().advance(*duration), "";
   return "no command " + verb + "\n";

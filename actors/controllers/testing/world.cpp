@@ -107,12 +107,12 @@ void World::propose(log::Transaction transaction, Reply<store::Outcome> reply) {
 }
 
 void World::check_not_blind(const log::Transaction& transaction) {
-  for (const auto& guard : transaction.guards) {
-    const auto* at = std::get_if<log::guard::AtRevision>(&guard);
+  for (const auto& precondition : transaction.preconditions) {
+    const auto* at = std::get_if<log::precondition::AtRevision>(&precondition);
     if (!at) continue;
-    auto told = told_.find(at->key);
-    if (told == told_.end() || told->second.first != transaction.user) continue;
-    if (at->revision < told->second.second)
+    auto reported = reported_.find(at->key);
+    if (reported == reported_.end() || reported->second.first != transaction.user) continue;
+    if (at->revision < reported->second.second)
       blind_.push_back(transaction.user + " does not see its own write of " + at->key);
   }
 }
@@ -188,7 +188,7 @@ bool World::catch_up_one() {
   if (step.outcome.committed()) {
     Revision revision = step.outcome.first;  // of the first write; each one has its own
     for (const auto& key : step.keys) {
-      told_[key] = {step.user, revision};
+      reported_[key] = {step.user, revision};
       revision = revision.next();
     }
   }
@@ -296,15 +296,15 @@ void World::run_kubelet() {
   for (const auto& pod : model_.view().list<core::Pod>("")) {
     const auto& metadata = pod->metadata;
     const auto& kind = objects::View::kind_of<core::Pod>();
-    const bool going = !metadata.deletionTimestamp.is_zero();
-    if (going && metadata.finalizers.empty()) {
+    const bool terminating = !metadata.deletionTimestamp.is_zero();
+    if (terminating && metadata.finalizers.empty()) {
       model_.drop(kind, metadata.namespace_, metadata.name);
       continue;
     }
     const bool stays = pod->status.phase == "Running" && pod->spec.restartPolicy == "Always";
-    if (!going && stays)
+    if (!terminating && stays)
       if (auto next = restarted(*pod, now)) model_.put(kind, schema::Box::of(std::move(*next)));
-    if (is_finished(*pod) || (!going && stays)) continue;
+    if (is_finished(*pod) || (!terminating && stays)) continue;
     if (now <= metadata.creationTimestamp) continue;
     model_.put(kind, schema::Box::of(advanced(*pod, now)));
   }

@@ -123,7 +123,7 @@ class World {
   std::deque<Step> steps_;
   uint64_t proposal_count_ = 0, notification_count_ = 0;
   // By key: the user whose write of it was reported, and the revision.
-  std::map<std::string, std::pair<std::string, Revision>> told_;
+  std::map<std::string, std::pair<std::string, Revision>> reported_;
   std::vector<std::string> blind_;
   bool kubelet_ = false;
   std::optional<int64_t> load_milli_;

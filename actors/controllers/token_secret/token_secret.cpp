@@ -30,14 +30,14 @@ void push_secrets(const objects::View& view, const std::string& namespace_,
   });
 }
 
-void wake_for_account(const ObjectChange& seen, const objects::View& view,
-                      std::vector<ObjectName>& out) {
+void enqueue_for_account(const ObjectChange& seen, const objects::View& view,
+                         std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   push_secrets(view, metadata.namespace_, metadata.name, out);
 }
 
-void wake_for_certificate(const ObjectChange& seen, const objects::View& view,
-                          std::vector<ObjectName>& out) {
+void enqueue_for_certificate(const ObjectChange& seen, const objects::View& view,
+                             std::vector<ObjectName>& out) {
   const auto& metadata = seen.metadata();
   if (metadata.name == root_certificate_name && metadata.namespace_ == system_namespace)
     push_secrets(view, "", "", out);
@@ -75,8 +75,8 @@ void fill(core::Secret& secret, const TokenSecretController::Observed& observed,
 }  // namespace
 
 std::vector<Watch> TokenSecretController::watches() {
-  return {watch<core::ServiceAccount>(wake_for_account),
-          watch<core::ConfigMap>(wake_for_certificate)};
+  return {watch<core::ServiceAccount>(enqueue_for_account),
+          watch<core::ConfigMap>(enqueue_for_certificate)};
 }
 
 TokenSecretController::Observed TokenSecretController::observe(const objects::View& view,

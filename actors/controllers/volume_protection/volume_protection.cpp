@@ -13,7 +13,7 @@ namespace {
 
 // The node has stopped the pod, or somebody has deleted it by force.
 bool is_shut_down(const core::Pod& pod) {
-  return is_going(pod.metadata) && pod.metadata.deletionGracePeriodSeconds == 0;
+  return is_terminating(pod.metadata) && pod.metadata.deletionGracePeriodSeconds == 0;
 }
 
 // A pod without a node does not count, because nodes start no pod whose claim is being deleted.
@@ -36,8 +36,8 @@ objects::Plan unprotect(const T& object, std::string_view finalizer) {
   return plan;
 }
 
-void wake_for_pod(const ObjectChange& seen, const objects::View& view,
-                  std::vector<ObjectName>& out) {
+void enqueue_for_pod(const ObjectChange& seen, const objects::View& view,
+                     std::vector<ObjectName>& out) {
   for (const auto& box : {seen.before, seen.after}) {
     if (!box) continue;
     const auto& pod = box->as<core::Pod>();
@@ -45,7 +45,7 @@ void wake_for_pod(const ObjectChange& seen, const objects::View& view,
       const auto name = claim_of(pod, volume);
       if (name.empty()) continue;
       const auto claim = view.get<core::PersistentVolumeClaim>(pod.metadata.namespace_, name);
-      if (claim && is_going(claim->metadata))
+      if (claim && is_terminating(claim->metadata))
         out.push_back({&objects::View::kind_of<core::PersistentVolumeClaim>(),
                        pod.metadata.namespace_, name});
     }
@@ -68,12 +68,12 @@ bool refers_to(const schema::Box& box, const std::string& attributes) {
   return std::ranges::count(classes_of(box), attributes) > 0;
 }
 
-void wake_attributes(const ObjectChange& seen, const objects::View& view,
-                     std::vector<ObjectName>& out) {
+void enqueue_attributes(const ObjectChange& seen, const objects::View& view,
+                        std::vector<ObjectName>& out) {
   if (!seen.before) return;
   for (const auto& name : classes_of(*seen.before)) {
     const auto attributes = view.get<storage::VolumeAttributesClass>("", name);
-    if (attributes && is_going(attributes->metadata))
+    if (attributes && is_terminating(attributes->metadata))
       out.push_back({&objects::View::kind_of<storage::VolumeAttributesClass>(), "", name});
   }
 }
@@ -83,7 +83,7 @@ void wake_attributes(const ObjectChange& seen, const objects::View& view,
 ClaimProtectionController::Observed ClaimProtectionController::observe(const objects::View& view,
                                                                        const ObjectName& object) {
   auto claim = view.get<core::PersistentVolumeClaim>(object.namespace_, object.name);
-  if (!claim || !is_going(claim->metadata)) return {};
+  if (!claim || !is_terminating(claim->metadata)) return {};
   const bool used =
       std::ranges::any_of(pods_with_claim(view, object.namespace_, ClaimKind::volume, object.name),
                           [&](const auto& pod) { return uses(*pod, *claim); });
@@ -96,7 +96,7 @@ objects::Plan ClaimProtectionController::reconcile(const Observed& observed, con
 }
 
 std::vector<Watch> ClaimProtectionController::watches() {
-  return {watch<core::Pod>(wake_for_pod)};
+  return {watch<core::Pod>(enqueue_for_pod)};
 }
 
 VolumeProtectionController::Observed VolumeProtectionController::observe(const objects::View& view,
@@ -105,14 +105,14 @@ VolumeProtectionController::Observed VolumeProtectionController::observe(const o
 }
 
 objects::Plan VolumeProtectionController::reconcile(const Observed& volume, const Inputs&) {
-  if (!volume || !is_going(volume->metadata) || volume->status.phase == "Bound") return {};
+  if (!volume || !is_terminating(volume->metadata) || volume->status.phase == "Bound") return {};
   return unprotect(*volume, "kubernetes.io/pv-protection");
 }
 
 AttributesClassProtectionController::Observed AttributesClassProtectionController::observe(
     const objects::View& view, const ObjectName& object) {
   auto attributes = view.get<storage::VolumeAttributesClass>("", object.name);
-  if (!attributes || !is_going(attributes->metadata)) return {};
+  if (!attributes || !is_terminating(attributes->metadata)) return {};
   bool used = false;
   for (const auto* kind : {&objects::View::kind_of<core::PersistentVolume>(),
                            &objects::View::kind_of<core::PersistentVolumeClaim>()}) {
@@ -132,8 +132,8 @@ objects::Plan AttributesClassProtectionController::reconcile(const Observed& obs
 }
 
 std::vector<Watch> AttributesClassProtectionController::watches() {
-  return {watch<core::PersistentVolume>(wake_attributes),
-          watch<core::PersistentVolumeClaim>(wake_attributes)};
+  return {watch<core::PersistentVolume>(enqueue_attributes),
+          watch<core::PersistentVolumeClaim>(enqueue_attributes)};
 }
 
 }  // namespace shoal::controllers

@@ -176,7 +176,7 @@ class Client::Impl::Exchanging final : public Call,
   std::string input_;
   size_t body_bytes_ = 0;
   bool fresh_ = true;
-  bool told_head_ = false;
+  bool sent_head_ = false;
   bool upgraded_ = false;
   bool sending_ = false;  // bytes of write() are not sent yet
   bool finishing_ = false;
@@ -296,7 +296,7 @@ void Client::Impl::Exchanging::on_bytes(std::string_view bytes) {
       new_parser();  // status 100 or similar: the actual response follows
       continue;
     }
-    if (parser_->head_done() && !std::exchange(told_head_, true) && events_.on_start) {
+    if (parser_->head_done() && !std::exchange(sent_head_, true) && events_.on_start) {
       events_.on_start(parser_->head().status, parser_->head().headers);
     }
     if (*used == 0) return;

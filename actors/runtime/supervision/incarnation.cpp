@@ -11,31 +11,34 @@ namespace {
 using WakeAtom = caf::atom_constant<caf::atom("wake")>;
 using StopAtom = caf::atom_constant<caf::atom("stop")>;
 
-class Handle final : public CellHandle {
+class Handle final : public IncarnationHandle {
  public:
-  Handle(bool supervisor, std::shared_ptr<Mailbox> mailbox, ChildNews news, NotifyParent notify)
+  Handle(bool supervisor, std::shared_ptr<Mailbox> mailbox, ChildEvent child_event,
+         NotifyParent notify)
       : supervisor_(supervisor),
         mailbox_(std::move(mailbox)),
-        news_(std::move(news)),
+        news_(std::move(child_event)),
         notify_(std::move(notify)) {}
-  void set(const caf::actor& cell) { cell_ = caf::actor_cast<caf::actor_addr>(cell); }
+  void set(const caf::actor& incarnation) {
+    incarnation_ = caf::actor_cast<caf::actor_addr>(incarnation);
+  }
 
   void stop() override {
     // A supervisor has to end its children first and needs to handle messages for that.
     if (supervisor_) {
-      auto end = std::make_shared<ChildNews>();
-      end->what = ChildNews::What::end_yourself;
-      return SupervisorRef(mailbox_).send_unbounded(std::shared_ptr<const ChildNews>(end));
+      auto end = std::make_shared<ChildEvent>();
+      end->what = ChildEvent::What::end_yourself;
+      return SupervisorRef(mailbox_).send_unbounded(std::shared_ptr<const ChildEvent>(end));
     }
-    if (auto cell = caf::actor_cast<caf::actor>(cell_)) {
-      caf::anon_send<caf::message_priority::high>(cell, StopAtom::value);
+    if (auto incarnation = caf::actor_cast<caf::actor>(incarnation_)) {
+      caf::anon_send<caf::message_priority::high>(incarnation, StopAtom::value);
     }
   }
   void kill() override {
     // The high priority lets this message overtake all waiting ones.
-    if (auto cell = caf::actor_cast<caf::actor>(cell_)) {
+    if (auto incarnation = caf::actor_cast<caf::actor>(incarnation_)) {
       caf::anon_send<caf::message_priority::high>(
-          cell, caf::exit_msg{cell.address(), caf::exit_reason::kill});
+          incarnation, caf::exit_msg{incarnation.address(), caf::exit_reason::kill});
     }
   }
   void dismiss() override {
@@ -43,33 +46,33 @@ class Handle final : public CellHandle {
     kill();
   }
   Exit exit_when_killed() const { return dismissed_ ? Exit::shutdown : Exit::failure; }
-  void announce() override { notify(ChildNews::What::started, Exit::normal, ""); }
+  void announce() override { notify(ChildEvent::What::started, Exit::normal, ""); }
   void ended(Exit exit, std::string reason) {
-    notify(ChildNews::What::ended, exit, std::move(reason));
+    notify(ChildEvent::What::ended, exit, std::move(reason));
   }
 
  private:
-  void notify(ChildNews::What what, Exit exit, std::string reason) {
+  void notify(ChildEvent::What what, Exit exit, std::string reason) {
     if (notified_[static_cast<int>(what)].exchange(true)) return;
-    ChildNews news = news_;
-    news.what = what;
-    news.exit = exit;
-    news.reason = std::move(reason);
-    notify_(std::move(news));
+    ChildEvent child_event = news_;
+    child_event.what = what;
+    child_event.exit = exit;
+    child_event.reason = std::move(reason);
+    notify_(std::move(child_event));
   }
 
   const bool supervisor_;
   const std::shared_ptr<Mailbox> mailbox_;
-  const ChildNews news_;
+  const ChildEvent news_;
   const NotifyParent notify_;
   std::atomic<bool> notified_[2] = {};
   std::atomic<bool> dismissed_{false};
-  caf::actor_addr cell_;
+  caf::actor_addr incarnation_;
 };
 
-class Cell : public caf::event_based_actor {
+class Incarnation : public caf::event_based_actor {
  public:
-  Cell(caf::actor_config& config, CellWorld world, std::shared_ptr<Handle> handle)
+  Incarnation(caf::actor_config& config, IncarnationSetup world, std::shared_ptr<Handle> handle)
       : caf::event_based_actor(config), world_(std::move(world)), handle_(std::move(handle)) {}
 
   caf::behavior make_behavior() override;
@@ -87,7 +90,7 @@ class Cell : public caf::event_based_actor {
   template <class Action>
   bool guarded(Action action);
 
-  CellWorld world_;
+  IncarnationSetup world_;
   std::shared_ptr<Handle> handle_;
   std::unique_ptr<Context> context_;
   std::unique_ptr<ActorBase> body_;
@@ -103,7 +106,7 @@ class Cell : public caf::event_based_actor {
   bool ended_ = false;
 };
 
-caf::behavior Cell::make_behavior() {
+caf::behavior Incarnation::make_behavior() {
   set_exit_handler([this](caf::exit_msg& message) {
     end(handle_->exit_when_killed(), "killed");
     quit(std::move(message.reason));
@@ -115,13 +118,13 @@ caf::behavior Cell::make_behavior() {
           }};
 }
 
-void Cell::look() {
+void Incarnation::look() {
   if (ended_ || (!body_ && !start())) return;
   process();
 }
 
 template <class Action>
-bool Cell::guarded(Action action) {
+bool Incarnation::guarded(Action action) {
   try {
     action();
     return true;
@@ -137,8 +140,8 @@ bool Cell::guarded(Action action) {
 
 // Returns false if the previous incarnation is still attached to the mailbox, or if the start
 // failed.
-bool Cell::start() {
-  auto wake = [cell = caf::actor(this)] { caf::anon_send(cell, WakeAtom::value); };
+bool Incarnation::start() {
+  auto wake = [incarnation = caf::actor(this)] { caf::anon_send(incarnation, WakeAtom::value); };
   auto generation = world_.spec.mailbox->attach(std::move(wake), *world_.clock);
   if (!generation) return false;
   context_ = std::make_unique<Context>(Context::World{world_.path, world_.spec.mailbox, *generation,
@@ -161,9 +164,9 @@ bool Cell::start() {
   return !ended_;
 }
 
-void Cell::process() {
+void Incarnation::process() {
   RunningPage* page = world_.running_page;
-  for (size_t i = 0; i < cell_batch_max; ++i) {
+  for (size_t i = 0; i < batch_messages_max; ++i) {
     in_hand_ = world_.spec.mailbox->take();
     if (!in_hand_) return;
     if (page) page->begin(world_.path, in_hand_->id);
@@ -175,7 +178,7 @@ void Cell::process() {
   caf::anon_send(this, WakeAtom::value);
 }
 
-bool Cell::handle(const Letter& letter) {
+bool Incarnation::handle(const Letter& letter) {
   MonoTime now = world_.clock->mono();
   if (last_.size() == crash_messages_max) last_.erase(last_.begin());
   last_.push_back({letter.name, letter.trace, now});
@@ -189,13 +192,13 @@ bool Cell::handle(const Letter& letter) {
   return false;
 }
 
-void Cell::run(const Letter& letter) {
+void Incarnation::run(const Letter& letter) {
   auto* job = dynamic_cast<const JobLetter*>(&letter);
   if (!job) return body_->receive(letter);
   if (job->generation == context_->generation()) job->run();
 }
 
-void Cell::report(const std::string& reason) {
+void Incarnation::report(const std::string& reason) {
   CrashReport report;
   report.path = world_.path;
   report.kind = world_.spec.kind;
@@ -209,7 +212,7 @@ void Cell::report(const std::string& reason) {
 }
 
 // Every incarnation ends here, whatever the reason. None of its code runs after detach().
-void Cell::end(Exit exit, std::string reason) {
+void Incarnation::end(Exit exit, std::string reason) {
   if (std::exchange(ended_, true)) return;
   if (in_hand_ && exit == Exit::failure) {
     quarantined_ = world_.spec.mailbox->put_back(std::move(in_hand_));
@@ -227,14 +230,15 @@ void Cell::end(Exit exit, std::string reason) {
 
 }  // namespace
 
-std::shared_ptr<CellHandle> spawn_cell(caf::actor_system& system, CellWorld world) {
+std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
+                                                     IncarnationSetup world) {
   auto handle = std::make_shared<Handle>(world.spec.rules.type == ChildType::supervisor,
-                                         world.spec.mailbox, world.news, world.notify);
+                                         world.spec.mailbox, world.child_event, world.notify);
   world.record->starting(handle);
   world.alive->fetch_add(1);
-  caf::actor cell = system.spawn<Cell, caf::lazy_init>(std::move(world), handle);
-  handle->set(cell);
-  caf::anon_send(cell, WakeAtom::value);
+  caf::actor incarnation = system.spawn<Incarnation, caf::lazy_init>(std::move(world), handle);
+  handle->set(incarnation);
+  caf::anon_send(incarnation, WakeAtom::value);
   return handle;
 }
 

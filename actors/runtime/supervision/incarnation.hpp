@@ -15,12 +15,12 @@
 
 namespace shoal {
 
-constexpr size_t cell_batch_max = 50;  // messages handled before other cells get their turn
+constexpr size_t batch_messages_max = 50;  // messages handled before other cells get their turn
 
-struct CellWorld {
+struct IncarnationSetup {
   ActorSpec spec;
   std::string path;
-  ChildNews news;
+  ChildEvent child_event;
   NotifyParent notify;
   uint64_t seed = 0;
   std::shared_ptr<Record> record;
@@ -33,6 +33,7 @@ struct CellWorld {
 };
 
 // Starts the cell. Its handle is stored in the record before the cell runs.
-std::shared_ptr<CellHandle> spawn_cell(caf::actor_system& system, CellWorld world);
+std::shared_ptr<IncarnationHandle> spawn_incarnation(caf::actor_system& system,
+                                                     IncarnationSetup world);
 
 }  // namespace shoal

@@ -33,9 +33,9 @@ Record::Record(std::string path, std::string_view kind, bool supervisor,
                std::shared_ptr<Mailbox> mailbox)
     : path_(std::move(path)), kind_(kind), supervisor_(supervisor), mailbox_(std::move(mailbox)) {}
 
-void Record::starting(std::shared_ptr<CellHandle> cell) {
+void Record::starting(std::shared_ptr<IncarnationHandle> incarnation) {
   std::lock_guard lock(mutex_);
-  cell_.swap(cell);
+  incarnation_.swap(incarnation);
   ++starts_;
 }
 
@@ -46,11 +46,11 @@ void Record::running(uint64_t generation, WallTime now) {
   started_ = now;
 }
 
-void Record::ended(const CellHandle* cell) {
-  std::shared_ptr<CellHandle> gone;
+void Record::ended(const IncarnationHandle* incarnation) {
+  std::shared_ptr<IncarnationHandle> gone;
   std::lock_guard lock(mutex_);
-  if (cell_.get() != cell) return;
-  gone.swap(cell_);
+  if (incarnation_.get() != incarnation) return;
+  gone.swap(incarnation_);
   up_ = false;
   handling_since_ = {};
 }
@@ -110,9 +110,9 @@ ActorView Record::view(MonoTime now) const {
   return view;
 }
 
-std::shared_ptr<CellHandle> Record::cell() const {
+std::shared_ptr<IncarnationHandle> Record::incarnation() const {
   std::lock_guard lock(mutex_);
-  return cell_;
+  return incarnation_;
 }
 
 std::shared_ptr<Record> Registry::record(const std::string& path, std::string_view kind,

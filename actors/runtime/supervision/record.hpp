@@ -17,9 +17,9 @@
 namespace shoal {
 
 // Controls a running incarnation from outside. stop() and kill() overtake all waiting messages.
-class CellHandle {
+class IncarnationHandle {
  public:
-  virtual ~CellHandle() = default;
+  virtual ~IncarnationHandle() = default;
   virtual void stop() = 0;  // lets the current message finish
   virtual void kill() = 0;
   virtual void dismiss() = 0;   // as kill, by its supervisor's plan: no death, and not reported
@@ -31,16 +31,16 @@ class Record {
   Record(std::string path, std::string_view kind, bool supervisor,
          std::shared_ptr<Mailbox> mailbox);
 
-  void starting(std::shared_ptr<CellHandle> cell);
+  void starting(std::shared_ptr<IncarnationHandle> incarnation);
   void running(uint64_t generation, WallTime now);
-  void ended(const CellHandle* cell);
+  void ended(const IncarnationHandle* incarnation);
   void degraded(bool degraded);
   void begin(std::string_view message, MonoTime now);
   void finish();
   void crashed(CrashReport report);
 
   ActorView view(MonoTime now) const;
-  std::shared_ptr<CellHandle> cell() const;
+  std::shared_ptr<IncarnationHandle> incarnation() const;
   const std::shared_ptr<Mailbox>& mailbox() const { return mailbox_; }
   bool supervisor() const { return supervisor_; }
 
@@ -51,7 +51,7 @@ class Record {
   const std::shared_ptr<Mailbox> mailbox_;
 
   mutable std::mutex mutex_;
-  std::shared_ptr<CellHandle> cell_;
+  std::shared_ptr<IncarnationHandle> incarnation_;
   bool up_ = false;
   bool degraded_ = false;
   uint64_t generation_ = 0;

@@ -14,7 +14,7 @@ namespace shoal {
 
 // A message about a child, sent by its cell to its supervisor; or (end_yourself) an order to a
 // supervisor from its own supervisor.
-struct ChildNews {
+struct ChildEvent {
   enum class What : uint8_t { started, ended, end_yourself };
   What what = What::started;
   std::string id;
@@ -23,15 +23,16 @@ struct ChildNews {
   Exit exit = Exit::normal;
   std::string reason;
 };
-using NotifyParent = std::function<void(ChildNews)>;
+using NotifyParent = std::function<void(ChildEvent)>;
 
 class Spawner {
  public:
   virtual ~Spawner() = default;
   // Starts one incarnation. `news` is completed and sent with `notify`: `started` once, then
   // `ended` once.
-  virtual std::shared_ptr<CellHandle> spawn(const ActorSpec& spec, const std::string& path,
-                                            ChildNews news, NotifyParent notify, uint64_t seed) = 0;
+  virtual std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
+                                                   ChildEvent child_event, NotifyParent notify,
+                                                   uint64_t seed) = 0;
   // Call this when the supervisor has tried to start all its children.
   virtual void supervisor_started(const std::string& path) = 0;
   virtual void mark_degraded(const std::string& path, bool degraded) = 0;

@@ -32,8 +32,8 @@ struct StopChild {
   std::string id;
   Reply<Done> reply;
 };
-struct ChildNews;  // sent by a child's cell only
-using SupervisorMail = std::variant<StartChild, StopChild, std::shared_ptr<const ChildNews>>;
+struct ChildEvent;  // sent by a child's cell only
+using SupervisorMail = std::variant<StartChild, StopChild, std::shared_ptr<const ChildEvent>>;
 using SupervisorRef = Ref<SupervisorMail>;
 
 constexpr size_t supervisor_letters_max = 65536;

@@ -49,8 +49,8 @@ SupervisorActor::SupervisorActor(Context& context, SupervisorFlags flags,
 // ones have ended.
 SupervisorActor::~SupervisorActor() {
   for (auto& [id, run] : runs_) {
-    if (!run.cell) continue;
-    run.cell->kill();
+    if (!run.incarnation) continue;
+    run.incarnation->kill();
     const ActorSpec* child = spec(id);
     if (!child || child->rules.restart != Restart::temporary) continue;
     child->mailbox->close();
@@ -85,18 +85,18 @@ void SupervisorActor::on(const StopChild& m) {
   step(RemoveChild{m.id});
 }
 
-void SupervisorActor::on(const std::shared_ptr<const ChildNews>& news) {
-  if (news->what == ChildNews::What::end_yourself) return step(EndFamily{"told to end"});
-  if (news->parent_generation != context().generation()) return;
-  auto run = runs_.find(news->id);
-  if (run == runs_.end() || run->second.number != news->run) return;
-  if (news->what == ChildNews::What::started) {
+void SupervisorActor::on(const std::shared_ptr<const ChildEvent>& child_event) {
+  if (child_event->what == ChildEvent::What::end_yourself) return step(EndFamily{"told to end"});
+  if (child_event->parent_generation != context().generation()) return;
+  auto run = runs_.find(child_event->id);
+  if (run == runs_.end() || run->second.number != child_event->run) return;
+  if (child_event->what == ChildEvent::What::started) {
     for (auto& reply : std::exchange(run->second.started, {})) reply.answer(Done{});
-    return step(ChildStarted{news->id});
+    return step(ChildStarted{child_event->id});
   }
-  run->second.cell = nullptr;
+  run->second.incarnation = nullptr;
   run->second.number = 0;
-  step(ChildEnded{news->id, news->exit});
+  step(ChildEnded{child_event->id, child_event->exit});
 }
 
 void SupervisorActor::step(const std::optional<FamilyEvent>& event) {
@@ -114,28 +114,28 @@ void SupervisorActor::step(const std::optional<FamilyEvent>& event) {
 void SupervisorActor::carry_out(const StartChildNow& action) {
   const ActorSpec* child = spec(action.id);
   if (!child) return;
-  ChildNews news;
-  news.id = action.id;
-  news.parent_generation = context().generation();
-  news.run = ++next_run_;
+  ChildEvent child_event;
+  child_event.id = action.id;
+  child_event.parent_generation = context().generation();
+  child_event.run = ++next_run_;
   Run& run = runs_[action.id];
-  run.number = news.run;
-  auto notify = [self = self()](ChildNews n) {
-    self.send_unbounded(std::make_shared<const ChildNews>(std::move(n)));
+  run.number = child_event.run;
+  auto notify = [self = self()](ChildEvent n) {
+    self.send_unbounded(std::make_shared<const ChildEvent>(std::move(n)));
   };
-  run.cell = context().spawner().spawn(*child, path_of(action.id), std::move(news),
-                                       std::move(notify), context().random().next());
+  run.incarnation = context().spawner().spawn(*child, path_of(action.id), std::move(child_event),
+                                              std::move(notify), context().random().next());
 }
 
 void SupervisorActor::carry_out(const StopChildNow& action) {
   auto run = runs_.find(action.id);
-  if (run == runs_.end() || !run->second.cell) return;
+  if (run == runs_.end() || !run->second.incarnation) return;
   if (!action.how.infinity && action.how.grace <= Duration::zero())
-    return run->second.cell->dismiss();
-  run->second.cell->stop();
+    return run->second.incarnation->dismiss();
+  run->second.incarnation->stop();
   if (action.how.infinity) return;
-  auto kill = [weak = std::weak_ptr(run->second.cell)] {
-    if (auto cell = weak.lock()) cell->kill();
+  auto kill = [weak = std::weak_ptr(run->second.incarnation)] {
+    if (auto incarnation = weak.lock()) incarnation->kill();
   };
   context().later(action.how.grace, std::move(kill), "grace");
 }

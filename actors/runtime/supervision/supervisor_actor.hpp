@@ -14,7 +14,7 @@
 namespace shoal {
 
 class SupervisorActor final
-    : public Actor<SupervisorActor, StartChild, StopChild, std::shared_ptr<const ChildNews>> {
+    : public Actor<SupervisorActor, StartChild, StopChild, std::shared_ptr<const ChildEvent>> {
  public:
   // The specs of all children, with the order in which they were added. Only one incarnation uses
   // it at a time.
@@ -29,12 +29,12 @@ class SupervisorActor final
   Status start() override;
   void on(const StartChild& m);
   void on(const StopChild& m);
-  void on(const std::shared_ptr<const ChildNews>& news);
+  void on(const std::shared_ptr<const ChildEvent>& child_event);
 
  private:
   struct Run {
     uint64_t number = 0;
-    std::shared_ptr<CellHandle> cell;
+    std::shared_ptr<IncarnationHandle> incarnation;
     std::vector<Reply<Done>> started;  // replies to send after the first start
     std::vector<Reply<Done>> ended;
   };

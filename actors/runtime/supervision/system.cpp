@@ -77,8 +77,9 @@ class RealSystem final : public System, public Spawner {
   std::optional<MonoTime> next_timer() const override { return timers_->next(); }
   size_t fire_timers() override { return timers_->fire_due(options_.clock->mono()); }
 
-  std::shared_ptr<CellHandle> spawn(const ActorSpec& spec, const std::string& path, ChildNews news,
-                                    NotifyParent notify, uint64_t seed) override;
+  std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
+                                           ChildEvent child_event, NotifyParent notify,
+                                           uint64_t seed) override;
   void supervisor_started(const std::string& path) override;
   void mark_degraded(const std::string& path, bool degraded) override;
   void forget(const std::string& path) override { registry_.forget(path); }
@@ -124,19 +125,19 @@ void RealSystem::run(SupervisorFlags flags, std::vector<ActorSpec> children) {
 }
 
 void RealSystem::start_root() {
-  auto notify = [this](ChildNews news) {
-    if (news.what != ChildNews::What::ended || stopping_) return;
+  auto notify = [this](ChildEvent child_event) {
+    if (child_event.what != ChildEvent::What::ended || stopping_) return;
     timers_->schedule(options_.clock->mono() + root_retry, [this] {
       if (!stopping_) start_root();
     });
   };
-  spawn(root_, options_.node, ChildNews{}, std::move(notify), options_.seed);
+  spawn(root_, options_.node, ChildEvent{}, std::move(notify), options_.seed);
 }
 
 void RealSystem::stop(Duration grace) {
   if (stopping_.exchange(true)) return;
   if (auto root = registry_.find(options_.node)) {
-    if (auto cell = root->cell()) cell->stop();
+    if (auto incarnation = root->incarnation()) incarnation->stop();
   }
   wait_for_end(grace);
   if (alive_ > 0) {
@@ -160,7 +161,7 @@ void RealSystem::wait_for_end(Duration limit) {
 void RealSystem::kill_all() {
   for (const auto& record : registry_.all()) {
     record->mailbox()->suspend(false);
-    if (auto cell = record->cell()) cell->kill();
+    if (auto incarnation = record->incarnation()) incarnation->kill();
   }
 }
 
@@ -186,9 +187,9 @@ Result<std::shared_ptr<Record>> RealSystem::target(const std::string& path) cons
 
 Status RealSystem::kill(const std::string& path) {
   SHOAL_ASSIGN(auto record, target(path));
-  auto cell = record->cell();
-  if (!cell) return {Code::unavailable, path + " is not running"};
-  cell->kill();
+  auto incarnation = record->incarnation();
+  if (!incarnation) return {Code::unavailable, path + " is not running"};
+  incarnation->kill();
   return {};
 }
 
@@ -225,12 +226,13 @@ size_t RealSystem::run_ready(size_t jobs_max) {
   return ran;
 }
 
-std::shared_ptr<CellHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
-                                              ChildNews news, NotifyParent notify, uint64_t seed) {
-  CellWorld world;
+std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
+                                                     ChildEvent child_event, NotifyParent notify,
+                                                     uint64_t seed) {
+  IncarnationSetup world;
   world.spec = spec;
   world.path = path;
-  world.news = std::move(news);
+  world.child_event = std::move(child_event);
   world.notify = std::move(notify);
   world.seed = seed;
   world.record =
@@ -241,18 +243,19 @@ std::shared_ptr<CellHandle> RealSystem::spawn(const ActorSpec& spec, const std::
   world.running_page = options_.running_page;
   world.on_crash = &options_.on_crash;
   world.alive = &alive_;
-  if (!dedicated_ || path != options_.dedicated_path) return spawn_cell(*caf_, std::move(world));
-  auto cell = spawn_cell(dedicated_->system, std::move(world));
+  if (!dedicated_ || path != options_.dedicated_path)
+    return spawn_incarnation(*caf_, std::move(world));
+  auto incarnation = spawn_incarnation(dedicated_->system, std::move(world));
   // Spawning leaves a reference to the system's logger in the calling thread. The destructor of the
   // dedicated system would wait for that reference forever.
   CAF_SET_LOGGER_SYS(caf_.get());
-  return cell;
+  return incarnation;
 }
 
 void RealSystem::supervisor_started(const std::string& path) {
   auto record = registry_.find(path);
   if (!record) return;
-  if (auto cell = record->cell()) cell->announce();
+  if (auto incarnation = record->incarnation()) incarnation->announce();
 }
 
 void RealSystem::mark_degraded(const std::string& path, bool degraded) {

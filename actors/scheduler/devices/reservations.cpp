@@ -24,7 +24,7 @@ Result<log::Transaction> plan_claim_write(const api::WriteContext& context,
                api::plan_update(context, view, kind, metadata.namespace_, metadata.name,
                                 schema::Box::of(next), api::Part::status));
   if (planned.unchanged) {
-    planned.transaction.guards.push_back(log::guard::AtRevision{
+    planned.transaction.preconditions.push_back(log::precondition::AtRevision{
         objects::key_of(kind, metadata.namespace_, metadata.name), stored.revision});
   } else if (!stored->status.allocation &&
              !std::ranges::count(metadata.finalizers, claim_finalizer)) {

@@ -165,22 +165,22 @@ store::Resources SchedulerActor::watched_resources() {
 }
 
 Status SchedulerActor::start() {
-  look();
+  reconcile();
   return {};
 }
 
 void SchedulerActor::on(const Changed&) {
   state_->missed_change |= state_->target.has_value();
-  look();
+  reconcile();
 }
 
-void SchedulerActor::look() {
+void SchedulerActor::reconcile() {
   auto& s = *state_;
   if (s.raising || s.round.in_flight) return;  // called again afterwards
   // All actors that poll do so at the same multiples of the period, so that the process wakes up
   // only once.
   const Duration every = s.setup->bounds.poll;
-  look_later(every - context().now().time_since_epoch() % every);
+  check_later(every - context().now().time_since_epoch() % every);
   if (!s.hosts()) {
     if (s.measures && s.drawn) s.measures->show({});
     if (s.drawn) s.scheduler_state = {};
@@ -195,7 +195,7 @@ void SchedulerActor::look() {
     if (s.drawn && newest.revision() < s.seen) return;
     s.target = std::move(newest);
   }
-  if (const auto wait = s.catch_up(context().now())) return look_later(*wait);
+  if (const auto wait = s.catch_up(context().now())) return check_later(*wait);
   const objects::View view = *std::exchange(s.target, std::nullopt);
   s.scheduler_state.settle();
   run_round(view);
@@ -203,19 +203,19 @@ void SchedulerActor::look() {
   if (s.round.in_flight) return;
   // Notifications that arrived while the state was catching up had no effect.
   const bool behind = std::exchange(s.missed_change, false);
-  if (behind || s.scheduler_state.queue.sizes().active > 0) return look_later({});
+  if (behind || s.scheduler_state.queue.sizes().active > 0) return check_later({});
   if (auto due = s.scheduler_state.queue.next_due())
-    look_later(std::clamp(*due - context().now(), Duration{}, s.setup->bounds.poll));
+    check_later(std::clamp(*due - context().now(), Duration{}, s.setup->bounds.poll));
 }
 
-void SchedulerActor::look_later(Duration delay) {
+void SchedulerActor::check_later(Duration delay) {
   auto& s = *state_;
   if (s.timer) context().cancel(*s.timer);
   s.timer = context().later(
       delay,
       [this] {
         state_->timer.reset();
-        look();
+        reconcile();
       },
       "look");
 }
@@ -233,9 +233,9 @@ void SchedulerActor::raise_epoch(const objects::View& view) {
     auto& s = *state_;
     s.raising = false;
     s.drawn = false;
-    if (!outcome.ok()) return look_later(after_trouble);
+    if (!outcome.ok()) return check_later(after_trouble);
     if (outcome->committed()) s.epoch = next;
-    look_later({});
+    check_later({});
   };
   s.setup->propose(std::move(raise),
                    reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)));
@@ -322,7 +322,7 @@ void SchedulerActor::propose(Proposal proposal) {
     if (!outcome.ok() || !s.epoch) s.round.trouble = true;
     if (--s.round.in_flight) return;
     hand_over_reports();
-    s.round.trouble ? look_later(after_trouble) : look();
+    s.round.trouble ? check_later(after_trouble) : reconcile();
   };
   s.setup->propose(std::move(transaction),
                    reply_here<store::Outcome>(s.setup->bounds.outcome_deadline, std::move(then)));

@@ -69,7 +69,7 @@ struct SchedulerSetup {
   std::function<objects::View()> view;
   std::shared_ptr<objects::Cache> cache;
   std::function<Result<store::Changes>(store::Resources wanted, Revision after,
-                                       size_t looked_at_max)>
+                                       size_t examined_max)>
       changes;
   // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
   // The error `timeout` or `unavailable` means that the outcome will never be known; after any
@@ -108,8 +108,8 @@ class SchedulerActor final : public Actor<SchedulerActor, Changed, Explain> {
 
  private:
   struct State;
-  void look();
-  void look_later(Duration delay);
+  void reconcile();
+  void check_later(Duration delay);
   void raise_epoch(const objects::View& view);
   void run_round(const objects::View& view);
   void park_failed(const std::vector<std::pair<size_t, Status>>& impossible);

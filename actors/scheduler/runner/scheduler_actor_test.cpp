@@ -178,8 +178,9 @@ TEST_P(Scheduler, is_refused_by_what_was_put_on_the_node_meanwhile_and_chooses_a
   w.replica.pod("mine cpu=1");
   w.start();
   ASSERT_EQ(w.replica.waiting(), 1u);
-  const auto& guard = std::get<log::guard::PlacementSequence>(w.replica.peek(0).guards.at(1));
-  const std::string first = guard.node;
+  const auto& precondition =
+      std::get<log::precondition::PlacementSequence>(w.replica.peek(0).preconditions.at(1));
+  const std::string first = precondition.node;
   w.replica.pod("theirs cpu=1 on=" + first);
   EXPECT_EQ(w.replica.let_in().refusal, store::Refusal::placement_sequence);
   w.run_dry();

@@ -35,7 +35,7 @@ struct AdmissionRequest : ResourceAction {
   // The new object; null for remove. Its type is that of the subresource if this has its own, such
   // as core::Binding.
   schema::Box* object;
-  // A plugin that relies on some state adds a guard for it to the transaction.
+  // A plugin that relies on some state adds a precondition for it to the transaction.
   PlannedWrite& planned;
   webhook::Rounds rounds = {};
 
@@ -68,7 +68,7 @@ Result<DisabledPlugins> choose_plugins(const std::vector<std::string>& enabled,
 
 ResourceName resource_name(const schema::Kind& kind);
 // Writes several errors as Kubernetes does: [first, second]
-std::string listed(const std::vector<std::string>& faults);
+std::string listed(const std::vector<std::string>& errors);
 // Returns Forbidden for the object of the request.
 Status refuse(const AdmissionRequest& request, std::string_view why,
               std::vector<Cause> causes = {});

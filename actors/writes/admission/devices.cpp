@@ -18,11 +18,11 @@ Status check_admin_access(const AdmissionRequest& request,
   for (size_t i = 0; i < spec.devices.requests.size(); ++i) {
     const auto& exactly = spec.devices.requests[i].exactly;
     if (!exactly || exactly->adminAccess != true) continue;
-    const auto fault = schema::forbidden(
+    const auto error = schema::forbidden(
         "spec.devices.requests[" + std::to_string(i) + "].adminAccess",
         "admin access to devices requires the `resource.kubernetes.io/admin-access: true` label on "
         "the containing namespace");
-    return invalid(resource_name(request.kind), request.name, {fault});
+    return invalid(resource_name(request.kind), request.name, {error});
   }
   return {};
 }

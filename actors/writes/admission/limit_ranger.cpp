@@ -58,7 +58,7 @@ void set_defaults(const core::LimitRange& range, core::Pod& pod) {
 // Compares the amounts of one object with the limits for its type.
 class Check {
  public:
-  explicit Check(std::vector<std::string>& faults) : faults_(faults) {}
+  explicit Check(std::vector<std::string>& errors) : errors_(errors) {}
 
   void container_or_pod(const core::LimitRangeItem& item, const Amounts& requests,
                         const Amounts& limits) {
@@ -126,13 +126,13 @@ class Check {
       add(fmt::format("{}, but provided ratio is {:f}", rule, actual));
   }
 
-  void add(std::string fault) {
-    constexpr size_t faults_max = 100;
-    if (faults_.size() < faults_max && std::ranges::find(faults_, fault) == faults_.end())
-      faults_.push_back(std::move(fault));
+  void add(std::string error) {
+    constexpr size_t errors_max = 100;
+    if (errors_.size() < errors_max && std::ranges::find(errors_, error) == errors_.end())
+      errors_.push_back(std::move(error));
   }
 
-  std::vector<std::string>& faults_;
+  std::vector<std::string>& errors_;
 };
 
 void check_pod_limits(const core::LimitRangeItem& item, const core::PodSpec& spec, Check& check) {
@@ -173,8 +173,8 @@ Status set_default_limits(AdmissionRequest& request) {
 Status check_limits(AdmissionRequest& request) {
   if (!has_limits(request)) return {};
   for (const auto& range : request.view.list<core::LimitRange>(request.namespace_)) {
-    std::vector<std::string> faults;
-    Check check(faults);
+    std::vector<std::string> errors;
+    Check check(errors);
     for (const auto& item : range->spec.limits) {
       if (request.object->is<core::Pod>())
         check_pod_limits(item, request.object->as<core::Pod>().spec, check);
@@ -182,7 +182,7 @@ Status check_limits(AdmissionRequest& request) {
         check.claim(item,
                     request.object->as<core::PersistentVolumeClaim>().spec.resources.requests);
     }
-    if (!faults.empty()) return refuse(request, listed(faults));
+    if (!errors.empty()) return refuse(request, listed(errors));
   }
   return {};
 }

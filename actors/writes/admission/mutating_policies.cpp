@@ -76,13 +76,13 @@ Result<json::Value> merged(const schema::Kind& version, json::Value tree,
                            const json::Value& partial) {
   if (custom::as_custom(version)) return patch::apply_merge_patch(std::move(tree), partial);
   const apply::Rule rule = apply::rule_of(*version.structure);
-  std::vector<std::string> faults, atomic;
-  apply::fields_of(partial, rule, faults);
-  if (!faults.empty())
+  std::vector<std::string> errors, atomic;
+  apply::fields_of(partial, rule, errors);
+  if (!errors.empty())
     return Status(Code::invalid,
                   "error applying patch: failed to convert patch object to typed "
                   "object: " +
-                      joined(faults, "; "));
+                      joined(errors, "; "));
   find_atomic(partial, rule, "", atomic);
   if (!atomic.empty())
     return Status(Code::invalid,

@@ -37,8 +37,8 @@ Status check_namespace_lifecycle(AdmissionRequest& request) {
                       " because it is being terminated",
                   {{"NamespaceTerminating", "namespace " + namespace_ + " is being terminated",
                     "metadata.namespace"}});
-  request.planned.transaction.guards.push_back(
-      log::guard::NamespaceActive{store::namespace_key(namespace_)});
+  request.planned.transaction.preconditions.push_back(
+      log::precondition::NamespaceActive{store::namespace_key(namespace_)});
   return {};
 }
 

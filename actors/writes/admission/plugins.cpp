@@ -96,8 +96,8 @@ ResourceName resource_name(const schema::Kind& kind) {
   return {std::string(kind.group), std::string(kind.plural), std::string(kind.kind)};
 }
 
-std::string listed(const std::vector<std::string>& faults) {
-  return faults.size() == 1 ? faults.front() : "[" + joined(faults, ", ") + "]";
+std::string listed(const std::vector<std::string>& errors) {
+  return errors.size() == 1 ? errors.front() : "[" + joined(errors, ", ") + "]";
 }
 
 Status refuse(const AdmissionRequest& request, std::string_view why, std::vector<Cause> causes) {

@@ -53,8 +53,8 @@ bool has_new_images(const core::PodSpec& next, const core::PodSpec& old) {
 
 pod_security::Policy policy_in(const AdmissionRequest& request) {
   const auto namespace_ = request.view.get<core::Namespace>("", request.namespace_);
-  std::vector<Cause> faults;  // a namespace with invalid labels is treated as restricted
-  return namespace_ ? pod_security::policy_of(namespace_->metadata.labels, faults)
+  std::vector<Cause> errors;  // a namespace with invalid labels is treated as restricted
+  return namespace_ ? pod_security::policy_of(namespace_->metadata.labels, errors)
                     : pod_security::Policy();
 }
 
@@ -125,14 +125,14 @@ void warn_about_pods(AdmissionRequest& request, const pod_security::Standard& st
 }
 
 Status check_namespace(AdmissionRequest& request) {
-  std::vector<Cause> faults, old_faults;
+  std::vector<Cause> errors, old_faults;
   const auto next =
-      pod_security::policy_of(request.object->as<core::Namespace>().metadata.labels, faults);
+      pod_security::policy_of(request.object->as<core::Namespace>().metadata.labels, errors);
   pod_security::Policy old;
   if (request.old)
     old = pod_security::policy_of(request.old->as<core::Namespace>().metadata.labels, old_faults);
-  if (!faults.empty() && faults != old_faults)
-    return invalid(resource_name(request.kind), request.name, std::move(faults));
+  if (!errors.empty() && errors != old_faults)
+    return invalid(resource_name(request.kind), request.name, std::move(errors));
   const bool is_relaxed =
       next.enforce.minor == old.enforce.minor && next.enforce.level <= old.enforce.level;
   if (request.old && !is_relaxed && next.enforce.level != pod_security::Level::privileged)

@@ -90,14 +90,14 @@ cel::Value PolicyInput::evaluate(const std::string& expression) {
 
 Result<bool> PolicyInput::matches(
     const std::vector<admissionregistration::MatchCondition>& conditions) {
-  std::vector<std::string> faults;
+  std::vector<std::string> errors;
   for (const auto& condition : conditions) {
     const auto value = evaluate(condition.expression);
     if (value.is_false()) return false;
-    if (value.is_error()) faults.push_back(value.message());
+    if (value.is_error()) errors.push_back(value.message());
   }
-  if (faults.empty()) return true;
-  return Status(Code::invalid, listed(faults));
+  if (errors.empty()) return true;
+  return Status(Code::invalid, listed(errors));
 }
 
 }  // namespace shoal::api

@@ -14,7 +14,7 @@ namespace {
 
 using admissionregistration::MutatingAdmissionPolicy;
 using admissionregistration::ValidatingAdmissionPolicy;
-using Faults = std::vector<Cause>;
+using FieldErrors = std::vector<Cause>;
 using Declarations = std::vector<cel::Declaration>;
 
 constexpr size_t annotations_max = 20;
@@ -37,7 +37,7 @@ bool is_identifier(std::string_view name) {
 
 class PolicyCheck {
  public:
-  PolicyCheck(bool has_parameters, Faults& faults) : faults_(faults) {
+  PolicyCheck(bool has_parameters, FieldErrors& errors) : errors_(errors) {
     for (const char* name :
          {"object", "oldObject", "request", "namespaceObject", "variables", "authorizer"})
       known_.push_back({name});
@@ -95,21 +95,21 @@ class PolicyCheck {
 
   void require(const std::string& path, std::string_view why) {
     // The schema may have found the same.
-    const auto fault = schema::required(path, why);
-    std::erase_if(faults_, [&](const Cause& known) {
-      return known.field == path && known.reason == fault.reason;
+    const auto error = schema::required(path, why);
+    std::erase_if(errors_, [&](const Cause& known) {
+      return known.field == path && known.reason == error.reason;
     });
-    faults_.push_back(fault);
+    errors_.push_back(error);
   }
   void refuse(const std::string& path, std::string_view value, std::string_view why) {
-    faults_.push_back(schema::invalid(path, schema::quoted(value), why));
+    errors_.push_back(schema::invalid(path, schema::quoted(value), why));
   }
-  Faults& faults() { return faults_; }
+  FieldErrors& errors() { return errors_; }
 
  private:
   void conditions(const std::vector<admissionregistration::MatchCondition>& list) {
     if (list.size() > conditions_max)
-      faults_.push_back(schema::too_many("spec.matchConditions", list.size(), conditions_max));
+      errors_.push_back(schema::too_many("spec.matchConditions", list.size(), conditions_max));
     std::set<std::string_view> names;
     for (size_t i = 0; i < list.size(); ++i) {
       const std::string path = item("matchConditions", i);
@@ -119,20 +119,20 @@ class PolicyCheck {
       else if (!names.insert(list[i].name).second)
         add_duplicate(path + ".name", list[i].name);
       else
-        for (const auto& fault : schema::check_qualified_name(list[i].name))
-          refuse(path + ".name", list[i].name, fault);
+        for (const auto& error : schema::check_qualified_name(list[i].name))
+          refuse(path + ".name", list[i].name, error);
     }
   }
 
   void add_duplicate(const std::string& path, const std::string& name) {
-    std::erase_if(faults_, [&](const Cause& known) {
+    std::erase_if(errors_, [&](const Cause& known) {
       return known.reason == "FieldValueDuplicate" && path.starts_with(known.field);
     });
-    faults_.push_back(schema::duplicate(path, schema::quoted(name)));
+    errors_.push_back(schema::duplicate(path, schema::quoted(name)));
   }
 
   Declarations known_;
-  Faults& faults_;
+  FieldErrors& errors_;
 };
 
 void check_validation(const admissionregistration::Validation& validation, const std::string& path,
@@ -151,7 +151,7 @@ void check_validation(const admissionregistration::Validation& validation, const
     check.refuse(path + ".message", validation.message, "must not contain line breaks");
   static const std::vector<std::string> reasons = {"Forbidden", "Invalid", "RequestEntityTooLarge"};
   if (validation.reason && std::ranges::find(reasons, *validation.reason) == reasons.end())
-    check.faults().push_back(
+    check.errors().push_back(
         schema::not_supported(path + ".reason", schema::quoted(*validation.reason), reasons));
 }
 
@@ -175,7 +175,7 @@ void check_validating(const admissionregistration::ValidatingAdmissionPolicySpec
     const std::string path = item("auditAnnotations", i);
 
     if (!keys.insert(key).second)
-      check.faults().push_back(schema::duplicate(path + ".key", schema::quoted(key)));
+      check.errors().push_back(schema::duplicate(path + ".key", schema::quoted(key)));
     check.expression(path + ".valueExpression", text, "", "valueExpression is not specified");
     check.refuse_type(path + ".valueExpression", text, {"bool", "int", "uint", "double", "bytes"},
                       "one of [string null_type]");
@@ -217,14 +217,14 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
 
 }  // namespace
 
-void validate_policy(const schema::Box& object, std::vector<Cause>& faults) {
+void validate_policy(const schema::Box& object, std::vector<Cause>& errors) {
   if (object.is<ValidatingAdmissionPolicy>()) {
     const auto& spec = object.as<ValidatingAdmissionPolicy>().spec;
-    PolicyCheck check(spec.paramKind.has_value(), faults);
+    PolicyCheck check(spec.paramKind.has_value(), errors);
     check_validating(spec, check);
   } else if (object.is<MutatingAdmissionPolicy>()) {
     const auto& spec = object.as<MutatingAdmissionPolicy>().spec;
-    PolicyCheck check(spec.paramKind.has_value(), faults);
+    PolicyCheck check(spec.paramKind.has_value(), errors);
     check_mutating(spec, check);
   }
 }

@@ -10,6 +10,6 @@
 namespace shoal::api {
 
 // Adds a fault for each mistake. Ignores objects that are not policies.
-void validate_policy(const schema::Box& object, std::vector<Cause>& faults);
+void validate_policy(const schema::Box& object, std::vector<Cause>& errors);
 
 }  // namespace shoal::api

@@ -96,15 +96,15 @@ Quantity amount_used(const AdmissionRequest& request, const core::ResourceQuota&
 Status charge(AdmissionRequest& request, const core::ResourceQuota& quota,
               const std::vector<std::string>& limited, const Usage& more) {
   Usage requested, used, hard;
-  auto& guards = request.planned.transaction.guards;
-  const size_t before = guards.size();
+  auto& preconditions = request.planned.transaction.preconditions;
+  const size_t before = preconditions.size();
   for (const auto& name : limited) {
     const auto* amount = more.get(name);
     if (!amount || amount->sign() <= 0) continue;
     const Quantity& limit = *quota.status.hard.get(name);
     const Quantity now = amount_used(request, quota, name, *amount);
-    guards.push_back(log::guard::Counter{quota_counter(quota, name), counted(name, *amount),
-                                         counted(name, limit)});
+    preconditions.push_back(log::precondition::Counter{
+        quota_counter(quota, name), counted(name, *amount), counted(name, limit)});
     if (now + *amount <= limit) continue;
     requested[name] = *amount;
     used[name] = now;
@@ -114,11 +114,11 @@ Status charge(AdmissionRequest& request, const core::ResourceQuota& quota,
     return refuse(request,
                   fmt::format("exceeded quota: {}, requested: {}, used: {}, limited: {}",
                               quota.metadata.name, shown(requested), shown(used), shown(hard)));
-  if (guards.size() > before)
-    guards.push_back(
-        log::guard::HasUid{objects::key_of(objects::View::kind_of<core::ResourceQuota>(),
-                                           quota.metadata.namespace_, quota.metadata.name),
-                           quota.metadata.uid});
+  if (preconditions.size() > before)
+    preconditions.push_back(
+        log::precondition::HasUid{objects::key_of(objects::View::kind_of<core::ResourceQuota>(),
+                                                  quota.metadata.namespace_, quota.metadata.name),
+                                  quota.metadata.uid});
   return {};
 }
 

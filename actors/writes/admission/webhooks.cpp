@@ -30,25 +30,33 @@ ActionName name_of(Action action) {
 webhook::Subject subject_of(const AdmissionRequest& request) {
   const auto& context = request.context;
   const ActionName action = name_of(request.action);
-  return {request.view,        context.caller,
-          action.operation,    request.kind,
-          request.subresource, request.namespace_,
-          request.name,        request.old,
-          request.object,      action.options,
-          context.options,     context.dry_run,
-          context.seed,        context.inquiry ? context.inquiry->conversions().get() : nullptr,
+  return {request.view,
+          context.caller,
+          action.operation,
+          request.kind,
+          request.subresource,
+          request.namespace_,
+          request.name,
+          request.old,
+          request.object,
+          action.options,
+          context.options,
+          context.dry_run,
+          context.seed,
+          context.webhook_calls ? context.webhook_calls->conversions().get() : nullptr,
           context.audit.get()};
 }
 
 Status ask_mutating_webhooks(AdmissionRequest& request) {
-  if (!request.context.inquiry) return {};
-  return webhook::mutate(*request.context.inquiry, subject_of(request), request.object,
+  if (!request.context.webhook_calls) return {};
+  return webhook::mutate(*request.context.webhook_calls, subject_of(request), request.object,
                          request.rounds, request.planned.warnings);
 }
 
 Status ask_validating_webhooks(AdmissionRequest& request) {
-  if (!request.context.inquiry) return {};
-  return webhook::validate(*request.context.inquiry, subject_of(request), request.planned.warnings);
+  if (!request.context.webhook_calls) return {};
+  return webhook::validate(*request.context.webhook_calls, subject_of(request),
+                           request.planned.warnings);
 }
 
 }  // namespace shoal::api

@@ -13,7 +13,7 @@
 #include "storage/log/transaction.hpp"
 
 namespace shoal::webhook {
-class Inquiry;
+class WebhookCalls;
 }
 
 namespace shoal::api {
@@ -42,7 +42,7 @@ struct WriteContext {
   json::Value options = {};  // of the request, such as fieldManager; without their type
   // The answers of webhooks. If some are missing, planning fails, and the inquiry has questions. If
   // this is null, no webhook sees the write.
-  std::shared_ptr<webhook::Inquiry> inquiry = nullptr;
+  std::shared_ptr<webhook::WebhookCalls> webhook_calls = nullptr;
   std::shared_ptr<const Tokens> tokens = nullptr;  // null: none are issued or accepted
   DisabledPlugins disabled_plugins = nullptr;
   shoal::Duration not_ready_toleration = std::chrono::minutes(5);
@@ -59,7 +59,7 @@ struct WriteContext {
 
 struct PlannedWrite {
   // `unchanged`: the stored object already is as requested, and the transaction is empty. Otherwise
-  // the transaction contains one write and its guards.
+  // the transaction contains one write and its preconditions.
   bool unchanged = false;
   log::Transaction transaction;
   // The object for the response. Its resourceVersion is the old one until the outcome is known.

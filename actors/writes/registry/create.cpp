@@ -78,8 +78,8 @@ Status check_definition(const objects::View& view, const schema::Kind& kind,
                      "create not allowed while custom resource definition is terminating");
   const auto& kind_of_definition =
       objects::View::kind_of<apiextensions::CustomResourceDefinition>();
-  transaction.guards.push_back(
-      log::guard::NamespaceActive{objects::key_of(kind_of_definition, "", custom->definition)});
+  transaction.preconditions.push_back(log::precondition::NamespaceActive{
+      objects::key_of(kind_of_definition, "", custom->definition)});
   return {};
 }
 
@@ -147,7 +147,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
                     status.details());
     return status;
   }
-  planned.transaction.guards.push_back(log::guard::Absent{key});
+  planned.transaction.preconditions.push_back(log::precondition::Absent{key});
   put_object(view, kind, object, FreeCapacity::reduced, planned.transaction);
   warn_of_name(kind, metadata.name, planned.warnings);
   warn_of_finalizers(kind, metadata, nullptr, planned.warnings);

@@ -79,16 +79,16 @@ void warn_of_finalizers(const schema::Kind& kind, const meta::ObjectMeta& metada
 void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Causes& causes) {
   Causes found;
   const auto check = [&](const char* field, const std::string& shown, const std::string& name) {
-    for (const auto& fault : schema::check_format(name_format(kind), name))
-      found.push_back(schema::invalid(field, schema::quoted(shown), fault));
+    for (const auto& error : schema::check_format(name_format(kind), name))
+      found.push_back(schema::invalid(field, schema::quoted(shown), error));
   };
   std::string prefix = metadata.generateName;
   if (prefix.size() > 1 && prefix.back() == '-') prefix.replace(prefix.size() - 2, 2, "a");
   if (!prefix.empty()) check("metadata.generateName", metadata.generateName, prefix);
   check("metadata.name", metadata.name, metadata.name);
   if (found.empty() && causes.empty())
-    for (const auto& fault : schema::check_path_segment(metadata.name))
-      found.push_back(schema::invalid("metadata.name", schema::quoted(metadata.name), fault));
+    for (const auto& error : schema::check_path_segment(metadata.name))
+      found.push_back(schema::invalid("metadata.name", schema::quoted(metadata.name), error));
   causes.insert(causes.begin(), found.begin(), found.end());
 }
 
@@ -97,14 +97,14 @@ void warn_of_name(const schema::Kind& kind, const std::string& name,
   constexpr std::string_view naming_pods[] = {"Pod", "Deployment", "ReplicaSet",
                                               "Job", "CronJob",    "ReplicationController"};
   if (custom::as_custom(kind) || std::ranges::count(naming_pods, kind.kind) == 0) return;
-  std::string faults;
-  for (const auto& fault : schema::check_dns1123_label(name))
-    (faults += faults.empty() ? "" : " ") += fault;
-  if (faults.empty()) return;
+  std::string errors;
+  for (const auto& error : schema::check_dns1123_label(name))
+    (errors += errors.empty() ? "" : " ") += error;
+  if (errors.empty()) return;
   warnings.push_back(std::string("metadata.name: this is used in ") +
                      (kind.kind == "Pod" ? "the Pod's hostname" : "Pod names and hostnames") +
                      ", which can result in surprising behavior; a DNS label is recommended: [" +
-                     faults + "]");
+                     errors + "]");
 }
 
 Status check_deletion_kept(const schema::Kind& kind, const meta::ObjectMeta& next,

@@ -134,8 +134,8 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
   auto had = old ? ports_of(*old) : std::set<int32_t>();
   for (int32_t port : from.given) {
     if (!had.contains(port))
-      transaction.guards.push_back(
-          log::guard::Claim{std::string(port_pool), std::to_string(port), from.holder});
+      transaction.preconditions.push_back(
+          log::precondition::Claim{std::string(port_pool), std::to_string(port), from.holder});
   }
   for (int32_t port : had) {
     if (!from.given.contains(port))

@@ -112,7 +112,8 @@ Result<PlannedWrite> plan_deletion(const WriteContext& context, const objects::V
   if (options.prepare) options.prepare(object, context.now);
   if (last_status) object.as<core::Pod>().status = *last_status;
   auto stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
-  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{stored->key, stored->revision});
   bool stays = grace_s > 0 || !metadata.finalizers.empty() || holds_content(object);
   if (stays) {
     const int64_t generation = metadata.generation;
@@ -162,14 +163,15 @@ Result<PlannedWrite> plan_rewrite(const WriteContext& context, const objects::Vi
                                   const objects::Operation& o) {
   schema::KindPtr kind = o.kind;
   if (custom::is_converted_by_webhook(*kind)) {
-    if (!context.inquiry) return Status(Code::unavailable, "this node calls no webhooks");
-    kind = custom::with_converter(*kind, context.inquiry->conversions());
+    if (!context.webhook_calls) return Status(Code::unavailable, "this node calls no webhooks");
+    kind = custom::with_converter(*kind, context.webhook_calls->conversions());
   }
   const auto object = view.get(*kind, o.namespace_, o.name);
   if (!object) return not_found(resource_name(*kind), o.name);
   const auto stored = view.snapshot().get(objects::key_of(*kind, o.namespace_, o.name));
   PlannedWrite planned;
-  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{stored->key, stored->revision});
   put_object(view, *kind, *object, FreeCapacity::unchanged, planned.transaction);
   planned.object = object->clone();
   return planned;

@@ -154,8 +154,8 @@ Status claim_cluster_ip(const objects::View& view, AllocationSeed seed, core::Se
   if (!has_address(service)) return {};
   SHOAL_TRY(spec.clusterIP.empty() ? choose(view, seed, service) : check_asked(view, service));
   if (spec.clusterIPs.empty()) spec.clusterIPs = {spec.clusterIP};
-  transaction.guards.push_back(
-      log::guard::Claim{std::string(ip_pool), spec.clusterIP, claim_holder(service)});
+  transaction.preconditions.push_back(
+      log::precondition::Claim{std::string(ip_pool), spec.clusterIP, claim_holder(service)});
   return {};
 }
 

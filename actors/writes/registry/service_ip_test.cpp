@@ -141,7 +141,7 @@ TEST_F(ServiceIp, headless_and_external_services_have_none) {
   log::Transaction transaction;
   ASSERT_TRUE(claim_cluster_ip(view(), 7, headless, transaction).ok());
   ASSERT_TRUE(claim_cluster_ip(view(), 7, outside, transaction).ok());
-  EXPECT_TRUE(transaction.guards.empty());
+  EXPECT_TRUE(transaction.preconditions.empty());
   EXPECT_EQ(headless.spec.clusterIPs, std::vector<std::string>{"None"});
   EXPECT_EQ(outside.spec.clusterIP, "");
 }

@@ -11,7 +11,7 @@
 namespace shoal::api {
 namespace {
 
-// A copy of the stored object to modify, and a guard that the stored one has not changed.
+// A copy of the stored object to modify, and a precondition that the stored one has not changed.
 struct Change {
   PlannedWrite planned;
   store::ObjectPtr stored;
@@ -24,8 +24,8 @@ Result<Change> change_of(const objects::View& view, const schema::Kind& kind,
   Change change;
   change.stored = view.snapshot().get(objects::key_of(kind, namespace_, name));
   change.planned.object = existing->clone();
-  change.planned.transaction.guards.push_back(
-      log::guard::AtRevision{change.stored->key, change.stored->revision});
+  change.planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{change.stored->key, change.stored->revision});
   return change;
 }
 
@@ -67,7 +67,8 @@ Result<PlannedWrite> plan_bind(const WriteContext& context, const objects::View&
     value.metadata.labels[key] = label;
   set_scheduled(value, context.now);
   if (sequence)
-    change.planned.transaction.guards.push_back(log::guard::PlacementSequence{node, *sequence});
+    change.planned.transaction.preconditions.push_back(
+        log::precondition::PlacementSequence{node, *sequence});
   put_object(view, kind, change.planned.object, FreeCapacity::reduced, change.planned.transaction);
   return std::move(change.planned);
 }

@@ -127,7 +127,8 @@ void add_write(const objects::View& view, const schema::Kind& kind, const schema
                const schema::Box& old, bool main_part_changed, PlannedWrite& planned) {
   const auto& metadata = objects::metadata_of(kind, next);
   auto stored = view.snapshot().get(objects::key_of(kind, metadata.namespace_, metadata.name));
-  planned.transaction.guards.push_back(log::guard::AtRevision{stored->key, stored->revision});
+  planned.transaction.preconditions.push_back(
+      log::precondition::AtRevision{stored->key, stored->revision});
   if (last_finalizer_is_gone(behaviour_of(kind), metadata, objects::metadata_of(kind, old)) &&
       !holds_content(next)) {
     drop_object(kind, next, planned.transaction);

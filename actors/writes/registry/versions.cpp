@@ -86,9 +86,9 @@ class CustomVersions final : public apply::Versions {
     if (from == to) return object;
     const auto target = rule(to);
     if (!target) return no_such_version(to);
-    std::vector<std::string> faults;
-    (void)apply::fields_of(object, *target, faults);
-    if (!faults.empty()) return apply::undeclared(faults);
+    std::vector<std::string> errors;
+    (void)apply::fields_of(object, *target, errors);
+    if (!errors.empty()) return apply::undeclared(errors);
     return object;
   }
 

@@ -1,9 +1,9 @@
 #pragma once
-// Plans writes: turns a request and a view of the state into a transaction with guards, or into an
-// error. Contains the rules for metadata, generations, finalizers and deletion that all kinds
-// share. Pure: the time and the seed for names and uids are part of the context. The guards cover
-// everything the plan relies on, so the transaction is refused if the state has changed since. The
-// caller then plans again with a newer view, or answers Conflict.
+// Plans writes: turns a request and a view of the state into a transaction with preconditions, or
+// into an error. Contains the rules for metadata, generations, finalizers and deletion that all
+// kinds share. Pure: the time and the seed for names and uids are part of the context. The
+// preconditions cover everything the plan relies on, so the transaction is refused if the state has
+// changed since. The caller then plans again with a newer view, or answers Conflict.
 
 #include <optional>
 #include <string>

@@ -164,9 +164,9 @@ bool main_part_differs(const schema::Kind& kind, const schema::Box& a, const sch
 }
 
 void add_admission(PlannedWrite admission, PlannedWrite& planned) {
-  auto& guards = planned.transaction.guards;
-  auto& added = admission.transaction.guards;
-  guards.insert(guards.end(), added.begin(), added.end());
+  auto& preconditions = planned.transaction.preconditions;
+  auto& added = admission.transaction.preconditions;
+  preconditions.insert(preconditions.end(), added.begin(), added.end());
   planned.warnings.insert(planned.warnings.begin(), admission.warnings.begin(),
                           admission.warnings.end());
 }

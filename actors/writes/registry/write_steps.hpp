@@ -39,7 +39,8 @@ void clear_field(const schema::Struct& type, std::string_view field, schema::Box
 // Whether anything except metadata and status differs.
 bool main_part_differs(const schema::Kind& kind, const schema::Box& a, const schema::Box& b);
 
-// Adds the guards and warnings of the admission plugins to the write that the request leads to.
+// Adds the preconditions and warnings of the admission plugins to the write that the request leads
+// to.
 void add_admission(PlannedWrite admission, PlannedWrite& planned);
 
 // A deleted namespace remains until its spec.finalizers are empty, which means that all objects in

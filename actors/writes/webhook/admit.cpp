@@ -39,8 +39,8 @@ struct Opinion {
   bool is_missing = false;
 };
 
-Opinion ask(Inquiry& inquiry, const Hook& hook, const Subject& subject, const schema::Kind& version,
-            bool may_patch) {
+Opinion ask(WebhookCalls& webhook_calls, const Hook& hook, const Subject& subject,
+            const schema::Kind& version, bool may_patch) {
   Opinion opinion;
   opinion.verdict.allowed = true;
   opinion.refused = check_dry_run(hook, subject);
@@ -54,7 +54,7 @@ Opinion ask(Inquiry& inquiry, const Hook& hook, const Subject& subject, const sc
         "could not create admission objects: webhook does not accept known AdmissionReview "
         "versions (v1, v1beta1)");
   const Question question = review_of(hook, subject, version);
-  const Response* answer = inquiry.ask(question);
+  const Response* answer = webhook_calls.ask(question);
   if (!answer) {
     opinion.is_missing = true;
     return opinion;
@@ -70,7 +70,7 @@ Opinion ask(Inquiry& inquiry, const Hook& hook, const Subject& subject, const sc
   opinion.verdict = std::move(*verdict);
   for (const auto& [key, value] : opinion.verdict.audit_annotations)
     if (subject.audit) subject.audit->annotate(hook.name + "/" + key, value);
-  if (!opinion.verdict.allowed) opinion.refused = refuse(inquiry, hook.name, opinion.verdict);
+  if (!opinion.verdict.allowed) opinion.refused = refuse(webhook_calls, hook.name, opinion.verdict);
   return opinion;
 }
 
@@ -117,9 +117,9 @@ Status replace_object(const Subject& subject, const schema::Kind& version, const
   return {};
 }
 
-Status mutate(Inquiry& inquiry, const Subject& subject, schema::Box* object, Rounds& rounds,
-              std::vector<std::string>& warnings) {
-  const auto hooks = inquiry.hooks().at(subject.view);
+Status mutate(WebhookCalls& webhook_calls, const Subject& subject, schema::Box* object,
+              Rounds& rounds, std::vector<std::string>& warnings) {
+  const auto hooks = webhook_calls.hooks().at(subject.view);
   if (hooks->mutating.empty() || is_exempt(subject.kind)) return {};
   const auto text = [&] { return object_json(subject, subject.kind, object); };
   if (rounds.second && text() != rounds.last_object) require_again(rounds);
@@ -128,7 +128,7 @@ Status mutate(Inquiry& inquiry, const Subject& subject, schema::Box* object, Rou
     if (rounds.second && !rounds.again.contains(hook.id)) continue;
     SHOAL_ASSIGN(const schema::KindPtr version, selection.version_for(hook));
     if (!version) continue;
-    const Opinion opinion = ask(inquiry, hook, subject, *version, true);
+    const Opinion opinion = ask(webhook_calls, hook, subject, *version, true);
     if (opinion.is_missing) return waiting();
     SHOAL_TRY(opinion.refused);
     for (const auto& warning : opinion.verdict.warnings) warnings.push_back(warning);
@@ -146,8 +146,9 @@ Status mutate(Inquiry& inquiry, const Subject& subject, schema::Box* object, Rou
   return {};
 }
 
-Status validate(Inquiry& inquiry, const Subject& subject, std::vector<std::string>& warnings) {
-  const auto hooks = inquiry.hooks().at(subject.view);
+Status validate(WebhookCalls& webhook_calls, const Subject& subject,
+                std::vector<std::string>& warnings) {
+  const auto hooks = webhook_calls.hooks().at(subject.view);
   if (hooks->validating.empty() || is_exempt(subject.kind)) return {};
   Selection selection(subject);
   std::vector<Opinion> opinions;
@@ -155,7 +156,7 @@ Status validate(Inquiry& inquiry, const Subject& subject, std::vector<std::strin
   for (const auto& hook : hooks->validating) {
     SHOAL_ASSIGN(const schema::KindPtr version, selection.version_for(hook));
     if (!version) continue;
-    opinions.push_back(ask(inquiry, hook, subject, *version, false));
+    opinions.push_back(ask(webhook_calls, hook, subject, *version, false));
     is_missing |= opinions.back().is_missing;
   }
   if (is_missing) return waiting();

@@ -14,11 +14,12 @@ namespace shoal::webhook {
 
 // Calls the mutating webhooks one after another. Each one sees what the others have changed.
 // `object` is what the subject refers to; null for DELETE.
-Status mutate(Inquiry& inquiry, const Subject& subject, schema::Box* object, Rounds& rounds,
-              std::vector<std::string>& warnings);
+Status mutate(WebhookCalls& webhook_calls, const Subject& subject, schema::Box* object,
+              Rounds& rounds, std::vector<std::string>& warnings);
 
 // Calls all validating webhooks at the same time.
-Status validate(Inquiry& inquiry, const Subject& subject, std::vector<std::string>& warnings);
+Status validate(WebhookCalls& webhook_calls, const Subject& subject,
+                std::vector<std::string>& warnings);
 
 // Replaces the object of the request by a changed one, which has the form of `version`, and sets
 // defaults. References to members of the object remain valid.

@@ -51,12 +51,12 @@ Result<json::Array> objects_in(const Response& response, const std::string& id, 
                                       std::string(member_text(*answer, "uid")) + "\"");
   const auto* result = answer->find("result");
   const json::Value none;
-  const json::Value& said = result ? *result : none;
-  if (member_text(said, "status") != "Success") {
-    if (const auto message = member_text(said, "message"); !message.empty())
+  const json::Value& reported = result ? *result : none;
+  if (member_text(reported, "status") != "Success") {
+    if (const auto message = member_text(reported, "message"); !message.empty())
       return Status(Code::internal, std::string(message));
     return Status(Code::internal, "response.result.status was '" +
-                                      std::string(member_text(said, "status")) +
+                                      std::string(member_text(reported, "status")) +
                                       "', not 'Success'");
   }
   const auto* converted = answer->find("convertedObjects");

@@ -1,6 +1,6 @@
 #pragma once
 // Question: a call of a webhook that the result of a request depends on. Pure functions return
-// questions (webhook_calls.hpp), and an Asker carries them out.
+// questions (webhook_calls.hpp), and an WebhookDispatcher carries them out.
 
 #include <cstdint>
 #include <functional>
@@ -59,9 +59,9 @@ std::string uid_for(std::string_view content);
 // v1beta1. Empty if there is none.
 std::string_view known_version(const std::vector<std::string>& accepted);
 
-class Asker {
+class WebhookDispatcher {
  public:
-  virtual ~Asker() = default;
+  virtual ~WebhookDispatcher() = default;
   // Calls `done` exactly once, on any thread, at most a moment after the question's timeout.
   virtual void ask(Question question, std::function<void(Response)> done) = 0;
 };

@@ -224,15 +224,15 @@ Code code_of(int http, std::string_view reason) {
 
 }  // namespace
 
-Status refuse(Inquiry& inquiry, const std::string& hook, const Verdict& verdict) {
-  const json::Value& said = verdict.status;
+Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict) {
+  const json::Value& reported = verdict.status;
   constexpr int http_error_min = 400;
-  const auto* code = said.find("code");
+  const auto* code = reported.find("code");
   int http = code && code->is_integer() ? static_cast<int>(code->integer()) : 0;
   if (http < http_error_min) http = http_error_min;
-  const std::string_view reason = text_at(said, "reason");
+  const std::string_view reason = text_at(reported, "reason");
   std::string why = "admission webhook \"" + hook + "\" denied the request";
-  if (const auto message = text_at(said, "message"); !message.empty())
+  if (const auto message = text_at(reported, "message"); !message.empty())
     why.append(": ").append(message);
   else if (!reason.empty())
     why.append(": ").append(reason);
@@ -246,11 +246,11 @@ Status refuse(Inquiry& inquiry, const std::string& hook, const Verdict& verdict)
   status.set("status", "Failure");
   status.set("message", why);
   if (!reason.empty()) status.set("reason", reason);
-  const auto* details = said.find("details");
+  const auto* details = reported.find("details");
   if (details && details->is_object()) status.set("details", *details);
   status.set("code", http);
   const Status refused(code_of(http, reason), std::move(why));
-  inquiry.refuse(refused, {http, json::print(status), verdict.warnings});
+  webhook_calls.refuse(refused, {http, json::print(status), verdict.warnings});
   return refused;
 }
 

@@ -33,6 +33,6 @@ Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Ques
                            bool may_patch);
 
 // Creates the error for a request that the webhook refuses, and keeps its exact form.
-Status refuse(Inquiry& inquiry, const std::string& hook, const Verdict& verdict);
+Status refuse(WebhookCalls& webhook_calls, const std::string& hook, const Verdict& verdict);
 
 }  // namespace shoal::webhook

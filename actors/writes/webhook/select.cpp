@@ -102,7 +102,7 @@ Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& ve
                                      {"request", cel::Value::of(*request)},
                                      {"authorizer", authorizer_variable(subject_)}};
   cel::Evaluation evaluation;
-  std::vector<std::string> faults;
+  std::vector<std::string> errors;
   for (const auto& condition : hook.conditions) {
     const auto value = condition.expression.ok()
                            ? evaluation.run(*condition.expression, variables)
@@ -110,14 +110,14 @@ Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& ve
     if (value.is_false()) return false;
     if (value.is_true()) continue;
     const std::string why = value.is_error() ? value.message() : "the result is not a boolean";
-    faults.push_back("expression '" + condition.text + "' resulted in error: " + why);
+    errors.push_back("expression '" + condition.text + "' resulted in error: " + why);
   }
-  if (faults.empty()) return true;
+  if (errors.empty()) return true;
   if (hook.ignores_failures) return false;
   std::string all;
-  for (const auto& fault : faults) all += (all.empty() ? "" : ", ") + fault;
+  for (const auto& failure : errors) all += (all.empty() ? "" : ", ") + failure;
   return api::forbidden(resource_of(subject_.kind), subject_.name,
-                        faults.size() == 1 ? all : "[" + all + "]");
+                        errors.size() == 1 ? all : "[" + all + "]");
 }
 
 Result<schema::KindPtr> Selection::version_for(const Hook& hook) {

@@ -2,7 +2,7 @@
 
 namespace shoal::webhook {
 
-const Response* Inquiry::ask(Question question) {
+const Response* WebhookCalls::ask(Question question) {
   if (const auto found = answers_.find(question.id); found != answers_.end()) return &found->second;
   // An object that is not known yet cannot be shown to a webhook.
   if (conversions_->is_waiting()) return nullptr;
@@ -11,7 +11,7 @@ const Response* Inquiry::ask(Question question) {
   return nullptr;
 }
 
-std::vector<Question> Inquiry::take_questions() {
+std::vector<Question> WebhookCalls::take_questions() {
   std::vector<Question> questions = conversions_->take_questions();
   for (auto& [id, question] : open_) questions.push_back(std::move(question));
   open_.clear();
@@ -19,17 +19,17 @@ std::vector<Question> Inquiry::take_questions() {
   return questions;
 }
 
-void Inquiry::answer(const std::string& id, Response response) {
+void WebhookCalls::answer(const std::string& id, Response response) {
   if (asking_ > 0) --asking_;
   if (conversions_->answer(id, response)) return;
   answers_.insert_or_assign(id, std::move(response));
 }
 
-void Inquiry::refuse(const Status& status, Refusal refusal) {
+void WebhookCalls::refuse(const Status& status, Refusal refusal) {
   refusal_.emplace(status, std::move(refusal));
 }
 
-const Refusal* Inquiry::refusal_of(const Status& status) const {
+const Refusal* WebhookCalls::refusal_of(const Status& status) const {
   return refusal_ && refusal_->first == status ? &refusal_->second : nullptr;
 }
 

@@ -1,8 +1,8 @@
 #pragma once
-// Inquiry: the questions and answers of one request. Planning a request is a function of the state
-// and of these answers. If an answer is missing, the function leaves a question here and returns
-// waiting(). The shell asks the questions, adds the answers, and plans again. Each answer is used
-// for exactly the question that it belongs to. Used by one thread at a time.
+// WebhookCalls: the questions and answers of one request. Planning a request is a function of the
+// state and of these answers. If an answer is missing, the function leaves a question here and
+// returns waiting(). The shell asks the questions, adds the answers, and plans again. Each answer
+// is used for exactly the question that it belongs to. Used by one thread at a time.
 
 #include <map>
 #include <memory>
@@ -25,9 +25,9 @@ struct Refusal {
   std::vector<std::string> warnings;
 };
 
-class Inquiry {
+class WebhookCalls {
  public:
-  explicit Inquiry(std::shared_ptr<HookTable> hooks) : hooks_(std::move(hooks)) {}
+  explicit WebhookCalls(std::shared_ptr<HookTable> hooks) : hooks_(std::move(hooks)) {}
   HookTable& hooks() const { return *hooks_; }
 
   // Returns the answer, or null if it is not known yet.
@@ -57,12 +57,12 @@ class Inquiry {
 
 // What API requests and controllers need to call webhooks.
 struct Webhooks {
-  std::shared_ptr<Asker> asker;  // null: webhooks are not called
+  std::shared_ptr<WebhookDispatcher> webhook_dispatcher;  // null: webhooks are not called
   std::shared_ptr<HookTable> hooks;
 
   // Returns null if webhooks are not called.
-  std::shared_ptr<Inquiry> new_inquiry() const {
-    return asker ? std::make_shared<Inquiry>(hooks) : nullptr;
+  std::shared_ptr<WebhookCalls> new_webhook_calls() const {
+    return webhook_dispatcher ? std::make_shared<WebhookCalls>(hooks) : nullptr;
   }
 };
 

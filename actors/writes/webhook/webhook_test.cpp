@@ -65,7 +65,7 @@ class Cluster {
   }
 
  private:
-  struct Said {
+  struct Reported {
     bool fails = false;
     std::string text;
   };
@@ -95,7 +95,7 @@ class Cluster {
   std::string send(api::Call request, bool show) {
     auto context = log_.context();
     context.caller = request.caller;
-    context.inquiry = std::make_shared<Inquiry>(hooks_);
+    context.webhook_calls = std::make_shared<WebhookCalls>(hooks_);
     api::WriteStep step(std::move(request));
     step.views_are_current();
     std::string result;
@@ -103,7 +103,7 @@ class Cluster {
       auto decision = step.plan(log_.view(), context);
       if (auto* answer = std::get_if<api::Answer>(&decision)) return result + print(*answer);
       if (std::holds_alternative<api::NeedsAnswers>(decision)) {
-        result += ask(*context.inquiry, show);
+        result += ask(*context.webhook_calls, show);
         continue;
       }
       const auto outcomes =
@@ -112,13 +112,13 @@ class Cluster {
     }
   }
 
-  std::string ask(Inquiry& inquiry, bool show) {
+  std::string ask(WebhookCalls& webhook_calls, bool show) {
     std::set<std::string> names;
     std::string reviews;
-    for (const Question& question : inquiry.take_questions()) {
+    for (const Question& question : webhook_calls.take_questions()) {
       names.insert(name_of(question));
       if (show) reviews += without(question.body, question.id) + "\n";
-      inquiry.answer(question.id, answer_to(question));
+      webhook_calls.answer(question.id, answer_to(question));
     }
     std::string line = "asks";
     for (const auto& name : names) line += " " + name;
@@ -126,10 +126,10 @@ class Cluster {
   }
 
   Response answer_to(const Question& question) {
-    const Said& said = answers_[name_of(question)];
-    if (said.fails) return Status(Code::unavailable, said.text);
+    const Reported& reported = answers_[name_of(question)];
+    if (reported.fails) return Status(Code::unavailable, reported.text);
     json::Value response =
-        said.text.empty() ? *json::parse(R"({"allowed":true})") : *json::parse(said.text);
+        reported.text.empty() ? *json::parse(R"({"allowed":true})") : *json::parse(reported.text);
     response.set("uid", question.id);
     if (const auto* patch = response.find("patch"); patch && !patch->is_text()) {
       response.set("patch", base64(json::print(*patch)));
@@ -159,7 +159,7 @@ class Cluster {
 
   api::testing::Log log_;
   std::shared_ptr<HookTable> hooks_ = std::make_shared<HookTable>();
-  std::map<std::string, Said> answers_;
+  std::map<std::string, Reported> answers_;
 };
 
 std::string play(std::istream& in) {

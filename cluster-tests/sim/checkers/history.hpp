@@ -18,7 +18,7 @@ enum class Action : uint8_t { read, put, create, update, remove };
 enum class Answer : uint8_t {
   none,     // unknown: it may have happened, or still may
   done,     // a read saw `version`; a write has happened
-  refused,  // its guard did not hold when it was looked at
+  refused,  // its precondition did not hold when it was looked at
   failed,   // it never happens
 };
 

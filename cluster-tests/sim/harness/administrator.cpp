@@ -31,9 +31,9 @@ log::Transaction first_records(SimCluster& cluster, size_t founders) {
   for (size_t i = 0; i < founders; ++i) {
     const auto& member = cluster.node(i).self();
     auto key = cluster::member_key(member.name);
-    transaction.guards.push_back(log::guard::Absent{key});
-    transaction.guards.push_back(
-        log::guard::Claim{std::string(cluster::pod_cidr_pool), member.pod_cidr, member.name});
+    transaction.preconditions.push_back(log::precondition::Absent{key});
+    transaction.preconditions.push_back(log::precondition::Claim{
+        std::string(cluster::pod_cidr_pool), member.pod_cidr, member.name});
     transaction.writes.push_back(write_of(key, "m-" + member.name, cluster::encode(member)));
   }
   cluster::StoredToken token{tls::sha256_hex(join_token_secret),

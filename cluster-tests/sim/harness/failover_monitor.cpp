@@ -39,7 +39,7 @@ template <class T>
 void add_unobserved(const objects::View& view, const char* kind, std::vector<std::string>& out) {
   for (const auto& one : view.list<T>(""))
     if (one->status.observedGeneration < one->metadata.generation &&
-        !controllers::is_going(one->metadata))
+        !controllers::is_terminating(one->metadata))
       out.push_back(kind + (" " + one->metadata.name) + " (" + one->metadata.uid +
                     ") is still observed at generation " +
                     std::to_string(one->status.observedGeneration));
@@ -167,7 +167,7 @@ void FailoverMonitor::pod_changed(const core::Pod* before, const core::Pod* afte
     pods_.created(owner->kind + " " + owner->name, now);
   const auto toleration = workloads_.toleration_of(pod);
   if (!toleration || pod.spec.nodeName.empty() || pod.status.phase == "Succeeded") return;
-  if (!after || controllers::is_going(pod.metadata))
+  if (!after || controllers::is_terminating(pod.metadata))
     return pods_.ended(pod.metadata.uid, "was deleted", now);
   if (pod.status.phase == "Failed") return pods_.ended(pod.metadata.uid, "has failed", now);
   // After the deletion of a Node, its pods are garbage.

@@ -18,7 +18,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr time_t seed_cpu_seconds_max = 60;  // real time would depend on the load of the machine
-constexpr size_t told_bytes_max = 400;
+constexpr size_t reported_bytes_max = 400;
 
 struct Found {
   std::string name;
@@ -38,12 +38,12 @@ std::string seen_by(const RunOptions& run) {
     std::string text;
     if (!report.violations.empty())
       text = report.violations.front().checker + ": " + report.violations.front().what;
-    text.resize(std::min(text.size(), told_bytes_max));
+    text.resize(std::min(text.size(), reported_bytes_max));
     const bool told = write(ends[1], text.data(), text.size()) >= 0;
     _exit(told ? 0 : 1);
   }
   close(ends[1]);
-  std::string text(told_bytes_max, '\0');
+  std::string text(reported_bytes_max, '\0');
   const auto got = read(ends[0], text.data(), text.size());
   text.resize(got > 0 ? static_cast<size_t>(got) : 0);
   close(ends[0]);

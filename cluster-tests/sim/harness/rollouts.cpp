@@ -13,7 +13,7 @@ namespace shoal::sim {
 namespace {
 
 constexpr Duration mind_lasts_max = 12s;
-constexpr Duration look_again = 500ms;
+constexpr Duration requeue_after = 500ms;
 constexpr int32_t replicas_max = 4;
 constexpr int found = 200, missing = 404;
 constexpr const char* namespace_ = "apps";
@@ -69,7 +69,7 @@ PodFacts facts_of(const core::Pod& pod) {
           pod.spec.nodeName,
           pod.spec.containers.empty() ? "" : pod.spec.containers.front().image,
           controllers::is_ready(pod),
-          controllers::is_going(pod.metadata)};
+          controllers::is_terminating(pod.metadata)};
 }
 
 Rollouts::Rollouts(SimCluster& cluster, size_t users) : cluster_(cluster) {
@@ -104,7 +104,7 @@ void Rollouts::decide(User& user) {
 void Rollouts::retry_until_done(User& user, uint64_t generation) {
   if (generation != user.generation) return;
   SimNode* node = any_node(cluster_, user.random);
-  if (!node) return look_later(user, generation);
+  if (!node) return check_later(user, generation);
   send_request(
       cluster_, *node, plain_request("GET", deployments + ("/" + user.deployment)),
       [this, &user, generation](const http::Response& seen) { compare(user, generation, seen); });
@@ -116,23 +116,23 @@ void Rollouts::compare(User& user, uint64_t generation, const http::Response& se
   if (seen.status == missing && user.desired)
     return ask(user, generation,
                plain_request("POST", deployments, manifest(user.deployment, *user.desired)));
-  if (seen.status != found) return look_later(user, generation);
+  if (seen.status != found) return check_later(user, generation);
   if (!user.desired) return ask(user, generation, plain_request("DELETE", path));
   const auto tree = json::parse(seen.body.view());
-  if (tree.ok() && is_as_desired(*tree, *user.desired)) return look_later(user, generation);
+  if (tree.ok() && is_as_desired(*tree, *user.desired)) return check_later(user, generation);
   ask(user, generation, plain_request("PATCH", path, manifest(user.deployment, *user.desired)));
 }
 
 void Rollouts::ask(User& user, uint64_t generation, http::Request request) {
   SimNode* node = any_node(cluster_, user.random);
-  if (!node) return look_later(user, generation);
+  if (!node) return check_later(user, generation);
   send_request(cluster_, *node, std::move(request),
-               [this, &user, generation](const http::Response&) { look_later(user, generation); });
+               [this, &user, generation](const http::Response&) { check_later(user, generation); });
 }
 
 // Also when all is well: a request that was never answered may still be carried out.
-void Rollouts::look_later(User& user, uint64_t generation) {
-  cluster_.loop().after(look_again,
+void Rollouts::check_later(User& user, uint64_t generation) {
+  cluster_.loop().after(requeue_after,
                         [this, &user, generation] { retry_until_done(user, generation); });
 }
 

@@ -40,7 +40,7 @@ class Rollouts {
   void retry_until_done(User& user, uint64_t generation);
   void compare(User& user, uint64_t generation, const http::Response& seen);
   void ask(User& user, uint64_t generation, http::Request request);
-  void look_later(User& user, uint64_t generation);
+  void check_later(User& user, uint64_t generation);
 
   SimCluster& cluster_;
   std::vector<std::unique_ptr<User>> users_;

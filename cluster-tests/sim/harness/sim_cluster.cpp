@@ -148,7 +148,7 @@ void SimCluster::settle() {
 void SimCluster::step(Duration end) {
   settle();
   judge_doubts(loop_.now() - doubt_lasts);
-  if (network_->stormy() && !std::exchange(storm_told_, true))
+  if (network_->stormy() && !std::exchange(storm_reported_, true))
     violations_.add("no_storm", "more than " + std::to_string(deliveries_max) +
                                     " messages in one simulated second");
   Duration next = std::min(end, loop_.next().value_or(end));

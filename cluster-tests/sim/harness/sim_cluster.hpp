@@ -104,7 +104,7 @@ class SimCluster {
   std::vector<std::unique_ptr<SimNode>> nodes_;
   size_t founders_;
   bool stop_at_first_ = false;
-  bool storm_told_ = false;
+  bool storm_reported_ = false;
   std::deque<Doubt> doubts_;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;

@@ -270,7 +270,7 @@ void SimNode::start() {
     failed_starts_ = 0;
     return parts_.events.started(name());
   }
-  // The guard tries again; a disk that failed once may work.
+  // The precondition tries again; a disk that failed once may work.
   auto status = process_->opened;
   process_.reset();
   // As node/assembly/damage.hpp: the node comes back as a new member.

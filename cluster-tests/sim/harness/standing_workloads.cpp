@@ -212,7 +212,7 @@ std::string StandingWorkloads::unsettled(const Row& row, const objects::View& vi
   if (wanted == one_per_node) wanted = view.list<core::Node>("").size();
   for (const auto& pod : view.list<core::Pod>(standing_namespace)) {
     if (!belongs_to(*pod, row.name) || controllers::is_finished(*pod)) continue;
-    const char* fault = controllers::is_going(pod->metadata)                  ? "is terminating"
+    const char* fault = controllers::is_terminating(pod->metadata)            ? "is terminating"
                         : !controllers::is_ready(*pod)                        ? "is not ready"
                         : pod->spec.containers.front().image != image_of(row) ? "has the old image"
                                                                               : nullptr;

@@ -5,7 +5,7 @@
 namespace shoal::sim {
 namespace {
 
-constexpr Duration look_max = 120ms;
+constexpr Duration reconcile_max = 120ms;
 
 }  // namespace
 
@@ -25,14 +25,14 @@ void Watchers::start() {
 }
 
 void Watchers::later(Watcher& watcher) {
-  Duration wait(static_cast<int64_t>(watcher.random.below(look_max.count()) + 1));
+  Duration wait(static_cast<int64_t>(watcher.random.below(reconcile_max.count()) + 1));
   cluster_.loop().after(wait, [this, &watcher] {
-    look(watcher);
+    reconcile(watcher);
     later(watcher);
   });
 }
 
-void Watchers::look(Watcher& watcher) {
+void Watchers::reconcile(Watcher& watcher) {
   if (watcher.roams && (!cluster_.node(watcher.node).up() || watcher.random.below(20) == 0))
     watcher.node = watcher.random.below(cluster_.size());
   auto& node = cluster_.node(watcher.node);

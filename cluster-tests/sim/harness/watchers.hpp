@@ -27,7 +27,7 @@ class Watchers {
     Random random;
   };
   void later(Watcher& watcher);
-  void look(Watcher& watcher);
+  void reconcile(Watcher& watcher);
 
   SimCluster& cluster_;
   std::vector<std::unique_ptr<Watcher>> watchers_;

@@ -17,9 +17,10 @@ log::Transaction transaction_of(const Operation& op, Revision at) {
   log::Write write;
   write.key = op.key;
   write.uid = "u-" + op.key;
-  if (op.action == Action::create) transaction.guards.push_back(log::guard::Absent{op.key});
+  if (op.action == Action::create)
+    transaction.preconditions.push_back(log::precondition::Absent{op.key});
   if (op.action == Action::update || op.action == Action::remove)
-    transaction.guards.push_back(log::guard::AtRevision{op.key, at});
+    transaction.preconditions.push_back(log::precondition::AtRevision{op.key, at});
   if (op.action != Action::remove) write.body = Bytes::copy(std::to_string(op.id));
   transaction.writes.push_back(std::move(write));
   // Now and then a second object in the same transaction, so that there is something to tear apart.

@@ -63,16 +63,22 @@ TEST(Sidecars, stop_in_reverse_order_within_the_grace_period_of_the_pod) {
 metadata: {deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 30}
 spec: {initContainers: [{name: first, restartPolicy: Always}, {name: last, restartPolicy: Always}]}
 )");
-  runtime::SandboxStatus shown;
-  for (const char* name : {"first", "last"}) note_started(shown, name, 0, "", {});
-  PodMemory memory = remember(pod, &shown, {}, {});
+  runtime::SandboxStatus runtime_status;
+  for (const char* name : {"first", "last"}) note_started(runtime_status, name, 0, "", {});
+  PodMemory memory = remember(pod, &runtime_status, {}, {});
   memory.stopping_since = MonoTime();
-  const auto stops =
-      decide({.pod = &pod, .shown = &shown, .memory = &memory, .mono = MonoTime() + 20s}).stop;
+  const auto stops = decide({.pod = &pod,
+                             .runtime_status = &runtime_status,
+                             .memory = &memory,
+                             .mono = MonoTime() + 20s})
+                         .stop;
   ASSERT_EQ(stops.size(), 1u);
   EXPECT_EQ(stops[0].name, "last");
   EXPECT_EQ(stops[0].grace, 10s);
-  EXPECT_EQ(decide({.pod = &pod, .shown = &shown, .memory = &memory, .mono = MonoTime() + 30s})
+  EXPECT_EQ(decide({.pod = &pod,
+                    .runtime_status = &runtime_status,
+                    .memory = &memory,
+                    .mono = MonoTime() + 30s})
                 .stop.size(),
             2u);
 }

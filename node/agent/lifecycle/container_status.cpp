@@ -64,7 +64,7 @@ core::ContainerStateWaiting waiting(const PodInput& input, const ContainerFacts&
     if (name == c.spec->name) return {"CreateContainerConfigError", why};
   if (c.memory->start_failed && !c.memory->starting)
     return {c.memory->start_reason, c.memory->start_error};
-  if (!input.shown && !input.memory->sandbox_error.empty())
+  if (!input.runtime_status && !input.memory->sandbox_error.empty())
     return {"ContainerCreating", input.memory->sandbox_error};
   bool before_init = !pod_initialized && !input.pod->spec.initContainers.empty();
   return {before_init ? "PodInitializing" : "ContainerCreating", input.volumes_error};

@@ -17,12 +17,12 @@ const core::ContainerStatus* stored_status(const core::PodStatus& pod, const std
   return nullptr;
 }
 
-void show_attempts(ContainerFacts& facts, const runtime::SandboxStatus& shown) {
-  for (const auto& each : shown.containers)
+void show_attempts(ContainerFacts& facts, const runtime::SandboxStatus& runtime_status) {
+  for (const auto& each : runtime_status.containers)
     if (each.name == facts.spec->name && (!facts.current || each.attempt > facts.current->attempt))
       facts.current = &each;
   if (facts.current == nullptr) return;
-  for (const auto& each : shown.containers)
+  for (const auto& each : runtime_status.containers)
     if (each.name == facts.spec->name && each.attempt < facts.current->attempt)
       if (!facts.previous || each.attempt > facts.previous->attempt) facts.previous = &each;
 }
@@ -111,7 +111,7 @@ std::vector<ContainerFacts> facts_of(const PodInput& input) {
     facts.memory = find_memory(*input.memory, container.name);
     if (!facts.memory) facts.memory = &nothing;
     facts.stored = stored_status(input.pod->status, container.name);
-    if (input.shown) show_attempts(facts, *input.shown);
+    if (input.runtime_status) show_attempts(facts, *input.runtime_status);
     all.push_back(facts);
   };
   for (const auto& container : spec.initContainers) add(container, true);

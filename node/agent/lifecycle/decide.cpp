@@ -34,8 +34,8 @@ class Decision {
   }
 
  private:
-  void look_in(Duration d) {
-    if (!out_.look_again || d < *out_.look_again) out_.look_again = d;
+  void requeue_in(Duration d) {
+    if (!out_.requeue_after || d < *out_.requeue_after) out_.requeue_after = d;
   }
   bool busy() const {
     if (in_.memory->sandbox_starting || in_.memory->sandbox_removing) return true;
@@ -100,7 +100,7 @@ class Decision {
     // A full disk can prevent the report until the evicted pod has released its files.
     const auto& eviction = in_.memory->eviction;
     const bool urgent = eviction && !eviction->for_shutdown() && in_.memory->report_failed;
-    if (in_.shown)
+    if (in_.runtime_status)
       out_.remove_sandbox = (deleting && !waits_for_report()) || reported || urgent;
     else
       out_.delete_object = deleting && !waits_for_finalizers();
@@ -108,9 +108,9 @@ class Decision {
 
   void run() {
     if (in_.memory->sandbox_removing || in_.memory->sandbox_starting) return;
-    if (auto left = until_deadline(in_)) look_in(*left);
-    if (!in_.shown) return run_sandbox();
-    if (!in_.shown->ready) {
+    if (auto left = until_deadline(in_)) requeue_in(*left);
+    if (!in_.runtime_status) return run_sandbox();
+    if (!in_.runtime_status->ready) {
       out_.remove_sandbox = true;
       return;
     }
@@ -122,10 +122,10 @@ class Decision {
 
   void run_sandbox() {
     const auto& memory = *in_.memory;
-    if (!in_.volumes_error.empty()) return look_in(retry_after);
+    if (!in_.volumes_error.empty()) return requeue_in(retry_after);
     if (memory.sandbox_failed) {
       Duration left = back_off(memory.sandbox_failures) - (in_.mono - *memory.sandbox_failed);
-      if (left > Duration::zero()) return look_in(left);
+      if (left > Duration::zero()) return requeue_in(left);
     }
     out_.run_sandbox = true;
   }
@@ -148,13 +148,13 @@ class Decision {
 
   void bring_up(const ContainerFacts& c) {
     auto o = restart_plan(in_, c);
-    if (o.phase == ContainerPhase::backing_off) return look_in(o.wait);
+    if (o.phase == ContainerPhase::backing_off) return requeue_in(o.wait);
     if (o.phase != ContainerPhase::fresh && o.phase != ContainerPhase::due) return;
     for (const auto& [name, why] : in_.config_errors)
-      if (name == c.spec->name) return look_in(retry_after);
+      if (name == c.spec->name) return requeue_in(retry_after);
     if (const auto& image = c.memory->image; image.name == c.spec->image) {
       if (image.requested) return;
-      if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return look_in(left);
+      if (auto left = image_wait(image, in_.mono); left > Duration::zero()) return requeue_in(left);
     }
     out_.start.push_back({c.spec->name, o.next_attempt});
     if (c.previous) out_.remove.push_back({c.spec->name, c.previous->attempt});
@@ -212,7 +212,7 @@ class Decision {
     MonoTime due = memory.tried ? *memory.tried + seconds(std::max(probe->periodSeconds, 1))
                                 : c.memory->running_since.value_or(in_.mono) +
                                       seconds(std::max(probe->initialDelaySeconds, 0));
-    if (due > in_.mono) return look_in(due - in_.mono);
+    if (due > in_.mono) return requeue_in(due - in_.mono);
     out_.probes.push_back({c.spec->name, kind});
   }
 
@@ -228,18 +228,18 @@ PodActions decide_without_object(const PodInput& input) {
   if (input.memory->sandbox_starting || input.memory->sandbox_removing) return out;
   const auto& since = input.memory->stopping_since;
   const Duration left = since ? *since + forced_grace - input.mono : Duration::zero();
-  if (input.shown && left > Duration::zero()) {
-    for (const auto& run : input.shown->containers) {
+  if (input.runtime_status && left > Duration::zero()) {
+    for (const auto& run : input.runtime_status->containers) {
       const auto* memory = find_memory(*input.memory, run.name);
       if (!memory || run.state != runtime::ContainerState::running) continue;
       if (memory->stop_sent.value_or(Duration::max()) > forced_grace)
         out.stop.push_back({run.name, run.attempt, forced_grace});
-      out.look_again = left;
+      out.requeue_after = left;
     }
-    if (out.look_again) return out;
+    if (out.requeue_after) return out;
   }
-  out.remove_sandbox = input.shown != nullptr;
-  out.gone = input.shown == nullptr;
+  out.remove_sandbox = input.runtime_status != nullptr;
+  out.gone = input.runtime_status == nullptr;
   return out;
 }
 

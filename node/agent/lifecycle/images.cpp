@@ -172,8 +172,8 @@ void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoT
 Duration image_wait(const ImageMemory& memory, MonoTime now) {
   if (memory.error.ok()) return Duration::zero();
   const Duration passed = now - memory.answered;
-  const bool brief = passed < pull_error_shown || memory.error.code() == Code::unavailable;
-  return std::max((brief ? pull_error_shown : back_off(memory.failures)) - passed,
+  const bool brief = passed < pull_error_reported || memory.error.code() == Code::unavailable;
+  return std::max((brief ? pull_error_reported : back_off(memory.failures)) - passed,
                   Duration::zero());
 }
 
@@ -189,7 +189,7 @@ core::ContainerStateWaiting image_problem(const ImageMemory& memory, MonoTime no
             fmt::format("Failed to apply default image tag \"{}\": {}", name, why)};
   if (code != Code::invalid)
     return {"ImageInspectError", fmt::format("Failed to inspect image \"{}\": {}", name, why)};
-  if (now - memory.answered < pull_error_shown) return {"ErrImagePull", why};
+  if (now - memory.answered < pull_error_reported) return {"ErrImagePull", why};
   return {"ImagePullBackOff",
           fmt::format("Back-off pulling image \"{}\": ErrImagePull: {}", name, why)};
 }

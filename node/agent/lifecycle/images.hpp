@@ -7,7 +7,7 @@
 namespace shoal::agent {
 
 // A failed pull is shown as ErrImagePull for this long, and as ImagePullBackOff afterwards.
-inline constexpr Duration pull_error_shown = 2s;
+inline constexpr Duration pull_error_reported = 2s;
 inline constexpr size_t registry_logins_max = 16;
 
 // The request contains the logins from the pod's imagePullSecrets that match the image, the most

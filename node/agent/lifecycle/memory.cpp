@@ -9,11 +9,11 @@ namespace {
 
 using runtime::ContainerState;
 
-const runtime::ContainerStatus* last_attempt(const runtime::SandboxStatus* shown,
+const runtime::ContainerStatus* last_attempt(const runtime::SandboxStatus* runtime_status,
                                              const std::string& name) {
   const runtime::ContainerStatus* last = nullptr;
-  if (shown == nullptr) return last;
-  for (const auto& each : shown->containers)
+  if (runtime_status == nullptr) return last;
+  for (const auto& each : runtime_status->containers)
     if (each.name == name && (!last || each.attempt >= last->attempt)) last = &each;
   return last;
 }
@@ -34,13 +34,14 @@ void note_end(ContainerMemory& memory, const runtime::Exit& exit, WallTime now, 
 
 // Attempts from before this memory was created do not count for the backoff. Only a container that
 // has crashed by itself waits for the first delay.
-void forgive(ContainerMemory& memory, const core::Pod& pod, const runtime::SandboxStatus* shown) {
+void forgive(ContainerMemory& memory, const core::Pod& pod,
+             const runtime::SandboxStatus* runtime_status) {
   uint32_t next = 0;  // the first attempt that counts again
   for (const auto* list : {&pod.status.initContainerStatuses, &pod.status.containerStatuses})
     for (const auto& status : *list)
       if (status.name == memory.name && !status.containerID.empty())
         next = static_cast<uint32_t>(status.restartCount) + 1;
-  if (const auto* last = last_attempt(shown, memory.name)) {
+  if (const auto* last = last_attempt(runtime_status, memory.name)) {
     const bool ended = last->state == ContainerState::exited;
     next = last->attempt + (ended && last->exit.lost);
     if (ended && !last->exit.lost && next > 0) --next;
@@ -73,9 +74,10 @@ const ContainerMemory* find_memory(const PodMemory& memory, const std::string& c
   return find_memory(const_cast<PodMemory&>(memory), container);
 }
 
-void refresh(PodMemory& memory, const runtime::SandboxStatus* shown, WallTime now, MonoTime mono) {
+void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, WallTime now,
+             MonoTime mono) {
   for (auto& each : memory.containers) {
-    const auto* last = last_attempt(shown, each.name);
+    const auto* last = last_attempt(runtime_status, each.name);
     if (last == nullptr) continue;
     if (last->attempt != each.attempt) {
       ContainerMemory next;
@@ -107,7 +109,7 @@ void note_ephemeral(PodMemory& memory, const core::Pod& pod) {
   }
 }
 
-PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* shown, WallTime now,
+PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_status, WallTime now,
                    MonoTime mono) {
   PodMemory memory;
   const auto& began = pod.status.startTime;
@@ -121,10 +123,10 @@ PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* shown, Wa
       fresh.name = container.name;
       memory.containers.push_back(std::move(fresh));
     }
-  refresh(memory, shown, now, mono);
+  refresh(memory, runtime_status, now, mono);
   for (auto& each : memory.containers) {
     keep_verdicts(each, pod);
-    forgive(each, pod, shown);
+    forgive(each, pod, runtime_status);
   }
   return memory;
 }
@@ -142,9 +144,10 @@ void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success) {
   }
 }
 
-runtime::ContainerStatus& note_started(runtime::SandboxStatus& shown, const std::string& container,
-                                       uint32_t attempt, const std::string& image, WallTime at) {
-  for (auto& each : shown.containers)
+runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,
+                                       const std::string& container, uint32_t attempt,
+                                       const std::string& image, WallTime at) {
+  for (auto& each : runtime_status.containers)
     if (each.name == container && each.attempt == attempt) return each;
   runtime::ContainerStatus status;
   status.name = container;
@@ -152,20 +155,21 @@ runtime::ContainerStatus& note_started(runtime::SandboxStatus& shown, const std:
   status.state = ContainerState::running;
   status.image = image;
   status.started = at;
-  return shown.containers.emplace_back(std::move(status));
+  return runtime_status.containers.emplace_back(std::move(status));
 }
 
-void note_exit(runtime::SandboxStatus& shown, const runtime::ContainerExited& exited) {
+void note_exit(runtime::SandboxStatus& runtime_status, const runtime::ContainerExited& exited) {
   const auto& key = exited.key;
-  auto& run = note_started(shown, key.name, key.attempt, "", exited.exit.started);
+  auto& run = note_started(runtime_status, key.name, key.attempt, "", exited.exit.started);
   run.state = ContainerState::exited;
   run.exit = exited.exit;
   run.started = exited.exit.started;
   run.id = exited.id;
 }
 
-void note_removed(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt) {
-  std::erase_if(shown.containers, [&](const runtime::ContainerStatus& each) {
+void note_removed(runtime::SandboxStatus& runtime_status, const std::string& container,
+                  uint32_t attempt) {
+  std::erase_if(runtime_status.containers, [&](const runtime::ContainerStatus& each) {
     return each.name == container && each.attempt == attempt;
   });
 }

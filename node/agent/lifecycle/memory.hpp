@@ -100,10 +100,11 @@ struct PodMemory {
 
 // Creates the memory for a pod whose containers may already be running. Results of probes are taken
 // from the reported status, so that a restart of the actor does not change the pod's readiness.
-PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* shown, WallTime now,
+PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_status, WallTime now,
                    MonoTime mono);
 // Updates the memory with the state of the runtime. Results of probes are reset for new attempts.
-void refresh(PodMemory& memory, const runtime::SandboxStatus* shown, WallTime now, MonoTime mono);
+void refresh(PodMemory& memory, const runtime::SandboxStatus* runtime_status, WallTime now,
+             MonoTime mono);
 
 // Adds the ephemeral containers that are new in the pod.
 void note_ephemeral(PodMemory& memory, const core::Pod& pod);
@@ -115,9 +116,11 @@ const ContainerMemory* find_memory(const PodMemory& memory, const std::string& c
 void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success);
 
 // Update the runtime's list with events that happened after it was created.
-runtime::ContainerStatus& note_started(runtime::SandboxStatus& shown, const std::string& container,
-                                       uint32_t attempt, const std::string& image, WallTime at);
-void note_exit(runtime::SandboxStatus& shown, const runtime::ContainerExited& exited);
-void note_removed(runtime::SandboxStatus& shown, const std::string& container, uint32_t attempt);
+runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,
+                                       const std::string& container, uint32_t attempt,
+                                       const std::string& image, WallTime at);
+void note_exit(runtime::SandboxStatus& runtime_status, const runtime::ContainerExited& exited);
+void note_removed(runtime::SandboxStatus& runtime_status, const std::string& container,
+                  uint32_t attempt);
 
 }  // namespace shoal::agent

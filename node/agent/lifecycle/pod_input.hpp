@@ -27,7 +27,8 @@ struct PodInput {
   // The stored object with its status. Null if it was deleted or if the pod does not belong to this
   // node any more.
   const core::Pod* pod = nullptr;
-  const runtime::SandboxStatus* shown = nullptr;  // null if the runtime does not know the pod
+  const runtime::SandboxStatus* runtime_status =
+      nullptr;                                    // null if the runtime does not know the pod
   const PodMemory* memory = nullptr;              // never null
   WallTime now{};
   MonoTime mono{};
@@ -71,7 +72,7 @@ struct PodActions {
   std::vector<StartContainer> remove;  // records of earlier attempts
   std::vector<StartContainer> resize;
   std::vector<RunProbe> probes;
-  std::optional<Duration> look_again;
+  std::optional<Duration> requeue_after;
 };
 
 PodActions decide(const PodInput& input);

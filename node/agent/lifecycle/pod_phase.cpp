@@ -63,7 +63,7 @@ std::optional<Duration> until_deadline(const PodInput& input) {
 PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all) {
   const auto& stored = input.pod->status;
   if (is_terminal(stored.phase)) return {stored.phase, stored.reason, stored.message};
-  if (input.rejection && !input.shown)
+  if (input.rejection && !input.runtime_status)
     return {"Failed", input.rejection->reason, "Pod was rejected: " + input.rejection->message};
   if (const auto& eviction = input.memory->eviction; eviction && !anything_runs(all))
     return {"Failed", eviction->for_shutdown() ? "Terminated" : "Evicted", eviction->message};
@@ -72,10 +72,11 @@ PodPhase phase_of(const PodInput& input, const std::vector<ContainerFacts>& all)
             "Pod was active on the node longer than the specified deadline"};
   // A stopped pod that only finalizers keep must end, or it would occupy its room on the node.
   const auto& metadata = input.pod->metadata;
-  if (metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty() && !input.shown)
+  if (metadata.deletionGracePeriodSeconds == 0 && !metadata.finalizers.empty() &&
+      !input.runtime_status)
     return {"Failed", "", ""};
   // Containers of a pod that is being deleted are never restarted.
-  if (!input.pod->metadata.deletionTimestamp.is_zero() && !input.shown)
+  if (!input.pod->metadata.deletionTimestamp.is_zero() && !input.runtime_status)
     return {stored.phase.empty() ? "Pending" : stored.phase, "", ""};
   Tally init = tally(input, all, true);
   Tally main = tally(input, all, false);

@@ -80,10 +80,10 @@ Quantity pod_limit(const core::PodSpec& spec, const std::string& resource) {
 }
 
 std::optional<runtime::Resources> sandbox_limits(const PodInput& input) {
-  if (!input.pod || !input.shown || !input.shown->ready) return std::nullopt;
+  if (!input.pod || !input.runtime_status || !input.runtime_status->ready) return std::nullopt;
   const bool admitted = input.allocation.generation == 0 || input.allocation.covers(*input.pod);
   const auto before = before_resize(*input.pod);
-  if (!admitted && !input.shown->containers.empty()) return std::nullopt;
+  if (!admitted && !input.runtime_status->containers.empty()) return std::nullopt;
   runtime::Resources limits = limits_of_pod(input.pod->spec);
   if (!before) return limits;
   const runtime::Resources old = limits_of_pod(before->spec);

@@ -64,7 +64,7 @@ Verdict judge_initialized(const PodInput& input, const std::vector<ContainerFact
   std::vector<std::string> names;
   for (const auto& c : all)
     if (c.init && !(c.sidecar ? c.started() : c.ready())) names.push_back(c.spec->name);
-  if (names.empty() && !input.shown && phase != "Pending") return {};
+  if (names.empty() && !input.runtime_status && phase != "Pending") return {};
   return {names.empty(), names.empty() ? "" : "ContainersNotInitialized",
           names.empty() ? "" : "containers with incomplete status: " + join(names)};
 }
@@ -106,7 +106,8 @@ void set_conditions(const PodInput& input, const std::vector<ContainerFacts>& al
                     core::PodStatus& status) {
   Conditions conditions(input, status);
   Verdict containers = judge_containers(all, status.phase);
-  conditions.set("PodReadyToStartContainers", {input.shown && input.shown->ready, "", ""});
+  conditions.set("PodReadyToStartContainers",
+                 {input.runtime_status && input.runtime_status->ready, "", ""});
   conditions.set("Initialized", judge_initialized(input, all, status.phase));
   conditions.set("Ready", judge_ready(input, conditions, containers));
   conditions.set("ContainersReady", containers);
@@ -125,7 +126,9 @@ void set_addresses(const PodInput& input, core::PodStatus& status) {
   status.hostIP = input.node_ip;
   status.hostIPs = input.node_ip.empty() ? std::vector<core::HostIP>{}
                                          : std::vector{core::HostIP{input.node_ip}};
-  std::string ip = input.pod->spec.hostNetwork ? input.node_ip : input.shown ? input.shown->ip : "";
+  std::string ip = input.pod->spec.hostNetwork ? input.node_ip
+                   : input.runtime_status      ? input.runtime_status->ip
+                                               : "";
   if (ip.empty()) return;  // keep the last known address, for example for a completed pod
   status.podIP = ip;
   status.podIPs = {core::PodIP{ip}};
@@ -146,7 +149,7 @@ core::PodStatus status_of(const PodInput& input) {
   status.observedGeneration =
       checked ? std::min(checked, pod.metadata.generation) : pod.metadata.generation;
   // A pod that the node never took has no start, and no containers to tell of.
-  if (phase.phase == "Failed" && !input.shown && status.startTime.is_zero()) return status;
+  if (phase.phase == "Failed" && !input.runtime_status && status.startTime.is_zero()) return status;
   if (status.startTime.is_zero()) status.startTime = api::Time::from_unix_ns(to_unix_ns(input.now));
   set_addresses(input, status);
   status.initContainerStatuses.clear();

@@ -74,21 +74,22 @@ class Story {
     pod_.metadata.namespace_ = "default";
     pod_.metadata.uid = "u1";
     if (pod_.spec.restartPolicy.empty()) pod_.spec.restartPolicy = "Always";
-    memory_ = remember(pod_, shown(), now(), mono());
+    memory_ = remember(pod_, runtime_status(), now(), mono());
   }
 
   bool command(const std::string& verb, std::istringstream& words) {
     std::string name, text;
     if (verb == "sandbox") {
       words >> text;
-      if (!shown_) shown_.emplace();
-      shown_->uid = "u1", shown_->ip = "10.0.0.9", shown_->ready = text != "lost";
+      if (!runtime_status_) runtime_status_.emplace();
+      runtime_status_->uid = "u1", runtime_status_->ip = "10.0.0.9";
+      runtime_status_->ready = text != "lost";
     } else if (verb == "no-sandbox") {
-      shown_.reset();
+      runtime_status_.reset();
     } else if (verb == "run") {
       uint32_t attempt = 0;
       words >> name >> attempt;
-      note_started(*shown_, name, attempt, spec_of(name).image, now());
+      note_started(*runtime_status_, name, attempt, spec_of(name).image, now());
     } else if (verb == "image") {
       words >> name >> text;
       spec_of(name).image = text;
@@ -104,11 +105,9 @@ class Story {
     } else if (verb == "probe") {
       probe(words);
     } else if (verb == "pass") {
-      double s = 0;
-      words >> s;
-      passed_ += std::chrono::duration_cast<Duration>(std::chrono::duration<double>(s));
+      pass(words);
     } else if (verb == "restart") {
-      memory_ = remember(pod_, shown(), now(), mono());
+      memory_ = remember(pod_, runtime_status(), now(), mono());
     } else if (verb == "clock") {
       int64_t s = 0;
       words >> s;
@@ -144,8 +143,14 @@ class Story {
     } else {
       return verb.empty();
     }
-    refresh(memory_, shown(), now(), mono());
+    refresh(memory_, runtime_status(), now(), mono());
     return true;
+  }
+
+  void pass(std::istringstream& words) {
+    double seconds = 0;
+    words >> seconds;
+    passed_ += std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
   }
 
   core::Container& spec_of(const std::string& name) {
@@ -170,13 +175,13 @@ class Story {
     int code = 0, lasted = 1;
     words >> name >> code >> lasted;
     uint32_t attempt = 0;
-    for (const auto& each : shown_->containers)
+    for (const auto& each : runtime_status_->containers)
       if (each.name == name) attempt = std::max(attempt, each.attempt);
     runtime::ContainerExited exited{{"u1", name, attempt}, {}};
     exited.exit.code = code;
     exited.exit.finished = now();
     exited.exit.started = now() - std::chrono::seconds(lasted);
-    note_exit(*shown_, exited);
+    note_exit(*runtime_status_, exited);
   }
 
   void probe(std::istringstream& words) {
@@ -203,7 +208,7 @@ class Story {
     if (a.remove_sandbox) out += "remove sandbox\n";
     if (a.delete_object) out += "delete the object\n";
     if (a.gone) out += "gone\n";
-    if (a.look_again) out += "look again in " + seconds(*a.look_again) + "\n";
+    if (a.requeue_after) out += "look again in " + seconds(*a.requeue_after) + "\n";
     return gone_ ? out : out + show_status(status_of(in));
   }
 
@@ -239,7 +244,7 @@ class Story {
   PodInput input() const {
     PodInput in;
     in.pod = gone_ ? nullptr : &pod_;
-    in.shown = shown_ ? &*shown_ : nullptr;
+    in.runtime_status = runtime_status_ ? &*runtime_status_ : nullptr;
     in.memory = &memory_;
     in.now = now();
     in.mono = mono();
@@ -249,13 +254,15 @@ class Story {
     in.config_errors = config_errors_;
     return in;
   }
-  const runtime::SandboxStatus* shown() const { return shown_ ? &*shown_ : nullptr; }
+  const runtime::SandboxStatus* runtime_status() const {
+    return runtime_status_ ? &*runtime_status_ : nullptr;
+  }
   WallTime now() const { return begin + passed_ + clock_set_; }
   MonoTime mono() const { return MonoTime(1s) + passed_; }
 
   core::Pod pod_;
   PodMemory memory_;
-  std::optional<runtime::SandboxStatus> shown_;
+  std::optional<runtime::SandboxStatus> runtime_status_;
   Duration passed_{};
   Duration clock_set_{};
   bool gone_ = false;

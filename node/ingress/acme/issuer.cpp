@@ -203,7 +203,7 @@ class Issuer final : public node::Sync {
   }
 
   void propose(log::Transaction transaction) const {
-    transaction.guards.push_back(log::guard::AtShardEpoch{shard, epoch_});
+    transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard, epoch_});
     setup_.propose(std::move(transaction));
   }
 

@@ -74,8 +74,8 @@ TEST_F(InheritedState, a_container_sees_nothing_of_its_nodes_process) {
       name_);
   ASSERT_EQ(start("u1", spec), Status());
   exit_of();
-  std::string cgroups = said().substr(said().rfind('\n', said().size() - 2) + 1);
-  EXPECT_EQ(said(),
+  std::string cgroups = reported().substr(reported().rfind('\n', reported().size() - 2) + 1);
+  EXPECT_EQ(reported(),
             "0022\n1024\n0\n0\n"
             "4\n"  // standard input, output, error, and the folder that ls reads
             "SigBlk:0000000000000000\nSigIgn:0000000000000000\n"
@@ -93,7 +93,7 @@ TEST_F(InheritedState, a_container_of_another_user_starts_and_can_write) {
   spec.working_dir = "/srv/" + name_;
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_EQ(said(), "1234\n5678\nout\ntmp\n");
+  EXPECT_EQ(reported(), "1234\n5678\nout\ntmp\n");
   ContainerSpec waits = shell("exec sleep 60", "waits");
   waits.run_as_user = 1234;
   ASSERT_EQ(start("u1", waits), Status());

@@ -24,10 +24,10 @@ class Isolated : public RealShims {
   void TearDown() override {
     if (runtime_) RealShims::TearDown();
   }
-  Status wait_until_said(const std::string& text, const std::string& name = "app") {
+  Status wait_until_reported(const std::string& text, const std::string& name = "app") {
     for (int i = 0; i < 500; ++i, usleep(10'000))
-      if (said(name).find(text) != std::string::npos) return {};
-    return Status(Code::timeout, "it said: " + said(name));
+      if (reported(name).find(text) != std::string::npos) return {};
+    return Status(Code::timeout, "it said: " + reported(name));
   }
   std::string ask(const std::string& from_name, const std::string& url) {
     std::string code =
@@ -51,9 +51,9 @@ TEST_F(Isolated, volumes_appear_where_they_are_asked_for_and_the_host_does_not_c
   spec.mounts = {{dir_ + "/volume", "/brand/new/place", true}, {dir_ + "/volume", mine + "/x"}};
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_TRUE(said().starts_with("from a ConfigMap\nfrom a ConfigMap\n")) << said();
-  EXPECT_EQ(said().find("wrote\n"), std::string::npos) << "the mount is read-only";
-  EXPECT_NE(said().find("\npod-u1\n2\n0\n0\n"), std::string::npos) << said();
+  EXPECT_TRUE(reported().starts_with("from a ConfigMap\nfrom a ConfigMap\n")) << reported();
+  EXPECT_EQ(reported().find("wrote\n"), std::string::npos) << "the mount is read-only";
+  EXPECT_NE(reported().find("\npod-u1\n2\n0\n0\n"), std::string::npos) << reported();
   EXPECT_FALSE(std::filesystem::exists("/brand"));
   EXPECT_FALSE(std::filesystem::exists(mine));
   EXPECT_FALSE(std::filesystem::exists("/etc/" + name_ + ".file"));
@@ -77,7 +77,7 @@ TEST_F(Isolated, pods_have_addresses_and_reach_each_other) {
   server.working_dir = "/srv/www";
   server.mounts = {{dir_ + "/volume", "/srv/www", true}};
   ASSERT_EQ(start("u2", server), Status());
-  ASSERT_EQ(wait_until_said("Serving HTTP", "server"), Status());
+  ASSERT_EQ(wait_until_reported("Serving HTTP", "server"), Status());
   EXPECT_EQ(ask("client", "http://10.244.7.3:8080/"), "b'served'\n");
 }
 
@@ -87,7 +87,7 @@ TEST_F(Isolated, a_program_has_the_groups_and_rights_it_is_given) {
   spec.groups = {2001, 2002}, spec.capabilities = 1 << 10 | 1 << 0, spec.no_new_privileges = true;
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_EQ(said(),
+  EXPECT_EQ(reported(),
             "0 2001 2002\nCapEff:\t0000000000000401\nCapBnd:\t0000000000000401\nNoNewPrivs:\t1\n");
 }
 
@@ -102,7 +102,7 @@ TEST_F(Isolated, a_pod_has_its_own_names_and_settings) {
                               "/proc/sys/net/ipv4/ip_unprivileged_port_start")),
             Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_EQ(said(),
+  EXPECT_EQ(reported(),
             "127.0.0.1\tfront.shop.default.svc.cluster.local\tfront\n192.0.2.9\tone\ttwo\n"
             "search a.test b.test\nnameserver 192.0.2.53\n77\n");
   EXPECT_NE(shim::read_file("/proc/sys/net/ipv4/ip_unprivileged_port_start"), "77\n");
@@ -127,11 +127,11 @@ TEST_F(Isolated, namespaces_of_the_host_are_shared_on_request) {
   ASSERT_EQ(start("u2", shell(show, "alone")), Status());
   exit_of("shares"), exit_of("alone");
   std::string process = "/proc/" + std::to_string(getpid()) + "\n";
-  EXPECT_EQ(said("shares"),
+  EXPECT_EQ(reported("shares"),
             own("net") + "\n" + own("ipc") + "\n" + std::to_string(process.size()) + "\n");
-  EXPECT_EQ(said("alone").find(own("net")), std::string::npos);
-  EXPECT_EQ(said("alone").find(own("ipc")), std::string::npos);
-  EXPECT_FALSE(said("alone").ends_with("\n" + std::to_string(process.size()) + "\n"));
+  EXPECT_EQ(reported("alone").find(own("net")), std::string::npos);
+  EXPECT_EQ(reported("alone").find(own("ipc")), std::string::npos);
+  EXPECT_FALSE(reported("alone").ends_with("\n" + std::to_string(process.size()) + "\n"));
 }
 
 TEST_F(Isolated, a_container_beyond_its_memory_is_reported_oom_killed) {
@@ -150,7 +150,7 @@ TEST_F(Isolated, the_number_of_processes_is_limited) {
   forks.resources.pids_limit = 6;
   ASSERT_EQ(start("u1", forks), Status());
   EXPECT_NE(exit_of().code, 0);
-  EXPECT_EQ(said().find("all\n"), std::string::npos);
+  EXPECT_EQ(reported().find("all\n"), std::string::npos);
 }
 
 TEST_F(Isolated, statistics_come_from_the_cgroups) {
@@ -159,7 +159,7 @@ TEST_F(Isolated, statistics_come_from_the_cgroups) {
       start("u1",
             shell("i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 60 & echo ready; wait")),
       Status());
-  ASSERT_EQ(wait_until_said("ready"), Status());
+  ASSERT_EQ(wait_until_reported("ready"), Status());
   auto stats = wait<Result<std::vector<ContainerStats>>>(
       [&](auto answer) { runtime_->stats("u1", answer); });
   ASSERT_TRUE(stats.ok());

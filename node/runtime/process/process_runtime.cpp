@@ -162,11 +162,12 @@ class ProcessRuntime final : public Runtime {
 
 // Runs the shim to find this out, so that the check uses the same code as a real start.
 Result<std::string> probe(const std::string& shim_path) {
-  FILE* said = popen(("'" + shim_path + "' --probe").c_str(), "re");
-  if (said == nullptr) return Status(Code::internal, shim::with_errno("cannot run " + shim_path));
+  FILE* reported = popen(("'" + shim_path + "' --probe").c_str(), "re");
+  if (reported == nullptr)
+    return Status(Code::internal, shim::with_errno("cannot run " + shim_path));
   char word[16] = {};
-  bool read = fscanf(said, "%15s", word) == 1;
-  pclose(said);
+  bool read = fscanf(reported, "%15s", word) == 1;
+  pclose(reported);
   if (!read) return Status(Code::internal, "cannot run " + shim_path);
   return std::string(word);
 }

@@ -53,7 +53,7 @@ TEST_F(RealShims, verbs_may_be_repeated) {
   EXPECT_TRUE(wait<Status>(forget).ok());
   EXPECT_EQ(exit_of().code, 137);
   EXPECT_TRUE(list()[0].containers.empty());
-  EXPECT_EQ(said(), "once\n");
+  EXPECT_EQ(reported(), "once\n");
   EXPECT_TRUE(remove("u1").ok());
   EXPECT_TRUE(remove("u1").ok());
 }
@@ -74,7 +74,7 @@ TEST_F(RealShims, what_happens_while_nobody_looks_is_told_later) {
   ASSERT_EQ(containers.size(), 2u);
   EXPECT_EQ(containers[0].exit.code, 9);
   EXPECT_EQ(containers[1].state, ContainerState::running);
-  EXPECT_EQ(said("ends"), "line 1\nline 2\nline 3\nline 4\nline 5\nline 6\nline 7\nline 8\n");
+  EXPECT_EQ(reported("ends"), "line 1\nline 2\nline 3\nline 4\nline 5\nline 6\nline 7\nline 8\n");
   EXPECT_TRUE(stop({"u1", "stays", 0}, 0s).ok());
   EXPECT_EQ(exit_of("stays").code, 137);
 }
@@ -144,7 +144,7 @@ TEST_F(RealShims, no_line_of_a_busy_container_is_lost) {
   EXPECT_EQ(exit_of().code, 0);
   std::string expected;
   for (int i = 1; i <= 200000; ++i) expected += std::to_string(i) + "\n";
-  EXPECT_TRUE(said() == expected + "unfinished\n");
+  EXPECT_TRUE(reported() == expected + "unfinished\n");
   std::string read;
   for (uint64_t offset = 0;;) {
     auto chunk = wait<Result<LogChunk>>([&](auto answer) {
@@ -203,7 +203,7 @@ TEST_F(RealShims, volumes_work_without_root_where_user_namespaces_do) {
   spec.mounts = {{dir_ + "/volume", "/brand/new", true}, {dir_ + "/volume", "/etc/web", true}};
   ASSERT_EQ(start("u1", spec), Status());
   EXPECT_EQ(exit_of().code, 0);
-  EXPECT_EQ(said(), "value\nvalue\n1\n");
+  EXPECT_EQ(reported(), "value\nvalue\n1\n");
 }
 
 TEST_F(RealShims, many_containers_at_once) {

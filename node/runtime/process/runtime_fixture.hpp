@@ -98,7 +98,7 @@ class RealShims : public testing::Test {
     return shim::read_file(dir_ + "/logs/" + name + ".log", 64 << 20);
   }
   // The output of the container without timestamps and stream names.
-  std::string said(const std::string& name = "app") const {
+  std::string reported(const std::string& name = "app") const {
     std::string text, lines = log(name);
     for (size_t at = 0; at < lines.size(); at = lines.find('\n', at) + 1)
       text += lines.substr(at + 40, lines.find('\n', at) - at - 39);

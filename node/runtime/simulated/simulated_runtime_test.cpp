@@ -28,14 +28,14 @@ class Simulated : public testing::Test {
     SandboxSpec spec;
     spec.uid = "u1", spec.name = "web", spec.ip = "10.244.1.5";
     spec.annotations = std::move(annotations);
-    runtime.run_sandbox(spec, [this](Result<std::string> ip) { said.push_back("ip " + *ip); });
+    runtime.run_sandbox(spec, [this](Result<std::string> ip) { reported.push_back("ip " + *ip); });
     turn(5ms);
   }
   void start(uint32_t attempt = 0) {
     ContainerSpec spec;
     spec.name = "app", spec.attempt = attempt, spec.command = {"serve"}, spec.log_path = "/l";
     runtime.start_container("u1", spec,
-                            [this](auto id) { said.push_back(id.status().to_string()); });
+                            [this](auto id) { reported.push_back(id.status().to_string()); });
     turn(20ms);
   }
   std::vector<SandboxStatus> listed() {
@@ -46,14 +46,14 @@ class Simulated : public testing::Test {
   }
 
   TurnedClock clock;
-  std::vector<std::string> said;
+  std::vector<std::string> reported;
   std::vector<ContainerExited> exits;
   SimulatedRuntime runtime{clock, [](MonoTime) {}, [this](const auto& e) { exits.push_back(e); }};
 };
 
 TEST_F(Simulated, a_container_runs_after_its_latencies_and_stays) {
   run_pod();
-  EXPECT_EQ(said, std::vector<std::string>{"ip 10.244.1.5"});
+  EXPECT_EQ(reported, std::vector<std::string>{"ip 10.244.1.5"});
   start();
   turn(1h);
   ASSERT_EQ(listed().size(), 1u);
@@ -63,14 +63,14 @@ TEST_F(Simulated, a_container_runs_after_its_latencies_and_stays) {
 }
 
 TEST_F(Simulated, nothing_is_answered_before_its_moment) {
-  runtime.run_sandbox({.uid = "u1"}, [this](auto) { said.push_back("up"); });
+  runtime.run_sandbox({.uid = "u1"}, [this](auto) { reported.push_back("up"); });
   runtime.advance();
   clock.since = 4999us;
   runtime.advance();
-  EXPECT_TRUE(said.empty());
+  EXPECT_TRUE(reported.empty());
   clock.since = 5ms;
   runtime.advance();
-  EXPECT_EQ(said.size(), 1u);
+  EXPECT_EQ(reported.size(), 1u);
 }
 
 TEST_F(Simulated, annotations_script_the_exit) {
@@ -128,14 +128,14 @@ TEST_F(Simulated, verbs_repeated_or_late_are_answered) {
   runtime.remove_sandbox("u1", [](Status) {});
   turn(0ms);
   start();
-  EXPECT_EQ(said.back().substr(0, 8), "NotFound");
+  EXPECT_EQ(reported.back().substr(0, 8), "NotFound");
   EXPECT_TRUE(listed().empty());
 }
 
 TEST_F(Simulated, a_scripted_start_error_is_told_with_its_words) {
   run_pod({{"shoal.dev/simulated-start-error", "no such program"}});
   start();
-  EXPECT_EQ(said.back(), "Invalid: no such program");
+  EXPECT_EQ(reported.back(), "Invalid: no such program");
 }
 
 }  // namespace

@@ -54,10 +54,10 @@ class Scanner {
 
   std::string run() {
     value();
-    while (fault_.empty() && !open_.empty()) after_value();
+    while (error_.empty() && !open_.empty()) after_value();
     skip_whitespace();
-    if (fault_.empty() && at_ < text_.size()) refuse("after top-level value");
-    return fault_;
+    if (error_.empty() && at_ < text_.size()) refuse("after top-level value");
+    return error_;
   }
 
  private:
@@ -68,8 +68,8 @@ class Scanner {
     while (!done() && std::string_view(" \t\r\n").find(peek()) != std::string_view::npos) ++at_;
   }
   void refuse(std::string_view where) {
-    if (!fault_.empty()) return;
-    fault_ = done() ? "unexpected end of JSON input"
+    if (!error_.empty()) return;
+    error_ = done() ? "unexpected end of JSON input"
                     : "invalid character " + quote(static_cast<unsigned char>(peek())) + " " +
                           std::string(where);
   }
@@ -81,7 +81,7 @@ class Scanner {
 
   // Reads a value to its end. If it is a container, reads up to its first element.
   void value() {
-    while (fault_.empty()) {
+    while (error_.empty()) {
       skip_whitespace();
       if (take('{')) {
         open_ += '{';
@@ -112,7 +112,7 @@ class Scanner {
     if (done() || peek() != '"') return refuse("looking for beginning of object key string");
     string();
     skip_whitespace();
-    if (fault_.empty() && !take(':')) refuse("after object key");
+    if (error_.empty() && !take(':')) refuse("after object key");
   }
 
   void scalar() {
@@ -164,7 +164,7 @@ class Scanner {
   bool digits(std::string_view where) {
     if (!is_digit()) refuse(where);
     while (is_digit()) ++at_;
-    return fault_.empty();
+    return error_.empty();
   }
 
   void number() {
@@ -179,7 +179,7 @@ class Scanner {
   std::string_view text_;
   size_t at_ = 0;
   std::string open_;  // the open containers, outermost first
-  std::string fault_;
+  std::string error_;
 };
 
 }  // namespace

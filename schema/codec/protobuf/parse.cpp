@@ -45,18 +45,18 @@ class MessageParser {
  public:
   Status run(std::string_view text, const Struct& type, void* value) {
     message(text, type, value, 0);
-    return std::move(fault_);
+    return std::move(error_);
   }
 
  private:
   bool refuse(std::string_view what) {
-    if (fault_.ok()) fault_ = Status(Code::bad_request, "proto: " + std::string(what));
+    if (error_.ok()) error_ = Status(Code::bad_request, "proto: " + std::string(what));
     return false;
   }
 
   bool afford(const Field& field, size_t count) {
     if (budget_.take(field, count)) return true;
-    if (fault_.ok()) fault_ = schema::DecodeBudget::refusal();
+    if (error_.ok()) error_ = schema::DecodeBudget::refusal();
     return false;
   }
 
@@ -264,7 +264,7 @@ class MessageParser {
   static constexpr size_t moved_entries_max = 10'000'000;
   schema::DecodeBudget budget_;
   size_t moved_entries_ = 0;
-  Status fault_;
+  Status error_;
 };
 
 }  // namespace

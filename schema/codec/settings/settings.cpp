@@ -10,8 +10,8 @@ Status Settings::read(std::string_view text, std::string_view kind, std::string_
                       const std::vector<std::string_view>& versions, const Read& read) {
   SHOAL_ASSIGN(const json::Value file, yaml::parse(text));
   if (!file.is_object()) return {Code::invalid, "the file must contain an object"};
-  Status fault;
-  Settings settings(file, "", fault);
+  Status error;
+  Settings settings(file, "", error);
   const std::string version = settings.text("apiVersion");
   const bool known_version = std::ranges::any_of(versions, [&](std::string_view one) {
     return version == std::string(group) + "/" + std::string(one);
@@ -20,12 +20,12 @@ Status Settings::read(std::string_view text, std::string_view kind, std::string_
     return {Code::invalid, "the file must contain a " + std::string(kind) + " of " +
                                std::string(group) + "/" + std::string(versions.front())};
   settings.read_with(read);
-  return fault;
+  return error;
 }
 
 void Settings::refuse(std::string_view name, std::string_view why) {
-  if (!fault_.ok()) return;
-  fault_ = {Code::invalid, path_ + std::string(name) + ": " + std::string(why)};
+  if (!error_.ok()) return;
+  error_ = {Code::invalid, path_ + std::string(name) + ": " + std::string(why)};
 }
 
 const json::Value* Settings::find(std::string_view name) {
@@ -82,7 +82,7 @@ void Settings::object(std::string_view name, const Read& read) {
   const json::Value* value = find(name);
   if (!value) return;
   if (!value->is_object()) return refuse(name, "must be an object");
-  Settings inner(*value, path_ + std::string(name) + ".", fault_);
+  Settings inner(*value, path_ + std::string(name) + ".", error_);
   inner.read_with(read);
 }
 
@@ -93,7 +93,7 @@ void Settings::each(std::string_view name, const Read& read) {
   size_t i = 0;
   for (const json::Value& element : value->elements()) {
     if (!element.is_object()) return refuse(name, "must be a list of objects");
-    Settings inner(element, path_ + std::string(name) + "[" + std::to_string(i++) + "].", fault_);
+    Settings inner(element, path_ + std::string(name) + "[" + std::to_string(i++) + "].", error_);
     inner.read_with(read);
   }
 }

@@ -39,14 +39,14 @@ class Settings {
   void refuse(std::string_view name, std::string_view why);
 
  private:
-  Settings(const json::Value& object, std::string path, Status& fault)
-      : object_(object), path_(std::move(path)), fault_(fault) {}
+  Settings(const json::Value& object, std::string path, Status& error)
+      : object_(object), path_(std::move(path)), error_(error) {}
   const json::Value* find(std::string_view name);
   void read_with(const Read& read);  // and refuses fields that are not known
 
   const json::Value& object_;
   const std::string path_;
-  Status& fault_;
+  Status& error_;
   std::set<std::string, std::less<>> known_;
 };
 

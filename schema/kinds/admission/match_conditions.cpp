@@ -28,23 +28,23 @@ std::string condition_fault(const std::string& text) {
 }  // namespace
 
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
-                               const std::string& path, std::vector<Cause>& faults) {
+                               const std::string& path, std::vector<Cause>& errors) {
   if (conditions.size() > match_conditions_max)
-    faults.push_back(schema::too_many(path, conditions.size(), match_conditions_max));
+    errors.push_back(schema::too_many(path, conditions.size(), match_conditions_max));
   std::set<std::string_view> names;
   for (size_t i = 0; i < conditions.size(); ++i) {
     const auto& [name, expression] = conditions[i];
     const std::string place = path + "[" + std::to_string(i) + "]";
     if (expression.find_first_not_of(" \t\n\r\f\v") == std::string::npos)
-      faults.push_back(schema::required(place + ".expression"));
-    else if (const auto fault = condition_fault(expression); !fault.empty())
-      faults.push_back(schema::invalid(place + ".expression", schema::quoted(expression), fault));
-    if (name.empty()) faults.push_back(schema::required(place + ".name"));
-    for (const auto& fault : schema::check_qualified_name(name))
+      errors.push_back(schema::required(place + ".expression"));
+    else if (const auto error = condition_fault(expression); !error.empty())
+      errors.push_back(schema::invalid(place + ".expression", schema::quoted(expression), error));
+    if (name.empty()) errors.push_back(schema::required(place + ".name"));
+    for (const auto& error : schema::check_qualified_name(name))
       if (!name.empty())
-        faults.push_back(schema::invalid(place + ".name", schema::quoted(name), fault));
+        errors.push_back(schema::invalid(place + ".name", schema::quoted(name), error));
     if (!name.empty() && !names.insert(name).second)
-      faults.push_back(schema::duplicate(place + ".name", schema::quoted(name)));
+      errors.push_back(schema::duplicate(place + ".name", schema::quoted(name)));
   }
 }
 

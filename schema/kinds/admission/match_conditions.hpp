@@ -12,6 +12,6 @@ namespace shoal {
 // Adds a fault for each mistake in a list of conditions, including those in their expressions.
 // `path` is the place of the list in the object.
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
-                               const std::string& path, std::vector<Cause>& faults);
+                               const std::string& path, std::vector<Cause>& errors);
 
 }  // namespace shoal

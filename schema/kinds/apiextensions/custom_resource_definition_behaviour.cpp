@@ -46,9 +46,9 @@ void prepare_definition_update(schema::Box& next, const schema::Box& old) {
       stored.push_back(version.name);
 }
 
-void validate_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   validate_definition_update(next.as<CustomResourceDefinition>(),
-                             old.as<CustomResourceDefinition>(), faults);
+                             old.as<CustomResourceDefinition>(), errors);
 }
 
 void warn_of_definition(const schema::Box& object, std::vector<std::string>& warnings) {

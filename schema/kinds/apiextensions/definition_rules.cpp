@@ -23,103 +23,103 @@ std::string comma_separated(const std::vector<std::string>& words) {
   return text;
 }
 
-void check_label(const std::string& name, const std::string& path, Faults& faults) {
+void check_label(const std::string& name, const std::string& path, FieldErrors& errors) {
   const auto found = schema::check_dns1035_label(name);
   if (!found.empty())
-    faults.push_back(schema::invalid(path, schema::quoted(name), comma_separated(found)));
+    errors.push_back(schema::invalid(path, schema::quoted(name), comma_separated(found)));
 }
 
-void check_kind_name(const std::string& name, const std::string& path, Faults& faults) {
+void check_kind_name(const std::string& name, const std::string& path, FieldErrors& errors) {
   std::string lower = name;
   std::ranges::transform(lower, lower.begin(), [](char c) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   });
   const auto found = schema::check_dns1035_label(lower);
   if (!name.empty() && !found.empty())
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         path, schema::quoted(name),
         "may have mixed case, but should otherwise match: " + comma_separated(found)));
 }
 
 void check_names(const CustomResourceDefinitionNames& names, const std::string& path,
-                 Faults& faults) {
-  if (!names.plural.empty()) check_label(names.plural, path + ".plural", faults);
-  if (!names.singular.empty()) check_label(names.singular, path + ".singular", faults);
-  check_kind_name(names.kind, path + ".kind", faults);
-  check_kind_name(names.listKind, path + ".listKind", faults);
+                 FieldErrors& errors) {
+  if (!names.plural.empty()) check_label(names.plural, path + ".plural", errors);
+  if (!names.singular.empty()) check_label(names.singular, path + ".singular", errors);
+  check_kind_name(names.kind, path + ".kind", errors);
+  check_kind_name(names.listKind, path + ".listKind", errors);
   for (size_t i = 0; i < names.shortNames.size(); ++i)
-    check_label(names.shortNames[i], item_path(path, "shortNames", i), faults);
+    check_label(names.shortNames[i], item_path(path, "shortNames", i), errors);
   if (!names.kind.empty() && names.kind == names.listKind)
-    faults.push_back(schema::invalid(path + ".listKind", schema::quoted(names.listKind),
+    errors.push_back(schema::invalid(path + ".listKind", schema::quoted(names.listKind),
                                      "kind and listKind may not be the same"));
   for (size_t i = 0; i < names.categories.size(); ++i)
-    check_label(names.categories[i], item_path(path, "categories", i), faults);
+    check_label(names.categories[i], item_path(path, "categories", i), errors);
 }
 
-void check_group(const std::string& group, Faults& faults) {
+void check_group(const std::string& group, FieldErrors& errors) {
   if (group.empty()) return;  // reported as missing
   const auto found = schema::check_dns1123_subdomain(group);
   if (!found.empty())
-    faults.push_back(schema::invalid("spec.group", schema::quoted(group), comma_separated(found)));
+    errors.push_back(schema::invalid("spec.group", schema::quoted(group), comma_separated(found)));
   else if (group.find('.') == std::string::npos)
-    faults.push_back(schema::invalid("spec.group", schema::quoted(group),
+    errors.push_back(schema::invalid("spec.group", schema::quoted(group),
                                      "should be a domain with at least one dot"));
 }
 
 // Replicas and label selectors must be in certain parts of the object.
 void check_scale_path(const std::string& json_path, const std::string& path,
                       std::initializer_list<std::string_view> parents, const std::string& words,
-                      Faults& faults) {
+                      FieldErrors& errors) {
   if (json_path.empty()) return;
   const bool known = std::ranges::any_of(
       parents, [&](std::string_view parent) { return json_path.starts_with(parent); });
   if (json_path[0] != '.')
-    faults.push_back(schema::invalid(path, schema::quoted(json_path),
+    errors.push_back(schema::invalid(path, schema::quoted(json_path),
                                      "must be a simple json path starting with ."));
   else if (!known)
-    faults.push_back(schema::invalid(path, schema::quoted(json_path), words));
+    errors.push_back(schema::invalid(path, schema::quoted(json_path), words));
 }
 
 void check_subresources(const apiextensions::CustomResourceSubresources& subresources,
-                        const std::string& path, Faults& faults) {
+                        const std::string& path, FieldErrors& errors) {
   if (!subresources.scale) return;
   const auto& scale = *subresources.scale;
   check_scale_path(scale.specReplicasPath, path + ".scale.specReplicasPath", {".spec."},
-                   "should be a json path under .spec", faults);
+                   "should be a json path under .spec", errors);
   check_scale_path(scale.statusReplicasPath, path + ".scale.statusReplicasPath", {".status."},
-                   "should be a json path under .status", faults);
+                   "should be a json path under .status", errors);
   check_scale_path(scale.labelSelectorPath.value_or(""), path + ".scale.labelSelectorPath",
                    {".spec.", ".status."}, "should be a json path under either .spec or .status",
-                   faults);
+                   errors);
 }
 
 void check_one_of(const std::string& value, std::initializer_list<std::string_view> allowed,
-                  const std::string& path, Faults& faults) {
+                  const std::string& path, FieldErrors& errors) {
   if (value.empty() || std::ranges::find(allowed, value) != allowed.end()) return;
-  faults.push_back(
+  errors.push_back(
       schema::invalid(path, schema::quoted(value),
                       "must be one of " + comma_separated({allowed.begin(), allowed.end()})));
 }
 
 void check_column(const apiextensions::CustomResourceColumnDefinition& column,
-                  const std::string& path, Faults& faults) {
+                  const std::string& path, FieldErrors& errors) {
   check_one_of(column.type, {"boolean", "date", "integer", "number", "string"}, path + ".type",
-               faults);
+               errors);
   check_one_of(column.format,
                {"byte", "date", "date-time", "double", "float", "int32", "int64", "password"},
-               path + ".format", faults);
+               path + ".format", errors);
   if (!column.jsonPath.empty() && column.jsonPath[0] != '.')
-    faults.push_back(schema::invalid(path + ".JSONPath", schema::quoted(column.jsonPath),
+    errors.push_back(schema::invalid(path + ".JSONPath", schema::quoted(column.jsonPath),
                                      "must be a simple json path starting with ."));
 }
 
 void check_deprecation(const CustomResourceDefinitionVersion& version, const std::string& path,
-                       Faults& faults) {
+                       FieldErrors& errors) {
   constexpr size_t warning_max_bytes = 256;
   if (!version.deprecationWarning) return;
   const std::string& warning = *version.deprecationWarning;
   const auto refuse = [&](const std::string& words) {
-    faults.push_back(schema::invalid(path + ".deprecationWarning", schema::quoted(warning), words));
+    errors.push_back(schema::invalid(path + ".deprecationWarning", schema::quoted(warning), words));
   };
   if (!version.deprecated) return refuse("can only be set for deprecated versions");
   if (warning.size() > warning_max_bytes) refuse("must be <= 256 characters long");
@@ -143,8 +143,8 @@ bool is_shared(const std::vector<CustomResourceDefinitionVersion>& versions,
 
 class VersionCheck {
  public:
-  VersionCheck(const CustomResourceDefinitionSpec& spec, Faults& faults)
-      : versions_(spec.versions), faults_(faults) {
+  VersionCheck(const CustomResourceDefinitionSpec& spec, FieldErrors& errors)
+      : versions_(spec.versions), errors_(errors) {
     if (versions_.empty()) return;
     shared_schema_ = is_shared(versions_, &CustomResourceDefinitionVersion::schema_);
     shared_subresources_ = is_shared(versions_, &CustomResourceDefinitionVersion::subresources);
@@ -157,13 +157,13 @@ class VersionCheck {
   void check_each() {
     for (size_t i = 0; i < versions_.size(); ++i)
       if (!versions_[i].schema_ || !versions_[i].schema_->openAPIV3Schema)
-        faults_.push_back(
+        errors_.push_back(
             schema::required(item_path("spec", "versions", i) + ".schema.openAPIV3Schema"));
     for (size_t i = 0; i < versions_.size(); ++i) {
       const CustomResourceDefinitionVersion& version = versions_[i];
       const std::string path = item_path("spec", "versions", i);
-      if (!version.name.empty()) check_label(version.name, path + ".name", faults_);
-      check_deprecation(version, path, faults_);
+      if (!version.name.empty()) check_label(version.name, path + ".name", errors_);
+      check_deprecation(version, path, errors_);
       if (!shared_schema_) check_schema(version, path + ".schema", has_status(version));
       if (!shared_subresources_) check_subresources(version, path);
       if (!shared_columns_) check_columns(version, path);
@@ -190,16 +190,16 @@ class VersionCheck {
     if (!version.schema_ || !version.schema_->openAPIV3Schema) return;
     auto found = custom::validate_schema(schema_tree(*version.schema_->openAPIV3Schema),
                                          path + ".openAPIV3Schema", with_status);
-    faults_.insert(faults_.end(), found.begin(), found.end());
+    errors_.insert(errors_.end(), found.begin(), found.end());
   }
   void check_subresources(const CustomResourceDefinitionVersion& version, const std::string& path) {
     if (version.subresources)
-      shoal::check_subresources(*version.subresources, path + ".subresources", faults_);
+      shoal::check_subresources(*version.subresources, path + ".subresources", errors_);
   }
   void check_columns(const CustomResourceDefinitionVersion& version, const std::string& path) {
     for (size_t i = 0; i < version.additionalPrinterColumns.size(); ++i)
       check_column(version.additionalPrinterColumns[i],
-                   item_path(path, "additionalPrinterColumns", i), faults_);
+                   item_path(path, "additionalPrinterColumns", i), errors_);
   }
   void check_selectable(const CustomResourceDefinitionVersion& version, const std::string& path) {
     if (version.selectableFields.empty() || !version.schema_ || !version.schema_->openAPIV3Schema)
@@ -208,11 +208,11 @@ class VersionCheck {
     for (const auto& field : version.selectableFields) paths.push_back(field.jsonPath);
     auto found = custom::validate_selectable_fields(
         paths, schema_tree(*version.schema_->openAPIV3Schema), path + ".selectableFields");
-    faults_.insert(faults_.end(), found.begin(), found.end());
+    errors_.insert(errors_.end(), found.begin(), found.end());
   }
 
   const std::vector<CustomResourceDefinitionVersion>& versions_;
-  Faults& faults_;
+  FieldErrors& errors_;
   bool shared_schema_ = false, shared_subresources_ = false;
   bool shared_columns_ = false, shared_selectable_ = false;
 };
@@ -238,29 +238,29 @@ std::string shown_versions(const std::vector<CustomResourceDefinitionVersion>& v
   return writer.take();
 }
 
-void check_version_names(const CustomResourceDefinitionSpec& spec, Faults& faults) {
+void check_version_names(const CustomResourceDefinitionSpec& spec, FieldErrors& errors) {
   std::set<std::string_view> names;
   for (const auto& version : spec.versions) names.insert(version.name);
   if (names.size() != spec.versions.size())
-    faults.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
+    errors.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
                                      "must contain unique version names"));
   if (std::ranges::count(spec.versions, true, &CustomResourceDefinitionVersion::storage) != 1)
-    faults.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
+    errors.push_back(schema::invalid("spec.versions", shown_versions(spec.versions),
                                      "must have exactly one version marked as storage version"));
   if (!spec.versions.empty() && !spec.versions[0].name.empty())
-    check_label(spec.versions[0].name, "spec.version", faults);
+    check_label(spec.versions[0].name, "spec.version", errors);
 }
 
-void check_webhook(const apiextensions::WebhookConversion* webhook, Faults& faults) {
+void check_webhook(const apiextensions::WebhookConversion* webhook, FieldErrors& errors) {
   const std::string path = "spec.conversion.webhookClientConfig";
   if (!webhook || !webhook->clientConfig) {
-    faults.push_back(schema::required(path, "required when strategy is set to Webhook"));
+    errors.push_back(schema::required(path, "required when strategy is set to Webhook"));
   } else if (webhook->clientConfig->url.has_value() == webhook->clientConfig->service.has_value()) {
-    faults.push_back(schema::required(path, "exactly one of url or service is required"));
+    errors.push_back(schema::required(path, "exactly one of url or service is required"));
   }
   const std::string versions_path = "spec.conversion.conversionReviewVersions";
   if (!webhook || webhook->conversionReviewVersions.empty()) {
-    faults.push_back(schema::required(versions_path));
+    errors.push_back(schema::required(versions_path));
     return;
   }
   const auto& versions = webhook->conversionReviewVersions;
@@ -268,48 +268,49 @@ void check_webhook(const apiextensions::WebhookConversion* webhook, Faults& faul
   shown.begin_array();
   for (size_t i = 0; i < versions.size(); ++i) {
     shown.text(versions[i]);
-    check_label(versions[i], versions_path + "[" + std::to_string(i) + "]", faults);
+    check_label(versions[i], versions_path + "[" + std::to_string(i) + "]", errors);
   }
   shown.end_array();
   const auto is_known = [](const std::string& v) { return v == "v1" || v == "v1beta1"; };
   if (std::ranges::none_of(versions, is_known))
-    faults.push_back(
+    errors.push_back(
         schema::invalid(versions_path, shown.view(), "must include at least one of v1, v1beta1"));
 }
 
-void check_conversion(const apiextensions::CustomResourceConversion& conversion, Faults& faults) {
+void check_conversion(const apiextensions::CustomResourceConversion& conversion,
+                      FieldErrors& errors) {
   const auto* webhook = conversion.webhook ? &*conversion.webhook : nullptr;
-  if (conversion.strategy == "Webhook") return check_webhook(webhook, faults);
+  if (conversion.strategy == "Webhook") return check_webhook(webhook, errors);
   if (!conversion.strategy.empty() && conversion.strategy != "None")
-    faults.push_back(schema::not_supported(
+    errors.push_back(schema::not_supported(
         "spec.conversion.strategy", schema::quoted(conversion.strategy), {"None", "Webhook"}));
   const std::string_view words = "should not be set when strategy is not set to Webhook";
   if (webhook && webhook->clientConfig)
-    faults.push_back(schema::forbidden("spec.conversion.webhookClientConfig", words));
+    errors.push_back(schema::forbidden("spec.conversion.webhookClientConfig", words));
   if (webhook && !webhook->conversionReviewVersions.empty())
-    faults.push_back(schema::forbidden("spec.conversion.conversionReviewVersions", words));
+    errors.push_back(schema::forbidden("spec.conversion.conversionReviewVersions", words));
 }
 
-void check_spec(const CustomResourceDefinitionSpec& spec, Faults& faults) {
-  check_group(spec.group, faults);
+void check_spec(const CustomResourceDefinitionSpec& spec, FieldErrors& errors) {
+  check_group(spec.group, errors);
   if (!spec.scope.empty() && spec.scope != "Cluster" && spec.scope != "Namespaced")
-    faults.push_back(
+    errors.push_back(
         schema::not_supported("spec.scope", schema::quoted(spec.scope), {"Cluster", "Namespaced"}));
-  VersionCheck versions(spec, faults);
+  VersionCheck versions(spec, errors);
   versions.check_each();
-  check_version_names(spec, faults);
+  check_version_names(spec, errors);
   const CustomResourceDefinitionNames& names = spec.names;
   for (const auto& [name, value] :
        {std::pair("plural", &names.plural), std::pair("singular", &names.singular),
         std::pair("kind", &names.kind), std::pair("listKind", &names.listKind)})
-    if (value->empty()) faults.push_back(schema::required("spec.names." + std::string(name)));
-  check_names(names, "spec.names", faults);
+    if (value->empty()) errors.push_back(schema::required("spec.names." + std::string(name)));
+  check_names(names, "spec.names", errors);
   versions.check_shared();
-  if (spec.conversion) check_conversion(*spec.conversion, faults);
+  if (spec.conversion) check_conversion(*spec.conversion, errors);
 }
 
 // Groups of the Kubernetes project need an annotation that says where the API was approved.
-void check_approval(const CustomResourceDefinition& definition, Faults& faults) {
+void check_approval(const CustomResourceDefinition& definition, FieldErrors& errors) {
   const std::string& group = definition.spec.group;
   const bool is_protected = group == "k8s.io" || group.ends_with(".k8s.io") ||
                             group == "kubernetes.io" || group.ends_with(".kubernetes.io");
@@ -320,18 +321,18 @@ void check_approval(const CustomResourceDefinition& definition, Faults& faults) 
   const std::string words = "protected groups must have approval annotation \"" + name + "\"";
   const std::string see = ", see https://github.com/kubernetes/enhancements/pull/1111";
   if (!approval || approval->empty())
-    faults.push_back(schema::required(field, words + see));
+    errors.push_back(schema::required(field, words + see));
   else if (!approval->starts_with("unapproved") && approval->find("://") == std::string::npos)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         field, schema::quoted(*approval),
         words + " with either a URL or a reason starting with \"unapproved\"" + see));
 }
 
-void check_stored_versions(const CustomResourceDefinition& definition, Faults& faults) {
+void check_stored_versions(const CustomResourceDefinition& definition, FieldErrors& errors) {
   const auto& stored = definition.status.storedVersions;
   const std::string path = "status.storedVersions";
   if (stored.empty()) {
-    faults.push_back(schema::invalid(path, "null", "must have at least one stored version"));
+    errors.push_back(schema::invalid(path, "null", "must have at least one stored version"));
     return;
   }
   json::Writer shown;
@@ -340,12 +341,12 @@ void check_stored_versions(const CustomResourceDefinition& definition, Faults& f
   shown.end_array();
   for (const auto& version : definition.spec.versions)
     if (version.storage && std::ranges::find(stored, version.name) == stored.end())
-      faults.push_back(
+      errors.push_back(
           schema::invalid(path, shown.view(), "must have the storage version " + version.name));
   for (size_t i = 0; i < stored.size(); ++i)
     if (std::ranges::find(definition.spec.versions, stored[i],
                           &CustomResourceDefinitionVersion::name) == definition.spec.versions.end())
-      faults.push_back(schema::invalid(
+      errors.push_back(schema::invalid(
           path + "[" + std::to_string(i) + "]", schema::quoted(stored[i]),
           "missing from spec.versions; " + stored[i] +
               " was previously a storage version, and must remain in spec.versions until a storage "
@@ -354,9 +355,9 @@ void check_stored_versions(const CustomResourceDefinition& definition, Faults& f
 }
 
 void check_unchanged(const std::string& next, const std::string& old, const std::string& path,
-                     Faults& faults) {
+                     FieldErrors& errors) {
   if (next != old)
-    faults.push_back(schema::invalid(path, schema::quoted(next), "field is immutable"));
+    errors.push_back(schema::invalid(path, schema::quoted(next), "field is immutable"));
 }
 
 bool has_same_schemas(const CustomResourceDefinitionSpec& next,
@@ -371,40 +372,40 @@ bool has_same_schemas(const CustomResourceDefinitionSpec& next,
 }  // namespace
 
 void validate_definition(const CustomResourceDefinition& definition, const std::string& path,
-                         Faults& faults) {
+                         FieldErrors& errors) {
   const std::string expected = definition.spec.names.plural + "." + definition.spec.group;
   if (definition.metadata.name != expected)
-    faults.push_back(schema::invalid("metadata.name", schema::quoted(definition.metadata.name),
+    errors.push_back(schema::invalid("metadata.name", schema::quoted(definition.metadata.name),
                                      "must be spec.names.plural+\".\"+spec.group"));
-  check_spec(definition.spec, faults);
-  check_names(definition.status.acceptedNames, "status.acceptedNames", faults);
-  check_stored_versions(definition, faults);
-  check_approval(definition, faults);
+  check_spec(definition.spec, errors);
+  check_names(definition.status.acceptedNames, "status.acceptedNames", errors);
+  check_stored_versions(definition, errors);
+  check_approval(definition, errors);
   if (definition.spec.preserveUnknownFields)
-    faults.push_back(
+    errors.push_back(
         schema::invalid("spec.preserveUnknownFields", "true",
                         "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
                         "spec.versions[*].schema instead"));
 }
 
 void validate_definition_update(const CustomResourceDefinition& next,
-                                const CustomResourceDefinition& old, Faults& faults) {
+                                const CustomResourceDefinition& old, FieldErrors& errors) {
   // The name cannot change. An error about it only repeats that of the group or the plural.
-  std::erase_if(faults, [](const Cause& cause) { return cause.field == "metadata.name"; });
+  std::erase_if(errors, [](const Cause& cause) { return cause.field == "metadata.name"; });
   // Rules that were accepted before their costs were estimated can stay.
   if (has_same_schemas(next.spec, old.spec))
-    std::erase_if(faults, [](const Cause& cause) {
+    std::erase_if(errors, [](const Cause& cause) {
       return cause.message.starts_with("Forbidden: estimated ");
     });
   const bool established = std::ranges::any_of(old.status.conditions, [](const auto& condition) {
     return condition.type == "Established" && condition.status == "True";
   });
   if (established) {
-    check_unchanged(next.spec.scope, old.spec.scope, "spec.scope", faults);
-    check_unchanged(next.spec.names.kind, old.spec.names.kind, "spec.names.kind", faults);
+    check_unchanged(next.spec.scope, old.spec.scope, "spec.scope", errors);
+    check_unchanged(next.spec.names.kind, old.spec.names.kind, "spec.names.kind", errors);
   }
-  check_unchanged(next.spec.group, old.spec.group, "spec.group", faults);
-  check_unchanged(next.spec.names.plural, old.spec.names.plural, "spec.names.plural", faults);
+  check_unchanged(next.spec.group, old.spec.group, "spec.group", errors);
+  check_unchanged(next.spec.names.plural, old.spec.names.plural, "spec.names.plural", errors);
 }
 
 }  // namespace shoal

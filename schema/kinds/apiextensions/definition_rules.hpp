@@ -9,11 +9,12 @@
 namespace shoal {
 
 void validate_definition(const apiextensions::CustomResourceDefinition& definition,
-                         const std::string& path, Faults& faults);
+                         const std::string& path, FieldErrors& errors);
 
 // Removes faults that do not matter for an update, and adds one for each change that is not
 // allowed.
 void validate_definition_update(const apiextensions::CustomResourceDefinition& next,
-                                const apiextensions::CustomResourceDefinition& old, Faults& faults);
+                                const apiextensions::CustomResourceDefinition& old,
+                                FieldErrors& errors);
 
 }  // namespace shoal

@@ -8,10 +8,10 @@ namespace shoal {
 
 template <class Workload>
 void validate_collisions(const schema::Box& next, const schema::Box& old,
-                         std::vector<Cause>& faults) {
+                         std::vector<Cause>& errors) {
   const auto& count = next.as<Workload>().status.collisionCount;
   if (count < old.as<Workload>().status.collisionCount)
-    faults.push_back(schema::invalid("status.collisionCount", std::to_string(count.value_or(0)),
+    errors.push_back(schema::invalid("status.collisionCount", std::to_string(count.value_or(0)),
                                      "cannot be decremented"));
 }
 

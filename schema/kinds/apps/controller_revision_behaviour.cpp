@@ -11,12 +11,12 @@ namespace shoal {
 namespace {
 
 void validate_revision(const apps::ControllerRevision& revision, const std::string&,
-                       Faults& faults) {
+                       FieldErrors& errors) {
   const std::string& data = revision.data.text();
   if (data.empty() || data == "null")
-    faults.push_back(schema::required("data", "data is mandatory"));
+    errors.push_back(schema::required("data", "data is mandatory"));
   else if (data.front() != '{')
-    faults.push_back(schema::required("data", "data must be a valid JSON object"));
+    errors.push_back(schema::required("data", "data must be a valid JSON object"));
 }
 
 // KIND.GROUP/NAME in lower case: statefulset.apps/web

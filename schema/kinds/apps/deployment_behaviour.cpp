@@ -18,21 +18,21 @@ bool annotations_change(const meta::ObjectMeta& next, const meta::ObjectMeta& ol
 }
 
 void validate_status(const apps::DeploymentStatus& status, const std::string& path,
-                     Faults& faults) {
+                     FieldErrors& errors) {
   validate_counts({status.replicas,
                    status.readyReplicas,
                    status.availableReplicas,
                    {{"updatedReplicas", status.updatedReplicas}}},
-                  path, faults);
+                  path, errors);
 }
 
 void validate_set_status(const apps::ReplicaSetStatus& status, const std::string& path,
-                         Faults& faults) {
+                         FieldErrors& errors) {
   validate_counts({status.replicas,
                    status.readyReplicas,
                    status.availableReplicas,
                    {{"fullyLabeledReplicas", status.fullyLabeledReplicas}}},
-                  path, faults);
+                  path, errors);
 }
 
 void warn_of_deployment(const schema::Box& object, std::vector<std::string>& warnings) {

@@ -17,12 +17,12 @@ void default_replication_controller(core::ReplicationController& controller) {
 }
 
 void validate_status(const core::ReplicationControllerStatus& status, const std::string& path,
-                     Faults& faults) {
+                     FieldErrors& errors) {
   validate_counts({status.replicas,
                    status.readyReplicas,
                    status.availableReplicas,
                    {{"fullyLabeledReplicas", status.fullyLabeledReplicas}}},
-                  path, faults);
+                  path, errors);
 }
 
 void warn_of_controller(const schema::Box& object, std::vector<std::string>& warnings) {

@@ -56,32 +56,33 @@ void prepare_daemon_set_update(schema::Box& next, const schema::Box& old) {
 }
 
 // The selector of a StatefulSet is immutable by its schema.
-void validate_daemon_set_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_daemon_set_update(const schema::Box& next, const schema::Box& old,
+                                FieldErrors& errors) {
   const auto& selector = next.as<apps::DaemonSet>().spec.selector;
   if (selector != old.as<apps::DaemonSet>().spec.selector)
-    faults.push_back(schema::invalid("spec.selector", selector ? as_json(*selector) : "null",
+    errors.push_back(schema::invalid("spec.selector", selector ? as_json(*selector) : "null",
                                      "field is immutable"));
 }
 
 // The controller replaces the host name and the subdomain of each pod, so any value is accepted.
 void accept_replaced_fields(const schema::Kind&, const schema::Box&, const schema::Box*,
-                            Faults& faults) {
-  std::erase_if(faults, [](const Cause& cause) {
+                            FieldErrors& errors) {
+  std::erase_if(errors, [](const Cause& cause) {
     return cause.field == "spec.template.spec.hostname" ||
            cause.field == "spec.template.spec.subdomain";
   });
 }
 
 void validate_stateful_status(const apps::StatefulSetStatus& status, const std::string& path,
-                              Faults& faults) {
+                              FieldErrors& errors) {
   validate_counts(
       {status.replicas,
        status.readyReplicas,
        status.availableReplicas,
        {{"currentReplicas", status.currentReplicas}, {"updatedReplicas", status.updatedReplicas}}},
-      path, faults);
+      path, errors);
   if (status.availableReplicas > status.readyReplicas)
-    faults.back() =
+    errors.back() =
         schema::invalid(path + ".availableReplicas", std::to_string(status.availableReplicas),
                         "cannot be greater than status.readyReplicas");
 }

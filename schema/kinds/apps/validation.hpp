@@ -15,27 +15,27 @@ namespace shoal {
 // workload_rules.cpp
 // Checks that the selector selects the pods of the template at `path`.
 void validate_selected(const schema::Boxed<meta::LabelSelector>& selector, const Labels& labels,
-                       const std::string& path, Faults& faults);
+                       const std::string& path, FieldErrors& errors);
 // Checks a number of pods, or a share of them such as 25%. If `bounded` is true, the share must not
 // be greater than 100%.
 void validate_amount_or_percent(const api::IntOrString& step, bool bounded, const std::string& path,
-                                Faults& faults);
+                                FieldErrors& errors);
 void default_deployment_strategy(apps::DeploymentStrategy& strategy);
 void validate_deployment_spec(const apps::DeploymentSpec& spec, const std::string& path,
-                              Faults& faults);
+                              FieldErrors& errors);
 void validate_daemon_set_spec(const apps::DaemonSetSpec& spec, const std::string& path,
-                              Faults& faults);
+                              FieldErrors& errors);
 void validate_stateful_set_spec(const apps::StatefulSetSpec& spec, const std::string& path,
-                                Faults& faults);
+                                FieldErrors& errors);
 void validate_replica_set_spec(const apps::ReplicaSetSpec& spec, const std::string& path,
-                               Faults& faults);
+                               FieldErrors& errors);
 void validate_replication_controller(const core::ReplicationController& controller,
-                                     const std::string& path, Faults& faults);
+                                     const std::string& path, FieldErrors& errors);
 // Checks the numbers of pods in a status: none may be greater than that of all pods.
 struct PodCounts {
   int32_t all, ready, available;
   std::vector<std::pair<const char*, int32_t>> others;
 };
-void validate_counts(const PodCounts& counts, const std::string& path, Faults& faults);
+void validate_counts(const PodCounts& counts, const std::string& path, FieldErrors& errors);
 
 }  // namespace shoal

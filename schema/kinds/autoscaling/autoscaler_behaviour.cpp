@@ -96,9 +96,9 @@ void write_v1_targets(const schema::Box& object, const Ages& ages, json::Writer&
 
 // The annotations of v1 can hold everything that v2 has, so the same rules apply.
 void validate_as_v2(const schema::Kind&, const schema::Box& object, const schema::Box*,
-                    Faults& faults) {
+                    FieldErrors& errors) {
   const schema::Box stored = as_v2(object);
-  faults = schema::validate(stored.type(), stored.get(), nullptr, rules());
+  errors = schema::validate(stored.type(), stored.get(), nullptr, rules());
 }
 
 const schema::Rules autoscaler_rules[] = {

@@ -19,72 +19,72 @@ constexpr int32_t window_max_s = 3600;
 constexpr int32_t period_max_s = 1800;
 
 void validate_reference(const v2::CrossVersionObjectReference& reference, const std::string& path,
-                        Faults& faults) {
-  add_unless_valid(faults, path + ".kind", reference.kind, schema::check_path_segment);
-  add_unless_valid(faults, path + ".name", reference.name, schema::check_path_segment);
+                        FieldErrors& errors) {
+  add_unless_valid(errors, path + ".kind", reference.kind, schema::check_path_segment);
+  add_unless_valid(errors, path + ".name", reference.name, schema::check_path_segment);
   const std::string& version = reference.apiVersion;
   const auto parts = split_at(version, '/');
   const bool has_group = parts.size() == 2 && !parts.front().empty();
   if (parts.size() > 2)
-    add_invalid(faults, path + ".apiVersion", version,
+    add_invalid(errors, path + ".apiVersion", version,
                 {"unexpected GroupVersion string: " + version});
   else if (path.ends_with("scaleTargetRef") && !has_group &&
            reference.kind != "ReplicationController")
-    add_invalid(faults, path + ".apiVersion", version, {"apiVersion must specify API group"});
+    add_invalid(errors, path + ".apiVersion", version, {"apiVersion must specify API group"});
 }
 
 void validate_metric_name(const v2::MetricIdentifier& metric, const std::string& path,
-                          Faults& faults) {
+                          FieldErrors& errors) {
   if (metric.name.empty())
-    faults.push_back(schema::required(path + ".name", "must specify a metric name"));
+    errors.push_back(schema::required(path + ".name", "must specify a metric name"));
   else
-    add_invalid(faults, path + ".name", metric.name, schema::check_path_segment(metric.name));
+    add_invalid(errors, path + ".name", metric.name, schema::check_path_segment(metric.name));
 }
 
 void validate_metric_target(const v2::MetricTarget& target, const std::string& path,
-                            Faults& faults) {
+                            FieldErrors& errors) {
   constexpr std::string_view types[] = {"Utilization", "Value", "AverageValue"};
   if (target.type.empty())
-    faults.push_back(schema::required(path + ".type", "must specify a metric target type"));
+    errors.push_back(schema::required(path + ".type", "must specify a metric target type"));
   if (std::ranges::find(types, target.type) == std::end(types))
-    faults.push_back(schema::invalid(path + ".type", schema::quoted(target.type),
+    errors.push_back(schema::invalid(path + ".type", schema::quoted(target.type),
                                      "must be either Utilization, Value, or AverageValue"));
   const auto positive = [&](const std::optional<api::Quantity>& amount, const char* field) {
     if (amount && amount->sign() <= 0)
-      faults.push_back(
+      errors.push_back(
           schema::invalid(path + field, schema::quoted(amount->to_string()), "must be positive"));
   };
   positive(target.value, ".value");
   positive(target.averageValue, ".averageValue");
   if (target.averageUtilization && *target.averageUtilization < 1)
-    faults.push_back(schema::invalid(path + ".averageUtilization",
+    errors.push_back(schema::invalid(path + ".averageUtilization",
                                      std::to_string(*target.averageUtilization),
                                      "must be greater than 0"));
 }
 
 // For metrics of containers' resources.
 void validate_usage(const std::string& name, const v2::MetricTarget& target,
-                    const std::string& path, Faults& faults) {
+                    const std::string& path, FieldErrors& errors) {
   if (name.empty())
-    faults.push_back(schema::required(path + ".name", "must specify a resource name"));
-  validate_metric_target(target, path + ".target", faults);
+    errors.push_back(schema::required(path + ".name", "must specify a resource name"));
+  validate_metric_target(target, path + ".target", errors);
   if (!target.averageUtilization && !target.averageValue)
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".target.averageUtilization",
                          "must set either a target raw value or a target utilization"));
   if (target.averageUtilization && target.averageValue)
-    faults.push_back(
+    errors.push_back(
         schema::forbidden(path + ".target.averageValue",
                           "may not set both a target raw value and a target utilization"));
 }
 
 // For metrics of other objects and of other systems.
 void validate_measured(const v2::MetricIdentifier& metric, const v2::MetricTarget& target,
-                       const std::string& path, Faults& faults) {
-  validate_metric_name(metric, path + ".metric", faults);
-  validate_metric_target(target, path + ".target", faults);
+                       const std::string& path, FieldErrors& errors) {
+  validate_metric_name(metric, path + ".metric", errors);
+  validate_metric_target(target, path + ".target", errors);
   if (!target.value && !target.averageValue)
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".target.averageValue",
                          path.ends_with("object")
                              ? "must set either a target value or averageValue"
@@ -92,42 +92,42 @@ void validate_measured(const v2::MetricIdentifier& metric, const v2::MetricTarge
 }
 
 void validate_source(const v2::MetricSpec& metric, std::string_view source, const std::string& path,
-                     Faults& faults) {
+                     FieldErrors& errors) {
   if (source == "object") {
-    validate_reference(metric.object->describedObject, path + ".describedObject", faults);
-    validate_measured(metric.object->metric, metric.object->target, path, faults);
+    validate_reference(metric.object->describedObject, path + ".describedObject", errors);
+    validate_measured(metric.object->metric, metric.object->target, path, errors);
   } else if (source == "external") {
     const auto& target = metric.external->target;
-    validate_measured(metric.external->metric, target, path, faults);
+    validate_measured(metric.external->metric, target, path, errors);
     if (target.value && target.averageValue)
-      faults.push_back(
+      errors.push_back(
           schema::forbidden(path + ".target.value",
                             "may not set both a target value for metric and a per-pod target"));
   } else if (source == "pods") {
     const auto& target = metric.pods->target;
-    validate_metric_name(metric.pods->metric, path + ".metric", faults);
-    validate_metric_target(target, path + ".target", faults);
+    validate_metric_name(metric.pods->metric, path + ".metric", errors);
+    validate_metric_target(target, path + ".target", errors);
     if (!target.averageValue)
-      faults.push_back(schema::required(path + ".target.averageValue",
+      errors.push_back(schema::required(path + ".target.averageValue",
                                         "must specify a positive target averageValue"));
   } else if (source == "resource") {
-    validate_usage(metric.resource->name, metric.resource->target, path, faults);
+    validate_usage(metric.resource->name, metric.resource->target, path, errors);
   } else {
     const auto& [name, target, container] = *metric.containerResource;
     if (name.empty())
-      faults.push_back(schema::required(path + ".name", "must specify a resource name"));
+      errors.push_back(schema::required(path + ".name", "must specify a resource name"));
     else
-      validate_resource_name(name, ResourceUse::container, path + ".name", faults);
+      validate_resource_name(name, ResourceUse::container, path + ".name", errors);
     if (container.empty())
-      faults.push_back(schema::required(path + ".container", "must specify a container"));
+      errors.push_back(schema::required(path + ".container", "must specify a container"));
     else
-      add_unless_valid(faults, path + ".container", container, schema::check_dns1123_label);
-    validate_usage(name, target, path, faults);
+      add_unless_valid(errors, path + ".container", container, schema::check_dns1123_label);
+    validate_usage(name, target, path, errors);
   }
 }
 
 // Only the source that `type` names may be set. Like Kubernetes, this looks into the first source.
-void validate_metric(const v2::MetricSpec& metric, const std::string& path, Faults& faults) {
+void validate_metric(const v2::MetricSpec& metric, const std::string& path, FieldErrors& errors) {
   struct Source {
     std::string_view type, field;
     bool set;
@@ -141,28 +141,28 @@ void validate_metric(const v2::MetricSpec& metric, const std::string& path, Faul
   const auto* expected = std::ranges::find(sources, std::string_view(metric.type), &Source::type);
   const bool known = expected != std::end(sources);
   if (metric.type.empty())
-    faults.push_back(schema::required(path + ".type", "must specify a metric source type"));
+    errors.push_back(schema::required(path + ".type", "must specify a metric source type"));
   if (!known)
-    faults.push_back(
+    errors.push_back(
         schema::not_supported(path + ".type", schema::quoted(metric.type),
                               {"ContainerResource", "External", "Object", "Pods", "Resource"}));
   const auto set = std::ranges::count(sources, true, &Source::set);
   const auto* first = std::ranges::find(sources, true, &Source::set);
-  if (set != 0) validate_source(metric, first->field, join_path(path, first->field), faults);
+  if (set != 0) validate_source(metric, first->field, join_path(path, first->field), errors);
   if (known && !expected->set)
-    faults.push_back(schema::required(join_path(path, expected->field),
+    errors.push_back(schema::required(join_path(path, expected->field),
                                       "must populate information for the given metric source"));
   for (const Source& source : sources)
     if (set > 1 && source.set && (!known || &source != expected))
-      faults.push_back(schema::forbidden(join_path(path, source.field),
+      errors.push_back(schema::forbidden(join_path(path, source.field),
                                          "must populate the given metric source only"));
 }
 
 void validate_scaling_rules(const v2::HPAScalingRules& rules, const std::string& path,
-                            Faults& faults) {
+                            FieldErrors& errors) {
   const auto& window = rules.stabilizationWindowSeconds;
   const auto refuse = [&](const std::string& field, int32_t value, const char* why) {
-    faults.push_back(schema::invalid(field, std::to_string(value), why));
+    errors.push_back(schema::invalid(field, std::to_string(value), why));
   };
   if (window && *window < 0)
     refuse(path + ".stabilizationWindowSeconds", *window, "must be greater than or equal to zero");
@@ -170,15 +170,15 @@ void validate_scaling_rules(const v2::HPAScalingRules& rules, const std::string&
     refuse(path + ".stabilizationWindowSeconds", *window, "must be less than or equal to 3600");
   constexpr std::string_view choices[] = {"Disabled", "Max", "Min"};
   if (rules.selectPolicy && std::ranges::find(choices, *rules.selectPolicy) == std::end(choices))
-    faults.push_back(schema::not_supported(
+    errors.push_back(schema::not_supported(
         path + ".selectPolicy", schema::quoted(*rules.selectPolicy), {"Disabled", "Max", "Min"}));
   if (rules.policies.empty())
-    faults.push_back(schema::required(path + ".policies", "must specify at least one Policy"));
+    errors.push_back(schema::required(path + ".policies", "must specify at least one Policy"));
   for (size_t i = 0; i < rules.policies.size(); ++i) {
     const auto& policy = rules.policies[i];
     const std::string place = item_path(path, "policies", i);
     if (policy.type != "Pods" && policy.type != "Percent")
-      faults.push_back(
+      errors.push_back(
           schema::not_supported(place + ".type", schema::quoted(policy.type), {"Percent", "Pods"}));
     if (policy.value <= 0) refuse(place + ".value", policy.value, "must be greater than zero");
     if (policy.periodSeconds <= 0)
@@ -187,7 +187,7 @@ void validate_scaling_rules(const v2::HPAScalingRules& rules, const std::string&
       refuse(place + ".periodSeconds", policy.periodSeconds, "must be less than or equal to 1800");
   }
   if (rules.tolerance && rules.tolerance->sign() < 0)
-    faults.push_back(schema::invalid(path + ".tolerance",
+    errors.push_back(schema::invalid(path + ".tolerance",
                                      schema::quoted(rules.tolerance->to_string()),
                                      "must be greater than or equal to 0"));
 }
@@ -209,40 +209,40 @@ void default_behavior(v2::HorizontalPodAutoscalerBehavior& behavior) {
 }
 
 void validate_autoscaler(const v2::HorizontalPodAutoscaler& autoscaler, const std::string&,
-                         Faults& faults) {
+                         FieldErrors& errors) {
   const auto& spec = autoscaler.spec;
   if (spec.minReplicas && spec.maxReplicas < *spec.minReplicas)
-    faults.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
+    errors.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
                                      "must be greater than or equal to `minReplicas`"));
   if (spec.maxReplicas < 0)
-    faults.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
+    errors.push_back(schema::invalid("spec.maxReplicas", std::to_string(spec.maxReplicas),
                                      "must be greater than or equal to 1"));
-  if (spec.maxReplicas == 0) faults.push_back(schema::required("spec.maxReplicas"));
+  if (spec.maxReplicas == 0) errors.push_back(schema::required("spec.maxReplicas"));
   for (size_t i = 0; i < spec.metrics.size(); ++i)
-    validate_metric(spec.metrics[i], item_path("spec", "metrics", i), faults);
+    validate_metric(spec.metrics[i], item_path("spec", "metrics", i), errors);
   const auto outside = [](const auto& metric) {
     return metric.type == "Object" || metric.type == "External";
   };
   if (spec.minReplicas == 0 && !std::ranges::any_of(spec.metrics, outside))
-    faults.push_back(schema::forbidden("spec.metrics",
+    errors.push_back(schema::forbidden("spec.metrics",
                                        "must specify at least one Object or External metric to "
                                        "support scaling to zero replicas"));
 }
 
 void validate_budget_status(const policy::PodDisruptionBudgetStatus& status,
-                            const std::string& path, Faults& faults) {
-  validate_conditions(status.conditions, path + ".conditions", faults);
+                            const std::string& path, FieldErrors& errors) {
+  validate_conditions(status.conditions, path + ".conditions", errors);
 }
 
 void validate_disruption_budget(const policy::PodDisruptionBudgetSpec& spec,
-                                const std::string& path, Faults& faults) {
+                                const std::string& path, FieldErrors& errors) {
   if (spec.minAvailable && spec.maxUnavailable)
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path, as_json(spec), "minAvailable and maxUnavailable cannot be both set"));
   if (spec.minAvailable)
-    validate_amount_or_percent(*spec.minAvailable, true, path + ".minAvailable", faults);
+    validate_amount_or_percent(*spec.minAvailable, true, path + ".minAvailable", errors);
   if (spec.maxUnavailable)
-    validate_amount_or_percent(*spec.maxUnavailable, true, path + ".maxUnavailable", faults);
+    validate_amount_or_percent(*spec.maxUnavailable, true, path + ".maxUnavailable", errors);
 }
 
 }  // namespace

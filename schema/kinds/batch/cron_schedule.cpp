@@ -71,15 +71,15 @@ std::string read_range(std::string_view text, const CronField& field, CronValues
   int first = field.least, last = field.most, step = 1;
   const bool any = ends[0] == "*" || ends[0] == "?";
   if (!any) {
-    if (auto fault = read_value(ends[0], field, first); !fault.empty()) return fault;
+    if (auto error = read_value(ends[0], field, first); !error.empty()) return error;
     last = first;
     if (ends.size() > 2) return "too many hyphens: " + shown;
     if (ends.size() == 2)
-      if (auto fault = read_value(ends[1], field, last); !fault.empty()) return fault;
+      if (auto error = read_value(ends[1], field, last); !error.empty()) return error;
   }
   if (parts.size() > 2) return "too many slashes: " + shown;
   if (parts.size() == 2) {
-    if (auto fault = read_number(parts[1], step); !fault.empty()) return fault;
+    if (auto error = read_number(parts[1], step); !error.empty()) return error;
     if (ends.size() == 1) last = field.most;
   }
   const std::string from = std::to_string(first), to = std::to_string(last);
@@ -106,7 +106,7 @@ std::string read_fields(std::string_view text, CronSchedule& schedule) {
   CronValues values[std::size(cron_fields)];
   for (size_t i = 0; i < fields.size(); ++i)
     for (std::string_view range : split(fields[i], ",", false))
-      if (auto fault = read_range(range, cron_fields[i], values[i]); !fault.empty()) return fault;
+      if (auto error = read_range(range, cron_fields[i], values[i]); !error.empty()) return error;
   const auto& [minutes, hours, days, months, weekdays] = values;
   schedule = {minutes.bits, hours.bits, days.bits, months.bits, weekdays.bits};
   schedule.either_day = !days.any && !weekdays.any;

@@ -24,7 +24,7 @@ TEST(CronSchedule, explains_faults_in_the_words_of_kubernetes) {
       {"0 0 * * funday",
        "failed to parse int from funday: strconv.Atoi: parsing \"funday\": invalid syntax"},
       {"@fortnightly", "unrecognized descriptor: @fortnightly"}};
-  for (const auto& [schedule, fault] : cases) EXPECT_EQ(schedule_fault(schedule), fault);
+  for (const auto& [schedule, error] : cases) EXPECT_EQ(schedule_fault(schedule), error);
 }
 
 uint64_t bits(std::initializer_list<int> values) {

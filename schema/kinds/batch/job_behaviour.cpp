@@ -87,7 +87,7 @@ void write_job_duration(const schema::Box& object, const Ages& ages, json::Write
 }
 
 // The selector and the labels must be the generated ones, unless the user manages them.
-void validate_new_job(const schema::Box& object, Faults& faults) {
+void validate_new_job(const schema::Box& object, FieldErrors& errors) {
   const auto& job = object.as<batch::Job>();
   const auto& spec = job.spec;
   if (!spec.selector || spec.manualSelector.value_or(false)) return;
@@ -97,30 +97,30 @@ void validate_new_job(const schema::Box& object, Faults& faults) {
     const std::string* found = labels.get(key);
     const std::string path = key_path("spec.template.metadata.labels", key),
                       wanted = "must be '" + value + "'";
-    if (!found || *found != value) faults.push_back(schema::invalid(path, as_json(labels), wanted));
+    if (!found || *found != value) errors.push_back(schema::invalid(path, as_json(labels), wanted));
   }
   const auto selector = schema::label_selector_of(*spec.selector);
   if (selector.ok() && !selector->matches(expected))
-    faults.push_back(
+    errors.push_back(
         schema::invalid("spec.selector", as_json(*spec.selector), "`selector` not auto-generated"));
 }
 
 // The pods of an indexed Job have its name and their index as host name.
-void validate_pod_names(const batch::Job& job, Faults& faults) {
+void validate_pod_names(const batch::Job& job, FieldErrors& errors) {
   const auto& spec = job.spec;
   if (spec.completionMode != "Indexed" || spec.completions.value_or(0) <= 0) return;
   const std::string last = job.metadata.name + "-" + std::to_string(*spec.completions - 1);
   if (!schema::check_dns1123_label(last).empty())
-    faults.push_back(
+    errors.push_back(
         schema::invalid("metadata.name", schema::quoted(job.metadata.name),
                         "will not able to create pod with invalid DNS label: " + last));
 }
 
-void validate_job(const batch::Job& job, const std::string&, Faults& faults) {
+void validate_job(const batch::Job& job, const std::string&, FieldErrors& errors) {
   const auto& spec = job.spec;
-  if (!spec.selector) faults.push_back(schema::required("spec.selector"));
-  validate_selected(spec.selector, spec.template_.metadata.labels, "spec.template", faults);
-  validate_pod_names(job, faults);
+  if (!spec.selector) errors.push_back(schema::required("spec.selector"));
+  validate_selected(spec.selector, spec.template_.metadata.labels, "spec.template", errors);
+  validate_pod_names(job, errors);
 }
 
 // While a Job is suspended and has no pods, it can change where they run and what they request.
@@ -143,12 +143,13 @@ core::PodSpec with_allowed_changes(core::PodSpec spec, const core::PodSpec& aske
   return spec;
 }
 
-void validate_job_update(const schema::Box& next_box, const schema::Box& old_box, Faults& faults) {
+void validate_job_update(const schema::Box& next_box, const schema::Box& old_box,
+                         FieldErrors& errors) {
   const auto &next = next_box.as<batch::Job>(), &old = old_box.as<batch::Job>();
   const auto& spec = next.spec;
   const auto keep = [&](bool same, const char* field, const std::string& value) {
     if (!same)
-      faults.push_back(schema::invalid(std::string("spec.") + field, value, "field is immutable"));
+      errors.push_back(schema::invalid(std::string("spec.") + field, value, "field is immutable"));
   };
   const auto number = [](const auto& value) { return value ? std::to_string(*value) : "null"; };
   const auto text = [](const auto& value) { return value ? schema::quoted(*value) : "null"; };
@@ -158,7 +159,7 @@ void validate_job_update(const schema::Box& next_box, const schema::Box& old_box
     keep(spec.completions == old.spec.completions, "completions", number(spec.completions));
   else if (spec.completions && spec.completions != old.spec.completions &&
            spec.completions != spec.parallelism)
-    faults.push_back(schema::invalid("spec.completions", number(spec.completions),
+    errors.push_back(schema::invalid("spec.completions", number(spec.completions),
                                      "can only be modified in tandem with spec.parallelism"));
   keep(spec.selector == old.spec.selector, "selector", object(spec.selector));
   const core::PodSpec& pods = spec.template_.spec;

@@ -21,7 +21,7 @@ std::string shown_time(const api::Time& time) {
 }
 
 // A pod is counted only once.
-void validate_uncounted(const batch::UncountedTerminatedPods& pods, Faults& faults) {
+void validate_uncounted(const batch::UncountedTerminatedPods& pods, FieldErrors& errors) {
   std::set<std::string_view> seen;
   for (const auto& [uids, list] :
        {std::pair(&pods.succeeded, "succeeded"), {&pods.failed, "failed"}})
@@ -29,19 +29,19 @@ void validate_uncounted(const batch::UncountedTerminatedPods& pods, Faults& faul
       const std::string &uid = (*uids)[i],
                         path = item_path("status.uncountedTerminatedPods", list, i);
       if (uid.empty())
-        add_invalid(faults, path, uid, {"must not be empty"});
+        add_invalid(errors, path, uid, {"must not be empty"});
       else if (!seen.insert(uid).second)
-        faults.push_back(schema::duplicate(path, schema::quoted(uid)));
+        errors.push_back(schema::duplicate(path, schema::quoted(uid)));
     }
 }
 
-void validate_index_lists(const batch::Job& job, Faults& faults) {
+void validate_index_lists(const batch::Job& job, FieldErrors& errors) {
   if (!job.spec.completions) return;
   const auto read = [&](const std::string& text, const std::string& field, bool checked) {
     auto spans = parse_index_spans(text, *job.spec.completions);
     if (spans.ok()) return *std::move(spans);
     if (checked)
-      add_invalid(faults, "status." + field, text,
+      add_invalid(errors, "status." + field, text,
                   {"error parsing " + field + ": " + spans.status().message()});
     return std::vector<IndexSpan>();
   };
@@ -51,20 +51,20 @@ void validate_index_lists(const batch::Job& job, Faults& faults) {
        read(failed, "failedIndexes", job.spec.backoffLimitPerIndex.has_value())) {
     const auto other = std::ranges::lower_bound(completed, span.first, {}, &IndexSpan::last);
     if (other != completed.end() && other->first <= span.last)
-      return add_invalid(faults, "status.failedIndexes", failed,
+      return add_invalid(errors, "status.failedIndexes", failed,
                          {"failedIndexes and completedIndexes overlap at index: " +
                           std::to_string(std::max(span.first, other->first))});
   }
 }
 
-Faults job_status_faults(const batch::Job& job) {
-  Faults faults;
+FieldErrors job_status_faults(const batch::Job& job) {
+  FieldErrors errors;
   const auto& status = job.status;
   const auto refuse_if = [&](bool wrong, const char* field, const std::string& shown,
                              const char* why) {
-    if (wrong) faults.push_back(schema::invalid(join_path("status", field), shown, why));
+    if (wrong) errors.push_back(schema::invalid(join_path("status", field), shown, why));
   };
-  if (status.uncountedTerminatedPods) validate_uncounted(*status.uncountedTerminatedPods, faults);
+  if (status.uncountedTerminatedPods) validate_uncounted(*status.uncountedTerminatedPods, errors);
   const bool complete = job_is(job, "Complete"), failed = job_is(job, "Failed");
   const bool failing = job_is(job, "FailureTarget"), succeeding = job_is(job, "SuccessCriteriaMet");
   const bool finished = complete || failed, ended = !status.completionTime.is_zero();
@@ -76,7 +76,7 @@ Faults job_status_faults(const batch::Job& job) {
   refuse_if(ended && !complete, "completionTime", end,
             "cannot set completionTime when there is no Complete=True condition");
   if (complete && !ended)
-    faults.push_back(
+    errors.push_back(
         schema::required("status.completionTime", "completionTime is required for Complete jobs"));
   refuse_if(ended && status.completionTime < status.startTime, "completionTime", end,
             "must be equal to or after `startTime`");
@@ -88,12 +88,12 @@ Faults job_status_faults(const batch::Job& job) {
             "active>0 is invalid for finished job");
   const bool never_starts = job.spec.suspend == true && job.spec.completions == 0;
   if (finished && status.startTime.is_zero() && !never_starts)
-    faults.push_back(
+    errors.push_back(
         schema::required("status.startTime", "startTime is required for finished job"));
   if (const auto& pods = status.uncountedTerminatedPods)
     refuse_if(finished && !(pods->failed.empty() && pods->succeeded.empty()),
               "uncountedTerminatedPods", as_json(*pods), "must be empty for finished job");
-  validate_index_lists(job, faults);
+  validate_index_lists(job, errors);
   refuse_if(!status.completedIndexes.empty() && job.spec.completionMode != "Indexed",
             "completedIndexes", schema::quoted(status.completedIndexes),
             "cannot set non-empty completedIndexes when non-indexed completion mode");
@@ -111,20 +111,20 @@ Faults job_status_faults(const batch::Job& job) {
             "cannot set SuccessCriteriaMet=True and FailureTarget=true conditions");
   refuse_if(job.spec.successPolicy && complete && !succeeding, "conditions", "",
             "cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True");
-  return faults;
+  return errors;
 }
 
 }  // namespace
 
 void validate_job_status(const schema::Box& next_box, const schema::Box& old_box,
-                         std::vector<Cause>& faults) {
+                         std::vector<Cause>& errors) {
   const auto &next = next_box.as<batch::Job>(), &old = old_box.as<batch::Job>();
-  const Faults known = job_status_faults(old);
-  for (Cause& fault : job_status_faults(next))
-    if (std::ranges::count(known, fault) == 0) faults.push_back(std::move(fault));
+  const FieldErrors known = job_status_faults(old);
+  for (Cause& error : job_status_faults(next))
+    if (std::ranges::count(known, error) == 0) errors.push_back(std::move(error));
   const auto refuse_if = [&](bool wrong, const char* field, const std::string& shown,
                              const std::string& why) {
-    if (wrong) faults.push_back(schema::invalid(join_path("status", field), shown, why));
+    if (wrong) errors.push_back(schema::invalid(join_path("status", field), shown, why));
   };
   const auto is_disabled = [&](std::string_view type) {
     return job_is(old, type) && !job_is(next, type);

@@ -7,6 +7,6 @@ namespace shoal {
 
 // Reports only the violations that the old status did not have.
 void validate_job_status(const schema::Box& next, const schema::Box& old,
-                         std::vector<Cause>& faults);
+                         std::vector<Cause>& errors);
 
 }  // namespace shoal

@@ -29,36 +29,37 @@ void prepare_signing_request_update(schema::Box& next, const schema::Box& old) {
 constexpr size_t uid_length_max = 128;
 
 void validate_pod_request(const certificates::PodCertificateRequestSpec& spec,
-                          const std::string& path, Faults& faults) {
-  validate_signer_name(spec.signerName, path + ".signerName", faults);
+                          const std::string& path, FieldErrors& errors) {
+  validate_signer_name(spec.signerName, path + ".signerName", errors);
   const std::pair<const char*, const std::string&> names[] = {
       {".podName", spec.podName},
       {".serviceAccountName", spec.serviceAccountName},
       {".nodeName", spec.nodeName}};
   for (const auto& [field, name] : names)
     if (!name.empty())
-      add_invalid(faults, path + field, name, schema::check_dns1123_subdomain(name));
+      add_invalid(errors, path + field, name, schema::check_dns1123_subdomain(name));
   const std::pair<const char*, const std::string&> uids[] = {
       {".podUID", spec.podUID},
       {".serviceAccountUID", spec.serviceAccountUID},
       {".nodeUID", spec.nodeUID}};
   for (const auto& [field, uid] : uids)
     if (uid.size() > uid_length_max)
-      faults.push_back(schema::too_long(path + field, uid_length_max));
+      errors.push_back(schema::too_long(path + field, uid_length_max));
   const int32_t life_max_s = pod_certificate_life_max_s(spec.signerName);
   const int32_t life_s = spec.maxExpirationSeconds.value_or(0);
   if (life_s < pod_certificate_life_min_s || life_s > life_max_s)
-    faults.push_back(schema::invalid(path + ".maxExpirationSeconds", std::to_string(life_s),
+    errors.push_back(schema::invalid(path + ".maxExpirationSeconds", std::to_string(life_s),
                                      "must be in the range [" +
                                          std::to_string(pod_certificate_life_min_s) + ", " +
                                          std::to_string(life_max_s) + "]"));
 }
 
 // Signers trust the spec, because admission has compared it with the pod.
-void validate_pod_request_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_pod_request_update(const schema::Box& next, const schema::Box& old,
+                                 FieldErrors& errors) {
   using certificates::PodCertificateRequest;
   if (!(next.as<PodCertificateRequest>().spec == old.as<PodCertificateRequest>().spec))
-    faults.push_back(schema::forbidden("spec", "field is immutable"));
+    errors.push_back(schema::forbidden("spec", "field is immutable"));
 }
 
 void keep_pod_request_spec(schema::Box& next, const schema::Box& old, WallTime) {
@@ -68,24 +69,24 @@ void keep_pod_request_spec(schema::Box& next, const schema::Box& old, WallTime) 
 
 // A signer answers once. The node checks the certificate itself.
 void validate_pod_request_answer(const schema::Box& next_box, const schema::Box& old_box,
-                                 Faults& faults) {
+                                 FieldErrors& errors) {
   const auto& next = next_box.as<certificates::PodCertificateRequest>().status;
   const auto& old = old_box.as<certificates::PodCertificateRequest>().status;
   if (next == old) return;
   if (!old.conditions.empty())
-    return faults.push_back(schema::forbidden(
+    return errors.push_back(schema::forbidden(
         "status", "immutable after PodCertificateRequest is issued, denied, or failed"));
   const bool answered = next.conditions.size() == 1 && next.conditions[0].status == "True";
   const std::string answer = answered ? next.conditions[0].type : "";
   if (answer == "Denied" || answer == "Failed") return;
   if (answer != "Issued")
-    return faults.push_back(schema::required(
+    return errors.push_back(schema::required(
         "status.conditions", "exactly one of Issued, Denied and Failed must be True"));
-  if (next.certificateChain.empty()) faults.push_back(schema::required("status.certificateChain"));
+  if (next.certificateChain.empty()) errors.push_back(schema::required("status.certificateChain"));
   for (const auto& [field, time] : {std::pair("status.notBefore", next.notBefore),
                                     {"status.notAfter", next.notAfter},
                                     {"status.beginRefreshAt", next.beginRefreshAt}})
-    if (time.is_zero()) faults.push_back(schema::required(field));
+    if (time.is_zero()) errors.push_back(schema::required(field));
 }
 
 constexpr ObjectPart pod_request_parts[] = {
@@ -137,36 +138,37 @@ void prepare_signer_status(schema::Box& next_box, const schema::Box& old_box, Wa
   set_times(next, old, now);
 }
 
-void refuse_condition(const char* what, std::string_view type, Faults& faults) {
-  faults.push_back(schema::forbidden("status.conditions", std::string("updates may not ") + what +
+void refuse_condition(const char* what, std::string_view type, FieldErrors& errors) {
+  errors.push_back(schema::forbidden("status.conditions", std::string("updates may not ") + what +
                                                               " a condition of type \"" +
                                                               std::string(type) + "\""));
 }
 
-void validate_approval(const schema::Box& next_box, const schema::Box& old_box, Faults& faults) {
+void validate_approval(const schema::Box& next_box, const schema::Box& old_box,
+                       FieldErrors& errors) {
   const auto& next = next_box.as<certificates::CertificateSigningRequest>().status.conditions;
   const auto& old = old_box.as<certificates::CertificateSigningRequest>().status.conditions;
   for (std::string_view type : {"Approved", "Denied", "Failed"})
     if (count_conditions(next, type) < count_conditions(old, type))
-      refuse_condition("remove", type, faults);
+      refuse_condition("remove", type, errors);
   std::set<std::string_view> types;
   for (size_t i = 0; i < next.size(); ++i) {
     const std::string place = item_path("status", "conditions", i);
-    add_if_empty(faults, place + ".type", next[i].type);
+    add_if_empty(errors, place + ".type", next[i].type);
     const bool decides =
         next[i].type == "Approved" || next[i].type == "Denied" || next[i].type == "Failed";
     std::vector<std::string> allowed = {"False", "True", "Unknown"};
     if (decides) allowed = {"True"};
     if (next[i].status.empty())
-      faults.push_back(schema::required(place + ".status"));
+      errors.push_back(schema::required(place + ".status"));
     else if (std::ranges::count(allowed, next[i].status) == 0)
-      faults.push_back(
+      errors.push_back(
           schema::not_supported(place + ".status", schema::quoted(next[i].status), allowed));
     if (!types.insert(next[i].type).second)
-      faults.push_back(schema::duplicate(place + ".type", schema::quoted(next[i].type)));
+      errors.push_back(schema::duplicate(place + ".type", schema::quoted(next[i].type)));
   }
   if (count_conditions(next, "Approved") > 0 && count_conditions(next, "Denied") > 0)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "status.conditions",
         schema::quoted(R"({conditions[{"type": "Approved"}], conditions[{"type": "Denied"}]})"),
         R"(must specify at most one of: `conditions[{"type": "Approved"}]`, )"
@@ -174,21 +176,21 @@ void validate_approval(const schema::Box& next_box, const schema::Box& old_box, 
 }
 
 void validate_signer_status(const schema::Box& next_box, const schema::Box& old_box,
-                            Faults& faults) {
-  validate_approval(next_box, old_box, faults);
+                            FieldErrors& errors) {
+  validate_approval(next_box, old_box, errors);
   const auto& next = next_box.as<certificates::CertificateSigningRequest>().status;
   const auto& old = old_box.as<certificates::CertificateSigningRequest>().status;
   for (std::string_view type : {"Approved", "Denied"})
     if (count_conditions(next.conditions, type) > count_conditions(old.conditions, type))
-      refuse_condition("add", type, faults);
+      refuse_condition("add", type, errors);
   if (!old.certificate.empty() && next.certificate != old.certificate)
-    faults.push_back(schema::forbidden("status.certificate",
+    errors.push_back(schema::forbidden("status.certificate",
                                        "updates may not modify existing certificate content"));
   if (next.certificate.empty() || next.certificate == old.certificate) return;
   std::string_view rest = next.certificate;
   const auto block = next_pem_block(rest);
   if (!block || block->type != "CERTIFICATE")
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "status.certificate", "\"<certificate data>\"",
         block ? "only CERTIFICATE PEM blocks are allowed, found " + schema::quoted(block->type)
               : "must contain at least one CERTIFICATE PEM block"));

@@ -55,7 +55,7 @@ Certificate kind_of_certificate(std::string_view der) {
   return Certificate::other;
 }
 
-std::string fault_of(const PemBlock& block) {
+std::string error_of(const PemBlock& block) {
   if (block.type != "CERTIFICATE") return "has bad block type: " + block.type;
   if (block.has_headers) return "has PEM block headers";
   const auto kind = kind_of_certificate(block.bytes);
@@ -65,25 +65,25 @@ std::string fault_of(const PemBlock& block) {
 
 }  // namespace
 
-schema::Faults check_trust_anchors(std::string_view pem) {
-  schema::Faults faults;
+schema::FieldErrors check_trust_anchors(std::string_view pem) {
+  schema::FieldErrors errors;
   std::map<std::string, std::vector<size_t>> places;
   size_t count = 0;
   for (auto block = next_pem_block(pem); block; block = next_pem_block(pem), ++count) {
-    if (const auto fault = fault_of(*block); !fault.empty())
-      faults.push_back("entry " + std::to_string(count) + " " + fault);
+    if (const auto error = error_of(*block); !error.empty())
+      errors.push_back("entry " + std::to_string(count) + " " + error);
     else
       places[block->bytes].push_back(count);
   }
-  if (!faults.empty()) return faults;
+  if (!errors.empty()) return errors;
   if (places.empty()) return {"at least one trust anchor must be provided"};
   for (const auto& [bytes, indices] : places) {
     if (indices.size() < 2) continue;
     std::string list;
     for (const size_t index : indices) list += (list.empty() ? "" : " ") + std::to_string(index);
-    faults.push_back("duplicate trust anchor (indices [" + list + "])");
+    errors.push_back("duplicate trust anchor (indices [" + list + "])");
   }
-  return faults;
+  return errors;
 }
 
 }  // namespace shoal

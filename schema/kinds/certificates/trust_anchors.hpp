@@ -9,6 +9,6 @@ namespace shoal {
 
 // Returns what is wrong with a text that should contain PEM encoded certificates of authorities,
 // each of them once. Text between the certificates is ignored.
-schema::Faults check_trust_anchors(std::string_view pem);
+schema::FieldErrors check_trust_anchors(std::string_view pem);
 
 }  // namespace shoal

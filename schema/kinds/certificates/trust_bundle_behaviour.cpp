@@ -12,9 +12,9 @@ namespace {
 constexpr size_t bundle_size_max = 1 << 20;
 
 // The name of a signer's bundle begins with that of the signer: example.com:signer:bundle.
-void validate_bundle_name(const std::string& name, std::string signer, Faults& faults) {
+void validate_bundle_name(const std::string& name, std::string signer, FieldErrors& errors) {
   const auto refuse = [&](const std::string& why) {
-    faults.push_back(schema::invalid("metadata.name", schema::quoted(name), why));
+    errors.push_back(schema::invalid("metadata.name", schema::quoted(name), why));
   };
   if (signer.empty() && name.find(':') != std::string::npos)
     return refuse("ClusterTrustBundle without signer name must not have \":\" in its name");
@@ -26,21 +26,21 @@ void validate_bundle_name(const std::string& name, std::string signer, Faults& f
   if (!name.starts_with(prefix))
     return refuse("ClusterTrustBundle for signerName " + signer + " must be named with prefix " +
                   prefix);
-  add_invalid(faults, "metadata.name", name,
+  add_invalid(errors, "metadata.name", name,
               schema::check_dns1123_subdomain(name.substr(prefix.size())));
 }
 
 void validate_trust_bundle(const certificates::ClusterTrustBundle& bundle, const std::string&,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   const auto& spec = bundle.spec;
-  validate_bundle_name(bundle.metadata.name, spec.signerName, faults);
-  validate_signer_name(spec.signerName, "spec.signerName", faults);
+  validate_bundle_name(bundle.metadata.name, spec.signerName, errors);
+  validate_signer_name(spec.signerName, "spec.signerName", errors);
   if (spec.trustBundle.size() > bundle_size_max) {
-    faults.push_back(schema::too_long("spec.trustBundle", bundle_size_max));
+    errors.push_back(schema::too_long("spec.trustBundle", bundle_size_max));
     return;
   }
-  for (const auto& fault : check_trust_anchors(spec.trustBundle))
-    faults.push_back(schema::invalid("spec.trustBundle", "\"<value omitted>\"", fault));
+  for (const auto& error : check_trust_anchors(spec.trustBundle))
+    errors.push_back(schema::invalid("spec.trustBundle", "\"<value omitted>\"", error));
 }
 
 const schema::Rules trust_bundle_rules[] = {

@@ -48,9 +48,9 @@ std::string canonical_address(const std::string& text) {
 }
 
 void validate_canonical(const std::string& text, const std::string& path,
-                        std::vector<Cause>& faults) {
+                        std::vector<Cause>& errors) {
   if (const std::string canonical = canonical_address(text); canonical != text)
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path, schema::quoted(text),
                         "must be in canonical form (" + schema::quoted(canonical) + ")"));
 }
@@ -71,14 +71,14 @@ void warn_of_addresses(const std::vector<std::string>& texts, const std::string&
 }
 
 void validate_endpoint_address(const std::string& address, const std::string& path,
-                               std::vector<Cause>& faults) {
+                               std::vector<Cause>& errors) {
   const auto bytes = address_bytes(address);
   if (!bytes) return;
-  if (const char* fault = why_not_routable(*bytes))
-    faults.push_back(schema::invalid(path, schema::quoted(address),
-                                     fault == std::string_view("may not be unspecified")
-                                         ? std::string(fault) + " (" + address + ")"
-                                         : std::string(fault)));
+  if (const char* error = why_not_routable(*bytes))
+    errors.push_back(schema::invalid(path, schema::quoted(address),
+                                     error == std::string_view("may not be unspecified")
+                                         ? std::string(error) + " (" + address + ")"
+                                         : std::string(error)));
 }
 
 }  // namespace shoal

@@ -20,7 +20,7 @@ std::string canonical_address(const std::string& text);
 
 // Newer fields accept only the canonical form.
 void validate_canonical(const std::string& text, const std::string& path,
-                        std::vector<Cause>& faults);
+                        std::vector<Cause>& errors);
 
 // Adds a warning if the address or range at `path` is not canonical.
 void warn_of_address(const std::string& text, const std::string& path,
@@ -30,6 +30,6 @@ void warn_of_addresses(const std::vector<std::string>& texts, const std::string&
 
 // Refuses addresses that are only valid on one machine or one link.
 void validate_endpoint_address(const std::string& address, const std::string& path,
-                               std::vector<Cause>& faults);
+                               std::vector<Cause>& errors);
 
 }  // namespace shoal

@@ -52,7 +52,7 @@ struct ObjectPart {
   // the server manages.
   void (*prepare)(schema::Box& next, const schema::Box& old, WallTime now);
   // Adds a fault for each change that is not allowed. Called in place of validate_update.
-  void (*validate)(const schema::Box& next, const schema::Box& old, std::vector<Cause>& faults);
+  void (*validate)(const schema::Box& next, const schema::Box& old, std::vector<Cause>& errors);
   bool in_status = false;  // the part belongs to the status
 };
 
@@ -65,15 +65,15 @@ struct Behaviour {
   void (*prepare_create)(schema::Box& object, const Author& author) = nullptr;
   bool keeps_status = false;
   // Adds a fault for each violation of a rule that only new objects must follow.
-  void (*validate_create)(const schema::Box& object, std::vector<Cause>& faults) = nullptr;
+  void (*validate_create)(const schema::Box& object, std::vector<Cause>& errors) = nullptr;
   // Before validation of an update, but not of an update of a subresource.
   void (*prepare_update)(schema::Box& next, const schema::Box& old) = nullptr;
   // Adds a fault for each change that is not allowed. Both objects have their defaults.
   void (*validate_update)(const schema::Box& next, const schema::Box& old,
-                          std::vector<Cause>& faults) = nullptr;
+                          std::vector<Cause>& errors) = nullptr;
   // Adds a fault for each violation in a status that a client writes.
   void (*validate_status)(const schema::Box& next, const schema::Box& old,
-                          std::vector<Cause>& faults) = nullptr;
+                          std::vector<Cause>& errors) = nullptr;
   std::span<const ObjectPart> parts = {};
   // Whether a change of metadata increases metadata.generation. By default, none does.
   bool (*counts_change)(const meta::ObjectMeta& next, const meta::ObjectMeta& old) = nullptr;
@@ -99,11 +99,11 @@ struct Behaviour {
   // Removes unknown fields from an object that a client sent, and appends a fault for each, such as
   // `unknown field "spec.foo"`.
   void (*prune)(const schema::Kind& kind, schema::Box& object,
-                std::vector<std::string>& faults) = nullptr;
+                std::vector<std::string>& errors) = nullptr;
   void (*apply_defaults)(const schema::Kind& kind, schema::Box& object) = nullptr;
   // Adds a fault for each violation. `old` is null for a new object.
   void (*validate)(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
-                   std::vector<Cause>& faults) = nullptr;
+                   std::vector<Cause>& errors) = nullptr;
   // Writes one JSON value for each column.
   void (*write_cells)(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
                       json::Writer& out) = nullptr;

@@ -75,57 +75,59 @@ inline std::string as_json(const Labels& labels) {
   return text.empty() ? "null" : text + "}";
 }
 
-inline void add_invalid(Faults& faults, const std::string& field, std::string_view text,
-                        const schema::Faults& found) {
-  for (const std::string& fault : found)
-    faults.push_back(schema::invalid(field, schema::quoted(text), fault));
+inline void add_invalid(FieldErrors& errors, const std::string& field, std::string_view text,
+                        const schema::FieldErrors& found) {
+  for (const std::string& error : found)
+    errors.push_back(schema::invalid(field, schema::quoted(text), error));
 }
 
-inline void add_if_negative(Faults& faults, const std::string& field, int64_t number) {
+inline void add_if_negative(FieldErrors& errors, const std::string& field, int64_t number) {
   if (number < 0)
-    faults.push_back(
+    errors.push_back(
         schema::invalid(field, std::to_string(number), "must be greater than or equal to 0"));
 }
 
 // `supported` is listed in this order.
-inline void add_unless_one_of(Faults& faults, const std::string& field, const std::string& value,
-                              const std::vector<std::string>& supported) {
+inline void add_unless_one_of(FieldErrors& errors, const std::string& field,
+                              const std::string& value, const std::vector<std::string>& supported) {
   if (std::ranges::count(supported, value) == 0)
-    faults.push_back(schema::not_supported(field, schema::quoted(value), supported));
+    errors.push_back(schema::not_supported(field, schema::quoted(value), supported));
 }
 
-inline void add_if_empty(Faults& faults, const std::string& field, std::string_view text) {
-  if (text.empty()) faults.push_back(schema::required(field));
+inline void add_if_empty(FieldErrors& errors, const std::string& field, std::string_view text) {
+  if (text.empty()) errors.push_back(schema::required(field));
 }
 
-inline void add_unless_between(Faults& faults, const std::string& field, int64_t number,
+inline void add_unless_between(FieldErrors& errors, const std::string& field, int64_t number,
                                int64_t low, int64_t high) {
   if (number < low || number > high)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         field, std::to_string(number),
         "must be between " + std::to_string(low) + " and " + std::to_string(high) + ", inclusive"));
 }
 
 // For a required text that has a format.
-inline void add_unless_valid(Faults& faults, const std::string& field, std::string_view text,
-                             schema::Faults (*check)(std::string_view)) {
+inline void add_unless_valid(FieldErrors& errors, const std::string& field, std::string_view text,
+                             schema::FieldErrors (*check)(std::string_view)) {
   if (text.empty())
-    faults.push_back(schema::required(field));
+    errors.push_back(schema::required(field));
   else
-    add_invalid(faults, field, text, check(text));
+    add_invalid(errors, field, text, check(text));
 }
 
 // For a required name of an object.
-inline void add_unless_name(Faults& faults, const std::string& field, const std::string& name) {
-  add_unless_valid(faults, field, name, schema::check_dns1123_subdomain);
+inline void add_unless_name(FieldErrors& errors, const std::string& field,
+                            const std::string& name) {
+  add_unless_valid(errors, field, name, schema::check_dns1123_subdomain);
 }
 
 // For taints and tolerations, Kubernetes reports all errors of a label value as one.
-inline void add_label_value(Faults& faults, const std::string& path, const std::string& value) {
+inline void add_label_value(FieldErrors& errors, const std::string& path,
+                            const std::string& value) {
   std::string all;
-  for (const std::string& fault : schema::check_label_value(value))
-    (all += all.empty() ? "" : ";") += fault;
-  if (!all.empty()) faults.push_back(schema::invalid(path, schema::quoted(value), all));
+  for (const std::string& error : schema::check_label_value(value))
+    (all += all.empty() ? "" : ";") += error;
+  if (!all.empty()) errors.push_back(schema::invalid(path, schema::quoted(value), all));
 }
 
 }  // namespace shoal

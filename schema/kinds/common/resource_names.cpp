@@ -75,15 +75,15 @@ bool is_quota_resource(std::string_view name) {
 }
 
 void validate_resource_name(const std::string& name, ResourceUse use, const std::string& path,
-                            Faults& faults) {
-  const schema::Faults wrong = schema::check_qualified_name(name);
-  add_invalid(faults, path, name, wrong);
+                            FieldErrors& errors) {
+  const schema::FieldErrors wrong = schema::check_qualified_name(name);
+  add_invalid(errors, path, name, wrong);
   const auto refuse = [&](const char* why) {
-    faults.push_back(schema::invalid(path, schema::quoted(name), why));
+    errors.push_back(schema::invalid(path, schema::quoted(name), why));
   };
   if (use == ResourceUse::pod && !is_pod_resource(name) && wrong.empty() &&
       (is_standard(name) || name.find('/') != name.npos))
-    return faults.push_back(
+    return errors.push_back(
         schema::not_supported(path, schema::quoted(name), {"cpu", "hugepages-", "memory"}));
   if (name.find('/') == std::string::npos) {
     if (wrong.empty() && !is_standard(name))
@@ -99,12 +99,12 @@ void validate_resource_name(const std::string& name, ResourceUse use, const std:
 }
 
 void validate_resource_amount(std::string_view name, const api::Quantity& amount,
-                              const std::string& path, Faults& faults) {
+                              const std::string& path, FieldErrors& errors) {
   const std::string shown = schema::quoted(amount.to_string());
   if (amount.sign() < 0)
-    faults.push_back(schema::invalid(path, shown, "must be greater than or equal to 0"));
+    errors.push_back(schema::invalid(path, shown, "must be greater than or equal to 0"));
   if (counted_whole(name) && amount.milli_value() % 1000 != 0)
-    faults.push_back(schema::invalid(path, shown, "must be an integer"));
+    errors.push_back(schema::invalid(path, shown, "must be an integer"));
 }
 
 bool is_pod_resource(std::string_view name) {

@@ -20,9 +20,9 @@ bool may_be_overcommitted(std::string_view name);
 bool is_quota_resource(std::string_view name);
 
 void validate_resource_name(const std::string& name, ResourceUse use, const std::string& path,
-                            Faults& faults);
+                            FieldErrors& errors);
 void validate_resource_amount(std::string_view name, const api::Quantity& amount,
-                              const std::string& path, Faults& faults);
+                              const std::string& path, FieldErrors& errors);
 
 // Whether resources of the whole pod can be limited by this name.
 bool is_pod_resource(std::string_view name);

@@ -9,28 +9,29 @@
 namespace shoal {
 namespace {
 
-void keep(bool same, const char* field, Faults& faults) {
+void keep(bool same, const char* field, FieldErrors& errors) {
   if (same) return;
   // Kubernetes reports these before faults of the data.
   const auto first_of_data = std::ranges::find_if(
-      faults, [](const Cause& cause) { return cause.field.find("ata[") != std::string::npos; });
-  faults.insert(first_of_data,
+      errors, [](const Cause& cause) { return cause.field.find("ata[") != std::string::npos; });
+  errors.insert(first_of_data,
                 schema::forbidden(field, "field is immutable when `immutable` is set"));
 }
 
-void validate_config_map_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_config_map_update(const schema::Box& next, const schema::Box& old,
+                                FieldErrors& errors) {
   const auto &map = next.as<core::ConfigMap>(), &before = old.as<core::ConfigMap>();
   if (!before.immutable.value_or(false)) return;
-  keep(map.immutable.value_or(false), "immutable", faults);
-  keep(map.data == before.data, "data", faults);
-  keep(map.binaryData == before.binaryData, "binaryData", faults);
+  keep(map.immutable.value_or(false), "immutable", errors);
+  keep(map.data == before.data, "data", errors);
+  keep(map.binaryData == before.binaryData, "binaryData", errors);
 }
 
-void validate_secret_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_secret_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto &secret = next.as<core::Secret>(), &before = old.as<core::Secret>();
   if (!before.immutable.value_or(false)) return;
-  keep(secret.immutable.value_or(false), "immutable", faults);
-  keep(secret.data == before.data, "data", faults);
+  keep(secret.immutable.value_or(false), "immutable", errors);
+  keep(secret.data == before.data, "data", errors);
 }
 
 // Reports the faults that need no cryptography, in the words of Go's TLS library.

@@ -41,23 +41,23 @@ std::optional<std::string_view> subscript_of(std::string_view path) {
 }
 
 void validate_subscript(std::string_view whole, std::string_view key, const std::string& path,
-                        Faults& faults) {
+                        FieldErrors& errors) {
   const std::string_view map = whole.substr(0, whole.find('['));
   if (map == "metadata.labels")
-    return add_invalid(faults, path, key, schema::check_qualified_name(key));
+    return add_invalid(errors, path, key, schema::check_qualified_name(key));
   if (map == "metadata.annotations") {
     const std::string lower = lowered(std::string(key));
-    return add_invalid(faults, path, lower, schema::check_qualified_name(lower));
+    return add_invalid(errors, path, lower, schema::check_qualified_name(lower));
   }
-  faults.push_back(schema::invalid(
+  errors.push_back(schema::invalid(
       path + ".fieldPath", schema::quoted(whole),
       "error converting fieldPath: field label does not support subscript: " + std::string(whole)));
 }
 
 void validate_reference(const std::string& name, const std::string& key, const std::string& path,
-                        Faults& faults) {
-  add_invalid(faults, path + ".name", name, schema::check_dns1123_subdomain(name));
-  if (!key.empty()) add_invalid(faults, path + ".key", key, schema::check_config_key(key));
+                        FieldErrors& errors) {
+  add_invalid(errors, path + ".name", name, schema::check_dns1123_subdomain(name));
+  if (!key.empty()) add_invalid(errors, path + ".key", key, schema::check_config_key(key));
 }
 
 size_t count_sources(const core::EnvVarSource& from) {
@@ -66,54 +66,55 @@ size_t count_sources(const core::EnvVarSource& from) {
          size_t{from.fileKeyRef.has_value()};
 }
 
-void validate_sources(const core::EnvVarSource& from, const std::string& path, Faults& faults) {
+void validate_sources(const core::EnvVarSource& from, const std::string& path,
+                      FieldErrors& errors) {
   if (from.fieldRef)
-    validate_field_path(*from.fieldRef, FieldsFor::environment, path + ".fieldRef", faults);
+    validate_field_path(*from.fieldRef, FieldsFor::environment, path + ".fieldRef", errors);
   if (from.resourceFieldRef)
     validate_resource_selector(*from.resourceFieldRef, FieldsFor::environment,
-                               path + ".resourceFieldRef", faults);
+                               path + ".resourceFieldRef", errors);
   if (from.configMapKeyRef)
     validate_reference(from.configMapKeyRef->name, from.configMapKeyRef->key,
-                       path + ".configMapKeyRef", faults);
+                       path + ".configMapKeyRef", errors);
   if (from.secretKeyRef)
     validate_reference(from.secretKeyRef->name, from.secretKeyRef->key, path + ".secretKeyRef",
-                       faults);
-  if (from.fileKeyRef) refuse_steps_back(from.fileKeyRef->path, path + ".fileKeyRef.path", faults);
+                       errors);
+  if (from.fileKeyRef) refuse_steps_back(from.fileKeyRef->path, path + ".fileKeyRef.path", errors);
 }
 
 }  // namespace
 
 void validate_field_path(const core::ObjectFieldSelector& selector, FieldsFor use,
-                         const std::string& path, Faults& faults) {
+                         const std::string& path, FieldErrors& errors) {
   const std::string& wanted = selector.fieldPath;
   const std::string place = path + ".fieldPath";
-  if (wanted.empty()) return faults.push_back(schema::required(place));
+  if (wanted.empty()) return errors.push_back(schema::required(place));
   if (selector.apiVersion != "v1")
-    return faults.push_back(schema::invalid(
+    return errors.push_back(schema::invalid(
         place, schema::quoted(wanted),
         "error converting fieldPath: unsupported pod version: " + selector.apiVersion));
-  if (const auto key = subscript_of(wanted)) return validate_subscript(wanted, *key, path, faults);
+  if (const auto key = subscript_of(wanted)) return validate_subscript(wanted, *key, path, errors);
   if (!is_field(wanted))
-    faults.push_back(
+    errors.push_back(
         schema::invalid(place, schema::quoted(wanted),
                         "error converting fieldPath: field label not supported: " + wanted));
   else if (!lists(fields_for(use), wanted))
-    faults.push_back(schema::not_supported(place, schema::quoted(wanted), fields_for(use)));
+    errors.push_back(schema::not_supported(place, schema::quoted(wanted), fields_for(use)));
 }
 
 void validate_resource_selector(const core::ResourceFieldSelector& selector, FieldsFor use,
-                                const std::string& path, Faults& faults) {
+                                const std::string& path, FieldErrors& errors) {
   static const Names known = {"limits.cpu",   "limits.ephemeral-storage",   "limits.memory",
                               "requests.cpu", "requests.ephemeral-storage", "requests.memory"};
   const std::string& name = selector.resource;
   const bool huge =
       name.starts_with("requests.hugepages-") || name.starts_with("limits.hugepages-");
   if (use == FieldsFor::files && selector.containerName.empty())
-    faults.push_back(schema::required(path + ".containerName"));
+    errors.push_back(schema::required(path + ".containerName"));
   else if (name.empty())
-    faults.push_back(schema::required(path + ".resource"));
+    errors.push_back(schema::required(path + ".resource"));
   else if (!huge)
-    add_unless_one_of(faults, path + ".resource", name, known);
+    add_unless_one_of(errors, path + ".resource", name, known);
   if (!huge && !lists(known, name)) return;
   static const Names cpu = {"1m", "1"};
   static const Names bytes = {"1",   "1k",  "1M",  "1G",  "1T",  "1P", "1E",
@@ -126,18 +127,18 @@ void validate_resource_selector(const core::ResourceFieldSelector& selector, Fie
   const std::string subject = what == "ephemeral-storage" ? "local ephemeral storage"
                               : huge                      ? "hugepages"
                                                           : what;
-  faults.push_back(schema::invalid(
+  errors.push_back(schema::invalid(
       path + ".divisor", schema::quoted(name),
       "only divisor's values " + words + " are supported with the " + subject + " resource"));
 }
 
-void validate_env_var(const core::EnvVar& variable, const std::string& path, Faults& faults) {
+void validate_env_var(const core::EnvVar& variable, const std::string& path, FieldErrors& errors) {
   if (!variable.valueFrom) return;
   const std::string place = path + ".valueFrom";
-  validate_sources(*variable.valueFrom, place, faults);
+  validate_sources(*variable.valueFrom, place, errors);
   const size_t sources = count_sources(*variable.valueFrom);
   const auto refuse = [&](const char* why) {
-    faults.push_back(schema::invalid(place, "\"\"", why));
+    errors.push_back(schema::invalid(place, "\"\"", why));
   };
   if (sources == 0)
     refuse(
@@ -150,23 +151,23 @@ void validate_env_var(const core::EnvVar& variable, const std::string& path, Fau
 }
 
 void validate_env_from(const std::vector<core::EnvFromSource>& sources, const std::string& path,
-                       Faults& faults) {
+                       FieldErrors& errors) {
   const std::string list = path + ".envFrom";
   for (size_t i = 0; i < sources.size(); ++i) {
     const core::EnvFromSource& source = sources[i];
     const std::string place = list + "[" + std::to_string(i) + "]";
     if (!source.prefix.empty())
-      add_invalid(faults, place + ".prefix", source.prefix,
+      add_invalid(errors, place + ".prefix", source.prefix,
                   schema::check_environment_name(source.prefix));
     if (source.configMapRef)
-      add_unless_name(faults, place + ".configMapRef.name", source.configMapRef->name);
+      add_unless_name(errors, place + ".configMapRef.name", source.configMapRef->name);
     if (source.secretRef)
-      add_unless_name(faults, place + ".secretRef.name", source.secretRef->name);
+      add_unless_name(errors, place + ".secretRef.name", source.secretRef->name);
     if (!source.configMapRef && !source.secretRef)
-      faults.push_back(
+      errors.push_back(
           schema::invalid(list, "\"\"", "must specify one of: `configMapRef` or `secretRef`"));
     if (source.configMapRef && source.secretRef)
-      faults.push_back(
+      errors.push_back(
           schema::invalid(list, "\"\"", "may not have more than one field specified at a time"));
   }
 }

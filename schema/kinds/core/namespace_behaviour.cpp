@@ -13,12 +13,12 @@ void prepare_namespace(schema::Box& object, const Author& author) {
   if (std::ranges::count(finalizers, "kubernetes") == 0) finalizers.emplace_back("kubernetes");
 }
 
-void validate_new_namespace(const schema::Box& object, Faults& faults) {
+void validate_new_namespace(const schema::Box& object, FieldErrors& errors) {
   for (const std::string& name : object.as<core::Namespace>().spec.finalizers) {
-    add_invalid(faults, "spec.finalizers", name, schema::check_qualified_name(name));
+    add_invalid(errors, "spec.finalizers", name, schema::check_qualified_name(name));
     if (name.find('/') == name.npos && name != "kubernetes" && name != "orphan" &&
         name != "foregroundDeletion")
-      add_invalid(faults, "spec.finalizers", name,
+      add_invalid(errors, "spec.finalizers", name,
                   {"name is neither a standard finalizer name nor is it fully qualified"});
   }
 }
@@ -30,11 +30,11 @@ void default_phase(schema::Box& next, const schema::Box&, WallTime) {
 
 constexpr ObjectPart namespace_parts[] = {{"status", default_phase, nullptr}};
 
-void validate_phase(const schema::Box& next, const schema::Box&, Faults& faults) {
+void validate_phase(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
   const auto& namespace_ = next.as<core::Namespace>();
   const bool deleted = !namespace_.metadata.deletionTimestamp.is_zero();
   if (namespace_.status.phase != (deleted ? "Terminating" : "Active"))
-    faults.push_back(
+    errors.push_back(
         schema::invalid("status.Phase", schema::quoted(namespace_.status.phase),
                         deleted ? "may only be 'Terminating' if `deletionTimestamp` is not empty"
                                 : "may only be 'Active' if `deletionTimestamp` is empty"));

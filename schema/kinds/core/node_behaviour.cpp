@@ -55,30 +55,30 @@ void node_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
   out.text(or_else(system.containerRuntimeVersion, cell_unknown));
 }
 
-void validate_new_node(const schema::Box& object, Faults& faults) {
+void validate_new_node(const schema::Box& object, FieldErrors& errors) {
   const auto& swap = object.as<core::Node>().status.nodeInfo.swap;
   if (swap && swap->capacity.value_or(1) <= 0)
-    faults.push_back(schema::invalid("metadata.nodeSwapStatus.capacity",
+    errors.push_back(schema::invalid("metadata.nodeSwapStatus.capacity",
                                      std::to_string(*swap->capacity), "must be greater than zero"));
 }
 
-void validate_node_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_node_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const core::NodeSpec &spec = next.as<core::Node>().spec, &before = old.as<core::Node>().spec;
   if (!before.podCIDRs.empty() && spec.podCIDRs != before.podCIDRs)
-    faults.push_back(schema::forbidden(
+    errors.push_back(schema::forbidden(
         "spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid"));
   if (!before.providerID.empty() && spec.providerID != before.providerID)
-    faults.push_back(schema::invalid("spec.providerID", "null",
+    errors.push_back(schema::invalid("spec.providerID", "null",
                                      spec.providerID.empty()
                                          ? "field cannot be cleared once set"
                                          : "field cannot be modified once set"));
   if (spec.externalID != before.externalID)
-    faults.push_back(schema::forbidden("spec.externalID", "may not be updated"));
+    errors.push_back(schema::forbidden("spec.externalID", "may not be updated"));
   const auto& addresses = next.as<core::Node>().status.addresses;
   for (size_t i = 1; i < addresses.size(); ++i)
     if (std::find(addresses.begin(), addresses.begin() + static_cast<long>(i), addresses[i]) !=
         addresses.begin() + static_cast<long>(i))
-      faults.push_back(
+      errors.push_back(
           schema::duplicate(item_path("status", "addresses", i), as_json(addresses[i])));
 }
 

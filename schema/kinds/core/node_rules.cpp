@@ -18,14 +18,14 @@ bool is_feature_name(std::string_view name) {
          name.front() <= 'Z';
 }
 
-void validate_taint(const core::Taint& taint, const std::string& path, Faults& faults) {
-  add_invalid(faults, path + ".key", taint.key, schema::check_label_key(taint.key));
-  add_label_value(faults, path + ".value", taint.value);
+void validate_taint(const core::Taint& taint, const std::string& path, FieldErrors& errors) {
+  add_invalid(errors, path + ".key", taint.key, schema::check_label_key(taint.key));
+  add_label_value(errors, path + ".value", taint.value);
   if (taint.effect.empty())
-    faults.push_back(schema::required(path + ".effect"));
+    errors.push_back(schema::required(path + ".effect"));
   else if (taint.effect != "NoSchedule" && taint.effect != "PreferNoSchedule" &&
            taint.effect != "NoExecute")
-    faults.push_back(schema::not_supported(path + ".effect", schema::quoted(taint.effect),
+    errors.push_back(schema::not_supported(path + ".effect", schema::quoted(taint.effect),
                                            {"NoSchedule", "PreferNoSchedule", "NoExecute"}));
 }
 
@@ -46,39 +46,40 @@ void default_node_status(core::NodeStatus& status) {
 
 // Kubernetes reports errors in taints with a path below metadata, where taints were in earlier
 // versions.
-void validate_node_spec(const core::NodeSpec& spec, const std::string& path, Faults& faults) {
+void validate_node_spec(const core::NodeSpec& spec, const std::string& path, FieldErrors& errors) {
   std::set<std::pair<std::string_view, std::string_view>> seen;
   for (size_t i = 0; i < spec.taints.size(); ++i) {
     const std::string place = item_path("metadata", "taints", i);
-    validate_taint(spec.taints[i], place, faults);
+    validate_taint(spec.taints[i], place, errors);
     if (seen.emplace(spec.taints[i].effect, spec.taints[i].key).second) continue;
     Cause cause = schema::duplicate(place, as_json(spec.taints[i]));
     (cause.message += ": ") += repeated_taint;
-    faults.push_back(std::move(cause));
+    errors.push_back(std::move(cause));
   }
   for (size_t i = 0; i < spec.podCIDRs.size(); ++i)
-    add_invalid(faults, item_path(path, "podCIDRs", i), spec.podCIDRs[i],
+    add_invalid(errors, item_path(path, "podCIDRs", i), spec.podCIDRs[i],
                 schema::check_cidr(spec.podCIDRs[i]));
   const auto v6 = std::ranges::count_if(
       spec.podCIDRs, [](const auto& cidr) { return cidr.find(':') != cidr.npos; });
   if (v6 > 1 || std::ssize(spec.podCIDRs) - v6 > 1)
-    faults.push_back(schema::invalid(path + ".podCIDRs", as_json(spec.podCIDRs),
+    errors.push_back(schema::invalid(path + ".podCIDRs", as_json(spec.podCIDRs),
                                      "may specify no more than one CIDR for each IP family"));
 }
 
-void validate_node_status(const core::NodeStatus& status, const std::string& path, Faults& faults) {
-  validate_amounts(status.capacity, path + ".capacity", faults);
-  validate_amounts(status.allocatable, path + ".allocatable", faults);
+void validate_node_status(const core::NodeStatus& status, const std::string& path,
+                          FieldErrors& errors) {
+  validate_amounts(status.capacity, path + ".capacity", errors);
+  validate_amounts(status.allocatable, path + ".allocatable", errors);
   const auto& features = status.declaredFeatures;
   for (size_t i = 0; i < features.size(); ++i) {
     const std::string place = item_path(path, "declaredFeatures", i);
     if (i > 0 && features[i] == features[i - 1])
-      faults.push_back(schema::duplicate(place, schema::quoted(features[i])));
+      errors.push_back(schema::duplicate(place, schema::quoted(features[i])));
     if (i > 0 && features[i] < features[i - 1])
-      add_invalid(faults, place, features[i], {"list must be sorted alphabetically"});
+      add_invalid(errors, place, features[i], {"list must be sorted alphabetically"});
     if (!is_feature_name(features[i]))
       add_invalid(
-          faults, place, features[i],
+          errors, place, features[i],
           {"must be alphanumeric words separated by '/', and start with an upper case letter"});
   }
 }

@@ -30,24 +30,24 @@ std::string_view profile_type(std::string_view value, bool of_seccomp) {
   return value.starts_with(localhost) ? "Localhost" : "";
 }
 
-void validate_seccomp(const std::string& value, const std::string& path, Faults& faults) {
+void validate_seccomp(const std::string& value, const std::string& path, FieldErrors& errors) {
   if (value.starts_with(localhost))
-    validate_relative_path(value.substr(localhost.size()), path, faults);
+    validate_relative_path(value.substr(localhost.size()), path, errors);
   else if (profile_type(value, true).empty())
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path, schema::quoted(value), "must be a valid seccomp profile"));
 }
 
 template <class Profile>
 void compare_profile(const std::string* annotated, const schema::Boxed<Profile>& profile,
-                     const std::string& owner, Faults& faults) {
+                     const std::string& owner, FieldErrors& errors) {
   constexpr bool of_seccomp = std::is_same_v<Profile, core::SeccompProfile>;
   if (!annotated || !profile) return;
   const std::string& type = profile->type;
   if (type != "Localhost" && type != "RuntimeDefault" && type != "Unconfined") return;
   const auto refuse = [&](const char* field, const char* what) {
     const std::string sort = of_seccomp ? "seccomp" : "appArmor";
-    faults.push_back(
+    errors.push_back(
         schema::forbidden(owner + ".securityContext." + sort + "Profile." + field,
                           lowered(sort) + what + " in annotation and field must match"));
   };
@@ -60,7 +60,7 @@ void compare_profile(const std::string* annotated, const schema::Boxed<Profile>&
 }  // namespace
 
 void validate_pod_annotations(const Labels& annotations, const core::PodSpec& spec,
-                              const std::string& path, Faults& faults) {
+                              const std::string& path, FieldErrors& errors) {
   if (annotations.empty()) return;
   std::set<std::string_view> containers;
   each_container(spec, "",
@@ -68,13 +68,13 @@ void validate_pod_annotations(const Labels& annotations, const core::PodSpec& sp
   for (const auto& entry : annotations) {
     const auto& [key, value] = entry;
     const auto refuse = [&](const std::string& shown, const std::string& why) {
-      faults.push_back(schema::invalid(key_path(path, entry.first), schema::quoted(shown), why));
+      errors.push_back(schema::invalid(key_path(path, entry.first), schema::quoted(shown), why));
     };
     if (key == mirror_annotation && spec.nodeName.empty())
       refuse(value, "must set spec.nodeName if mirror pod annotation is set");
     if (key == cost_annotation && !is_int32(value)) refuse(value, "must be a 32bit integer");
     if (key == seccomp_of_pod || key.starts_with(seccomp_prefix))
-      validate_seccomp(value, join_path(path, key), faults);
+      validate_seccomp(value, join_path(path, key), errors);
     if (!key.starts_with(apparmor_annotation_prefix)) continue;
     const std::string container = key.substr(apparmor_annotation_prefix.size());
     if (!containers.contains(container)) refuse(container, "container not found");
@@ -84,21 +84,21 @@ void validate_pod_annotations(const Labels& annotations, const core::PodSpec& sp
 }
 
 void validate_annotated_profiles(const Labels& annotations, const core::PodSpec& spec,
-                                 const std::string& path, Faults& faults) {
+                                 const std::string& path, FieldErrors& errors) {
   if (annotations.empty()) return;
   const auto& all = spec.securityContext;
-  if (all) compare_profile(annotations.get(seccomp_of_pod), all->seccompProfile, path, faults);
+  if (all) compare_profile(annotations.get(seccomp_of_pod), all->seccompProfile, path, errors);
   each_container(spec, path, [&](const auto& container, const std::string& place) {
     const auto& own = container.securityContext;
     if (own)
       compare_profile(annotations.get(seccomp_prefix + container.name), own->seccompProfile, place,
-                      faults);
+                      errors);
     const auto* annotated =
         annotations.get(std::string(apparmor_annotation_prefix) + container.name);
     if (own && own->appArmorProfile)
-      compare_profile(annotated, own->appArmorProfile, place, faults);
+      compare_profile(annotated, own->appArmorProfile, place, errors);
     else if (all)
-      compare_profile(annotated, all->appArmorProfile, place, faults);
+      compare_profile(annotated, all->appArmorProfile, place, errors);
   });
 }
 

@@ -69,14 +69,14 @@ void merge_label_keys(core::Pod& pod) {
   merge_all(pod.spec.affinity->podAntiAffinity);
 }
 
-void validate_new_pod(const schema::Box& object, Faults& faults) {
+void validate_new_pod(const schema::Box& object, FieldErrors& errors) {
   const auto& pod = object.as<core::Pod>();
   if (!pod.spec.ephemeralContainers.empty())
-    faults.push_back(schema::forbidden("spec.ephemeralContainers", "cannot be set on create"));
+    errors.push_back(schema::forbidden("spec.ephemeralContainers", "cannot be set on create"));
   if (!pod.spec.schedulingGates.empty() && !pod.spec.nodeName.empty())
-    faults.push_back(schema::forbidden(
+    errors.push_back(schema::forbidden(
         "spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
-  validate_annotated_profiles(pod.metadata.annotations, pod.spec, "spec", faults);
+  validate_annotated_profiles(pod.metadata.annotations, pod.spec, "spec", errors);
 }
 
 // Older clients do not know the resources of the whole pod.

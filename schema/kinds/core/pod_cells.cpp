@@ -67,7 +67,7 @@ std::string init_word(const core::Pod& pod, const core::ContainerStatus& status,
 }
 
 // Checks the init containers. Returns true if one of them determines the word for the pod.
-bool look_at_init_containers(const core::Pod& pod, Summary& summary, Restarts& of_sidecars) {
+bool check_init_containers(const core::Pod& pod, Summary& summary, Restarts& of_sidecars) {
   size_t index = 0;
   for (const auto& status : pod.status.initContainerStatuses) {
     bool sidecar = is_sidecar(pod, status.name);
@@ -85,7 +85,7 @@ bool look_at_init_containers(const core::Pod& pod, Summary& summary, Restarts& o
 
 // The word is that of the first container with a problem, so containers are checked in reverse
 // order and overwrite it.
-void look_at_containers(const core::Pod& pod, Summary& summary) {
+void check_containers(const core::Pod& pod, Summary& summary) {
   bool running = false;
   const auto& statuses = pod.status.containerStatuses;
   for (auto status = statuses.rbegin(); status != statuses.rend(); ++status) {
@@ -118,10 +118,10 @@ Summary summarize(const core::Pod& pod) {
   for (const auto& init : pod.spec.initContainers)
     summary.total += init.restartPolicy == "Always" ? 1 : 0;
   Restarts of_sidecars;
-  bool initializing = look_at_init_containers(pod, summary, of_sidecars);
+  bool initializing = check_init_containers(pod, summary, of_sidecars);
   if (!initializing || is_true(pod, "Initialized")) {
     summary.restarts = of_sidecars;
-    look_at_containers(pod, summary);
+    check_containers(pod, summary);
   }
   if (!pod.metadata.deletionTimestamp.is_zero()) {
     if (pod.status.reason == "NodeLost")

@@ -28,25 +28,26 @@ void keep_images(Containers& containers, const Containers& old) {
 }
 
 // Returns false if the deadline is out of range or later than before.
-bool validate_deadline(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
+bool validate_deadline(const core::PodSpec& next, const core::PodSpec& old, FieldErrors& errors) {
   constexpr const char* field = "spec.activeDeadlineSeconds";
   const auto &now = next.activeDeadlineSeconds, &then = old.activeDeadlineSeconds;
   if (!now) {
     if (then)
-      faults.push_back(
+      errors.push_back(
           schema::invalid(field, "null", "must not update from a positive integer to nil value"));
     return true;
   }
-  const size_t known = faults.size();
-  add_unless_between(faults, field, *now, 0, INT32_MAX);
-  if (faults.size() == known && then && *now > *then)
-    faults.push_back(schema::invalid(field, std::to_string(*now),
+  const size_t known = errors.size();
+  add_unless_between(errors, field, *now, 0, INT32_MAX);
+  if (errors.size() == known && then && *now > *then)
+    errors.push_back(schema::invalid(field, std::to_string(*now),
                                      "must be less than or equal to previous value"));
-  return faults.size() == known;
+  return errors.size() == known;
 }
 
 // Tolerations can be added, and the time of existing ones can change.
-void validate_tolerations(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
+void validate_tolerations(const core::PodSpec& next, const core::PodSpec& old,
+                          FieldErrors& errors) {
   const auto kept = [&next](core::Toleration wanted) {
     return std::ranges::any_of(next.tolerations, [&wanted](const core::Toleration& one) {
       wanted.tolerationSeconds = one.tolerationSeconds;
@@ -54,16 +55,16 @@ void validate_tolerations(const core::PodSpec& next, const core::PodSpec& old, F
     });
   };
   if (!std::ranges::all_of(old.tolerations, kept))
-    faults.push_back(
+    errors.push_back(
         schema::forbidden("spec.tolerations",
                           "existing toleration can not be modified except its tolerationSeconds"));
 }
 
-void validate_gates(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
+void validate_gates(const core::PodSpec& next, const core::PodSpec& old, FieldErrors& errors) {
   for (size_t i = 0; i < next.schedulingGates.size(); ++i) {
     const core::PodSchedulingGate& gate = next.schedulingGates[i];
     if (std::ranges::find(old.schedulingGates, gate) == old.schedulingGates.end())
-      faults.push_back(schema::forbidden(
+      errors.push_back(schema::forbidden(
           item_path("spec", "schedulingGates", i) + ".name",
           "only deletion is allowed, but found new scheduling gate '" + gate.name + "'"));
   }
@@ -83,11 +84,11 @@ const std::vector<core::NodeSelectorTerm>& required_terms(const core::PodSpec& s
 }
 
 // A pod that may not be scheduled yet can be limited to fewer nodes.
-void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, Faults& faults) {
+void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, FieldErrors& errors) {
   for (const auto& [key, value] : old.nodeSelector) {
     const std::string* now = next.nodeSelector.get(key);
     if (now && *now == value) continue;
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "spec.nodeSelector", as_json(next.nodeSelector),
         "only additions to spec.nodeSelector are allowed (no mutations or deletions)"));
     break;
@@ -97,7 +98,7 @@ void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, Faults&
       ".nodeSelectorTerms";
   const auto &terms = required_terms(next), &before = required_terms(old);
   if (!before.empty() && terms.size() != before.size()) {
-    faults.push_back(
+    errors.push_back(
         schema::invalid(list, terms.empty() ? "null" : "[]",
                         "no additions/deletions to non-empty NodeSelectorTerms list are allowed"));
     return;
@@ -106,7 +107,7 @@ void validate_nodes(const core::PodSpec& next, const core::PodSpec& old, Faults&
     if (!begins_with(terms[i].matchExpressions, before[i].matchExpressions) ||
         !begins_with(terms[i].matchFields, before[i].matchFields) ||
         (before[i] == core::NodeSelectorTerm() && terms[i] != before[i]))
-      faults.push_back(schema::invalid(list + "[" + std::to_string(i) + "]", as_json(terms[i]),
+      errors.push_back(schema::invalid(list + "[" + std::to_string(i) + "]", as_json(terms[i]),
                                        "only additions are allowed (no mutations or deletions)"));
 }
 
@@ -120,9 +121,9 @@ void keep_nodes(core::PodSpec& spec, const core::PodSpec& old) {
   if (!old.affinity && *spec.affinity == core::Affinity()) spec.affinity.reset();
 }
 
-void refuse_annotation(const std::string& key, const std::string& change, Faults& faults) {
+void refuse_annotation(const std::string& key, const std::string& change, FieldErrors& errors) {
   if (key != mirror_annotation && !key.starts_with(apparmor_annotation_prefix)) return;
-  faults.push_back(schema::forbidden(
+  errors.push_back(schema::forbidden(
       key_path("metadata.annotations", key),
       "may not " + change +
           (key == mirror_annotation ? " mirror pod annotation" : " AppArmor annotations")));
@@ -130,32 +131,33 @@ void refuse_annotation(const std::string& key, const std::string& change, Faults
 
 }  // namespace
 
-void validate_annotation_changes(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_annotation_changes(const schema::Box& next, const schema::Box& old,
+                                 FieldErrors& errors) {
   const Labels &now = next.as<core::Pod>().metadata.annotations,
                &then = old.as<core::Pod>().metadata.annotations;
   for (const auto& [key, value] : then)
     if (const auto* kept = now.get(key); !kept || *kept != value)
-      refuse_annotation(key, "remove or update", faults);
+      refuse_annotation(key, "remove or update", errors);
   for (const auto& [key, value] : now)
-    if (!then.contains(key)) refuse_annotation(key, "add", faults);
+    if (!then.contains(key)) refuse_annotation(key, "add", errors);
 }
 
-void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_pod_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const core::PodSpec &spec = next.as<core::Pod>().spec, &before = old.as<core::Pod>().spec;
-  validate_annotation_changes(next, old, faults);
+  validate_annotation_changes(next, old, errors);
   const auto same_count = [&](size_t now, size_t then, const char* field) {
     if (now != then)
-      faults.push_back(schema::forbidden(field, "pod updates may not add or remove containers"));
+      errors.push_back(schema::forbidden(field, "pod updates may not add or remove containers"));
     return now == then;
   };
   if (!same_count(spec.containers.size(), before.containers.size(), "spec.containers")) return;
   if (!same_count(spec.initContainers.size(), before.initContainers.size(), "spec.initContainers"))
     return;
-  if (!validate_deadline(spec, before, faults)) return;
-  validate_tolerations(spec, before, faults);
-  validate_gates(spec, before, faults);
+  if (!validate_deadline(spec, before, errors)) return;
+  validate_tolerations(spec, before, errors);
+  validate_gates(spec, before, errors);
   const bool gated = !before.schedulingGates.empty();
-  if (gated) validate_nodes(spec, before, faults);
+  if (gated) validate_nodes(spec, before, errors);
 
   core::PodSpec rest = spec;
   keep_images(rest.containers, before.containers);
@@ -167,7 +169,7 @@ void validate_pod_update(const schema::Box& next, const schema::Box& old, Faults
   if (before.terminationGracePeriodSeconds.value_or(0) < 0 &&
       spec.terminationGracePeriodSeconds == 1)
     rest.terminationGracePeriodSeconds = before.terminationGracePeriodSeconds;
-  if (rest != before) faults.push_back(schema::forbidden("spec", of_pods));
+  if (rest != before) errors.push_back(schema::forbidden("spec", of_pods));
 }
 
 }  // namespace shoal

@@ -6,9 +6,9 @@
 namespace shoal {
 
 void validate_pod_update(const schema::Box& next, const schema::Box& old,
-                         std::vector<Cause>& faults);
+                         std::vector<Cause>& errors);
 // Checks the annotations that cannot change, also not together with the status.
 void validate_annotation_changes(const schema::Box& next, const schema::Box& old,
-                                 std::vector<Cause>& faults);
+                                 std::vector<Cause>& errors);
 
 }  // namespace shoal

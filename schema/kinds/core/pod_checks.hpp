@@ -28,18 +28,19 @@ void each_container(const core::PodSpec& spec, const std::string& path, Visit&& 
 
 // pod_annotation_rules.cpp. `path` is that of the annotations.
 void validate_pod_annotations(const Labels& annotations, const core::PodSpec& spec,
-                              const std::string& path, Faults& faults);
+                              const std::string& path, FieldErrors& errors);
 // Checks that annotations and fields do not ask for different profiles of seccomp and AppArmor.
 void validate_annotated_profiles(const Labels& annotations, const core::PodSpec& spec,
-                                 const std::string& path, Faults& faults);
+                                 const std::string& path, FieldErrors& errors);
 // pod_container_rules.cpp: what concerns several containers, or containers and volumes.
-void validate_containers(const core::PodSpec& spec, const std::string& path, Faults& faults);
+void validate_containers(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
 // pod_network_rules.cpp
-void validate_dns(const core::PodSpec& spec, const std::string& path, Faults& faults);
-void validate_host_aliases(const core::PodSpec& spec, const std::string& path, Faults& faults);
+void validate_dns(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
+void validate_host_aliases(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
 // pod_system_rules.cpp: namespaces and settings of the node's operating system.
-void validate_system(const core::PodSpec& spec, const std::string& path, Faults& faults);
+void validate_system(const core::PodSpec& spec, const std::string& path, FieldErrors& errors);
 // pod_resource_rules.cpp: resources and devices of the whole pod.
-void validate_pod_resources(const core::PodSpec& spec, const std::string& path, Faults& faults);
+void validate_pod_resources(const core::PodSpec& spec, const std::string& path,
+                            FieldErrors& errors);
 
 }  // namespace shoal

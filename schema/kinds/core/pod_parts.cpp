@@ -54,11 +54,11 @@ void keep_but_ephemeral_containers(schema::Box& next_box, const schema::Box& old
 }
 
 void validate_ephemeral_containers(const schema::Box& next, const schema::Box& old,
-                                   Faults& faults) {
+                                   FieldErrors& errors) {
   const std::string path = "spec.ephemeralContainers";
   const auto& before = old.as<core::Pod>();
   if (is_mirror(before)) {
-    faults = {schema::forbidden("", "static pods do not support ephemeral containers")};
+    errors = {schema::forbidden("", "static pods do not support ephemeral containers")};
     return;
   }
   const auto& containers = next.as<core::Pod>().spec.ephemeralContainers;
@@ -67,9 +67,9 @@ void validate_ephemeral_containers(const schema::Box& next, const schema::Box& o
         std::ranges::find(containers, container.name, &core::EphemeralContainer::name);
     const std::string what = "existing ephemeral containers \"" + container.name + "\" may not be ";
     if (found == containers.end())
-      faults.push_back(schema::forbidden(path, what + "removed\n"));
+      errors.push_back(schema::forbidden(path, what + "removed\n"));
     else if (*found != container)
-      faults.push_back(schema::forbidden(path, what + "changed\n"));
+      errors.push_back(schema::forbidden(path, what + "changed\n"));
   }
 }
 
@@ -89,13 +89,13 @@ void take_resources(const ContainerList& from, ContainerList& to) {
 }
 
 void refuse_other_containers(const ContainerList& next, const ContainerList& old,
-                             const std::string& list, Faults& faults) {
+                             const std::string& list, FieldErrors& errors) {
   if (next.size() != old.size())
-    return faults.push_back(
+    return errors.push_back(
         schema::forbidden("spec." + list, list + " may not be added or removed on resize"));
   for (size_t i = 0; i < old.size(); ++i)
     if (next[i].name != old[i].name)
-      faults.push_back(schema::forbidden(item_path("spec", list, i) + ".name",
+      errors.push_back(schema::forbidden(item_path("spec", list, i) + ".name",
                                          list + " may not be renamed or reordered on resize"));
 }
 
@@ -131,19 +131,19 @@ bool changes_more(core::Container next, const core::Container& old) {
 }
 
 void refuse_removed(const Amounts& next, const Amounts& old, const std::string& path,
-                    const std::string& why, Faults& faults) {
+                    const std::string& why, FieldErrors& errors) {
   const bool removed =
       std::ranges::any_of(old, [&](const auto& entry) { return !next.contains(entry.first); });
-  if (removed) faults.push_back(schema::forbidden(path, why));
+  if (removed) errors.push_back(schema::forbidden(path, why));
 }
 
 void validate_resized(const core::ResourceRequirements& next, const core::ResourceRequirements& old,
-                      const std::string& path, Faults& faults) {
+                      const std::string& path, FieldErrors& errors) {
   const std::string what = path == "spec.resources" ? "pod-level resource " : "resource ";
   refuse_removed(next.requests, old.requests, path + ".requests",
-                 what + "requests cannot be removed", faults);
+                 what + "requests cannot be removed", errors);
   refuse_removed(next.limits, old.limits, path + ".limits", what + "limits cannot be removed",
-                 faults);
+                 errors);
 }
 
 // A node that supports resizing reports the resources of running containers.
@@ -154,46 +154,46 @@ bool node_can_resize(const core::Pod& pod) {
 }
 
 void validate_resized_containers(const core::PodSpec& next, const core::PodSpec& old,
-                                 Faults& faults) {
-  const size_t known = faults.size();
-  refuse_other_containers(next.containers, old.containers, "containers", faults);
-  refuse_other_containers(next.initContainers, old.initContainers, "initContainers", faults);
-  if (faults.size() > known) return;
+                                 FieldErrors& errors) {
+  const size_t known = errors.size();
+  refuse_other_containers(next.containers, old.containers, "containers", errors);
+  refuse_other_containers(next.initContainers, old.initContainers, "initContainers", errors);
+  if (errors.size() > known) return;
   for (size_t i = 0; i < old.initContainers.size(); ++i) {
     const std::string path = item_path("spec", "initContainers", i);
     validate_resized(next.initContainers[i].resources, old.initContainers[i].resources,
-                     path + ".resources", faults);
+                     path + ".resources", errors);
     if (changes_more(next.initContainers[i], old.initContainers[i]))
-      faults.push_back(schema::forbidden(
+      errors.push_back(schema::forbidden(
           path, "only cpu and memory resources for init or sidecar containers are mutable"));
   }
   for (size_t i = 0; i < old.containers.size(); ++i) {
     validate_resized(next.containers[i].resources, old.containers[i].resources,
-                     item_path("spec", "containers", i) + ".resources", faults);
+                     item_path("spec", "containers", i) + ".resources", errors);
     if (changes_more(next.containers[i], old.containers[i]))
-      faults.push_back(schema::forbidden("spec", "only cpu and memory resources are mutable"));
+      errors.push_back(schema::forbidden("spec", "only cpu and memory resources are mutable"));
   }
 }
 
-void validate_resize(const schema::Box& next_box, const schema::Box& old_box, Faults& faults) {
+void validate_resize(const schema::Box& next_box, const schema::Box& old_box, FieldErrors& errors) {
   const auto &next = next_box.as<core::Pod>(), &old = old_box.as<core::Pod>();
   const bool windows = old.spec.os && old.spec.os->name == "windows";
   if (is_mirror(old) || windows) {
-    faults = {schema::forbidden(
+    errors = {schema::forbidden(
         "", is_mirror(old) ? "static pods cannot be resized" : "windows pods cannot be resized")};
     return;
   }
   if (old.status.qosClass != qos_class(next.spec))
-    faults.push_back(schema::invalid("spec", schema::quoted(next.status.qosClass),
+    errors.push_back(schema::invalid("spec", schema::quoted(next.status.qosClass),
                                      "Pod QOS Class may not change as a result of resizing"));
   if (!node_can_resize(old))
-    faults.push_back(schema::forbidden("spec", "Pod running on node without support for resize"));
+    errors.push_back(schema::forbidden("spec", "Pod running on node without support for resize"));
   const auto whole = next.spec.resources.value_or({}), before = old.spec.resources.value_or({});
-  validate_resized(whole, before, "spec.resources", faults);
+  validate_resized(whole, before, "spec.resources", errors);
   if (with_old_basics(whole, before) != before)
-    faults.push_back(
+    errors.push_back(
         schema::forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
-  validate_resized_containers(next.spec, old.spec, faults);
+  validate_resized_containers(next.spec, old.spec, errors);
 }
 
 constexpr ObjectPart parts[] = {

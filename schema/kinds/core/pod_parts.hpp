@@ -12,9 +12,9 @@ std::span<const ObjectPart> pod_parts();
 
 // pod_status_changes.cpp
 void validate_pod_status_update(const schema::Box& next, const schema::Box& old,
-                                std::vector<Cause>& faults);
+                                std::vector<Cause>& errors);
 // pod_status_rules.cpp: the further rules for a status that a client writes.
 void validate_pod_status(const schema::Box& next, const schema::Box& old,
-                         std::vector<Cause>& faults);
+                         std::vector<Cause>& errors);
 
 }  // namespace shoal

@@ -26,7 +26,7 @@ bool may_restart_all(const std::vector<core::Container>& containers) {
 // A container that has ended for good cannot run again.
 void validate_states(const Statuses& next, const Statuses& old, const core::PodSpec& spec,
                      const std::vector<core::Container>& containers, const std::string& list,
-                     Faults& faults) {
+                     FieldErrors& errors) {
   const bool all_restart = may_restart_all(spec.containers) || may_restart_all(spec.initContainers);
   for (size_t i = 0; i < old.size(); ++i) {
     const auto& end = old[i].state.terminated;
@@ -37,7 +37,7 @@ void validate_states(const Statuses& next, const Statuses& old, const core::PodS
       continue;
     for (const core::ContainerStatus& status : next)
       if (status.name == old[i].name && !status.state.terminated)
-        faults.push_back(schema::forbidden(item_path("status", list, i) + ".state",
+        errors.push_back(schema::forbidden(item_path("status", list, i) + ".state",
                                            "may not be transitioned to non-terminated state"));
   }
 }
@@ -45,24 +45,24 @@ void validate_states(const Statuses& next, const Statuses& old, const core::PodS
 }  // namespace
 
 void validate_pod_status_update(const schema::Box& next_box, const schema::Box& old_box,
-                                Faults& faults) {
+                                FieldErrors& errors) {
   const auto &next = next_box.as<core::Pod>(), &old = old_box.as<core::Pod>();
   const core::PodStatus &status = next.status, &before = old.status;
-  validate_annotation_changes(next_box, old_box, faults);
+  validate_annotation_changes(next_box, old_box, errors);
   const std::string& nominated = status.nominatedNodeName;
   if (nominated != before.nominatedNodeName && !nominated.empty())
-    add_invalid(faults, "status.nominatedNodeName", nominated,
+    add_invalid(errors, "status.nominatedNodeName", nominated,
                 schema::check_dns1123_subdomain(nominated));
   if (status.qosClass != before.qosClass)
-    faults.push_back(
+    errors.push_back(
         schema::invalid("status.qosClass", schema::quoted(status.qosClass), "field is immutable"));
   const core::PodSpec& spec = old.spec;
   validate_states(status.containerStatuses, before.containerStatuses, spec, spec.containers,
-                  "containerStatuses", faults);
+                  "containerStatuses", errors);
   validate_states(status.initContainerStatuses, before.initContainerStatuses, spec,
-                  spec.initContainers, "initContainerStatuses", faults);
+                  spec.initContainers, "initContainerStatuses", errors);
   validate_states(status.ephemeralContainerStatuses, before.ephemeralContainerStatuses, spec, {},
-                  "ephemeralContainerStatuses", faults);
+                  "ephemeralContainerStatuses", errors);
 }
 
 }  // namespace shoal

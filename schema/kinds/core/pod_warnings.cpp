@@ -57,9 +57,9 @@ void warn_of_term(const core::NodeSelectorTerm& term, const std::string& path,
     const std::string place = item_path(path, "matchExpressions", i);
     warn_of_node_label(wanted.key, place + ".key", warnings);
     for (size_t k = 0; k < wanted.values.size(); ++k)
-      for (const std::string& fault : schema::check_label_value(wanted.values[k]))
+      for (const std::string& error : schema::check_label_value(wanted.values[k]))
         warnings.push_back(item_path(place, "values", k) + ": " + wanted.values[k] +
-                           " is invalid, " + fault);
+                           " is invalid, " + error);
   }
 }
 
@@ -79,21 +79,21 @@ class PodWarnings {
       : metadata_(metadata), spec_(spec), path_(std::move(path)), warnings_(warnings) {}
 
   void run() {
-    look_at_nodes();
-    look_at_spreading();
-    look_at_annotations();
+    check_nodes();
+    check_spreading();
+    check_annotations();
     for (size_t i = 0; i < spec_.volumes.size(); ++i)
-      look_at_volume(item_path(path_ + "spec", "volumes", i), spec_.volumes[i]);
-    look_at_repeated();
+      check_volume(item_path(path_ + "spec", "volumes", i), spec_.volumes[i]);
+    check_repeated();
     fraction(spec_.overhead, path_ + "spec.overhead");
     each_container(spec_, path_ + "spec", [this](const auto& container, const std::string& path) {
-      look_at_container(container, path);
+      check_container(container, path);
     });
-    look_at_ports();
+    check_ports();
     if (spec_.terminationGracePeriodSeconds.value_or(0) < 0)
       warn(path_ + "spec.terminationGracePeriodSeconds",
            "must be >= 0; negative values are invalid and will be treated as 1");
-    look_at_affinity();
+    check_affinity();
     if (spec_.dnsConfig)
       warn_of_addresses(spec_.dnsConfig->nameservers, path_ + "spec.dnsConfig.nameservers",
                         warnings_);
@@ -107,7 +107,7 @@ class PodWarnings {
     warnings_.push_back(place + ": " + std::string(what));
   }
 
-  void look_at_nodes() {
+  void check_nodes() {
     for (const auto& [label, value] : spec_.nodeSelector)
       if (const auto message = node_label_advice(label); !message.empty())
         warn(key_path(path_ + "spec.nodeSelector", label), message);
@@ -125,7 +125,7 @@ class PodWarnings {
           warnings_);
   }
 
-  void look_at_spreading() {
+  void check_spreading() {
     for (size_t i = 0; i < spec_.topologySpreadConstraints.size(); ++i) {
       const auto& constraint = spec_.topologySpreadConstraints[i];
       const std::string place = item_path(path_ + "spec", "topologySpreadConstraints", i);
@@ -134,7 +134,7 @@ class PodWarnings {
     }
   }
 
-  void look_at_annotations() {
+  void check_annotations() {
     const std::string place = path_ + "metadata.annotations";
     for (const auto& [annotation, message] : old_annotations)
       if (metadata_.annotations.contains(annotation)) warn(key_path(place, annotation), message);
@@ -144,7 +144,7 @@ class PodWarnings {
       warn(key_path(place, seccomp), no_seccomp);
   }
 
-  void look_at_volume(const std::string& place, const core::Volume& volume) {
+  void check_volume(const std::string& place, const core::Volume& volume) {
     warn_of_drivers(volume, place, warnings_);
     if (volume.gitRepo)
       warn(place + ".gitRepo", "deprecated in v1.11, and disabled by default in v1.33+");
@@ -154,7 +154,7 @@ class PodWarnings {
     warn_of_overlaps(volume, warnings_);
   }
 
-  void look_at_repeated() {
+  void check_repeated() {
     std::set<std::string_view> addresses, secrets;
     for (size_t i = 0; i < spec_.hostAliases.size(); ++i)
       if (!addresses.insert(spec_.hostAliases[i].ip).second)
@@ -173,7 +173,7 @@ class PodWarnings {
   }
 
   template <class Container>
-  void look_at_container(const Container& container, const std::string& place) {
+  void check_container(const Container& container, const std::string& place) {
     const std::string seccomp = "container.seccomp.security.alpha.kubernetes.io/" + container.name;
     const bool has_field = container.securityContext && container.securityContext->seccompProfile;
     if (!has_field && metadata_.annotations.contains(seccomp))
@@ -221,7 +221,7 @@ class PodWarnings {
     if (what) warn(one.path, std::string(what) + " port definition with " + other.path);
   }
 
-  void look_at_ports() {
+  void check_ports() {
     std::map<std::string, std::vector<PortPlace>> by_number;
     std::map<std::string_view, std::string> by_name;
     each_container(spec_, path_ + "spec", [&](const auto& container, const std::string& path) {
@@ -247,7 +247,7 @@ class PodWarnings {
   }
 
   template <class Affinity>
-  void look_at_terms(const schema::Boxed<Affinity>& affinity, const std::string& place) {
+  void check_terms(const schema::Boxed<Affinity>& affinity, const std::string& place) {
     if (!affinity) return;
     const auto& required = affinity->requiredDuringSchedulingIgnoredDuringExecution;
     for (size_t i = 0; i < required.size(); ++i)
@@ -263,10 +263,10 @@ class PodWarnings {
              matches_nothing);
   }
 
-  void look_at_affinity() {
+  void check_affinity() {
     if (!spec_.affinity) return;
-    look_at_terms(spec_.affinity->podAffinity, path_ + "spec.affinity.podAffinity");
-    look_at_terms(spec_.affinity->podAntiAffinity, path_ + "spec.affinity.podAntiAffinity");
+    check_terms(spec_.affinity->podAffinity, path_ + "spec.affinity.podAffinity");
+    check_terms(spec_.affinity->podAntiAffinity, path_ + "spec.affinity.podAntiAffinity");
   }
 
   const meta::ObjectMeta& metadata_;

@@ -21,12 +21,12 @@ void default_limits(core::LimitRangeItem& item) {
     if (!item.defaultRequest.contains(name)) item.defaultRequest[name] = amount;
 }
 
-void validate_quota_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_quota_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto& scopes = next.as<core::ResourceQuota>().spec.scopes;
   const auto& before = old.as<core::ResourceQuota>().spec.scopes;
   if (std::set<std::string>(scopes.begin(), scopes.end()) !=
       std::set<std::string>(before.begin(), before.end()))
-    faults.push_back(schema::invalid("spec.scopes", as_json(scopes), "field is immutable"));
+    errors.push_back(schema::invalid("spec.scopes", as_json(scopes), "field is immutable"));
 }
 
 void warn_of_quota(const schema::Box& object, std::vector<std::string>& warnings) {

@@ -40,12 +40,13 @@ bool conflict(const std::set<std::string_view>& scopes) {
          (scopes.contains("Terminating") && scopes.contains("NotTerminating"));
 }
 
-void validate_scopes(const core::ResourceQuotaSpec& spec, const std::string& path, Faults& faults) {
+void validate_scopes(const core::ResourceQuotaSpec& spec, const std::string& path,
+                     FieldErrors& errors) {
   const std::string shown = as_json(spec.scopes);
   std::set<std::string_view> reported;
   const auto refuse = [&](const char* why) {
     if (reported.insert(why).second)
-      faults.push_back(schema::invalid(path + ".scopes", shown, why));
+      errors.push_back(schema::invalid(path + ".scopes", shown, why));
   };
   for (const std::string& scope : spec.scopes) {
     if (!is_scope(scope)) refuse("unsupported scope");
@@ -57,72 +58,72 @@ void validate_scopes(const core::ResourceQuotaSpec& spec, const std::string& pat
 }
 
 void validate_scope_operator(const core::ScopedResourceSelectorRequirement& wanted,
-                             const std::string& path, Faults& faults) {
+                             const std::string& path, FieldErrors& errors) {
   const std::string& how = wanted.operator_;
   const bool by_value =
       wanted.scopeName == "PriorityClass" || wanted.scopeName == "VolumeAttributesClass";
   if (is_scope(wanted.scopeName) && !by_value && how != "Exists")
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         path + ".operator", schema::quoted(how),
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
         "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, "
         "ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity"));
   if (how == "In" || how == "NotIn") {
     if (wanted.values.empty())
-      faults.push_back(schema::required(
+      errors.push_back(schema::required(
           path + ".values",
           "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"));
   } else if (how == "Exists" || how == "DoesNotExist") {
     if (!wanted.values.empty())
-      faults.push_back(schema::invalid(
+      errors.push_back(schema::invalid(
           path + ".values", as_json(wanted.values),
           "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector"));
   } else {
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path + ".operator", schema::quoted(how), "not a valid selector operator"));
   }
 }
 
 void validate_scope_selector(const core::ResourceQuotaSpec& spec, const std::string& path,
-                             Faults& faults) {
+                             FieldErrors& errors) {
   const std::string list = path + ".scopeSelector.matchExpressions";
   std::set<std::string_view> scopes;
   bool reported = false;
   for (const auto& wanted : spec.scopeSelector->matchExpressions) {
     if (!is_scope(wanted.scopeName))
-      faults.push_back(schema::invalid(list + ".scopeName", schema::quoted(wanted.scopeName),
+      errors.push_back(schema::invalid(list + ".scopeName", schema::quoted(wanted.scopeName),
                                        "unsupported scope"));
     for (const auto& [resource, amount] : spec.hard)
       if (is_quota_resource(resource) && !applies(wanted.scopeName, resource) &&
           !std::exchange(reported, true))
-        faults.push_back(schema::invalid(list, as_json(*spec.scopeSelector),
+        errors.push_back(schema::invalid(list, as_json(*spec.scopeSelector),
                                          "unsupported scope applied to resource"));
-    validate_scope_operator(wanted, list, faults);
+    validate_scope_operator(wanted, list, errors);
     scopes.insert(wanted.scopeName);
   }
   if (conflict(scopes))
-    faults.push_back(
+    errors.push_back(
         schema::invalid(list, spec.scopes.empty() ? "null" : as_json(spec.scopes), conflicting));
 }
 
-void validate_quota_amounts(const Amounts& amounts, const std::string& path, Faults& faults) {
+void validate_quota_amounts(const Amounts& amounts, const std::string& path, FieldErrors& errors) {
   for (const auto& [name, amount] : amounts) {
-    validate_resource_name(name, ResourceUse::quota, key_path(path, name), faults);
-    validate_resource_amount(name, amount, key_path(path, name), faults);
+    validate_resource_name(name, ResourceUse::quota, key_path(path, name), errors);
+    validate_resource_amount(name, amount, key_path(path, name), errors);
   }
 }
 
 void validate_quota_spec(const core::ResourceQuotaSpec& spec, const std::string& path,
-                         Faults& faults) {
-  validate_quota_amounts(spec.hard, path + ".hard", faults);
-  validate_scopes(spec, path, faults);
-  if (spec.scopeSelector) validate_scope_selector(spec, path, faults);
+                         FieldErrors& errors) {
+  validate_quota_amounts(spec.hard, path + ".hard", errors);
+  validate_scopes(spec, path, errors);
+  if (spec.scopeSelector) validate_scope_selector(spec, path, errors);
 }
 
 void validate_quota_status(const core::ResourceQuotaStatus& status, const std::string& path,
-                           Faults& faults) {
-  validate_quota_amounts(status.hard, path + ".hard", faults);
-  validate_quota_amounts(status.used, path + ".used", faults);
+                           FieldErrors& errors) {
+  validate_quota_amounts(status.hard, path + ".hard", errors);
+  validate_quota_amounts(status.used, path + ".used", errors);
 }
 
 // The amounts of one resource in a limit range.
@@ -131,10 +132,10 @@ struct Limits {
 };
 
 void validate_ratio(const std::string& name, const Limits& limits, const std::string& path,
-                    Faults& faults) {
+                    FieldErrors& errors) {
   const std::string ratio = limits.ratio->to_string();
   const auto refuse = [&](const std::string& why) {
-    faults.push_back(schema::invalid(key_path(path + ".maxLimitRequestRatio", name),
+    errors.push_back(schema::invalid(key_path(path + ".maxLimitRequestRatio", name),
                                      schema::quoted(ratio), "ratio " + ratio + why));
   };
   if (limits.ratio->milli_value() < 1000) refuse(" is less than 1");
@@ -148,12 +149,12 @@ void validate_ratio(const std::string& name, const Limits& limits, const std::st
 }
 
 void compare_limits(const std::string& name, const Limits& limits, const std::string& path,
-                    Faults& faults) {
+                    FieldErrors& errors) {
   const auto ordered = [&](const api::Quantity* low, const char* low_name,
                            const api::Quantity* high, const char* high_name, const char* field,
                            const api::Quantity* shown) {
     if (!low || !high || *low <= *high) return;
-    faults.push_back(
+    errors.push_back(
         schema::invalid(key_path(join_path(path, field), name), schema::quoted(shown->to_string()),
                         std::string(low_name) + " value " + low->to_string() + " is greater than " +
                             high_name + " value " + high->to_string()));
@@ -165,36 +166,37 @@ void compare_limits(const std::string& name, const Limits& limits, const std::st
   ordered(request, "default request", standard, "default limit", "defaultRequest", request);
   ordered(min, "min", standard, "default", "default", min);
   ordered(standard, "default", max, "max", "default", max);
-  if (ratio) validate_ratio(name, limits, path, faults);
+  if (ratio) validate_ratio(name, limits, path, errors);
   if (standard && request && !may_be_overcommitted(name) && *standard != *request)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         key_path(path + ".defaultRequest", name), schema::quoted(request->to_string()),
         "default value " + standard->to_string() + " must equal to defaultRequest value " +
             request->to_string() + " in " + name));
 }
 
-void validate_limit_type(const std::string& type, const std::string& path, Faults& faults) {
+void validate_limit_type(const std::string& type, const std::string& path, FieldErrors& errors) {
   constexpr std::string_view known[] = {"Pod", "Container", "PersistentVolumeClaim"};
 
-  const schema::Faults wrong = schema::check_qualified_name(type);
-  add_invalid(faults, path, type, wrong);
+  const schema::FieldErrors wrong = schema::check_qualified_name(type);
+  add_invalid(errors, path, type, wrong);
   if (wrong.empty() && type.find('/') == std::string::npos &&
       std::ranges::find(known, std::string_view(type)) == std::end(known))
-    faults.push_back(schema::invalid(path, schema::quoted(type),
+    errors.push_back(schema::invalid(path, schema::quoted(type),
                                      "must be a standard limit type or fully qualified"));
 }
 
-void validate_limit(const core::LimitRangeItem& item, const std::string& path, Faults& faults) {
+void validate_limit(const core::LimitRangeItem& item, const std::string& path,
+                    FieldErrors& errors) {
   const bool of_pods = item.type == "Pod" || item.type == "Container";
   std::set<std::string> names;
   const auto check = [&](const Amounts& amounts, const char* field) {
     for (const auto& [name, amount] : amounts) {
       validate_resource_name(name, of_pods ? ResourceUse::container : ResourceUse::any,
-                             key_path(join_path(path, field), name), faults);
+                             key_path(join_path(path, field), name), errors);
       names.insert(name);
     }
   };
-  validate_limit_type(item.type, path + ".type", faults);
+  validate_limit_type(item.type, path + ".type", errors);
   check(item.max, "max");
   check(item.min, "min");
   for (const auto& [amounts, field] :
@@ -202,12 +204,12 @@ void validate_limit(const core::LimitRangeItem& item, const std::string& path, F
     if (item.type != "Pod")
       check(*amounts, field);
     else if (!amounts->empty())
-      faults.push_back(
+      errors.push_back(
           schema::forbidden(join_path(path, field), "may not be specified when `type` is 'Pod'"));
   }
   if (item.type == "PersistentVolumeClaim" && !item.min.contains("storage") &&
       !item.max.contains("storage"))
-    faults.push_back(schema::required(
+    errors.push_back(schema::required(
         path + ".limits",
         "either minimum or maximum storage value is required, but neither was provided"));
   check(item.maxLimitRequestRatio, "maxLimitRequestRatio");
@@ -218,17 +220,17 @@ void validate_limit(const core::LimitRangeItem& item, const std::string& path, F
         {item.min.get(name), item.max.get(name), has_defaults ? item.default_.get(name) : nullptr,
          has_defaults ? item.defaultRequest.get(name) : nullptr,
          item.maxLimitRequestRatio.get(name)},
-        path, faults);
+        path, errors);
 }
 
 void validate_limit_range(const core::LimitRangeSpec& spec, const std::string& path,
-                          Faults& faults) {
+                          FieldErrors& errors) {
   std::set<std::string_view> types;
   for (size_t i = 0; i < spec.limits.size(); ++i) {
     const std::string place = item_path(path, "limits", i);
-    validate_limit(spec.limits[i], place, faults);
+    validate_limit(spec.limits[i], place, errors);
     if (!types.insert(spec.limits[i].type).second)
-      faults.push_back(schema::duplicate(place + ".type", schema::quoted(spec.limits[i].type)));
+      errors.push_back(schema::duplicate(place + ".type", schema::quoted(spec.limits[i].type)));
   }
 }
 

@@ -6,16 +6,16 @@ namespace shoal {
 namespace {
 
 // Returns why a name such as DOMAIN\user is not that of a Windows account.
-schema::Faults check_windows_user(std::string_view name) {
+schema::FieldErrors check_windows_user(std::string_view name) {
   constexpr size_t domain_max = 255, netbios_max = 15, user_max = 104;
   const auto parts = split_at(name, '\\');
   if (name.empty()) return {"runAsUserName cannot be an empty string"};
   if (std::ranges::any_of(name, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
     return {"runAsUserName cannot contain control characters"};
   if (parts.size() > 2) return {"runAsUserName cannot contain more than one backslash"};
-  schema::Faults faults;
+  schema::FieldErrors errors;
   const auto refuse_if = [&](bool wrong, const char* why) {
-    if (wrong) faults.push_back(std::string("runAsUserName's ") + why);
+    if (wrong) errors.push_back(std::string("runAsUserName's ") + why);
   };
   const std::string_view domain = parts.front(), user = parts.back();
   if (parts.size() == 2) {
@@ -33,16 +33,16 @@ schema::Faults check_windows_user(std::string_view name) {
             "User cannot contain only periods or spaces");
   refuse_if(user.find_first_of("\"/:;|=,+*?<>@[]") != user.npos,
             "User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
-  return faults;
+  return errors;
 }
 
 }  // namespace
 
 void validate_security_context(const core::SecurityContext& context, const std::string& path,
-                               Faults& faults) {
+                               FieldErrors& errors) {
   if (context.allowPrivilegeEscalation.value_or(true)) return;
   const auto refuse = [&](const char* what) {
-    faults.push_back(
+    errors.push_back(
         schema::invalid(path, as_json(context),
                         std::string("cannot set `allowPrivilegeEscalation` to false and ") + what));
   };
@@ -53,18 +53,18 @@ void validate_security_context(const core::SecurityContext& context, const std::
 }
 
 void validate_seccomp_profile(const core::SeccompProfile& profile, const std::string& path,
-                              Faults& faults) {
+                              FieldErrors& errors) {
   if (profile.type.empty())
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".type", "type is required when seccompProfile is set"));
   const std::string place = path + ".localhostProfile";
   const bool local = profile.type == "Localhost";
   if (local && !profile.localhostProfile)
-    faults.push_back(schema::required(place, "must be set when seccomp type is Localhost"));
+    errors.push_back(schema::required(place, "must be set when seccomp type is Localhost"));
   else if (local)
-    validate_relative_path(*profile.localhostProfile, place, faults);
+    validate_relative_path(*profile.localhostProfile, place, errors);
   else if (profile.localhostProfile)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         place,
         "{\"Type\":" + schema::quoted(profile.type) +
             ",\"LocalhostProfile\":" + schema::quoted(*profile.localhostProfile) + "}",
@@ -72,40 +72,40 @@ void validate_seccomp_profile(const core::SeccompProfile& profile, const std::st
 }
 
 void validate_app_armor_profile(const core::AppArmorProfile& profile, const std::string& path,
-                                Faults& faults) {
+                                FieldErrors& errors) {
   if (profile.type.empty())
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".type", "type is required when appArmorProfile is set"));
   constexpr size_t name_max_bytes = 4095;
   const std::string place = path + ".localhostProfile",
                     name = profile.localhostProfile.value_or("");
   if (profile.type == "Localhost") {
     if (name.empty())
-      faults.push_back(schema::required(place, "must be set when AppArmor type is Localhost"));
+      errors.push_back(schema::required(place, "must be set when AppArmor type is Localhost"));
     if (trimmed(name) != name)
-      faults.push_back(
+      errors.push_back(
           schema::invalid(place, schema::quoted(name), "must not be padded with whitespace"));
-    if (name.size() > name_max_bytes) faults.push_back(schema::too_long(place, name_max_bytes));
+    if (name.size() > name_max_bytes) errors.push_back(schema::too_long(place, name_max_bytes));
   } else if (profile.localhostProfile &&
              (profile.type == "RuntimeDefault" || profile.type == "Unconfined")) {
-    faults.push_back(schema::invalid(place, schema::quoted(name),
+    errors.push_back(schema::invalid(place, schema::quoted(name),
                                      "can only be set when AppArmor type is Localhost"));
   }
 }
 
 void validate_windows_options(const core::WindowsSecurityContextOptions& options,
-                              const std::string& path, Faults& faults) {
+                              const std::string& path, FieldErrors& errors) {
   constexpr size_t credentials_max_bytes = 64 * 1024;
   if (const auto& name = options.gmsaCredentialSpecName)
-    add_invalid(faults, path + ".gmsaCredentialSpecName", *name,
+    add_invalid(errors, path + ".gmsaCredentialSpecName", *name,
                 schema::check_dns1123_subdomain(*name));
   if (const auto& text = options.gmsaCredentialSpec;
       text && (text->empty() || text->size() > credentials_max_bytes))
-    add_invalid(faults, path + ".gmsaCredentialSpec", *text,
+    add_invalid(errors, path + ".gmsaCredentialSpec", *text,
                 {text->empty() ? "gmsaCredentialSpec cannot be an empty string"
                                : "gmsaCredentialSpec size must be under 64 KiB"});
   if (const auto& user = options.runAsUserName)
-    add_invalid(faults, path + ".runAsUserName", *user, check_windows_user(*user));
+    add_invalid(errors, path + ".runAsUserName", *user, check_windows_user(*user));
 }
 
 }  // namespace shoal

@@ -47,54 +47,54 @@ struct Kept {
   const std::vector<std::string>&next, &old;
 };
 
-void validate_kept(const Kept& kept, const core::ServiceSpec& spec, Faults& faults) {
+void validate_kept(const Kept& kept, const core::ServiceSpec& spec, FieldErrors& errors) {
   const std::string first = std::string("spec.") + kept.list + "[0]";
   const std::string shown = kept.next.empty() ? "null" : as_json(kept.next);
   if (kept.next.empty() && !kept.old.empty())
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         first, shown, std::string("primary ") + kept.singular + " can not be unset"));
   else if (!kept.old.empty() && kept.next.front() != kept.old.front())
-    faults.push_back(schema::invalid(first, shown, "may not change once set"));
+    errors.push_back(schema::invalid(first, shown, "may not change once set"));
   if (kept.next.size() == 1 && kept.old.size() == 2 && spec.ipFamilyPolicy != "SingleStack")
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "spec.ipFamilyPolicy", schema::quoted(spec.ipFamilyPolicy.value_or("")),
         std::string("must be set to 'SingleStack' when releasing the secondary ") + kept.singular));
 }
 
-void validate_service_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_service_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto &spec = next.as<core::Service>().spec, &before = old.as<core::Service>().spec;
   const bool balanced = spec.type == "LoadBalancer" && before.type == "LoadBalancer";
   const auto checked = [](const core::ServiceSpec& one) {
     return one.type == "LoadBalancer" && one.externalTrafficPolicy == "Local";
   };
   if (balanced && spec.loadBalancerClass != before.loadBalancerClass)
-    faults.push_back(
+    errors.push_back(
         schema::invalid("spec.loadBalancerClass",
                         spec.loadBalancerClass ? schema::quoted(*spec.loadBalancerClass) : "null",
                         "may not change once set"));
   if (checked(spec) && checked(before) && spec.healthCheckNodePort != before.healthCheckNodePort)
-    faults.push_back(schema::forbidden("spec.healthCheckNodePort", "field is immutable"));
+    errors.push_back(schema::forbidden("spec.healthCheckNodePort", "field is immutable"));
   if (spec.type == "ExternalName" || before.type == "ExternalName") return;
   if (is_headless(spec) && is_headless(before)) return;
-  validate_kept({"clusterIPs", "clusterIP", spec.clusterIPs, before.clusterIPs}, spec, faults);
+  validate_kept({"clusterIPs", "clusterIP", spec.clusterIPs, before.clusterIPs}, spec, errors);
   if (!is_headless(spec) && !is_headless(before))
-    validate_kept({"ipFamilies", "ipFamily", spec.ipFamilies, before.ipFamilies}, spec, faults);
+    validate_kept({"ipFamilies", "ipFamily", spec.ipFamilies, before.ipFamilies}, spec, errors);
 }
 
-void validate_service_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+void validate_service_status(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
   const auto& service = next.as<core::Service>();
   const auto& ingress = service.status.loadBalancer.ingress;
   if (service.spec.type != "LoadBalancer" && !ingress.empty())
-    return faults.push_back(schema::forbidden(
+    return errors.push_back(schema::forbidden(
         "status.loadBalancer.ingress", "may only be used when `spec.type` is 'LoadBalancer'"));
   for (size_t i = 0; i < ingress.size(); ++i) {
     const std::string place = item_path("status.loadBalancer", "ingress", i);
     if (ingress[i].ip.empty() && ingress[i].ipMode)
-      faults.push_back(
+      errors.push_back(
           schema::forbidden(place + ".ipMode", "may not be specified when `ip` is not set"));
     else if (ingress[i].ipMode)
-      add_unless_one_of(faults, place + ".ipMode", *ingress[i].ipMode, {"Proxy", "VIP"});
-    validate_balancer_address(ingress[i].ip, ingress[i].hostname, place, faults);
+      add_unless_one_of(errors, place + ".ipMode", *ingress[i].ipMode, {"Proxy", "VIP"});
+    validate_balancer_address(ingress[i].ip, ingress[i].hostname, place, errors);
   }
 }
 

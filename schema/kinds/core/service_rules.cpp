@@ -56,36 +56,37 @@ std::string shown(const core::ServicePort& port) {
          ",\"Port\":" + std::to_string(port.port) + ",\"TargetPort\":0,\"NodePort\":0}";
 }
 
-void validate_ports(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_ports(const core::ServiceSpec& spec, const std::string& path, FieldErrors& errors) {
   std::set<std::string_view> names;
   std::set<std::pair<std::string_view, int32_t>> seen, seen_outside;
   for (size_t i = 0; i < spec.ports.size(); ++i) {
     const core::ServicePort& port = spec.ports[i];
     const std::string place = item_path(path, "ports", i);
     if (port.name.empty() && spec.ports.size() > 1)
-      faults.push_back(schema::required(place + ".name"));
+      errors.push_back(schema::required(place + ".name"));
     if (!port.name.empty() && !names.insert(port.name).second)
-      faults.push_back(schema::duplicate(place + ".name", schema::quoted(port.name)));
-    if (port.port == 0) faults.push_back(schema::invalid(place + ".port", "0", port_bounds));
+      errors.push_back(schema::duplicate(place + ".name", schema::quoted(port.name)));
+    if (port.port == 0) errors.push_back(schema::invalid(place + ".port", "0", port_bounds));
     if (spec.type == "ClusterIP" && port.nodePort != 0)
-      faults.push_back(
+      errors.push_back(
           schema::forbidden(place + ".nodePort", "may not be used when `type` is 'ClusterIP'"));
     if (port.nodePort != 0 && !seen_outside.emplace(port.protocol, port.nodePort).second)
-      faults.push_back(schema::duplicate(place + ".nodePort", std::to_string(port.nodePort)));
+      errors.push_back(schema::duplicate(place + ".nodePort", std::to_string(port.nodePort)));
     if (!seen.emplace(port.protocol, port.port).second)
-      faults.push_back(schema::duplicate(place, shown(port)));
+      errors.push_back(schema::duplicate(place, shown(port)));
   }
 }
 
-void validate_headless(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_headless(const core::ServiceSpec& spec, const std::string& path,
+                       FieldErrors& errors) {
   const bool opened = spec.type == "NodePort" || spec.type == "LoadBalancer";
   if (spec.clusterIP == "None" && opened)
-    faults.push_back(schema::invalid(path + ".clusterIPs[0]", "\"None\"",
+    errors.push_back(schema::invalid(path + ".clusterIPs[0]", "\"None\"",
                                      "may not be set to 'None' for " + spec.type + " services"));
   if (spec.type != "ExternalName") return;
   const auto refuse = [&](bool given, const char* field) {
     if (given)
-      faults.push_back(
+      errors.push_back(
           schema::forbidden(join_path(path, field), "may not be set for ExternalName services"));
   };
   refuse(!spec.clusterIPs.empty(), "clusterIPs");
@@ -93,94 +94,98 @@ void validate_headless(const core::ServiceSpec& spec, const std::string& path, F
   refuse(spec.ipFamilyPolicy.has_value(), "ipFamilyPolicy");
 }
 
-void validate_external(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_external(const core::ServiceSpec& spec, const std::string& path,
+                       FieldErrors& errors) {
   for (size_t i = 0; i < spec.externalIPs.size(); ++i) {
     const std::string place = item_path(path, "externalIPs", i);
-    add_invalid(faults, place, spec.externalIPs[i], schema::check_ip(spec.externalIPs[i]));
-    validate_endpoint_address(spec.externalIPs[i], place, faults);
+    add_invalid(errors, place, spec.externalIPs[i], schema::check_ip(spec.externalIPs[i]));
+    validate_endpoint_address(spec.externalIPs[i], place, errors);
   }
   if (spec.type != "ExternalName") return;
   const std::string place = path + ".externalName";
   std::string name = spec.externalName;
   if (name.ends_with('.')) name.pop_back();  // a fully qualified name
   if (name.empty())
-    faults.push_back(schema::required(place));
+    errors.push_back(schema::required(place));
   else
-    add_invalid(faults, place, name, schema::check_dns1123_subdomain(name));
+    add_invalid(errors, place, name, schema::check_dns1123_subdomain(name));
 }
 
 // Checks fields that are only allowed for Services which are reachable through a load balancer or
 // from outside.
-void validate_balancing(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_balancing(const core::ServiceSpec& spec, const std::string& path,
+                        FieldErrors& errors) {
   const bool balanced = spec.type == "LoadBalancer";
 
   if (!balanced && !spec.loadBalancerSourceRanges.empty())
-    faults.push_back(schema::forbidden(path + ".LoadBalancerSourceRanges", for_balancers));
+    errors.push_back(schema::forbidden(path + ".LoadBalancerSourceRanges", for_balancers));
   for (size_t i = 0; i < spec.loadBalancerSourceRanges.size(); ++i) {
     const std::string_view range = trimmed(spec.loadBalancerSourceRanges[i]);
-    add_invalid(faults, item_path(path, "LoadBalancerSourceRanges", i), range,
+    add_invalid(errors, item_path(path, "LoadBalancerSourceRanges", i), range,
                 schema::check_cidr(range));
   }
   if (!balanced && spec.allocateLoadBalancerNodePorts)
-    faults.push_back(schema::forbidden(path + ".allocateLoadBalancerNodePorts", for_balancers));
+    errors.push_back(schema::forbidden(path + ".allocateLoadBalancerNodePorts", for_balancers));
   if (!balanced && spec.loadBalancerClass)
-    faults.push_back(schema::forbidden(path + ".loadBalancerClass", for_balancers));
+    errors.push_back(schema::forbidden(path + ".loadBalancerClass", for_balancers));
   else if (spec.loadBalancerClass)
-    add_invalid(faults, path + ".loadBalancerClass", *spec.loadBalancerClass,
+    add_invalid(errors, path + ".loadBalancerClass", *spec.loadBalancerClass,
                 schema::check_qualified_name(*spec.loadBalancerClass));
   if (!is_open_outside(spec) && !spec.externalTrafficPolicy.empty())
-    faults.push_back(schema::invalid(path + ".externalTrafficPolicy",
+    errors.push_back(schema::invalid(path + ".externalTrafficPolicy",
                                      schema::quoted(spec.externalTrafficPolicy),
                                      "may only be set for externally-accessible services"));
   if (spec.healthCheckNodePort != 0 && !(balanced && spec.externalTrafficPolicy == "Local"))
-    faults.push_back(schema::invalid(path + ".healthCheckNodePort",
+    errors.push_back(schema::invalid(path + ".healthCheckNodePort",
                                      std::to_string(spec.healthCheckNodePort),
                                      "may only be set when `type` is 'LoadBalancer' and "
                                      "`externalTrafficPolicy` is 'Local'"));
 }
 
-void validate_affinity(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_affinity(const core::ServiceSpec& spec, const std::string& path,
+                       FieldErrors& errors) {
   if (spec.sessionAffinity != "ClientIP" || !spec.sessionAffinityConfig) return;
   const auto& client = spec.sessionAffinityConfig->clientIP;
   if (!client || !client->timeoutSeconds) return;
   const int32_t timeout = *client->timeoutSeconds;
   if (timeout <= 0 || timeout > affinity_max_s)
-    faults.push_back(schema::invalid(path + ".sessionAffinityConfig.clientIP.timeoutSeconds",
+    errors.push_back(schema::invalid(path + ".sessionAffinityConfig.clientIP.timeoutSeconds",
                                      std::to_string(timeout),
                                      "must be greater than 0 and less than 86400"));
 }
 
 }  // namespace
 
-void validate_service_spec(const core::ServiceSpec& spec, const std::string& path, Faults& faults) {
+void validate_service_spec(const core::ServiceSpec& spec, const std::string& path,
+                           FieldErrors& errors) {
   const bool headless = spec.clusterIP == "None";
   if (spec.ports.empty() && !headless && spec.type != "ExternalName")
-    faults.push_back(schema::required(path + ".ports"));
-  validate_ports(spec, path, faults);
-  validate_labels(spec.selector, path + ".selector", faults);
-  validate_headless(spec, path, faults);
-  validate_service_addresses(spec, path, faults);
-  validate_external(spec, path, faults);
-  validate_balancing(spec, path, faults);
-  validate_affinity(spec, path, faults);
+    errors.push_back(schema::required(path + ".ports"));
+  validate_ports(spec, path, errors);
+  validate_labels(spec.selector, path + ".selector", errors);
+  validate_headless(spec, path, errors);
+  validate_service_addresses(spec, path, errors);
+  validate_external(spec, path, errors);
+  validate_balancing(spec, path, errors);
+  validate_affinity(spec, path, errors);
 }
 
-void validate_service(const core::Service& service, const std::string&, Faults& faults) {
+void validate_service(const core::Service& service, const std::string&, FieldErrors& errors) {
   constexpr std::string_view of_mode = "service.kubernetes.io/topology-mode",
                              of_hints = "service.kubernetes.io/topology-aware-hints",
                              of_ranges = "service.beta.kubernetes.io/load-balancer-source-ranges";
   const Labels& annotations = service.metadata.annotations;
   const std::string *mode = annotations.get(of_mode), *hints = annotations.get(of_hints);
   if (mode && hints && *mode != *hints)
-    add_invalid(faults, key_path("metadata.annotations", of_mode), *mode,
+    add_invalid(errors, key_path("metadata.annotations", of_mode), *mode,
                 {"must match " + key_path("annotations", of_hints) + " when both are specified"});
   const std::string* ranges = annotations.get(of_ranges);
   if (!ranges || !service.spec.loadBalancerSourceRanges.empty()) return;
   const std::string path = key_path("metadata.annotations", of_ranges);
-  if (service.spec.type != "LoadBalancer") faults.push_back(schema::forbidden(path, for_balancers));
+  if (service.spec.type != "LoadBalancer") errors.push_back(schema::forbidden(path, for_balancers));
   if (trimmed(*ranges).empty()) return;
   for (const std::string_view range : split_at(*ranges, ','))
-    add_invalid(faults, path, trimmed(range), schema::check_cidr(trimmed(range)));
+    add_invalid(errors, path, trimmed(range), schema::check_cidr(trimmed(range)));
 }
 
 }  // namespace shoal

@@ -74,13 +74,13 @@ void drop_topology(schema::Box& object) {
 }
 
 // Endpoints that an update leaves as they are stay valid, even if the address type changes.
-void accept_kept_endpoints(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void accept_kept_endpoints(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto is_of_endpoint = [](const Cause& cause) {
     return cause.field.starts_with("endpoints[");
   };
-  if (!faults.empty() &&
+  if (!errors.empty() &&
       next.as<discovery::EndpointSlice>().endpoints == old.as<discovery::EndpointSlice>().endpoints)
-    std::erase_if(faults, is_of_endpoint);
+    std::erase_if(errors, is_of_endpoint);
 }
 
 bool labels_change(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {

@@ -12,8 +12,8 @@ namespace shoal {
 
 // endpoint_rules.cpp
 void validate_endpoint_slice(const discovery::EndpointSlice& slice, const std::string& path,
-                             Faults& faults);
+                             FieldErrors& errors);
 void validate_endpoint_subset(const core::EndpointSubset& subset, const std::string& path,
-                              Faults& faults);
+                              FieldErrors& errors);
 
 }  // namespace shoal

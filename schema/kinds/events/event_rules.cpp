@@ -21,15 +21,15 @@ struct Reported {
   const std::string &controller, &instance, &action, &reason, &message;
 };
 
-void limit(const std::string& text, const char* field, size_t max_bytes, Faults& faults) {
+void limit(const std::string& text, const char* field, size_t max_bytes, FieldErrors& errors) {
   if (text.size() > max_bytes)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         field, "\"\"", "can have at most " + std::to_string(max_bytes) + " characters"));
 }
 
-void require_word(const std::string& text, const char* field, Faults& faults) {
-  if (text.empty()) faults.push_back(schema::required(field));
-  limit(text, field, word_max_bytes, faults);
+void require_word(const std::string& text, const char* field, FieldErrors& errors) {
+  if (text.empty()) errors.push_back(schema::required(field));
+  limit(text, field, word_max_bytes, errors);
 }
 
 // Events about objects without a namespace are in the namespace default. Those with a time can also
@@ -40,52 +40,52 @@ bool is_in_right_namespace(const Reported& event) {
   return event.has_time || event.space == event.about.namespace_;
 }
 
-void validate_reported(const Reported& event, Faults& faults) {
+void validate_reported(const Reported& event, FieldErrors& errors) {
   if (!is_in_right_namespace(event))
-    faults.push_back(schema::invalid("involvedObject.namespace",
+    errors.push_back(schema::invalid("involvedObject.namespace",
                                      schema::quoted(event.about.namespace_),
                                      "does not match event.namespace"));
   if (!event.has_time) return;
-  if (event.controller.empty()) faults.push_back(schema::required(event.controller_field));
-  add_invalid(faults, event.controller_field, event.controller,
+  if (event.controller.empty()) errors.push_back(schema::required(event.controller_field));
+  add_invalid(errors, event.controller_field, event.controller,
               schema::check_label_key(event.controller));
-  require_word(event.instance, "reportingInstance", faults);
-  require_word(event.action, "action", faults);
-  require_word(event.reason, "reason", faults);
-  limit(event.message, "message", message_max_bytes, faults);
+  require_word(event.instance, "reportingInstance", errors);
+  require_word(event.action, "action", errors);
+  require_word(event.reason, "reason", errors);
+  limit(event.message, "message", message_max_bytes, errors);
 }
 
-void validate(const core::Event& event, Faults& faults) {
+void validate(const core::Event& event, FieldErrors& errors) {
   validate_reported({event.metadata.namespace_, event.involvedObject, !event.eventTime.is_zero(),
                      "reportingComponent", event.reportingComponent, event.reportingInstance,
                      event.action, event.reason, event.message},
-                    faults);
+                    errors);
 }
 
-void validate(const events::Event& event, Faults& faults) {
+void validate(const events::Event& event, FieldErrors& errors) {
   validate_reported({event.metadata.namespace_, event.regarding, !event.eventTime.is_zero(),
                      "reportingController", event.reportingController, event.reportingInstance,
                      event.action, event.reason, event.note},
-                    faults);
+                    errors);
 }
 
-void validate_series(const schema::Boxed<events::EventSeries>& series, Faults& faults) {
+void validate_series(const schema::Boxed<events::EventSeries>& series, FieldErrors& errors) {
   if (series && series->count < 2)
-    faults.push_back(schema::invalid("series.count", "\"\"", "should be at least 2"));
+    errors.push_back(schema::invalid("series.count", "\"\"", "should be at least 2"));
 }
 
-void require_unset(bool unset, const char* field, Faults& faults) {
-  if (!unset) faults.push_back(schema::invalid(field, "\"\"", "needs to be unset"));
+void require_unset(bool unset, const char* field, FieldErrors& errors) {
+  if (!unset) errors.push_back(schema::invalid(field, "\"\"", "needs to be unset"));
 }
 
-void keep(const std::string& next, const std::string& old, const char* field, Faults& faults) {
-  if (next != old) faults.push_back(schema::invalid(field, schema::quoted(next), immutable));
+void keep(const std::string& next, const std::string& old, const char* field, FieldErrors& errors) {
+  if (next != old) errors.push_back(schema::invalid(field, schema::quoted(next), immutable));
 }
 
 template <class Time>
-void keep_time(const Time& next, const Time& old, const char* field, Faults& faults) {
+void keep_time(const Time& next, const Time& old, const char* field, FieldErrors& errors) {
   if (next == old) return;
-  faults.push_back(schema::invalid(
+  errors.push_back(schema::invalid(
       field, next.is_zero() ? "null" : schema::quoted(next.to_string()), immutable));
 }
 
@@ -106,50 +106,51 @@ std::string shown(const core::EventSource& source) {
 
 }  // namespace
 
-void validate_event_create(const schema::Box& object, Faults& faults) {
-  validate(object.as<core::Event>(), faults);
+void validate_event_create(const schema::Box& object, FieldErrors& errors) {
+  validate(object.as<core::Event>(), errors);
 }
 
-void validate_event_update(const schema::Box& next, const schema::Box&, Faults& faults) {
-  validate(next.as<core::Event>(), faults);
+void validate_event_update(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
+  validate(next.as<core::Event>(), errors);
 }
 
-void validate_new_event_create(const schema::Box& object, Faults& faults) {
+void validate_new_event_create(const schema::Box& object, FieldErrors& errors) {
   const auto& event = object.as<events::Event>();
-  validate(event, faults);
-  validate_series(event.series, faults);
-  if (event.eventTime.is_zero()) faults.push_back(schema::required("eventTime"));
+  validate(event, errors);
+  validate_series(event.series, errors);
+  if (event.eventTime.is_zero()) errors.push_back(schema::required("eventTime"));
   if (event.type != "Normal" && event.type != "Warning")
-    faults.push_back(schema::invalid("type", "\"\"", "has invalid value: " + event.type));
-  require_unset(event.deprecatedFirstTimestamp.is_zero(), "firstTimestamp", faults);
-  require_unset(event.deprecatedLastTimestamp.is_zero(), "lastTimestamp", faults);
-  require_unset(event.deprecatedCount == 0, "count", faults);
-  require_unset(event.deprecatedSource == core::EventSource(), "source", faults);
+    errors.push_back(schema::invalid("type", "\"\"", "has invalid value: " + event.type));
+  require_unset(event.deprecatedFirstTimestamp.is_zero(), "firstTimestamp", errors);
+  require_unset(event.deprecatedLastTimestamp.is_zero(), "lastTimestamp", errors);
+  require_unset(event.deprecatedCount == 0, "count", errors);
+  require_unset(event.deprecatedSource == core::EventSource(), "source", errors);
 }
 
-void validate_new_event_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_new_event_update(const schema::Box& next, const schema::Box& old,
+                               FieldErrors& errors) {
   const auto &event = next.as<events::Event>(), &before = old.as<events::Event>();
-  validate(event, faults);
-  if (event.series != before.series) validate_series(event.series, faults);
+  validate(event, errors);
+  if (event.series != before.series) validate_series(event.series, errors);
   if (!(event.regarding == before.regarding))
-    faults.push_back(schema::invalid("involvedObject", shown(event.regarding), immutable));
-  keep(event.reason, before.reason, "reason", faults);
-  keep(event.note, before.note, "message", faults);
+    errors.push_back(schema::invalid("involvedObject", shown(event.regarding), immutable));
+  keep(event.reason, before.reason, "reason", errors);
+  keep(event.note, before.note, "message", errors);
   if (!(event.deprecatedSource == before.deprecatedSource))
-    faults.push_back(schema::invalid("source", shown(event.deprecatedSource), immutable));
+    errors.push_back(schema::invalid("source", shown(event.deprecatedSource), immutable));
   keep_time(event.deprecatedFirstTimestamp, before.deprecatedFirstTimestamp, "firstTimestamp",
-            faults);
-  keep_time(event.deprecatedLastTimestamp, before.deprecatedLastTimestamp, "lastTimestamp", faults);
+            errors);
+  keep_time(event.deprecatedLastTimestamp, before.deprecatedLastTimestamp, "lastTimestamp", errors);
   if (event.deprecatedCount != before.deprecatedCount)
-    faults.push_back(schema::invalid("count", std::to_string(event.deprecatedCount), immutable));
-  keep(event.type, before.type, "type", faults);
-  keep_time(event.eventTime, before.eventTime, "eventTime", faults);
-  keep(event.action, before.action, "action", faults);
+    errors.push_back(schema::invalid("count", std::to_string(event.deprecatedCount), immutable));
+  keep(event.type, before.type, "type", errors);
+  keep_time(event.eventTime, before.eventTime, "eventTime", errors);
+  keep(event.action, before.action, "action", errors);
   if (!(event.related == before.related))
-    faults.push_back(
+    errors.push_back(
         schema::invalid("related", event.related ? shown(*event.related) : "null", immutable));
-  keep(event.reportingController, before.reportingController, "reportingController", faults);
-  keep(event.reportingInstance, before.reportingInstance, "reportingInstance", faults);
+  keep(event.reportingController, before.reportingController, "reportingController", errors);
+  keep(event.reportingInstance, before.reportingInstance, "reportingInstance", errors);
 }
 
 }  // namespace shoal

@@ -8,11 +8,11 @@ namespace shoal {
 
 // These are not rules of the types, because Kubernetes does not report the errors in the order of
 // the fields.
-void validate_event_create(const schema::Box& object, std::vector<Cause>& faults);
+void validate_event_create(const schema::Box& object, std::vector<Cause>& errors);
 void validate_event_update(const schema::Box& next, const schema::Box& old,
-                           std::vector<Cause>& faults);
-void validate_new_event_create(const schema::Box& object, std::vector<Cause>& faults);
+                           std::vector<Cause>& errors);
+void validate_new_event_create(const schema::Box& object, std::vector<Cause>& errors);
 void validate_new_event_update(const schema::Box& next, const schema::Box& old,
-                               std::vector<Cause>& faults);
+                               std::vector<Cause>& errors);
 
 }  // namespace shoal

@@ -20,45 +20,45 @@ bool all_of_them(const std::vector<std::string>& list) {
 
 // `missing` is reported for an empty list. If "*" is in the list, it must be alone.
 void validate_targets(const std::vector<std::string>& list, const std::string& path,
-                      const char* missing, const char* others, Faults& faults) {
+                      const char* missing, const char* others, FieldErrors& errors) {
   if (list.empty())
-    faults.push_back(schema::required(path, missing));
+    errors.push_back(schema::required(path, missing));
   else if (list.size() > 1 && all_of_them(list))
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         path, as_json(list), std::string("if '*' is present, must not specify other ") + others));
 }
 
 void validate_verbs(const std::vector<std::string>& verbs, const std::string& path,
-                    Faults& faults) {
+                    FieldErrors& errors) {
   const std::vector<std::string> known = {"create", "delete", "deletecollection", "get",  "list",
                                           "patch",  "proxy",  "update",           "watch"};
-  validate_targets(verbs, path, "verbs must contain at least one value", "verbs", faults);
+  validate_targets(verbs, path, "verbs must contain at least one value", "verbs", errors);
   const auto unknown = [&](const std::string& verb) {
     return std::ranges::find(known, verb) == known.end();
   };
   if (!all_of_them(verbs) && std::ranges::any_of(verbs, unknown))
-    faults.push_back(schema::not_supported(path, as_json(verbs), known));
+    errors.push_back(schema::not_supported(path, as_json(verbs), known));
 }
 
 void validate_resource_rule(const flowcontrol::ResourcePolicyRule& rule, const std::string& path,
-                            Faults& faults) {
-  validate_verbs(rule.verbs, path + ".verbs", faults);
+                            FieldErrors& errors) {
+  validate_verbs(rule.verbs, path + ".verbs", errors);
   validate_targets(rule.apiGroups, path + ".apiGroups",
-                   "resource rules must supply at least one api group", "api groups", faults);
+                   "resource rules must supply at least one api group", "api groups", errors);
   validate_targets(rule.resources, path + ".resources",
-                   "resource rules must supply at least one resource", "resources", faults);
+                   "resource rules must supply at least one resource", "resources", errors);
   if (!rule.namespaces.empty() || !rule.clusterScope)
     validate_targets(
         rule.namespaces, path + ".namespaces",
         "resource rules that are not cluster scoped must supply at least one namespace",
-        "namespaces", faults);
+        "namespaces", errors);
   for (size_t i = 0; i < rule.namespaces.size() && !all_of_them(rule.namespaces); ++i)
-    for (const auto& fault : schema::check_dns1123_label(rule.namespaces[i]))
-      add_invalid(faults, item_path(path, "namespaces", i), rule.namespaces[i],
-                  {"each member of this list must be '*' or a DNS-1123 label; " + fault});
+    for (const auto& error : schema::check_dns1123_label(rule.namespaces[i]))
+      add_invalid(errors, item_path(path, "namespaces", i), rule.namespaces[i],
+                  {"each member of this list must be '*' or a DNS-1123 label; " + error});
 }
 
-schema::Faults check_url_pattern(std::string_view url) {
+schema::FieldErrors check_url_pattern(std::string_view url) {
   if (url.empty()) return {"must not be empty"};
   if (!url.starts_with('/')) return {"must start with slash"};
   if (url.find(' ') != url.npos) return {"must not contain white-space"};
@@ -69,39 +69,39 @@ schema::Faults check_url_pattern(std::string_view url) {
 }
 
 void validate_account_subject(const flowcontrol::ServiceAccountSubject& account,
-                              const std::string& path, Faults& faults) {
-  if (account.name != "*") add_unless_name(faults, path + ".name", account.name);
+                              const std::string& path, FieldErrors& errors) {
+  if (account.name != "*") add_unless_name(errors, path + ".name", account.name);
   if (account.namespace_.empty())
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".namespace", "must specify namespace for service account"));
   else
-    add_unless_valid(faults, path + ".namespace", account.namespace_, schema::check_dns1123_label);
+    add_unless_valid(errors, path + ".namespace", account.namespace_, schema::check_dns1123_label);
 }
 
 template <class Status>
-void validate_flow_status(const Status& status, const std::string& path, Faults& faults) {
+void validate_flow_status(const Status& status, const std::string& path, FieldErrors& errors) {
   std::set<std::string_view> types;
   for (size_t i = 0; i < status.conditions.size(); ++i) {
     const std::string &type = status.conditions[i].type,
                       place = item_path(path, "conditions", i) + ".type";
     if (!types.insert(type).second)
-      faults.push_back(schema::duplicate(place, schema::quoted(type)));
-    add_if_empty(faults, place, type);
+      errors.push_back(schema::duplicate(place, schema::quoted(type)));
+    add_if_empty(errors, place, type);
   }
 }
 
 void validate_url_rule(const flowcontrol::NonResourcePolicyRule& rule, const std::string& path,
-                       Faults& faults) {
-  validate_verbs(rule.verbs, path + ".verbs", faults);
+                       FieldErrors& errors) {
+  validate_verbs(rule.verbs, path + ".verbs", errors);
   validate_targets(rule.nonResourceURLs, path + ".nonResourceURLs",
-                   "nonResourceURLs must contain at least one value", "non-resource URLs", faults);
+                   "nonResourceURLs must contain at least one value", "non-resource URLs", errors);
   for (size_t i = 0; i < rule.nonResourceURLs.size() && !all_of_them(rule.nonResourceURLs); ++i)
-    add_invalid(faults, item_path(path, "nonResourceURLs", i), rule.nonResourceURLs[i],
+    add_invalid(errors, item_path(path, "nonResourceURLs", i), rule.nonResourceURLs[i],
                 check_url_pattern(rule.nonResourceURLs[i]));
 }
 
 void validate_flow_subject(const flowcontrol::Subject& subject, const std::string& path,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   struct Part {
     std::string field, kind;
     bool set;
@@ -110,35 +110,36 @@ void validate_flow_subject(const flowcontrol::Subject& subject, const std::strin
                         {"user", "User", subject.user.has_value()},
                         {"group", "Group", subject.group.has_value()}};
   if (std::ranges::find(parts, subject.kind, &Part::kind) == std::end(parts)) {
-    faults.push_back(schema::not_supported(path + ".kind", schema::quoted(subject.kind),
+    errors.push_back(schema::not_supported(path + ".kind", schema::quoted(subject.kind),
                                            {"Group", "ServiceAccount", "User"}));
     return;
   }
   for (const Part& part : parts) {
     const std::string place = path + "." + part.field, kind = "subject kind is";
     if (part.kind == subject.kind && !part.set)
-      faults.push_back(schema::required(
+      errors.push_back(schema::required(
           place, part.field + " is required when " + kind + " '" + part.kind + "'"));
     if (part.kind != subject.kind && part.set)
-      faults.push_back(schema::forbidden(
+      errors.push_back(schema::forbidden(
           place, part.field + " is forbidden when " + kind + " not '" + part.kind + "'"));
   }
 }
 
 void validate_flow_rule(const flowcontrol::PolicyRulesWithSubjects& rule, const std::string& path,
-                        Faults& faults) {
+                        FieldErrors& errors) {
   if (rule.subjects.empty())
-    faults.push_back(
+    errors.push_back(
         schema::required(path + ".subjects", "subjects must contain at least one value"));
   if (rule.resourceRules.empty() && rule.nonResourceRules.empty())
-    faults.push_back(schema::required(
+    errors.push_back(schema::required(
         path, "at least one of resourceRules and nonResourceRules has to be non-empty"));
 }
 
-void validate_flow_schema(const flowcontrol::FlowSchema& flow, const std::string&, Faults& faults) {
+void validate_flow_schema(const flowcontrol::FlowSchema& flow, const std::string&,
+                          FieldErrors& errors) {
   const auto& spec = flow.spec;
   const auto refuse = [&](const char* why) {
-    faults.push_back(
+    errors.push_back(
         schema::invalid("spec.matchingPrecedence", std::to_string(spec.matchingPrecedence), why));
   };
   if (spec.matchingPrecedence <= 0) refuse("must be a positive value");
@@ -147,20 +148,20 @@ void validate_flow_schema(const flowcontrol::FlowSchema& flow, const std::string
     refuse("only the schema named 'exempt' may have matchingPrecedence 1");
   const auto& method = spec.distinguisherMethod;
   if (method && method->type != "ByUser" && method->type != "ByNamespace")
-    faults.push_back(schema::not_supported("spec.distinguisherMethod.type", as_json(*method),
+    errors.push_back(schema::not_supported("spec.distinguisherMethod.type", as_json(*method),
                                            {"ByNamespace", "ByUser"}));
   const std::string level = "spec.priorityLevelConfiguration.name";
   const std::string& name = spec.priorityLevelConfiguration.name;
   if (name.empty())
-    faults.push_back(schema::required(level, "must reference a priority level"));
+    errors.push_back(schema::required(level, "must reference a priority level"));
   else
-    add_invalid(faults, level, name, schema::check_dns1123_subdomain(name));
+    add_invalid(errors, level, name, schema::check_dns1123_subdomain(name));
 }
 
 void validate_queuing(const flowcontrol::QueuingConfiguration& queuing, const std::string& path,
-                      Faults& faults) {
+                      FieldErrors& errors) {
   const auto refuse = [&](const char* field, int32_t value, const std::string& why) {
-    faults.push_back(schema::invalid(path + field, std::to_string(value), why));
+    errors.push_back(schema::invalid(path + field, std::to_string(value), why));
   };
   if (queuing.queueLengthLimit <= 0)
     refuse(".queueLengthLimit", queuing.queueLengthLimit, "must be positive");
@@ -182,47 +183,47 @@ void validate_queuing(const flowcontrol::QueuingConfiguration& queuing, const st
 }
 
 void validate_limit_response(const flowcontrol::LimitResponse& response, const std::string& path,
-                             Faults& faults) {
+                             FieldErrors& errors) {
   if (response.type.empty())
-    faults.push_back(schema::required(path + ".type"));
+    errors.push_back(schema::required(path + ".type"));
   else
-    add_unless_one_of(faults, path + ".type", response.type, {"Queue", "Reject"});
+    add_unless_one_of(errors, path + ".type", response.type, {"Queue", "Reject"});
   if (response.type != "Queue" && response.queuing)
-    faults.push_back(schema::forbidden(path + ".queuing", ""));
+    errors.push_back(schema::forbidden(path + ".queuing", ""));
   if (response.type == "Queue" && !response.queuing)
-    faults.push_back(schema::required(path + ".queuing"));
+    errors.push_back(schema::required(path + ".queuing"));
 }
 
 // For limited and for exempt levels.
 template <class Level>
-void validate_shares(const Level& level, const std::string& path, Faults& faults) {
+void validate_shares(const Level& level, const std::string& path, FieldErrors& errors) {
   const auto refuse_negative = [&](const std::optional<int32_t>& value, const char* field,
                                    const char* why) {
     if (value.value_or(0) < 0)
-      faults.push_back(schema::invalid(path + field, std::to_string(*value), why));
+      errors.push_back(schema::invalid(path + field, std::to_string(*value), why));
   };
   refuse_negative(level.nominalConcurrencyShares, ".nominalConcurrencyShares",
                   "must be a non-negative integer");
-  add_unless_between(faults, path + ".lendablePercent", level.lendablePercent.value_or(0), 0, 100);
+  add_unless_between(errors, path + ".lendablePercent", level.lendablePercent.value_or(0), 0, 100);
   if constexpr (requires { level.borrowingLimitPercent; })
     refuse_negative(level.borrowingLimitPercent, ".borrowingLimitPercent",
                     "if specified, must be a non-negative integer");
 }
 
 void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& level,
-                             const std::string&, Faults& faults) {
+                             const std::string&, FieldErrors& errors) {
   const auto& spec = level.spec;
   if ((level.metadata.name == "exempt") != (spec.type == "Exempt"))
-    faults.push_back(schema::invalid("spec.type", schema::quoted(spec.type),
+    errors.push_back(schema::invalid("spec.type", schema::quoted(spec.type),
                                      "must be 'Exempt' if and only if `name` is 'exempt'"));
   if (spec.type.empty())
-    faults.push_back(schema::required("spec.type"));
+    errors.push_back(schema::required("spec.type"));
   else
-    add_unless_one_of(faults, "spec.type", spec.type, {"Exempt", "Limited"});
-  if (spec.type == "Limited" && !spec.limited) faults.push_back(schema::required("spec.limited"));
+    add_unless_one_of(errors, "spec.type", spec.type, {"Exempt", "Limited"});
+  if (spec.type == "Limited" && !spec.limited) errors.push_back(schema::required("spec.limited"));
   if (spec.type != "Limited" && spec.limited)
-    faults.push_back(schema::forbidden("spec.limited", ""));
-  if (spec.type != "Exempt" && spec.exempt) faults.push_back(schema::forbidden("spec.exempt", ""));
+    errors.push_back(schema::forbidden("spec.limited", ""));
+  if (spec.type != "Exempt" && spec.exempt) errors.push_back(schema::forbidden("spec.exempt", ""));
 }
 
 }  // namespace

@@ -67,35 +67,35 @@ void write_class_name(const schema::Box& object, const Ages& ages, json::Writer&
   out.text(metadata.name + (marked && *marked == "true" ? " (default)" : ""));
 }
 
-void validate_ingress_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+void validate_ingress_status(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
   const auto& ingress = next.as<networking::Ingress>().status.loadBalancer.ingress;
   for (size_t i = 0; i < ingress.size(); ++i)
     validate_balancer_address(ingress[i].ip, ingress[i].hostname,
-                              item_path("status.loadBalancer", "ingress", i), faults);
+                              item_path("status.loadBalancer", "ingress", i), errors);
 }
 
 void validate_policy_types(const networking::NetworkPolicySpec& spec, const std::string& path,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   if (spec.policyTypes.size() > 2)
-    return faults.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
+    return errors.push_back(schema::invalid(path + ".policyTypes", as_json(spec.policyTypes),
                                             "may not specify more than two policyTypes"));
   for (size_t i = 0; i < spec.policyTypes.size(); ++i)
-    add_unless_one_of(faults, item_path(path, "policyTypes", i), spec.policyTypes[i],
+    add_unless_one_of(errors, item_path(path, "policyTypes", i), spec.policyTypes[i],
                       {"Ingress", "Egress"});
 }
 
 constexpr std::string_view old_class = "kubernetes.io/ingress.class";
 
-void validate_new_ingress(const schema::Box& object, Faults& faults) {
+void validate_new_ingress(const schema::Box& object, FieldErrors& errors) {
   const auto& ingress = object.as<networking::Ingress>();
   const std::string* annotated = ingress.metadata.annotations.get(old_class);
   if (annotated && ingress.spec.ingressClassName.value_or(*annotated) != *annotated)
-    add_invalid(faults, join_path("annotations", old_class), *annotated,
+    add_invalid(errors, join_path("annotations", old_class), *annotated,
                 {"must match `ingressClassName` when both are specified"});
 }
 
-void validate_new_address(const schema::Box& object, Faults& faults) {
-  validate_canonical(object.as<networking::IPAddress>().metadata.name, "metadata.name", faults);
+void validate_new_address(const schema::Box& object, FieldErrors& errors) {
+  validate_canonical(object.as<networking::IPAddress>().metadata.name, "metadata.name", errors);
 }
 
 void warn_of_peers(const std::vector<networking::NetworkPolicyPeer>& peers, const std::string& list,

@@ -18,10 +18,10 @@ void default_role_reference(rbac::RoleRef& reference) {
 }
 
 template <class Binding>
-void validate_binding_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_binding_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto& role = next.as<Binding>().roleRef;
   if (role != old.as<Binding>().roleRef)
-    faults.push_back(schema::invalid("roleRef", as_json(role), "cannot change roleRef"));
+    errors.push_back(schema::invalid("roleRef", as_json(role), "cannot change roleRef"));
 }
 
 template <class Binding>

@@ -8,81 +8,81 @@
 namespace shoal {
 namespace {
 
-void validate_label_name(const std::string& name, const std::string& path, Faults& faults) {
-  add_invalid(faults, path, name, schema::check_dns1123_label(name));
+void validate_label_name(const std::string& name, const std::string& path, FieldErrors& errors) {
+  add_invalid(errors, path, name, schema::check_dns1123_label(name));
 }
 
 void validate_device_claim(const resource::DeviceClaim& claim, const std::string& path,
-                           Faults& faults) {
-  refuse_repeated(claim.requests, &resource::DeviceRequest::name, path + ".requests", faults);
+                           FieldErrors& errors) {
+  refuse_repeated(claim.requests, &resource::DeviceRequest::name, path + ".requests", errors);
   const RequestNames names(claim);
-  names.validate_each(claim.constraints, path + ".constraints", faults);
-  names.validate_each(claim.config, path + ".config", faults);
+  names.validate_each(claim.constraints, path + ".constraints", errors);
+  names.validate_each(claim.config, path + ".config", errors);
 }
 
 void validate_device_request(const resource::DeviceRequest& request, const std::string& path,
-                             Faults& faults) {
+                             FieldErrors& errors) {
   const std::string one = "exactly one of `exactly` or `firstAvailable` is required";
   const auto& choices = request.firstAvailable;
-  validate_label_name(request.name, path + ".name", faults);
-  if (!request.exactly && choices.empty()) faults.push_back(schema::required(path, one));
+  validate_label_name(request.name, path + ".name", errors);
+  if (!request.exactly && choices.empty()) errors.push_back(schema::required(path, one));
   if (request.exactly && !choices.empty())
-    faults.push_back(schema::invalid(path, "null", one + ", but multiple fields are set"));
+    errors.push_back(schema::invalid(path, "null", one + ", but multiple fields are set"));
   for (size_t i = 0; i < choices.size() && !request.exactly; ++i)
-    validate_label_name(choices[i].name, item_path(path, "firstAvailable", i) + ".name", faults);
-  refuse_repeated(choices, &resource::DeviceSubRequest::name, path + ".firstAvailable", faults);
+    validate_label_name(choices[i].name, item_path(path, "firstAvailable", i) + ".name", errors);
+  refuse_repeated(choices, &resource::DeviceSubRequest::name, path + ".firstAvailable", errors);
 }
 
 void validate_device_constraint(const resource::DeviceConstraint& constraint,
-                                const std::string& path, Faults& faults) {
-  refuse_repeated(constraint.requests, path + ".requests", faults);
+                                const std::string& path, FieldErrors& errors) {
+  refuse_repeated(constraint.requests, path + ".requests", errors);
   for (const auto& [name, field] : {std::pair(&constraint.matchAttribute, ".matchAttribute"),
                                     {&constraint.distinctAttribute, ".distinctAttribute"}}) {
     if (!*name) continue;
-    validate_attribute_name(**name, path + field, faults);
+    validate_attribute_name(**name, path + field, errors);
     if (std::ranges::count(**name, '/') != 1)
-      add_invalid(faults, path + field, **name,
+      add_invalid(errors, path + field, **name,
                   {"a fully qualified name must be a domain and a name separated by a slash"});
   }
   if (!constraint.matchAttribute && !constraint.distinctAttribute)
-    faults.push_back(schema::required(
+    errors.push_back(schema::required(
         path,
         "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but "
         "multiple fields are set"));
 }
 
 void validate_device_toleration(const resource::DeviceToleration& toleration,
-                                const std::string& path, Faults& faults) {
+                                const std::string& path, FieldErrors& errors) {
   if (toleration.operator_ == "Exists" && !toleration.value.empty())
-    add_invalid(faults, path + ".value", toleration.value, {"must be empty for operator `Exists`"});
+    add_invalid(errors, path + ".value", toleration.value, {"must be empty for operator `Exists`"});
   if (toleration.operator_ == "Equal")
-    add_invalid(faults, path + ".value", toleration.value,
+    add_invalid(errors, path + ".value", toleration.value,
                 schema::check_label_value(toleration.value));
 }
 
 template <class Configuration>
 void validate_configuration(const Configuration& configuration, const std::string& path,
-                            Faults& faults) {
+                            FieldErrors& errors) {
   if constexpr (requires { configuration.requests; })
-    refuse_repeated(configuration.requests, path + ".requests", faults);
-  if (!configuration.opaque) faults.push_back(schema::required(path + ".opaque"));
+    refuse_repeated(configuration.requests, path + ".requests", errors);
+  if (!configuration.opaque) errors.push_back(schema::required(path + ".opaque"));
 }
 
 // Only the driver knows what is in the object.
-void validate_driver_data(const std::string& json, const std::string& path, Faults& faults) {
+void validate_driver_data(const std::string& json, const std::string& path, FieldErrors& errors) {
   constexpr size_t data_max_bytes = 10 * 1024;
   if (json.empty() || json == "null")
-    faults.push_back(schema::required(path));
+    errors.push_back(schema::required(path));
   else if (json.size() > data_max_bytes)
-    faults.push_back(schema::too_long(path, data_max_bytes));
+    errors.push_back(schema::too_long(path, data_max_bytes));
   else if (json.front() != '{')
-    add_invalid(faults, path, "<value omitted>", {"must be a valid JSON object"});
+    add_invalid(errors, path, "<value omitted>", {"must be a valid JSON object"});
 }
 
 void validate_opaque(const resource::OpaqueDeviceConfiguration& opaque, const std::string& path,
-                     Faults& faults) {
-  validate_driver_name(opaque.driver, path + ".driver", faults);
-  validate_driver_data(opaque.parameters.text(), path + ".parameters", faults);
+                     FieldErrors& errors) {
+  validate_driver_name(opaque.driver, path + ".driver", errors);
+  validate_driver_data(opaque.parameters.text(), path + ".parameters", errors);
 }
 
 bool is_uuid(std::string_view text) {
@@ -93,12 +93,12 @@ bool is_uuid(std::string_view text) {
 }
 
 template <class Device>
-void validate_device_identity(const Device& device, const std::string& path, Faults& faults) {
-  validate_driver_name(device.driver, path + ".driver", faults);
-  validate_pool_name(device.pool, path + ".pool", faults);
-  validate_label_name(device.device, path + ".device", faults);
+void validate_device_identity(const Device& device, const std::string& path, FieldErrors& errors) {
+  validate_driver_name(device.driver, path + ".driver", errors);
+  validate_pool_name(device.pool, path + ".pool", errors);
+  validate_label_name(device.device, path + ".device", errors);
   if (device.shareID && !is_uuid(*device.shareID))
-    add_invalid(faults, path + ".shareID", *device.shareID,
+    add_invalid(errors, path + ".shareID", *device.shareID,
                 {"must be a lowercase UUID in 8-4-4-4-12 format"});
 }
 
@@ -109,39 +109,39 @@ std::string identity_of(const Device& device) {
 }
 
 void validate_result(const resource::DeviceRequestAllocationResult& result, const std::string& path,
-                     Faults& faults) {
-  validate_device_identity(result, path, faults);
+                     FieldErrors& errors) {
+  validate_device_identity(result, path, errors);
   validate_binding_conditions(result.bindingConditions, result.bindingFailureConditions, path,
-                              faults);
+                              errors);
 }
 
 void validate_device_status(const resource::AllocatedDeviceStatus& device, const std::string& path,
-                            Faults& faults) {
-  validate_device_identity(device, path, faults);
-  validate_conditions(device.conditions, path + ".conditions", faults);
+                            FieldErrors& errors) {
+  validate_device_identity(device, path, errors);
+  validate_conditions(device.conditions, path + ".conditions", errors);
   if (const std::string& data = device.data.text(); !data.empty())
-    validate_driver_data(data, path + ".data", faults);
+    validate_driver_data(data, path + ".data", errors);
 }
 
 // Unlike a range, the address of an interface has bits behind its prefix.
 void validate_network_data(const resource::NetworkDeviceData& data, const std::string& path,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   for (size_t i = 0; i < data.ips.size(); ++i) {
-    const schema::Faults wrong = schema::check_cidr(data.ips[i]);
+    const schema::FieldErrors wrong = schema::check_cidr(data.ips[i]);
     if (!wrong.empty() && wrong.front().find("beyond the prefix") == std::string::npos)
-      add_invalid(faults, item_path(path, "ips", i), data.ips[i],
+      add_invalid(errors, item_path(path, "ips", i), data.ips[i],
                   {"must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)"});
-    validate_canonical(data.ips[i], item_path(path, "ips", i), faults);
+    validate_canonical(data.ips[i], item_path(path, "ips", i), errors);
   }
-  refuse_repeated(data.ips, path + ".ips", faults);
+  refuse_repeated(data.ips, path + ".ips", errors);
 }
 
 void validate_claim_status(const resource::ResourceClaimStatus& status, const std::string& path,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   refuse_repeated(status.reservedFor, &resource::ResourceClaimConsumerReference::uid,
-                  path + ".reservedFor", faults);
+                  path + ".reservedFor", errors);
   if (!status.allocation && !status.reservedFor.empty())
-    faults.push_back(schema::forbidden(path + ".reservedFor",
+    errors.push_back(schema::forbidden(path + ".reservedFor",
                                        "may not be specified when `allocated` is not set"));
   std::set<std::string> allocated;
   if (status.allocation)
@@ -149,10 +149,10 @@ void validate_claim_status(const resource::ResourceClaimStatus& status, const st
       allocated.insert(identity_of(result));
   for (size_t i = 0; i < status.devices.size(); ++i)
     if (const std::string identity = identity_of(status.devices[i]); !allocated.contains(identity))
-      faults.push_back(schema::invalid(item_path(path, "devices", i), identity,
+      errors.push_back(schema::invalid(item_path(path, "devices", i), identity,
                                        "must be an allocated device in the claim"));
   refuse_repeated(status.devices, identity_of<resource::AllocatedDeviceStatus>, path + ".devices",
-                  faults);
+                  errors);
 }
 
 }  // namespace
@@ -166,11 +166,11 @@ RequestNames::RequestNames(const resource::DeviceClaim& claim) {
 }
 
 void RequestNames::validate(const std::string& name, const std::string& path,
-                            Faults& faults) const {
+                            FieldErrors& errors) const {
   if (const auto parts = split_at(name, '/'); parts.size() <= 2)
-    for (const std::string_view part : parts) validate_label_name(std::string(part), path, faults);
+    for (const std::string_view part : parts) validate_label_name(std::string(part), path, errors);
   if (!names_.contains(name))
-    add_invalid(faults, path, name,
+    add_invalid(errors, path, name,
                 {"must be the name of a request in the claim or the name of a request and a "
                  "subrequest separated by '/'"});
 }

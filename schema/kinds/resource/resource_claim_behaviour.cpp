@@ -16,36 +16,36 @@ void default_device_count(Request& request) {
 }
 
 template <class Request>
-void validate_device_count(const Request& request, const std::string& path, Faults& faults) {
+void validate_device_count(const Request& request, const std::string& path, FieldErrors& errors) {
   const bool all = request.allocationMode == "All";
   if (all ? request.count != 0 : request.count < 0 && request.allocationMode == "ExactCount")
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         path + ".count", std::to_string(request.count),
         all ? "must not be specified when allocationMode is 'All'" : "must be greater than zero"));
 }
 
 void validate_device_selector(const resource::DeviceSelector& selector, const std::string& path,
-                              Faults& faults) {
+                              FieldErrors& errors) {
   constexpr size_t expression_bytes_max = 10 << 10;
   static constexpr cel::Declaration variables[] = {{"device"}};
-  if (!selector.cel) return faults.push_back(schema::required(path + ".cel"));
+  if (!selector.cel) return errors.push_back(schema::required(path + ".cel"));
   const std::string& text = selector.cel->expression;
   const std::string place = path + ".cel.expression";
   if (text.size() > expression_bytes_max)
-    return faults.push_back(schema::too_long(place, expression_bytes_max));
+    return errors.push_back(schema::too_long(place, expression_bytes_max));
   const auto parsed = cel::Expression::parse(text);
   const std::string wrong =
       parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
   if (!wrong.empty())
-    add_invalid(faults, place, text, {"compilation failed: " + wrong});
+    add_invalid(errors, place, text, {"compilation failed: " + wrong});
   else if (!cel::check(*parsed, variables, cel::Wanted::boolean).empty())
-    add_invalid(faults, place, text,
+    add_invalid(errors, place, text,
                 {"must evaluate to bool or the unknown type, not " +
                  cel::type_of_result(*parsed, variables)});
 }
 
 // An allocation can only be made and given up. A deleted claim gets no new users.
-void validate_allocation(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_allocation(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
   const auto& claim = next.as<resource::ResourceClaim>();
   const auto& allocation = claim.status.allocation;
   const auto& before = old.as<resource::ResourceClaim>().status;
@@ -55,13 +55,13 @@ void validate_allocation(const schema::Box& next, const schema::Box& old, Faults
   };
   if (!claim.metadata.deletionTimestamp.is_zero() &&
       std::ranges::any_of(claim.status.reservedFor, is_new))
-    faults.push_back(
+    errors.push_back(
         schema::forbidden("status.reservedFor",
                           "new entries may not be added while `deallocationRequested` or "
                           "`deletionTimestamp` are set"));
   if (before.allocation) {
     if (allocation != before.allocation)
-      faults.push_back(
+      errors.push_back(
           schema::invalid("status.allocation", "null", "field cannot be modified once set"));
     return;
   }
@@ -69,8 +69,8 @@ void validate_allocation(const schema::Box& next, const schema::Box& old, Faults
   const auto& [results, config] = allocation->devices;
   for (size_t i = 0; i < results.size(); ++i)
     names.validate(results[i].request,
-                   item_path("status.allocation.devices", "results", i) + ".request", faults);
-  names.validate_each(config, "status.allocation.devices.config", faults);
+                   item_path("status.allocation.devices", "results", i) + ".request", errors);
+  names.validate_each(config, "status.allocation.devices.config", errors);
 }
 
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {

@@ -6,9 +6,9 @@ namespace shoal {
 namespace {
 
 void validate_priority_update(const schema::Box& next, const schema::Box& old,
-                              std::vector<Cause>& faults) {
+                              std::vector<Cause>& errors) {
   if (next.as<scheduling::PriorityClass>().value != old.as<scheduling::PriorityClass>().value)
-    faults.push_back(schema::forbidden("value", "may not be changed in an update."));
+    errors.push_back(schema::forbidden("value", "may not be changed in an update."));
 }
 
 }  // namespace

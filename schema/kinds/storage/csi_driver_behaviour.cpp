@@ -21,10 +21,10 @@ void warn_of_driver(const schema::Box& object, std::vector<std::string>& warning
 
 // Like Kubernetes, this reports the field with a name that it does not have.
 void validate_driver_update(const schema::Box& next, const schema::Box& old,
-                            std::vector<Cause>& faults) {
+                            std::vector<Cause>& errors) {
   const auto& needed = next.as<storage::CSIDriver>().spec.attachRequired;
   if (needed != old.as<storage::CSIDriver>().spec.attachRequired)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "spec.attachedRequired", needed.value_or(true) ? "true" : "false", "field is immutable"));
 }
 

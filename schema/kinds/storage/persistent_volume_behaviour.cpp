@@ -75,19 +75,20 @@ void default_claim_phase(schema::Box& next, const schema::Box&, WallTime) {
 constexpr ObjectPart claim_parts[] = {{"status", default_claim_phase, nullptr}};
 
 // Returns whether a claim can be resized in this resource.
-bool validate_resized_resource(const std::string& name, const std::string& path, Faults& faults) {
-  const size_t known = faults.size();
-  add_invalid(faults, path, name, schema::check_qualified_name(name));
-  if (faults.size() == known && is_native_resource(name))
-    add_unless_one_of(faults, path, name, {"storage"});
-  return faults.size() == known;
+bool validate_resized_resource(const std::string& name, const std::string& path,
+                               FieldErrors& errors) {
+  const size_t known = errors.size();
+  add_invalid(errors, path, name, schema::check_qualified_name(name));
+  if (errors.size() == known && is_native_resource(name))
+    add_unless_one_of(errors, path, name, {"storage"});
+  return errors.size() == known;
 }
 
-void validate_claim_status(const schema::Box& next, const schema::Box&, Faults& faults) {
+void validate_claim_status(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
   const auto& status = next.as<core::PersistentVolumeClaim>().status;
   const auto refuse_negative = [&](const std::string& path, const api::Quantity& amount) {
     if (amount.sign() < 0)
-      faults.push_back(schema::invalid(path, std::to_string(amount.value()),
+      errors.push_back(schema::invalid(path, std::to_string(amount.value()),
                                        "must be a valid resource quantity"));
   };
   for (const auto& [name, amount] : status.capacity)
@@ -96,25 +97,25 @@ void validate_claim_status(const schema::Box& next, const schema::Box&, Faults& 
                                            "ControllerResizeInfeasible", "NodeResizeInProgress",
                                            "NodeResizeInfeasible", "NodeResizePending"};
   for (const auto& [name, state] : status.allocatedResourceStatuses) {
-    validate_resized_resource(name, "status.allocatedResourceStatuses", faults);
-    add_unless_one_of(faults, "status.allocatedResourceStatuses", state, states);
+    validate_resized_resource(name, "status.allocatedResourceStatuses", errors);
+    add_unless_one_of(errors, "status.allocatedResourceStatuses", state, states);
   }
   for (const auto& [name, amount] : status.allocatedResources)
-    if (validate_resized_resource(name, "status.allocatedResources", faults))
+    if (validate_resized_resource(name, "status.allocatedResources", errors))
       refuse_negative(key_path("status.allocatedResources", name), amount);
 }
 
 // The class of a claim can move from the annotation to the field, but it cannot change. Returns
 // whether the field may have its new value.
 bool validate_class_change(const core::PersistentVolumeClaim& next,
-                           const core::PersistentVolumeClaim& old, Faults& faults) {
+                           const core::PersistentVolumeClaim& old, FieldErrors& errors) {
   const auto *now = next.metadata.annotations.get(class_annotation),
              *then = old.metadata.annotations.get(class_annotation);
   const bool gets_class =
       !old.spec.storageClassName && (!then || next.spec.storageClassName == *then);
   const std::string annotated = now ? *now : "";
   if (annotated != (then ? *then : "") && !(gets_class && then && !now))
-    faults.push_back(schema::invalid(join_path("metadata.annotations", class_annotation),
+    errors.push_back(schema::invalid(join_path("metadata.annotations", class_annotation),
                                      schema::quoted(annotated), "field is immutable"));
   return gets_class;
 }
@@ -122,34 +123,34 @@ bool validate_class_change(const core::PersistentVolumeClaim& next,
 // Only the size and the attributes class of a claim can change. A claim without a volume can get
 // one, and a class.
 void validate_claim_update(const schema::Box& next_box, const schema::Box& old_box,
-                           Faults& faults) {
+                           FieldErrors& errors) {
   const auto &next = next_box.as<core::PersistentVolumeClaim>(),
              &old = old_box.as<core::PersistentVolumeClaim>();
   const std::string size = "spec.resources.requests.storage";
   auto allowed = old.spec;
   if (old.spec.volumeName.empty()) allowed.volumeName = next.spec.volumeName;
-  if (validate_class_change(next, old, faults))
+  if (validate_class_change(next, old, errors))
     allowed.storageClassName = next.spec.storageClassName;
   const auto* wanted = next.spec.resources.requests.get("storage");
   if (next.status.phase == "Bound" && wanted) allowed.resources.requests["storage"] = *wanted;
   if (next.status.phase == "Bound")
     allowed.volumeAttributesClassName = next.spec.volumeAttributesClassName;
   if (next.spec != allowed)
-    faults.push_back(schema::forbidden("spec",
+    errors.push_back(schema::forbidden("spec",
                                        "spec is immutable after creation except resources.requests "
                                        "and volumeAttributesClassName for bound claims"));
   const auto* before = old.spec.resources.requests.get("storage");
   const auto* capacity = old.status.capacity.get("storage");
   const api::Quantity asked = wanted ? *wanted : api::Quantity();
   if (before && asked < *before && asked <= (capacity ? *capacity : api::Quantity()))
-    faults.push_back(schema::forbidden(size, "field can not be less than status.capacity"));
+    errors.push_back(schema::forbidden(size, "field can not be less than status.capacity"));
   if (next.spec.volumeMode != old.spec.volumeMode)
-    faults.push_back(schema::invalid(
+    errors.push_back(schema::invalid(
         "volumeMode", schema::quoted(next.spec.volumeMode.value_or("")), "field is immutable"));
   const auto& attributes = next.spec.volumeAttributesClassName;
   if (attributes != old.spec.volumeAttributesClassName && attributes.value_or("").empty() &&
       old.status.currentVolumeAttributesClassName)
-    faults.push_back(schema::forbidden(
+    errors.push_back(schema::forbidden(
         "spec.volumeAttributesClassName",
         std::string("update to ") + (attributes ? "empty string" : "nil") +
             " is forbidden when status.currentVolumeAttributesClassName is not nil"));
@@ -175,26 +176,26 @@ bool is_source(const schema::Field& field) {
 
 // Kubernetes reports the type of a volume with the name of its own structure.
 void validate_volume_update(const schema::Box& next_box, const schema::Box& old_box,
-                            Faults& faults) {
+                            FieldErrors& errors) {
   core::PersistentVolumeSpec next = next_box.as<core::PersistentVolume>().spec;
   const auto& old = old_box.as<core::PersistentVolume>().spec;
   if (next.csi && old.csi && !old.csi->controllerExpandSecretRef)
     next.csi->controllerExpandSecretRef.reset();
   for (const schema::Field& field : core::PersistentVolumeSpec::descriptor().fields) {
     if (!is_source(field) || schema::equal_field(field, &next, &old)) continue;
-    faults.push_back(schema::forbidden("spec.persistentvolumesource",
+    errors.push_back(schema::forbidden("spec.persistentvolumesource",
                                        "spec.persistentvolumesource is immutable after creation"));
     break;
   }
   if (next.volumeMode != old.volumeMode)
-    faults.push_back(schema::invalid("volumeMode", schema::quoted(next.volumeMode.value_or("")),
+    errors.push_back(schema::invalid("volumeMode", schema::quoted(next.volumeMode.value_or("")),
                                      "field is immutable"));
   if (old.nodeAffinity && next.nodeAffinity != old.nodeAffinity)
-    faults.push_back(
+    errors.push_back(
         schema::invalid("nodeAffinity", next.nodeAffinity ? as_json(*next.nodeAffinity) : "null",
                         "field is immutable, except for updating from beta label to GA"));
   if (old.volumeAttributesClassName && !next.volumeAttributesClassName)
-    faults.push_back(schema::forbidden("spec.volumeAttributesClassName",
+    errors.push_back(schema::forbidden("spec.volumeAttributesClassName",
                                        "update from non-nil value to nil is forbidden"));
 }
 
@@ -203,13 +204,13 @@ void prepare_attributes_class(schema::Box& object, const Author& author) {
 }
 
 void validate_attributes_update(const schema::Box& next_box, const schema::Box& old_box,
-                                Faults& faults) {
+                                FieldErrors& errors) {
   const auto &next = next_box.as<storage::VolumeAttributesClass>(),
              &old = old_box.as<storage::VolumeAttributesClass>();
   if (next.driverName != old.driverName)
-    faults.push_back(schema::forbidden("driverName", "updates to driverName are forbidden."));
+    errors.push_back(schema::forbidden("driverName", "updates to driverName are forbidden."));
   if (next.parameters != old.parameters)
-    faults.push_back(schema::forbidden("parameters", "updates to parameters are forbidden."));
+    errors.push_back(schema::forbidden("parameters", "updates to parameters are forbidden."));
 }
 
 std::string access_modes_text(const std::vector<std::string>& modes) {

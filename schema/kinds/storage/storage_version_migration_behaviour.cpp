@@ -10,21 +10,22 @@ void write_migrated_resource(const schema::Box& object, const Ages& ages, json::
   out.text(of.group.empty() ? of.resource : of.resource + "." + of.group);
 }
 
-void validate_migration(const schema::Box& object, Faults& faults) {
+void validate_migration(const schema::Box& object, FieldErrors& errors) {
   const auto& of = object.as<storagemigration::StorageVersionMigration>().spec.resource;
   if (of.resource.empty())
-    faults.push_back(schema::required("spec.resource.resource", "resource is required to be set"));
+    errors.push_back(schema::required("spec.resource.resource", "resource is required to be set"));
   else
-    add_invalid(faults, "spec.resource.resource", of.resource,
+    add_invalid(errors, "spec.resource.resource", of.resource,
                 schema::check_dns1035_label(of.resource));
   if (!of.group.empty())
-    add_invalid(faults, "spec.resource.group", of.group, schema::check_dns1123_subdomain(of.group));
+    add_invalid(errors, "spec.resource.group", of.group, schema::check_dns1123_subdomain(of.group));
 }
 
-void validate_migration_update(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_migration_update(const schema::Box& next, const schema::Box& old,
+                               FieldErrors& errors) {
   const auto& spec = next.as<storagemigration::StorageVersionMigration>().spec;
   if (spec != old.as<storagemigration::StorageVersionMigration>().spec)
-    faults.push_back(schema::invalid("spec", as_json(spec), "field is immutable"));
+    errors.push_back(schema::invalid("spec", as_json(spec), "field is immutable"));
 }
 
 bool migration_has(const storagemigration::StorageVersionMigrationStatus& status,
@@ -34,18 +35,19 @@ bool migration_has(const storagemigration::StorageVersionMigrationStatus& status
 }
 
 // A migration starts at one version and ends once.
-void validate_migration_status(const schema::Box& next, const schema::Box& old, Faults& faults) {
+void validate_migration_status(const schema::Box& next, const schema::Box& old,
+                               FieldErrors& errors) {
   const auto& status = next.as<storagemigration::StorageVersionMigration>().status;
   const auto& before = old.as<storagemigration::StorageVersionMigration>().status;
   const std::string& version = status.resourceVersion;
   if (version.starts_with('0') || version.find_first_not_of("0123456789") != version.npos)
-    add_invalid(faults, "status.resourceVersion", version,
+    add_invalid(errors, "status.resourceVersion", version,
                 {"resource version is not well formed: " + version});
-  validate_conditions(status.conditions, "status.conditions", faults);
+  validate_conditions(status.conditions, "status.conditions", errors);
   if (!before.resourceVersion.empty() && version != before.resourceVersion)
-    add_invalid(faults, "status.resourceVersion", version, {"field is immutable"});
+    add_invalid(errors, "status.resourceVersion", version, {"field is immutable"});
   const auto refuse_if = [&](bool wrong, const char* why) {
-    if (wrong) faults.push_back(schema::invalid("status.conditions", "", why));
+    if (wrong) errors.push_back(schema::invalid("status.conditions", "", why));
   };
   const bool succeeded = migration_has(status, "Succeeded"),
              failed = migration_has(status, "Failed");

@@ -23,7 +23,7 @@ struct Rules {
   // Adds an error for each violation. The value already has its defaults. `path` is the value's
   // path, for example "spec.template.spec", or empty for the object itself. nullptr: none.
   void (*validate)(const void* value, const std::string& path,
-                   std::vector<Cause>& faults) = nullptr;
+                   std::vector<Cause>& errors) = nullptr;
 };
 
 // The rules of one type; nullptr when it has none. The list is sorted by type.

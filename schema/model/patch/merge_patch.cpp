@@ -52,11 +52,11 @@ std::string go_text(const json::Value& value) {
   return text;
 }
 
-Status patch_type_error(const json::Value& patch, const Status& fault) {
-  const size_t type = fault.message().rfind(" of type ");
+Status patch_type_error(const json::Value& patch, const Status& error) {
+  const size_t type = error.message().rfind(" of type ");
   const std::string why = type == std::string::npos
-                              ? fault.message()
-                              : "unrecognized type: " + fault.message().substr(type + 9);
+                              ? error.message()
+                              : "unrecognized type: " + error.message().substr(type + 9);
   const std::string message =
       "Invalid value: " + json::print(json::Value(go_text(patch))) + ": " + why;
   StatusDetails details;

@@ -54,7 +54,7 @@ Value as_new(Value value) {
 
 class Merger {
  public:
-  Status fault;
+  Status error;
 
   // Merges a patch into an object of this type. If `type` is null, the members are unknown.
   Value merge_object(Value old, const Value& patch, const Struct* type) {
@@ -66,7 +66,7 @@ class Merger {
     const json::MemberIndex directives(&patch);
     MemberEditor members(std::move(old), patch.members().size());
     for (const Member& change : patch.members()) {
-      if (!fault.ok()) break;
+      if (!error.ok()) break;
       if (change.key.starts_with(delete_prefix)) delete_primitives(members, change);
       if (is_directive(change.key) || directives.find(std::string(order_prefix) + change.key))
         continue;
@@ -82,7 +82,7 @@ class Merger {
   size_t merged_again_bytes_ = 0;
 
   Value fail(Code code, std::string message) {
-    if (fault.ok()) fault = Status(code, std::move(message));
+    if (error.ok()) error = Status(code, std::move(message));
     return {};
   }
   Value bad_directive(std::string_view order, const Value& patch) {
@@ -138,7 +138,7 @@ class Merger {
   // Sorts the lists for which the patch contains $setElementOrder, whether it changes them or not.
   void order_lists(Value& old, const Value& patch, const Struct* type) {
     for (const Member& change : patch.members()) {
-      if (!fault.ok()) return;
+      if (!error.ok()) return;
       if (!change.key.starts_with(order_prefix)) continue;
       const std::string name = change.key.substr(order_prefix.size());
       const Field* field = type ? type->find(name) : nullptr;
@@ -155,7 +155,7 @@ class Merger {
       Array merged = before ? before->elements() : Array();
       if (list && !in_asked_order(*list, change.value.elements(), *field)) return;
       if (list) merged = merge_list(std::move(merged), *list, *field);
-      if (!fault.ok()) return;
+      if (!error.ok()) return;
       old.set(name, in_order(std::move(merged), change.value.elements(), places, field->merge_key));
     }
   }
@@ -201,7 +201,7 @@ class Merger {
       Array base = before->elements();
       const Places places(base, field->merge_key);
       Array merged = merge_list(std::move(base), change.value, *field);
-      if (!fault.ok()) return;
+      if (!error.ok()) return;
       const bool replaced = replaces(change.value);
       old.set(change.key, replaced ? std::move(merged)
                                    : in_order(std::move(merged), change.value.elements(), places,
@@ -287,7 +287,7 @@ class Merger {
                     "Request entity too large: the patch names the same list items too often"),
                old;
       old[at->second] = merge_object(std::move(old[at->second]), change, inside(&field));
-      if (!fault.ok()) return old;
+      if (!error.ok()) return old;
     }
     return old;
   }
@@ -302,7 +302,7 @@ Result<Value> apply_strategic_patch(Value document, const Value& patch, const St
                                          " into Go value of type map[string]interface {}");
   Merger merger;
   Value merged = merger.merge_object(std::move(document), patch, &type);
-  if (!merger.fault.ok()) return merger.fault;
+  if (!merger.error.ok()) return merger.error;
   return merged;
 }
 

@@ -27,8 +27,8 @@ class Base64 {
 
   Result<std::string> run() {
     out_.reserve(text_.size() / 4 * 3 + 3);
-    while (!ended_ && fault_ == none) group();
-    if (fault_ != none) return illegal(fault_);
+    while (!ended_ && error_ == none) group();
+    if (error_ != none) return illegal(error_);
     return std::move(out_);
   }
 
@@ -46,7 +46,7 @@ class Base64 {
       skip_breaks();
       if (at_ == text_.size()) {
         ended_ = true;
-        if (digits != 0) fault_ = at_ - digits;
+        if (digits != 0) error_ = at_ - digits;
         return;
       }
       const int8_t digit = table[static_cast<unsigned char>(text_[at_++])];
@@ -59,15 +59,15 @@ class Base64 {
 
   void padding(uint32_t bits, size_t digits) {
     ended_ = true;
-    if (text_[at_ - 1] != '=' || digits < 2) return static_cast<void>(fault_ = at_ - 1);
+    if (text_[at_ - 1] != '=' || digits < 2) return static_cast<void>(error_ = at_ - 1);
     if (digits == 2) {
       skip_breaks();
-      if (at_ == text_.size()) return static_cast<void>(fault_ = at_);
-      if (text_[at_] != '=') return static_cast<void>(fault_ = at_ - 1);
+      if (at_ == text_.size()) return static_cast<void>(error_ = at_);
+      if (text_[at_] != '=') return static_cast<void>(error_ = at_ - 1);
       ++at_;
     }
     skip_breaks();
-    if (at_ < text_.size()) return static_cast<void>(fault_ = at_);
+    if (at_ < text_.size()) return static_cast<void>(error_ = at_);
     bits <<= 6 * (4 - digits);
     out_ += static_cast<char>(bits >> 16);
     if (digits == 3) out_ += static_cast<char>(bits >> 8);
@@ -76,7 +76,7 @@ class Base64 {
   std::string_view text_;
   std::string out_;
   size_t at_ = 0;
-  size_t fault_ = none;
+  size_t error_ = none;
   bool ended_ = false;
 };
 

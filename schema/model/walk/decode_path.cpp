@@ -83,9 +83,9 @@ std::string go_name(const Field& field) {
 
 std::string join_faults(const FieldReport& report, size_t first) {
   std::string text;
-  for (size_t i = first; i < report.faults.size(); ++i) {
+  for (size_t i = first; i < report.errors.size(); ++i) {
     if (i != first) text += ", ";
-    text += report.faults[i];
+    text += report.errors[i];
   }
   return text;
 }

@@ -35,13 +35,13 @@ class TreeDecoder {
     if (node.kind() == json::Kind::null) return {};
     if (node.kind() != json::Kind::object) return wrong_value(node, go_name(type));
     members(type, value, node, top, options_.top_level);
-    return std::move(fault_);
+    return std::move(error_);
   }
 
   Status decode_element(const Field& field, void* element, Node node) {
     Place top;
     this->element(field, element, node, top);
-    return std::move(fault_);
+    return std::move(error_);
   }
 
  private:
@@ -140,14 +140,14 @@ class TreeDecoder {
       ++inner.index;
       return fine;
     });
-    return fault_.ok();
+    return error_.ok();
   }
 
   void note_empty(const Field& field, const Place& place) {
     if (field.emit != Emit::always_null || !report_) return;
     auto& lists = report_->empty_lists;
     std::string path = place.path();
-    if (lists.size() < FieldReport::faults_max && path.find('[') == std::string::npos)
+    if (lists.size() < FieldReport::errors_max && path.find('[') == std::string::npos)
       lists.push_back(std::move(path));
   }
 
@@ -159,7 +159,7 @@ class TreeDecoder {
     if (size <= unsorted_max) {
       node.for_each_member(
           [&](std::string_view key, Node item) { return entry(field, held, key, item, place); });
-      return fault_.ok();
+      return error_.ok();
     }
     // The client determines the order of the keys. Inserting many unsorted keys one by one would
     // take quadratic time.
@@ -230,7 +230,7 @@ class TreeDecoder {
     if (type.untagged) return untagged(type, out, node, place);
     if (node.kind() != Kind::object) return wrong(place, node, go_name(type));
     members(type, out, node, place, embedded_head(type) != nullptr);
-    return fault_.ok();
+    return error_.ok();
   }
 
   // The member whose JSON type is that of the node.
@@ -295,12 +295,12 @@ class TreeDecoder {
 
   bool afford(const Field& field, size_t count) {
     if (budget_.take(field, count)) return true;
-    if (fault_.ok()) fault_ = DecodeBudget::refusal();
+    if (error_.ok()) error_ = DecodeBudget::refusal();
     return false;
   }
 
   bool fail(std::string message) {
-    if (fault_.ok()) fault_ = Status(Code::bad_request, std::move(message));
+    if (error_.ok()) error_ = Status(Code::bad_request, std::move(message));
     return false;
   }
 
@@ -334,7 +334,7 @@ class TreeDecoder {
   }
   Status wrong_value(const std::string& what, std::string_view expected) {
     fail("json: cannot unmarshal " + what + " into Go value of type " + std::string(expected));
-    return fault_;
+    return error_;
   }
   Status wrong_value(Node node, std::string_view expected) {
     return wrong_value(describe(node), expected);
@@ -343,16 +343,16 @@ class TreeDecoder {
   void unknown(const Place& place, std::string_view name) { note("unknown", place, name); }
   void duplicate(const Place& place, std::string_view name) { note("duplicate", place, name); }
   void note(std::string_view what, const Place& place, std::string_view name) {
-    if (!watching() || report_->faults.size() >= FieldReport::faults_max) return;
-    std::string fault(what);
-    fault += " field \"" + place.child(name).substr(0, shown_path_max_bytes) + "\"";
-    report_->faults.push_back(std::move(fault));
+    if (!watching() || report_->errors.size() >= FieldReport::errors_max) return;
+    std::string error(what);
+    error += " field \"" + place.child(name).substr(0, shown_path_max_bytes) + "\"";
+    report_->errors.push_back(std::move(error));
   }
 
   DecodeOptions options_;
   FieldReport* report_;
   DecodeBudget budget_;
-  Status fault_;
+  Status error_;
 };
 
 // Decodes the tree. With Strictness::strict, unknown and duplicate fields are an error.
@@ -361,10 +361,10 @@ Status decode_tree(Node root, const Struct& type, void* value, DecodeOptions opt
                    FieldReport* report) {
   FieldReport own;
   if (!report) report = &own;
-  const size_t before = report->faults.size();
+  const size_t before = report->errors.size();
   if (Status status = TreeDecoder<Node>(options, report).decode(type, value, root); !status.ok())
     return status;
-  if (options.strictness != Strictness::strict || report->faults.size() == before) return {};
+  if (options.strictness != Strictness::strict || report->errors.size() == before) return {};
   return {Code::bad_request, "strict decoding error: " + join_faults(*report, before)};
 }
 

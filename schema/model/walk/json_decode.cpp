@@ -90,23 +90,23 @@ Result<TypeMeta> JsonDocument::type() const {
   TypeMeta type;
   const DomNode root{parsed_->root};
   if (root.kind() == json::Kind::null) return type;
-  std::string fault;
+  std::string failure;
   const auto refuse = [&](DomNode node, const std::string& into) {
     const auto kind = node.kind();
-    fault = "json: cannot unmarshal " +
-            std::string(kind == json::Kind::boolean  ? "bool"
-                        : kind == json::Kind::text   ? "string"
-                        : kind == json::Kind::array  ? "array"
-                        : kind == json::Kind::object ? "object"
-                                                     : "number") +
-            " into Go " + into;
+    failure = "json: cannot unmarshal " +
+              std::string(kind == json::Kind::boolean  ? "bool"
+                          : kind == json::Kind::text   ? "string"
+                          : kind == json::Kind::array  ? "array"
+                          : kind == json::Kind::object ? "object"
+                                                       : "number") +
+              " into Go " + into;
     return false;
   };
   if (root.kind() != json::Kind::object) {
     refuse(root,
            "value of type struct { APIVersion string \"json:\\\"apiVersion,omitempty\\\"\"; Kind "
            "string \"json:\\\"kind,omitempty\\\"\" }");
-    return Status(Code::bad_request, fault);
+    return Status(Code::bad_request, failure);
   }
   root.for_each_member([&](std::string_view key, DomNode node) {
     if (key != "kind" && key != "apiVersion") return true;
@@ -116,7 +116,7 @@ Result<TypeMeta> JsonDocument::type() const {
     (key == "kind" ? type.kind : type.api_version) = node.text();
     return true;
   });
-  if (!fault.empty()) return Status(Code::bad_request, fault);
+  if (!failure.empty()) return Status(Code::bad_request, failure);
   return type;
 }
 

@@ -23,8 +23,8 @@ enum class Strictness : uint8_t { ignore, warn, strict };
 // The reported problems, for example `unknown field "spec.foo"` or `duplicate field
 // "metadata.name"`.
 struct FieldReport {
-  static constexpr size_t faults_max = 100;
-  std::vector<std::string> faults;
+  static constexpr size_t errors_max = 100;
+  std::vector<std::string> errors;
   // The paths of lists that were sent empty although they are always printed, such as spec.drivers.
   // Kubernetes tells them apart from null. Lists within other lists are not noted.
   std::vector<std::string> empty_lists;

@@ -70,13 +70,13 @@ TEST(JsonFuzz, the_tree_and_the_document_are_read_alike) {
 TEST(JsonFuzz, a_text_is_refused_exactly_when_it_has_a_fault) {
   Fuzz fuzz(3, samples(), {"tru", "-", "01", ".5", "\\", "\t", "e5"});
   fuzz.run(20'000, [&](const std::string& text) {
-    const std::string fault = json::syntax_error(text);
+    const std::string error = json::syntax_error(text);
     const auto tree = json::parse(text);
-    if (!fault.empty()) {
-      ASSERT_EQ(tree.status().message(), fault) << text;
+    if (!error.empty()) {
+      ASSERT_EQ(tree.status().message(), error) << text;
     }
     if (tree.ok()) {
-      ASSERT_EQ(fault, "") << text;
+      ASSERT_EQ(error, "") << text;
     }
   });
 }

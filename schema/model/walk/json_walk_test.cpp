@@ -70,7 +70,7 @@ TEST(JsonWalk, unknown_and_repeated_members_are_reported_with_their_paths) {
   Box box(Sample::descriptor());
   FieldReport report;
   EXPECT_EQ(decode_json(text, box.type(), box.get(), {Strictness::warn}, &report), Status());
-  EXPECT_EQ(report.faults,
+  EXPECT_EQ(report.errors,
             (std::vector<std::string>{
                 R"(unknown field "foo")", R"(duplicate field "metadata.labels.a")",
                 R"(duplicate field "metadata.name")", R"(unknown field "spec.containers[1].bar")",

@@ -103,8 +103,8 @@ constexpr const char* config_key_words =
     "or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')";
 
 // `whole` is the beginning of Kubernetes' message for a name with more than one slash.
-Faults qualified(std::string_view name, const char* whole) {
-  Faults faults;
+FieldErrors qualified(std::string_view name, const char* whole) {
+  FieldErrors errors;
   const size_t slash = name.find('/');
   if (slash != std::string_view::npos && name.find('/', slash + 1) != std::string_view::npos)
     return {std::string(whole) + name_part_words +
@@ -112,86 +112,86 @@ Faults qualified(std::string_view name, const char* whole) {
   if (slash != std::string_view::npos) {
     const std::string_view prefix = name.substr(0, slash);
     if (prefix.empty())
-      faults.push_back("prefix part must be non-empty");
+      errors.push_back("prefix part must be non-empty");
     else
-      for (const std::string& fault : check_dns1123_subdomain(prefix))
-        faults.push_back("prefix part " + fault);
+      for (const std::string& error : check_dns1123_subdomain(prefix))
+        errors.push_back("prefix part " + error);
     name.remove_prefix(slash + 1);
   }
   if (name.empty())
-    faults.push_back("name part must be non-empty");
+    errors.push_back("name part must be non-empty");
   else if (name.size() > 63)
-    faults.push_back("name part must be no more than 63 bytes");
-  if (!is_name_part(name)) faults.push_back(std::string("name part") + name_part_words);
-  return faults;
+    errors.push_back("name part must be no more than 63 bytes");
+  if (!is_name_part(name)) errors.push_back(std::string("name part") + name_part_words);
+  return errors;
 }
 
 }  // namespace
 
-Faults check_dns1123_label(std::string_view name) {
-  Faults faults;
-  if (name.size() > 63) faults.push_back(longer_than(63));
-  if (!is_label(name)) faults.push_back(is_subdomain(name) ? "must not contain dots" : label_words);
-  return faults;
+FieldErrors check_dns1123_label(std::string_view name) {
+  FieldErrors errors;
+  if (name.size() > 63) errors.push_back(longer_than(63));
+  if (!is_label(name)) errors.push_back(is_subdomain(name) ? "must not contain dots" : label_words);
+  return errors;
 }
 
-Faults check_dns1123_subdomain(std::string_view name) {
-  Faults faults;
-  if (name.size() > 253) faults.push_back(longer_than(253));
-  if (!is_subdomain(name)) faults.push_back(subdomain_words);
-  return faults;
+FieldErrors check_dns1123_subdomain(std::string_view name) {
+  FieldErrors errors;
+  if (name.size() > 253) errors.push_back(longer_than(253));
+  if (!is_subdomain(name)) errors.push_back(subdomain_words);
+  return errors;
 }
 
-Faults check_dns1035_label(std::string_view name) {
-  Faults faults;
-  if (name.size() > 63) faults.push_back(longer_than(63));
-  if (!is_label(name) || !lower(name.front())) faults.push_back(dns1035_words);
-  return faults;
+FieldErrors check_dns1035_label(std::string_view name) {
+  FieldErrors errors;
+  if (name.size() > 63) errors.push_back(longer_than(63));
+  if (!is_label(name) || !lower(name.front())) errors.push_back(dns1035_words);
+  return errors;
 }
 
-Faults check_qualified_name(std::string_view name) {
+FieldErrors check_qualified_name(std::string_view name) {
   return qualified(name, "a qualified name");
 }
-Faults check_label_key(std::string_view key) {
+FieldErrors check_label_key(std::string_view key) {
   return qualified(key, "a valid label key");
 }
 
-Faults check_label_value(std::string_view value) {
-  Faults faults;
-  if (value.size() > 63) faults.push_back("must be no more than 63 bytes");
-  if (!value.empty() && !is_name_part(value)) faults.push_back(label_value_words);
-  return faults;
+FieldErrors check_label_value(std::string_view value) {
+  FieldErrors errors;
+  if (value.size() > 63) errors.push_back("must be no more than 63 bytes");
+  if (!value.empty() && !is_name_part(value)) errors.push_back(label_value_words);
+  return errors;
 }
 
-Faults check_config_key(std::string_view key) {
-  Faults faults;
-  if (key.size() > 253) faults.push_back(longer_than(253));
+FieldErrors check_config_key(std::string_view key) {
+  FieldErrors errors;
+  if (key.size() > 253) errors.push_back(longer_than(253));
   const auto inside = [](char c) { return letter_or_digit(c) || c == '-' || c == '_' || c == '.'; };
-  if (!shaped(key, inside, inside)) faults.push_back(config_key_words);
-  if (key == ".") faults.push_back("must not be '.'");
+  if (!shaped(key, inside, inside)) errors.push_back(config_key_words);
+  if (key == ".") errors.push_back("must not be '.'");
   if (key == "..")
-    faults.push_back("must not be '..'");
+    errors.push_back("must not be '..'");
   else if (key.starts_with(".."))
-    faults.push_back("must not start with '..'");
-  return faults;
+    errors.push_back("must not start with '..'");
+  return errors;
 }
 
-Faults check_port_name(std::string_view name) {
-  Faults faults;
-  if (name.size() > 15) faults.push_back(longer_than(15));
+FieldErrors check_port_name(std::string_view name) {
+  FieldErrors errors;
+  if (name.size() > 15) errors.push_back(longer_than(15));
   const auto inside = [](char c) { return lower_or_digit(c) || c == '-'; };
   if (!std::all_of(name.begin(), name.end(), inside))
-    faults.push_back("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+    errors.push_back("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (std::none_of(name.begin(), name.end(), lower))
-    faults.push_back("must contain at least one letter (a-z)");
+    errors.push_back("must contain at least one letter (a-z)");
   if (name.find("--") != std::string_view::npos)
-    faults.push_back("must not contain consecutive hyphens");
+    errors.push_back("must not contain consecutive hyphens");
   if (!name.empty() && (name.front() == '-' || name.back() == '-'))
-    faults.push_back("must not begin or end with a hyphen");
-  return faults;
+    errors.push_back("must not begin or end with a hyphen");
+  return errors;
 }
 
-Faults check_environment_name(std::string_view name) {
+FieldErrors check_environment_name(std::string_view name) {
   const auto inside = [](char c) { return c >= ' ' && c <= '~' && c != '='; };
   if (shaped(name, inside, inside)) return {};
   return {
@@ -199,7 +199,7 @@ Faults check_environment_name(std::string_view name) {
       "than '='"};
 }
 
-Faults check_header_name(std::string_view name) {
+FieldErrors check_header_name(std::string_view name) {
   const auto inside = [](char c) { return letter_or_digit(c) || c == '-'; };
   if (shaped(name, inside, inside)) return {};
   return {
@@ -207,7 +207,7 @@ Faults check_header_name(std::string_view name) {
       "'X-Header-Name', regex used for validation is '[-A-Za-z0-9]+')"};
 }
 
-Faults check_ip(std::string_view text) {
+FieldErrors check_ip(std::string_view text) {
   if (const auto bytes = address_bytes(text)) {
     if (bytes->size() == 16 && bytes->starts_with(mapped_prefix))
       return {"must not be an IPv4-mapped IPv6 address"};
@@ -217,7 +217,7 @@ Faults check_ip(std::string_view text) {
   return {"must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"};
 }
 
-Faults check_cidr(std::string_view text) {
+FieldErrors check_cidr(std::string_view text) {
   const std::string plain = without_leading_zeros(text);
   const size_t slash = plain.find('/');
   const auto bytes = slash == plain.npos ? std::nullopt : address_bytes(plain.substr(0, slash));
@@ -234,19 +234,19 @@ Faults check_cidr(std::string_view text) {
   return {};
 }
 
-Faults check_path_segment(std::string_view name) {
-  Faults faults;
+FieldErrors check_path_segment(std::string_view name) {
+  FieldErrors errors;
   if (name == "." || name == "..") return {"may not be '" + std::string(name) + "'"};
   for (const char* part : {"/", "%"})
     if (name.find(part) != std::string_view::npos)
-      faults.push_back("may not contain '" + std::string(part) + "'");
-  return faults;
+      errors.push_back("may not contain '" + std::string(part) + "'");
+  return errors;
 }
 
-Faults check_format(std::string_view format, std::string_view text) {
+FieldErrors check_format(std::string_view format, std::string_view text) {
   struct Row {
     std::string_view name;
-    Faults (*check)(std::string_view);
+    FieldErrors (*check)(std::string_view);
   };
   static constexpr Row rows[] = {{"dns1123-label", check_dns1123_label},
                                  {"dns1123-subdomain", check_dns1123_subdomain},

@@ -20,31 +20,31 @@ class Parser {
     if (token_.empty()) return requirements;
     for (;;) {
       if (token_ != "!" && !is_word())
-        return fault("found '" + token_ + "', expected: !, identifier, or 'end of string'");
+        return error("found '" + token_ + "', expected: !, identifier, or 'end of string'");
       LabelRequirement requirement;
-      if (!one(requirement)) return fault("unable to parse requirement: " + fault_);
+      if (!one(requirement)) return error("unable to parse requirement: " + error_);
       requirements.push_back(std::move(requirement));
       if (requirements.size() > query_requirements_max)
-        return fault("a label selector may have at most " + std::to_string(query_requirements_max) +
+        return error("a label selector may have at most " + std::to_string(query_requirements_max) +
                      " requirements");
       if (token_.empty()) return requirements;
-      if (token_ != ",") return fault("found '" + token_ + "', expected: ',' or 'end of string'");
+      if (token_ != ",") return error("found '" + token_ + "', expected: ',' or 'end of string'");
       advance();
       if (token_ != "!" && !is_word())
-        return fault("found '" + token_ + "', expected: identifier after ','");
+        return error("found '" + token_ + "', expected: identifier after ','");
     }
   }
 
  private:
   static constexpr std::string_view specials = "!=(),<>";
 
-  static Status fault(std::string message) { return {Code::bad_request, std::move(message)}; }
+  static Status error(std::string message) { return {Code::bad_request, std::move(message)}; }
   bool expected(std::string_view what) {
-    fault_ = "found '" + token_ + "', expected: " + std::string(what);
+    error_ = "found '" + token_ + "', expected: " + std::string(what);
     return false;
   }
   bool refuse(std::string why) {
-    fault_ = std::move(why);
+    error_ = std::move(why);
     return false;
   }
   bool is_word() const {
@@ -70,8 +70,8 @@ class Parser {
     if (absent) advance();
     if (!is_word()) return expected("identifier");
     out.key = token_;
-    if (const Faults faults = check_label_key(out.key); !faults.empty())
-      return refuse("<nil>: " + invalid("", schema::quoted(out.key), faults[0]).message);
+    if (const FieldErrors errors = check_label_key(out.key); !errors.empty())
+      return refuse("<nil>: " + invalid("", schema::quoted(out.key), errors[0]).message);
     advance();
     out.op = absent ? Operator::absent : Operator::exists;
     if (absent || token_.empty() || token_ == ",") return true;
@@ -132,15 +132,15 @@ class Parser {
                       invalid("", schema::quoted(value),
                               "for 'Gt', 'Lt' operators, the value must be an integer")
                           .message);
-      if (const Faults faults = check_label_value(value); !faults.empty())
-        return refuse(place + invalid("", schema::quoted(value), faults[0]).message);
+      if (const FieldErrors errors = check_label_value(value); !errors.empty())
+        return refuse(place + invalid("", schema::quoted(value), errors[0]).message);
     }
     return true;
   }
 
   std::string_view rest_;
   std::string token_;
-  std::string fault_;
+  std::string error_;
 };
 
 }  // namespace

@@ -22,7 +22,7 @@ Sample valid() {
   return sample;
 }
 
-std::vector<std::string> faults(const Sample& sample, const Sample* old = nullptr) {
+std::vector<std::string> errors(const Sample& sample, const Sample* old = nullptr) {
   std::vector<std::string> lines;
   for (const Cause& cause : validate(Sample::descriptor(), &sample, old))
     lines.push_back(cause.field + ": " + cause.message);
@@ -48,14 +48,14 @@ TEST(Defaults, are_set_for_unset_fields_at_every_depth) {
 }
 
 TEST(Validate, a_valid_value_has_no_causes) {
-  EXPECT_EQ(faults(valid()), Lines{});
+  EXPECT_EQ(errors(valid()), Lines{});
 }
 
 TEST(Validate, what_is_required_is_missed_with_its_path) {
   Sample sample = valid();
   sample.spec.containers[0].name = "";
-  EXPECT_EQ(faults(sample), Lines{"spec.containers[0].name: Required value"});
-  EXPECT_EQ(faults(Sample()),
+  EXPECT_EQ(errors(sample), Lines{"spec.containers[0].name: Required value"});
+  EXPECT_EQ(errors(Sample()),
             (Lines{"metadata.name: Required value", "spec.containers: Required value"}));
 }
 
@@ -65,7 +65,7 @@ TEST(Validate, values_outside_their_bounds_are_shown) {
   sample.spec.mode = "Odd";
   sample.spec.containers[0].ports = {{.name = "A_b", .containerPort = 70000}};
   EXPECT_EQ(
-      faults(sample),
+      errors(sample),
       (Lines{"spec.replicas: Invalid value: -1: must be greater than or equal to 0",
              "spec.containers[0].ports[0].name: Invalid value: \"A_b\": a lowercase RFC 1123 label "
              "must consist of lower case alphanumeric characters or '-', and must start and end "
@@ -83,7 +83,7 @@ TEST(Validate, repeated_keys_and_set_members_are_duplicates) {
                                      {.containerPort = 1, .protocol = "UDP"},
                                      {.containerPort = 1, .protocol = "TCP"}};
   sample.spec.numbers = {1, 2, 1};
-  EXPECT_EQ(faults(sample), (Lines{"spec.containers[0].ports[2]: Duplicate value: "
+  EXPECT_EQ(errors(sample), (Lines{"spec.containers[0].ports[2]: Duplicate value: "
                                    "{\"containerPort\":1,\"protocol\":\"TCP\"}",
                                    "spec.containers[1].name: Duplicate value: \"c\"",
                                    "spec.numbers[2]: Duplicate value: 1"}));
@@ -93,23 +93,23 @@ TEST(Validate, members_of_one_group_exclude_each_other) {
   Sample sample = valid();
   sample.spec.probe = Port{.containerPort = 1};
   sample.spec.hook = Port{.containerPort = 1};
-  EXPECT_EQ(faults(sample), Lines{"spec.hook: Forbidden: may not specify more than 1 check type"});
+  EXPECT_EQ(errors(sample), Lines{"spec.hook: Forbidden: may not specify more than 1 check type"});
 }
 
 TEST(Validate, what_is_immutable_may_not_change) {
   Sample old = valid(), now = valid();
   old.spec.nodeName = "a";
   now.spec.nodeName = "b";
-  EXPECT_EQ(faults(now, &old), Lines{"spec.nodeName: Invalid value: \"b\": field is immutable"});
-  EXPECT_EQ(faults(old, &old), Lines{});
+  EXPECT_EQ(errors(now, &old), Lines{"spec.nodeName: Invalid value: \"b\": field is immutable"});
+  EXPECT_EQ(errors(old, &old), Lines{});
   now.spec.nodeName = "";
-  EXPECT_EQ(faults(now, &old), Lines{"spec.nodeName: Invalid value: \"\": field is immutable"});
+  EXPECT_EQ(errors(now, &old), Lines{"spec.nodeName: Invalid value: \"\": field is immutable"});
 }
 
 TEST(Validate, causes_are_bounded) {
   Sample sample = valid();
   sample.spec.containers.resize(1000);
-  EXPECT_EQ(faults(sample).size(), causes_max);
+  EXPECT_EQ(errors(sample).size(), causes_max);
 }
 
 TEST(Validate, a_status_names_the_object_and_lists_its_causes) {
@@ -123,7 +123,7 @@ TEST(Validate, a_status_names_the_object_and_lists_its_causes) {
 TEST(Names, are_accepted_and_refused_at_their_edges) {
   EXPECT_TRUE(check_dns1123_label(std::string(63, 'a')).empty());
   EXPECT_EQ(check_dns1123_label(std::string(64, 'a')),
-            Faults{"must be no more than 63 characters"});
+            FieldErrors{"must be no more than 63 characters"});
   for (const char* bad : {"", "-a", "a-", "A", "a.b", "a_b"})
     EXPECT_EQ(check_dns1123_label(bad).size(), 1u) << bad;
   EXPECT_TRUE(check_dns1123_subdomain("a-1.b.c").empty());
@@ -132,14 +132,14 @@ TEST(Names, are_accepted_and_refused_at_their_edges) {
   EXPECT_EQ(check_dns1035_label("1a").size(), 1u);
   EXPECT_TRUE(check_qualified_name("example.com/My_Name.1").empty());
   EXPECT_EQ(check_qualified_name("a b").size(), 1u);
-  EXPECT_EQ(check_qualified_name("/a"), Faults{"prefix part must be non-empty"});
+  EXPECT_EQ(check_qualified_name("/a"), FieldErrors{"prefix part must be non-empty"});
   EXPECT_EQ(check_qualified_name("a/")[0], "name part must be non-empty");
   EXPECT_TRUE(check_label_key("a/b/c")[0].starts_with("a valid label key must consist"));
   EXPECT_TRUE(check_label_value("").empty());
-  EXPECT_EQ(check_label_value(std::string(64, 'a')), Faults{"must be no more than 63 bytes"});
+  EXPECT_EQ(check_label_value(std::string(64, 'a')), FieldErrors{"must be no more than 63 bytes"});
   EXPECT_EQ(check_config_key("..").at(0), "must not be '..'");
   EXPECT_EQ(check_port_name("HTTP").size(), 2u);
-  EXPECT_EQ(check_port_name("80"), Faults{"must contain at least one letter (a-z)"});
+  EXPECT_EQ(check_port_name("80"), FieldErrors{"must contain at least one letter (a-z)"});
   for (const char* ip : {"1.2.3.4", "::1"}) EXPECT_TRUE(check_ip(ip).empty());
   for (const char* ip : {"", "x", "1.2.3", "1.2.3.256"}) EXPECT_FALSE(check_ip(ip).empty());
   for (const char* cidr : {"10.0.0.0/8", "::/0"}) EXPECT_TRUE(check_cidr(cidr).empty());
@@ -186,9 +186,9 @@ const Rules container_rules[] = {
            if (container.ports.empty()) container.ports.emplace_back();
          },
      .validate =
-         [](const void* value, const std::string& path, std::vector<Cause>& faults) {
+         [](const void* value, const std::string& path, std::vector<Cause>& errors) {
            if (static_cast<const Container*>(value)->name == "bad")
-             faults.push_back(forbidden(join_path(path, "name"), "it is bad"));
+             errors.push_back(forbidden(join_path(path, "name"), "it is bad"));
          }},
 };
 

@@ -198,8 +198,8 @@ class Validator {
         !is_reported(path))
       add(not_supported(place, schema::quoted(value), {accepted.begin(), accepted.end()}));
     // Like Kubernetes, this reports errors in a map's values with the path of the map.
-    for (const std::string& fault : check_format(field.format, value))
-      add(invalid(field.shape == Shape::map ? path : place, schema::quoted(value), fault));
+    for (const std::string& error : check_format(field.format, value))
+      add(invalid(field.shape == Shape::map ? path : place, schema::quoted(value), error));
   }
 
   void number(const Field& field, int64_t value, const std::string& place) {
@@ -226,8 +226,8 @@ class Validator {
   void port(const Field& field, const api::IntOrString& value, const std::string& place) {
     if (field.format != "port") return;
     if (value.is_text()) {
-      for (const std::string& fault : check_port_name(value.text()))
-        add(invalid(place, schema::quoted(value.text()), fault));
+      for (const std::string& error : check_port_name(value.text()))
+        add(invalid(place, schema::quoted(value.text()), error));
     } else if (value.number() < 1 || value.number() > port_max) {
       add(invalid(place, value.to_string(), "must be between 1 and 65535, inclusive"));
     }

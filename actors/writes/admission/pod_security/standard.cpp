@@ -33,8 +33,8 @@ std::optional<int> minor_version(std::string_view text) {
 
 class Reader {
  public:
-  Reader(const api::StringMap<std::string>& labels, std::vector<Cause>& faults)
-      : labels_(labels), faults_(faults) {}
+  Reader(const api::StringMap<std::string>& labels, std::vector<Cause>& errors)
+      : labels_(labels), errors_(errors) {}
 
   // Returns whether the level is stated. An invalid one becomes `otherwise`.
   bool read(std::string_view mode, Level otherwise, Standard& standard) {
@@ -59,12 +59,12 @@ class Reader {
 
  private:
   void refuse(const std::string& label, const std::string& value, std::string_view why) {
-    faults_.push_back(
+    errors_.push_back(
         schema::invalid("metadata.labels[" + label + "]", schema::quoted(value), std::string(why)));
   }
 
   const api::StringMap<std::string>& labels_;
-  std::vector<Cause>& faults_;
+  std::vector<Cause>& errors_;
 };
 
 }  // namespace
@@ -75,10 +75,10 @@ std::string Standard::text() const {
 }
 
 // Without a level of its own, `warn` follows a valid level to enforce.
-Policy policy_of(const api::StringMap<std::string>& labels, std::vector<Cause>& faults) {
+Policy policy_of(const api::StringMap<std::string>& labels, std::vector<Cause>& errors) {
   Policy policy;
   if (labels.empty()) return policy;
-  Reader reader(labels, faults);
+  Reader reader(labels, errors);
   const bool enforces = reader.read("enforce", Level::restricted, policy.enforce);
   const auto* enforced = labels.get(std::string(label_prefix) + "enforce");
   const bool is_valid = enforces && level_named(*enforced);

@@ -36,7 +36,7 @@ struct Policy {
 
 // Reads the labels pod-security.kubernetes.io/… of a namespace. Adds a fault for each invalid
 // label; a standard with an invalid level to enforce is restricted.
-Policy policy_of(const api::StringMap<std::string>& labels, std::vector<Cause>& faults);
+Policy policy_of(const api::StringMap<std::string>& labels, std::vector<Cause>& errors);
 
 struct Violation {
   std::string reason;  // "privileged"

@@ -6,8 +6,8 @@ namespace {
 // The questions of one inquiry. Belongs to the actor.
 struct Round : std::enable_shared_from_this<Round> {
   // Not owned: the asker's own thread may release the round, and cannot join itself.
-  Asker* asker = nullptr;
-  std::shared_ptr<Inquiry> inquiry;
+  WebhookDispatcher* webhook_dispatcher = nullptr;
+  std::shared_ptr<WebhookCalls> webhook_calls;
   Reentry back;
   std::function<void()> then;
   std::vector<Question> waiting;
@@ -20,7 +20,7 @@ struct Round : std::enable_shared_from_this<Round> {
       waiting.pop_back();
       ++under_way;
       const std::string id = next.id;
-      asker->ask(std::move(next), [self = shared_from_this(), id](Response response) {
+      webhook_dispatcher->ask(std::move(next), [self = shared_from_this(), id](Response response) {
         self->back.post([self, id, response = std::move(response)] { self->note(id, response); },
                         "webhook");
       });
@@ -28,7 +28,7 @@ struct Round : std::enable_shared_from_this<Round> {
   }
 
   void note(const std::string& id, const Response& response) {
-    inquiry->answer(id, response);
+    webhook_calls->answer(id, response);
     --under_way;
     go_on();
   }
@@ -36,12 +36,13 @@ struct Round : std::enable_shared_from_this<Round> {
 
 }  // namespace
 
-void ask_all(const std::shared_ptr<Asker>& asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
+void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
+             std::shared_ptr<WebhookCalls> webhook_calls, Reentry back,
              std::function<void()> then) {
   auto round = std::make_shared<Round>();
-  round->asker = asker.get();
-  round->waiting = inquiry->take_questions();
-  round->inquiry = std::move(inquiry);
+  round->webhook_dispatcher = webhook_dispatcher.get();
+  round->waiting = webhook_calls->take_questions();
+  round->webhook_calls = std::move(webhook_calls);
   round->back = std::move(back);
   round->then = std::move(then);
   round->go_on();

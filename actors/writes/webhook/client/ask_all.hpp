@@ -15,7 +15,7 @@ inline constexpr size_t questions_at_once_max = 64;  // for each inquiry
 // Asks all open questions, adds the answers to the inquiry, and then calls `then`. The inquiry is
 // used only in the actor that `back` leads to, which must be the caller. The asker must outlive
 // that actor.
-void ask_all(const std::shared_ptr<Asker>& asker, std::shared_ptr<Inquiry> inquiry, Reentry back,
-             std::function<void()> then);
+void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
+             std::shared_ptr<WebhookCalls> webhook_calls, Reentry back, std::function<void()> then);
 
 }  // namespace shoal::webhook

@@ -23,7 +23,7 @@ namespace shoal::webhook {
 inline constexpr size_t servers_max = 64;  // with open connections
 inline constexpr size_t calls_max = 1024;  // that wait for an answer
 
-class WebhookClient final : public Asker {
+class WebhookClient final : public WebhookDispatcher {
  public:
   // Gets the URL and the reason of each call that fails. Called on any thread.
   using OnFailed = std::function<void(const std::string& url, const std::string& why)>;

@@ -40,8 +40,8 @@ Result<Texts> publish_context(const SetUpInput& in) {
     if (const auto others = controllers::attachments_of(in.view, unique); !others.empty())
       return Status(Code::timeout, "Multi-Attach error: the volume is still attached to node " +
                                        others[0]->spec.nodeName);
-  } else if (attachment->status.attached && !controllers::is_going(attachment->metadata) && node &&
-             std::ranges::count(node->status.volumesInUse, unique) &&
+  } else if (attachment->status.attached && !controllers::is_terminating(attachment->metadata) &&
+             node && std::ranges::count(node->status.volumesInUse, unique) &&
              std::ranges::count(node->status.volumesAttached, unique,
                                 &core::AttachedVolume::name)) {
     return attachment->status.attachmentMetadata;

@@ -35,7 +35,7 @@ Result<objects::Typed<core::PersistentVolume>> bound_volume(const objects::View&
   if (volume.ephemeral && !controllers::controlled_by(claim->metadata, pod.metadata.uid))
     return error("was not created for this pod");
   // A pod that has already started keeps its claim, and needs it when a container restarts.
-  if (controllers::is_going(claim->metadata) && pod.status.podIP.empty())
+  if (controllers::is_terminating(claim->metadata) && pod.status.podIP.empty())
     return error("is being deleted");
   const auto bound = view.get<core::PersistentVolume>("", claim->spec.volumeName);
   if (claim->status.phase != "Bound" || !bound || !controllers::is_reserved_for(*bound, *claim))
