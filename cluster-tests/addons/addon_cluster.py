@@ -15,8 +15,10 @@ from pathlib import Path
 from types import ModuleType
 from urllib.parse import urlencode
 
-from api import Api
-from containers import ROOT, ContainerCluster, is_ready, until
+from harness.api import Api
+from harness.containers import ContainerCluster, is_ready
+from harness.programs import ROOT
+from harness.waiting import until
 
 SLOW_S = 600  # for programs that are compiled without optimization, on a busy machine
 

@@ -3,6 +3,9 @@ import json
 import sys
 from pathlib import Path
 
+from harness.programs import ROOT
+
+sys.path.append(str(ROOT / "cluster-tests"))
 from conformance import suite
 
 HERE = Path(__file__).resolve().parent

@@ -8,10 +8,12 @@ import sys
 import tempfile
 import time
 
-from local import API_PORT, PEER_PORT, ROOT, Cluster
+from harness.local_cluster import API_PORT, PEER_PORT
+from harness.measuring import measured_cluster
+from harness.programs import ROOT
 
-sys.path.insert(0, os.path.join(ROOT, "tools/demo"))
-from api_client import Access, Api  # noqa: E402
+sys.path.append(str(ROOT / "tools/demo"))
+from api_client import Access, Api
 
 NEVER_TWICE = 10**12  # so many keys that each write makes an object
 WAIT_S = 600
@@ -32,7 +34,7 @@ def table(result):
 
 def load_words(cluster, args, *words):
     leader = cluster.leader()
-    return [cluster.shoal, "enter", "--name", cluster.name, "--", os.path.join(args.programs, "shoal-store-load"),
+    return [*cluster.command("enter"), "--", os.path.join(args.programs, "shoal-store-load"),
             "shoal", "--address", f"{leader['address']}:{PEER_PORT}", "--node", leader["name"],
             "--data-dir", cluster.data_dir(leader["name"]), *map(str, words)]
 
@@ -67,13 +69,13 @@ def raft_of(cluster, node):
 
 def restart(args):
     """From SIGKILL of a follower's shoald until it answers again with all that was applied before."""
-    with Cluster(args.name, 3, args.programs) as cluster:
+    with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.restart)
         leader = cluster.leader()["name"]
-        node = next(each["name"] for each in cluster.nodes if each["name"] != leader)
+        node = next(each["name"] for each in cluster.nodes.values() if each["name"] != leader)
         before = raft_of(cluster, node)["log"]["applied"]
         began = time.monotonic()
-        subprocess.run([cluster.shoal, "kill", "--name", cluster.name, "--process", node], check=True)
+        cluster.shoal("kill", "--process", node)
         answered = None
         while time.monotonic() < began + WAIT_S:
             found = raft_of(cluster, node)
@@ -89,9 +91,9 @@ def restart(args):
 def settle(cluster):
     """Until the servers rest: what was written before has been flushed and merged."""
     for _ in range(60):
-        before = sum(each.cpu_s() for each in cluster.processes)
+        before = sum(each.cpu_s() for each in cluster.servers())
         time.sleep(1)
-        if sum(each.cpu_s() for each in cluster.processes) - before < REST_CORES:
+        if sum(each.cpu_s() for each in cluster.servers()) - before < REST_CORES:
             return
 
 
@@ -100,9 +102,9 @@ class NewNode:
 
     def __init__(self, cluster, args):
         self.folder = tempfile.mkdtemp(prefix="bench-store-", dir="/var/lib")
-        at, first = cluster.address("n3"), cluster.address("n1")
+        at, first = cluster.nodes["n3"]["address"], cluster.nodes["n1"]["address"]
         token = os.path.join(cluster.data_dir("n1"), "join-token")
-        command = [cluster.shoal, "enter", "--name", cluster.name, "--node", "n3", "--",
+        command = [*cluster.command("enter"), "--node", "n3", "--",
                    os.path.join(args.programs, "shoald"), "--no-guard", "--name", "n4", "--runtime", "simulated",
                    "--data-dir", self.folder + "/data", "--listen-api", f"{at}:{API_PORT + 1000}",
                    "--listen-peer", f"{at}:{PEER_PORT + 1000}", "--advertise", at, "--pod-cidr", "10.244.250.0/24",
@@ -119,7 +121,7 @@ class NewNode:
 def snapshot(args):
     """From the start of a new node until it has the state, and what writes meanwhile took beside those before."""
     value = 16 * 1024
-    with Cluster(args.name, 3, args.programs) as cluster:
+    with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.snapshot_mb * 1_000_000 // value, value)
         settle(cluster)
         quiet = load(cluster, args, "--clients", 16, "--seconds", 3)
@@ -149,23 +151,23 @@ def wait_for(cluster, node, goal, began):
 
 def disk(args):
     """What the three servers send to the disk for each byte of value, until all of it has been flushed."""
-    with Cluster(args.name, 3, args.programs) as cluster:
-        before = sum(p.written_bytes() for p in cluster.processes)
+    with measured_cluster(args.name, 3, args.programs) as cluster:
+        before = sum(p.written_bytes() for p in cluster.servers())
         made = load(cluster, args, "--clients", 256, "--seconds", 20)["total"]
         time.sleep(5)
-        written = sum(p.written_bytes() for p in cluster.processes) - before
+        written = sum(p.written_bytes() for p in cluster.servers()) - before
     return {"writes": made, "payload_mb": round(made * 256 / 1e6, 1), "written_mb_all_three": round(written / 1e6, 1),
             "bytes_per_byte_of_one_replica": round(written / 3 / (made * 256), 2)}
 
 
 def memory(args):
     """How much larger a replica becomes with each 100,000 objects of 256 bytes."""
-    with Cluster(args.name, 3, args.programs) as cluster:
+    with measured_cluster(args.name, 3, args.programs) as cluster:
         fill(cluster, args, 20_000)  # buffers that exist whatever is stored
         time.sleep(3)
-        before = [p.resident_mb() for p in cluster.processes]
+        before = [p.resident_mb() for p in cluster.servers()]
         made = fill(cluster, args, 200_000)
         time.sleep(3)
-        grown = [p.resident_mb() - was for p, was in zip(cluster.processes, before)]
+        grown = [p.resident_mb() - was for p, was in zip(cluster.servers(), before)]
     return {"objects": made, "mb_per_100000_objects": [round(each * 100_000 / made, 1) for each in grown],
             "resident_mb_before": [round(each, 1) for each in before]}

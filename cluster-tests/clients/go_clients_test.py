@@ -7,11 +7,9 @@ import os
 import pathlib
 import signal
 import subprocess
-import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "process"))
-import group  # noqa: E402
+from harness import group
 
 PROGRAMS = os.environ["PROGRAMS"]
 TIMEOUT_S = 300
@@ -55,7 +53,7 @@ class GoClients(group.Group):
         time.sleep(DISTURBED_S / 3)
         self.assertIsNone(client.poll(), "the client has ended too early")
         self.nodes[self.leading].end(signal.SIGKILL)
-        self.await_true("another node leads", lambda: self.leader(self.at) != self.leading)
+        self.until("another node leads", lambda: self.leader(self.at) != self.leading)
         self.start(self.leading)
         self.await_success(client, log)
 

@@ -12,13 +12,12 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import unittest
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
-sys.path.insert(0, str(TESTS / "process"))
-import shoald_node  # noqa: E402
+from harness import shoald_node
+from harness.waiting import PATIENCE_S
 
 LABEL = "pod-security.kubernetes.io/"
 
@@ -37,7 +36,7 @@ class PodSecurityTest(unittest.TestCase):
         self.addCleanup(node.end, signal.SIGKILL)
         self.client = node.start("--init", "--api-only", "--unsafe-no-fsync").ready()
         self.link = http.client.HTTPSConnection(self.client.host, context=self.client.tls,
-                                                timeout=shoald_node.PATIENCE_S)
+                                                timeout=PATIENCE_S)
         self.addCleanup(self.link.close)
 
     def namespace(self, mode, level, version):

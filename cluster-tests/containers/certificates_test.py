@@ -3,7 +3,9 @@ import base64
 import json
 
 from suite import ContainerTest, main
-from containers import Refused, pod, until
+from harness.api import Refused
+from harness.containers import pod
+from harness.waiting import until
 
 GROUP = "/apis/certificates.k8s.io/v1"
 REQUESTS = GROUP + "/namespaces/default/podcertificaterequests"

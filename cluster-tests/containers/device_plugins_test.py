@@ -4,7 +4,8 @@ import subprocess
 from pathlib import Path
 
 from suite import ContainerTest, main
-from containers import IDLE, PODS, pod, until
+from harness.containers import IDLE, PODS, pod
+from harness.waiting import until
 
 GPU = "fake.test/gpu"
 

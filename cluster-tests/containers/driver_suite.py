@@ -1,6 +1,7 @@
 """What the tests of drivers share. They play the sidecars that attach, provision and resize."""
 import suite
-from containers import DEFAULT, IDLE, PODS, pod, until
+from harness.containers import DEFAULT, IDLE, PODS, pod
+from harness.waiting import until
 
 STORAGE, RESOURCE = "/apis/storage.k8s.io/v1", "/apis/resource.k8s.io/v1"
 CLAIMS, VOLUMES = f"{DEFAULT}/persistentvolumeclaims", "/api/v1/persistentvolumes"

@@ -5,8 +5,9 @@ import subprocess
 from pathlib import Path
 
 import suite
-from api import Refused
-from containers import DEFAULT, IDLE, PODS, pod, until
+from harness.api import Refused
+from harness.containers import DEFAULT, IDLE, PODS, pod
+from harness.waiting import until
 
 from driver_suite import ATTACHMENTS, CLAIM, CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 DRIVER = "fake.test"

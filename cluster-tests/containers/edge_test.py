@@ -1,6 +1,7 @@
 """Logs, exec, DNS and Services between two edge nodes, also while the only replica is down."""
 import suite
-from containers import DEFAULT, pod, until
+from harness.containers import DEFAULT, pod
+from harness.waiting import until
 
 
 class Edge(suite.ContainerTest):

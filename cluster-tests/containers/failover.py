@@ -1,8 +1,9 @@
 """A Deployment behind a Service, and what happens to it when a node is killed. For tests and benchmarks."""
 import time
 
-from api import Api
-from containers import pod, until
+from harness.api import Api
+from harness.containers import pod
+from harness.waiting import until
 
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelector=kubernetes.io/service-name%3Dweb"
 

@@ -3,7 +3,8 @@ import json
 import socket
 
 from suite import ContainerTest, main
-from containers import IDLE, container, pod, until
+from harness.containers import IDLE, container, pod
+from harness.waiting import until
 
 STATUS = "grep -E '^({}):' /proc/self/status | cut -f2"
 MEMORY_LIMIT = "cat /sys/fs/cgroup/memory/memory.limit_in_bytes /sys/fs/cgroup/memory.max 2>/dev/null"

@@ -3,7 +3,8 @@ import subprocess
 import tempfile
 
 from suite import ContainerTest, main
-from containers import container, pod, until
+from harness.containers import container, pod
+from harness.waiting import until
 
 
 def has_recovered(node):

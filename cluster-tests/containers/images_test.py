@@ -9,7 +9,9 @@ import threading
 from types import SimpleNamespace
 
 from suite import ContainerTest, main
-from containers import BUSYBOX, PODS, ROOT, pod, until
+from harness.containers import BUSYBOX, PODS, pod
+from harness.programs import ROOT
+from harness.waiting import until
 
 images = SimpleNamespace(**runpy.run_path(ROOT / "tools/images"))
 REGISTRY = "127.0.0.1:5001"

@@ -4,8 +4,9 @@ import os
 import signal
 
 from suite import ContainerTest, main
-from api import process_runs
-from containers import PODS, is_ready, pod, until
+from harness.containers import PODS, is_ready, pod
+from harness.processes import process_runs
+from harness.waiting import until
 
 # The counter writes only while the file "go" exists, and records how far it is.
 COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"

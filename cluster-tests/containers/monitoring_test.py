@@ -4,7 +4,9 @@ import re
 import subprocess
 
 from suite import ContainerTest, main
-from containers import DEFAULT, IDLE, ROOT, pod, until
+from harness.containers import DEFAULT, IDLE, pod
+from harness.programs import ROOT
+from harness.waiting import until
 
 MONITORING = ROOT / "tools/monitoring"
 OF_POD, OF_CLAIM = {"namespace": "default", "pod": "web"}, {"namespace": "default", "persistentvolumeclaim": "data"}

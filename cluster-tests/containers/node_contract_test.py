@@ -4,7 +4,8 @@ import os
 import signal
 
 from suite import ContainerTest, main
-from containers import DEFAULT, IDLE, pod, until
+from harness.containers import DEFAULT, IDLE, pod
+from harness.waiting import until
 
 POLICIES = "/apis/networking.k8s.io/v1/namespaces/{}/networkpolicies"
 

@@ -5,7 +5,8 @@ from pathlib import Path
 
 from suite import ContainerTest, main
 import failover
-from containers import PODS, pod, until
+from harness.containers import PODS, pod
+from harness.waiting import until
 
 
 class Nodes(ContainerTest):

@@ -3,7 +3,8 @@ import os
 from pathlib import Path
 
 from suite import ContainerTest, main
-from containers import BUSYBOX, IDLE, container, pod, until
+from harness.containers import BUSYBOX, IDLE, container, pod
+from harness.waiting import until
 
 NODE = "/api/v1/nodes/n1"
 MEMORY = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")

@@ -20,8 +20,10 @@ import time
 import websocket
 
 from suite import ContainerTest, main
-from api import pids_of
-from containers import BUSYBOX, DEFAULT, PODS, ROOT, WAIT_S, pod, until
+from harness.containers import BUSYBOX, DEFAULT, PODS, pod
+from harness.processes import pids_of
+from harness.programs import ROOT
+from harness.waiting import PATIENCE_S, until
 
 SERVER = "echo started; head -c 8000000 /dev/urandom > /tmp/big; exec httpd -f -p 127.0.0.1:80 -h /tmp"
 PROTOCOLS = {"WebSocket": "true", "SPDY": "false"}
@@ -47,7 +49,7 @@ class Streams(ContainerTest):
             **{"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **files},
             env={**os.environ, "KUBECTL_REMOTE_COMMAND_WEBSOCKETS": PROTOCOLS[protocol],
                  "KUBECTL_PORT_FORWARD_WEBSOCKETS": PROTOCOLS[protocol]})
-        limit = threading.Timer(WAIT_S, process.kill)
+        limit = threading.Timer(PATIENCE_S, process.kill)
         limit.start()
         self.addCleanup(process.__exit__, None, None, None)
         self.addCleanup(process.kill)
@@ -121,7 +123,7 @@ class Streams(ContainerTest):
             process = self.start("port-forward", "-v6", "--address=127.0.0.1", "far", ":80", protocol=protocol)
             address = process.stdout.readline().split()[2].decode()
             for _ in range(2):
-                link = http.client.HTTPConnection(address, timeout=WAIT_S)
+                link = http.client.HTTPConnection(address, timeout=PATIENCE_S)
                 link.request("GET", "/big")
                 self.assertEqual(hashlib.md5(link.getresponse().read()).hexdigest(), expected)
             process.kill()
@@ -129,7 +131,7 @@ class Streams(ContainerTest):
 
     def messages(self, path, subprotocol, *sent):
         host = self.cluster.nodes[self.entry]["api"].split("//")[1]
-        socket = websocket.create_connection(f"wss://{host}{PODS}/far/{path}", WAIT_S, subprotocols=[subprotocol],
+        socket = websocket.create_connection(f"wss://{host}{PODS}/far/{path}", PATIENCE_S, subprotocols=[subprotocol],
                                              sslopt={"context": self.cluster.api.tls}, http_no_proxy=["*"])
         self.addCleanup(socket.shutdown)
         for message in sent:
@@ -198,7 +200,7 @@ class Streams(ContainerTest):
         self.cluster.wait_ready("attached")
         sessions.append(self.start("attach", "-qi", "attached"))
         log, forward = self.start("logs", "-f", "attached"), self.start("port-forward", "--address=127.0.0.1", "far", ":80")
-        link = http.client.HTTPConnection(forward.stdout.readline().split()[2].decode(), timeout=WAIT_S)
+        link = http.client.HTTPConnection(forward.stdout.readline().split()[2].decode(), timeout=PATIENCE_S)
         for session in sessions:
             self.assert_echoes(session)
         self.assertEqual(log.stdout.readline(), b"echo\n")

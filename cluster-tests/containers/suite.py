@@ -5,11 +5,10 @@
 import glob
 import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "process"))
-from api import pids_of
-from containers import ContainerCluster, until
+from harness.containers import ContainerCluster
+from harness.processes import pids_of
+from harness.waiting import until
 
 # Each command prints one line for each thing that belongs to a pod.
 REMAINS = """

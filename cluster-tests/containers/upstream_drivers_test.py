@@ -3,7 +3,8 @@ import json
 import os
 
 import suite
-from containers import DEFAULT, pod, until
+from harness.containers import DEFAULT, pod
+from harness.waiting import until
 from driver_suite import CLAIMS, RESOURCE, SECRET, STORAGE, VOLUMES, DriverTest, user
 
 

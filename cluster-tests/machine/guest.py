@@ -16,9 +16,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "process"))
-from api import pids_of
-from containers import ROOT, until
+from harness.processes import pids_of
+from harness.programs import ROOT
+from harness.waiting import until
 
 CACHE = ROOT / ".cache/machine"
 ADDRESS = "10.0.2.15"

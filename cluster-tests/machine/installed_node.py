@@ -2,8 +2,9 @@
 import tempfile
 
 from guest import ADDRESS, CACHE, ROOT, output
-from api import Api, tls_of
-from containers import BUSYBOX, DEFAULT, ContainerCluster, is_ready, until
+from harness.api import Api, tls_of
+from harness.containers import BUSYBOX, ContainerCluster, DEFAULT, is_ready
+from harness.waiting import until
 
 DATA = "/var/lib/shoal"
 SYSTEMD_CGROUP = """

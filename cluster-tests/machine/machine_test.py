@@ -3,7 +3,8 @@ import re
 import unittest
 
 from guest import Guest
-from containers import DEFAULT, IDLE, pod, until
+from harness.containers import DEFAULT, IDLE, pod
+from harness.waiting import until
 from installed_node import DATA, SYSTEMD_CGROUP, InstalledNode
 
 MI = 1 << 20

@@ -10,10 +10,9 @@ import signal
 import socket
 import subprocess
 
-import api
-import group
-from group import await_true
-from shoald_node import PATIENCE_S, USAGE, Node
+from harness import api, group
+from harness.shoald_node import Node, USAGE
+from harness.waiting import PATIENCE_S, until
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 ACCOUNTS = "/api/v1/namespaces/default/serviceaccounts"
@@ -65,14 +64,14 @@ class Tokens(Access):
         self.assertIn(f"shoald --join 127.0.0.1:{self.nodes['n1'].peer_port} --token-file", made.stderr)
         self.start("n2", *self.through("n1", token)).ready()
         self.start("n3", *self.through("n2", token)).ready()
-        self.await_true("three vote", lambda: len(self.voters()) == 3)
+        self.until("three vote", lambda: len(self.voters()) == 3)
         self.nodes["n1"].end(signal.SIGKILL)
         self.start("n4", *self.through("n3", token)).ready()
         self.start("n5", *self.through("n2", self.token("n4")[1])).ready()
         kubeconfig = self.save("kubeconfig", self.on("n5", "kubeconfig"))
         self.assertIn(f"https://127.0.0.1:{self.nodes['n5'].api_port}", kubeconfig.read_text())
         self.assertRegex(self.must("raft", "status", kubeconfig=kubeconfig), "n1 +does not answer")
-        await_true("n1 is removed", lambda: shoal("raft", "remove", "n1", kubeconfig=kubeconfig).returncode == 0)
+        until("n1 is removed", lambda: shoal("raft", "remove", "n1", kubeconfig=kubeconfig).returncode == 0)
         secret = made.stdout.split(".")[3].encode()
         for file in pathlib.Path(self.folder).glob("n[12]*/**/*"):
             self.assertFalse(file.is_file() and secret in file.read_bytes(), file)
@@ -81,7 +80,7 @@ class Tokens(Access):
         (revoked, revoked_file), (kept, kept_file) = self.token("n1"), self.token("n1", "--ttl", "30d")
         expired, expired_file = self.token("n1", "--ttl", "1s")
         self.on("n1", "token", "revoke", revoked)
-        await_true("it expires", lambda: expired not in self.listed("n1"))
+        until("it expires", lambda: expired not in self.listed("n1"))
         self.assertEqual((True, False), (kept in self.listed("n1"), revoked in self.listed("n1")))
         for file in (revoked_file, expired_file):
             self.check_refused(self.through("n1", file), "shoal token create")
@@ -99,10 +98,10 @@ class Tokens(Access):
         (_, for_witness), (_, for_edge) = self.token("n1", "--role", "witness"), self.token("n1", "--role", "edge")
         self.check_refused(self.through("n1", for_witness), "admits only a witness")
         members = self.nodes["n1"].data / "identity/members"
-        await_true("n1 has saved the members", members.exists)
+        until("n1 has saved the members", members.exists)
         only_n1 = members.read_bytes()
         witness = self.start("w", "--witness", *self.through("n1", for_witness))
-        self.await_true("the witness answers", lambda: "w" in self.statuses())
+        self.until("the witness answers", lambda: "w" in self.statuses())
         self.start("e", *self.through("w", for_edge)).ready()  # without --edge, and through a witness
         self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
         self.assertNotIn("refused a message", self.nodes["n1"].log.read_text())
@@ -140,7 +139,7 @@ class Commands(Access):
 
     def test_every_command_works_on_any_node_and_with_a_kubeconfig(self):
         self.grow(2)
-        self.await_true("a pod exists", lambda: self.client.call("POST", "/api/v1/namespaces/default/pods", {
+        self.until("a pod exists", lambda: self.client.call("POST", "/api/v1/namespaces/default/pods", {
             "metadata": {"name": "idle"}, "spec": {"containers": [{"name": "c", "image": "a"}]}}))
         config = self.save("shoald.conf", f"# a node\nmanage-network = true\ndata-dir = {self.nodes['n2'].data}\n")
         administrator = self.user("boss", "cluster-admin")
@@ -157,7 +156,7 @@ class Commands(Access):
         self.must("kill", "--process", "n2", kubeconfig=administrator)
         self.assertEqual(-signal.SIGKILL, self.nodes["n2"].process.wait(PATIENCE_S))
         audit = pathlib.Path(self.folder, "n1.audit")
-        await_true("the request is recorded", lambda: "/shoal/admin/kill-process" in audit.with_name("n2.audit").read_text())
+        until("the request is recorded", lambda: "/shoal/admin/kill-process" in audit.with_name("n2.audit").read_text())
         self.assertIn("/shoal/admin/join-tokens", audit.read_text())
         self.assertNotRegex(audit.read_text(), "shoal-join-1|client-key-data")
 
@@ -208,7 +207,7 @@ class Commands(Access):
         node.until((node.data / "identity/members").exists)
         self.assertFalse(note.exists(), "a cluster of one node may begin anew")
         self.grow(2)
-        await_true("n1 has saved the members", lambda: b"n2" in (node.data / "identity/members").read_bytes())
+        until("n1 has saved the members", lambda: b"n2" in (node.data / "identity/members").read_bytes())
         node.end()
         self.assertNotIn("event=init_flag_left", node.log.read_text())
         self.start("n1").ready()
@@ -221,7 +220,7 @@ class Commands(Access):
             self.assertRegex(said, f"n2 at 127.0.0.1:{self.nodes['n2'].peer_port}.*--join.*delete {note}")
         note.unlink()
         self.start("n1").ready()
-        self.await_true("n2 warns", lambda: "event=stranger_at_member_address" in self.nodes["n2"].log.read_text())
+        self.until("n2 warns", lambda: "event=stranger_at_member_address" in self.nodes["n2"].log.read_text())
 
 
 if __name__ == "__main__":

@@ -6,9 +6,9 @@ import json
 import ssl
 import urllib.parse
 
-import group
+from harness import group
+from harness.webhook_server import make_certificate
 from proxy_test import API_SERVICES, CORE, Echo, ProxyCase
-from webhook_server import make_certificate
 
 AUTOSCALERS = "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
 SETS = "/apis/apps/v1/namespaces/default/statefulsets"
@@ -80,7 +80,7 @@ class AdapterMetrics(ProxyCase):
                      "New size: 4; reason: external metric load", "returned an invalid value", "New size: 0",
                      "New size: 3; reason: memory resource", "New size: 2; reason: memory container resource",
                      "/a%20b%0D%0AX-Remote-User%3A%20admin?labelSelector=: status 404"):
-            self.await_true(text, lambda: text in str(self.client.get(f"{CORE}/events")))
+            self.until(text, lambda: text in str(self.client.get(f"{CORE}/events")))
         self.assertEqual(self.client.get(f"{SETS}/external")["spec"]["replicas"], 4)
         conditions = self.client.get(f"{AUTOSCALERS}/idle")["status"]["conditions"]
         self.assertIn(("ScaledToZero", "True"), [(one["type"], one["status"]) for one in conditions])

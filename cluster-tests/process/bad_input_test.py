@@ -15,10 +15,10 @@ import tempfile
 import time
 import unittest
 
-import api
-import shoald_node
-from privileges import needs_root
-from shoald_node import MAPS, PATIENCE_S, PEERS, USAGE, Node
+from harness import api, shoald_node
+from harness.privileges import needs_root
+from harness.shoald_node import MAPS, Node, PEERS, USAGE
+from harness.waiting import PATIENCE_S
 
 PODS = "/api/v1/namespaces/default/pods"
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"

@@ -8,7 +8,7 @@ import signal
 import ssl
 import time
 
-import group
+from harness import group
 
 FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # of false_clock.cpp
 DAY_S = 24 * 3600
@@ -64,7 +64,7 @@ class Certificates(FalseClocks):
         for days in (-30, 0, 400):  # 400: more than a year without a restart
             with self.subTest(days=days):
                 self.set_clock("n1", days * DAY_S)
-                self.await_true("a client is served", lambda: self.is_served(days * DAY_S))
+                self.until("a client is served", lambda: self.is_served(days * DAY_S))
 
 
 class Durations(FalseClocks):
@@ -81,18 +81,18 @@ class Durations(FalseClocks):
                         "tolerationSeconds": TOLERATION_S} for key in ("unreachable", "not-ready")]
         self.client.call("POST", PODS, {"metadata": {"name": "web"}, "spec": {
             "nodeName": "n3", "tolerations": tolerations, "containers": [{"name": "app", "image": "any"}]}})
-        self.await_true("it runs", lambda: self.client.get(f"{PODS}/web")["status"]["phase"] == "Running")
-        self.await_true("each node told that it is ready",
+        self.until("it runs", lambda: self.client.get(f"{PODS}/web")["status"]["phase"] == "Running")
+        self.until("each node told that it is ready",
                         lambda: sorted(self.events("NodeReady")) == ["n1", "n2", "n3"])
         self.assertEqual([], self.events("NodeNotReady"))
         self.nodes["n3"].end(signal.SIGKILL)
-        self.await_true("it is declared dead", lambda: any(
+        self.until("it is declared dead", lambda: any(
             condition["status"] == "Unknown"
             for condition in self.client.get("/api/v1/nodes/n3")["status"]["conditions"]))
         lost = time.monotonic()
-        self.await_true("the pod is gone", lambda: not self.client.get(PODS)["items"])
+        self.until("the pod is gone", lambda: not self.client.get(PODS)["items"])
         self.assertAlmostEqual(TOLERATION_S, time.monotonic() - lost, delta=SLACK_S)
-        self.await_true("the loss was told", lambda: self.events("NodeNotReady") == ["n3"])
+        self.until("the loss was told", lambda: self.events("NodeNotReady") == ["n3"])
 
 
 if __name__ == "__main__":

@@ -16,9 +16,10 @@ import tempfile
 import unittest
 
 import costly_requests
-import shoald_node
+from harness import shoald_node
+from harness.shoald_node import Node
+from harness.waiting import PATIENCE_S
 from costly_requests import APPS, CORE, THINGS, container, each, named, pod, template
-from shoald_node import PATIENCE_S, Node
 
 # CPU time does not grow much on a busy machine. Work that grows with the square of these inputs takes minutes.
 CPU_MAX_S = 10

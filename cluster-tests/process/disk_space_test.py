@@ -10,10 +10,9 @@ import signal
 import subprocess
 import time
 
-import api
-import group
-from privileges import needs_root
-from shoald_node import MAPS
+from harness import api, group
+from harness.privileges import needs_root
+from harness.shoald_node import MAPS
 
 DISK = "192m"  # with less, the files of one compaction do not fit between the limits
 SOFT, CRITICAL = "25%", "10%"
@@ -68,7 +67,7 @@ class DiskSpace(group.Group):
             results.append(attempt())
             return True
 
-        self.await_true(what, succeeds, AGAIN_S)
+        self.until(what, succeeds, AGAIN_S)
         return results[-1]
 
     def exists(self, name, at="n1"):
@@ -117,7 +116,7 @@ class DiskSpace(group.Group):
         """Creates so many, however often that is refused; how long it took."""
         began = time.monotonic()
         for number in range(count):
-            self.await_true(f"{prefix}-{number} of {count} is created",
+            self.until(f"{prefix}-{number} of {count} is created",
                             lambda: self.create(f"{prefix}-{number}") is None, began + AGAIN_S - time.monotonic())
         return time.monotonic() - began
 

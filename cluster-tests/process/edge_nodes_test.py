@@ -9,18 +9,18 @@ import re
 import signal
 import subprocess
 
-import api
-import group
-import local_nodes
-from local_nodes import PODS
-from shoald_node import MAPS, PATIENCE_S, PEERS
+from harness import group, local_nodes
+from harness.local_nodes import PODS
+from harness.processes import pids_of, process_runs
+from harness.shoald_node import MAPS, PEERS
+from harness.waiting import PATIENCE_S
 
 ROLES = ["Edge"] * 3 + ["Leader"] + ["Learner"] * 2 + ["Voter"] * 6
 
 
 class EdgeNodes(local_nodes.LocalNodes):
     def with_role(self, *roles):
-        return [name for name, node in self.nodes().items() if node["role"] in roles]
+        return [name for name, node in self.cluster.status().items() if node["role"] in roles]
 
     def upstream_of(self, edge):
         return re.findall(r"event=upstream node=(\w+)", self.log(edge))[-1]
@@ -31,12 +31,13 @@ class EdgeNodes(local_nodes.LocalNodes):
         for flags in (["--data-dir", data], ["--kubeconfig", data / "admin.kubeconfig"],
                       ["--kubeconfig", self.folder.parent / "kubeconfig"]):
             for words in (["status"], ["token", "list"]):
-                done = subprocess.run([local_nodes.SHOAL, *words, *flags], capture_output=True, text=True, check=False)
+                done = subprocess.run([local_nodes.SHOAL, *words, *flags], env=self.cluster.environment,
+                                      capture_output=True, text=True, check=False)
                 self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_twelve_nodes(self):
-        self.up("--nodes", 12)
-        self.until("the roles are assigned", lambda: sorted(node["role"] for node in self.nodes().values()) == ROLES)
+        self.up(12)
+        self.until("the roles are assigned", lambda: sorted(node["role"] for node in self.cluster.status().values()) == ROLES)
         edge, other, _ = edges = self.with_role("Edge")
         for name in edges:
             self.until(f"{name} is ready", lambda: self.is_ready(name, at=name))
@@ -57,7 +58,7 @@ class EdgeNodes(local_nodes.LocalNodes):
             files = [*(self.folder / name).glob("data/log/*"), *(self.folder / name).glob("data/state/*")]
             self.assertEqual(any(b"default/map-0" in file.read_bytes() for file in files if file.is_file()), expected)
         self.check_commands_find_the_cluster(edge)
-        refused = self.shoal("snapshot", "save", self.folder / "backup", "--node", edge)
+        refused = self.cluster.attempt("snapshot", "save", self.folder / "backup", "--node", edge)
         self.assertIn("this is an edge node", refused.stderr)
 
     def check_pod_survives_restart(self, edge, other):
@@ -70,18 +71,18 @@ class EdgeNodes(local_nodes.LocalNodes):
             "containers": [{"name": "app", "image": "host", "command": ["sh", "-c", script],
                             "envFrom": [{"secretRef": {"name": "word"}}]}]}}))
         self.until("the pod writes its log", lambda: link.get(f"{PODS}/app/log") == "hello\n")
-        pids = api.pids_of(script)
-        self.must("kill", "--process", edge)
+        pids = pids_of(script)
+        self.cluster.shoal("kill", "--process", edge)
         first = self.until("it answers again", lambda: self.links[edge].get(f"{PODS}?resourceVersion=0"))
         self.assertEqual(len(first["items"]), 1, "it must not answer before it has the state")
         self.until("it has adopted the pod", lambda: link.get(f"{PODS}/app/log") == "hello\n")
-        self.assertTrue(pids & api.pids_of(script))
+        self.assertTrue(pids & pids_of(script))
 
     def check_death_and_return(self, edge, other):
-        self.must("kill", "--node", edge)
+        self.cluster.shoal("kill", "--node", edge)
         self.until("it is declared dead", lambda: edge in self.with_role("Dead"))
         self.assertFalse(self.is_ready(edge, at=other))
-        self.must("start", "--node", edge)
+        self.cluster.shoal("start", "--node", edge)
         self.until("it is back", lambda: self.is_ready(edge, at=edge))
 
     def check_loss_of_upstream(self, edge):
@@ -98,17 +99,17 @@ class EdgeNodes(local_nodes.LocalNodes):
             self.until("writes continue", lambda: writer.acknowledged >= goal or not writer.is_alive())
             self.assertTrue(writer.is_alive(), "a write has failed")
 
-        pid = self.until("the upstream runs", lambda: self.nodes()[self.upstream_of(edge)]["pid"])
+        pid = self.until("the upstream runs", lambda: self.cluster.status()[self.upstream_of(edge)]["pid"])
         os.kill(pid, signal.SIGSTOP)
         writes_continue()
-        if api.process_runs(pid):  # its guard may have replaced it
+        if process_runs(pid):  # its guard may have replaced it
             os.kill(pid, signal.SIGCONT)
-        self.must("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
+        self.cluster.shoal("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
         writes_continue()
-        self.until("the actor is killed", lambda: self.shoal("kill", f"{edge}/upstream").returncode == 0)
+        self.until("the actor is killed", lambda: self.cluster.attempt("kill", f"{edge}/upstream").returncode == 0)
         writes_continue()
         dead = self.upstream_of(edge)
-        self.must("kill", "--node", dead)
+        self.cluster.shoal("kill", "--node", dead)
         writes_continue()
         for number in range(writer.end()):
             self.assertEqual(json.loads(events.readline())["object"]["metadata"]["name"], f"written-{number}")
@@ -116,11 +117,11 @@ class EdgeNodes(local_nodes.LocalNodes):
 
     def check_promotion(self, dead, edges):
         self.until("the dead replica is removed",
-                   lambda: self.shoal("raft", "remove", dead, "--node", edges[-1]).returncode == 0)
+                   lambda: self.cluster.attempt("raft", "remove", dead, "--node", edges[-1]).returncode == 0)
         promoted, = self.until("an edge node gets a replica",
                                lambda: set(edges) & set(self.with_role("Learner", "Voter")))
         self.until("it has the state", lambda: self.links[promoted].get(f"{MAPS}/written-0"))
-        self.must("snapshot", "save", self.folder / "backup", "--node", promoted)
+        self.cluster.shoal("snapshot", "save", self.folder / "backup", "--node", promoted)
 
 
 if __name__ == "__main__":

@@ -14,9 +14,10 @@ import tempfile
 import threading
 import unittest
 
-import shoald_node
-from shoald_node import MAPS, PATIENCE_S, Node
-from webhook_server import Webhooks
+from harness import shoald_node
+from harness.shoald_node import MAPS, Node
+from harness.waiting import PATIENCE_S
+from harness.webhook_server import Webhooks
 
 FLOW = "/apis/flowcontrol.apiserver.k8s.io/v1/"
 HAND, QUEUE_LENGTH = 2, 10

@@ -13,9 +13,9 @@ import signal
 import subprocess
 import tempfile
 
-import api
-import local_nodes
-from local_nodes import PODS
+from harness import api, local_nodes
+from harness.local_nodes import PODS
+from harness.processes import process_runs
 
 SETS = "/apis/apps/v1/namespaces/default/statefulsets"
 ANNOTATION = "shoal.dev/lease-bound"
@@ -57,8 +57,8 @@ class Fencing(local_nodes.LocalNodes):
     def start_pods(self):
         self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
         self.addCleanup(shutil.rmtree, self.out)
-        self.up("--nodes", 6, "--edge-nodes", 3, "--", "--lease-bound-statefulsets")
-        self.until("three nodes vote", lambda: [node["role"] for node in self.nodes().values()].count("Voter") == 2)
+        self.up(6, ["--lease-bound-statefulsets"], ["--edge-nodes", 3])
+        self.until("three nodes vote", lambda: [node["role"] for node in self.cluster.status().values()].count("Voter") == 2)
         for node in self.links:
             self.until(f"{node} is ready", lambda: self.is_ready(node, at="n1"))
         for name, node in {**FENCED, **SURVIVORS}.items():
@@ -80,14 +80,14 @@ class Fencing(local_nodes.LocalNodes):
     def test_pods_never_run_twice(self):
         self.start_pods()
         self.check_annotation_is_validated()
-        nodes = self.nodes()
+        nodes = self.cluster.status()
         self.assertTrue(all(node["pid"] and node["guard_pid"] for node in nodes.values()), nodes)
         for node, which in (("n1", "pid"), ("n2", "guard_pid")):
             starts = self.log(node).count("event=serving")
             os.kill(nodes[node][which], signal.SIGKILL)
             self.until(f"{node} has restarted", lambda: self.log(node).count("event=serving") > starts)
             self.until(f"{node} has caught up", lambda: self.is_ready(node, at=node))  # or the quorum is lost next
-        replaced = self.nodes()["n2"]
+        replaced = self.cluster.status()["n2"]
         self.assertEqual((replaced["state"], replaced["guard_pid"]), ("running", nodes["n2"]["pid"]))
         killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
@@ -107,10 +107,10 @@ class Fencing(local_nodes.LocalNodes):
         written = self.runs("staying")
         self.set_port("n3", "up")
         self.set_port("n4", "up")
-        for pid in filter(api.process_runs, stopped):
+        for pid in filter(process_runs, stopped):
             os.kill(pid, signal.SIGCONT)
-        self.must("kill", "--node", "n6")  # `shoal start` expects that containerd has ended too
-        self.must("start", "--node", "n6")
+        self.cluster.shoal("kill", "--node", "n6")  # `shoal start` expects that containerd has ended too
+        self.cluster.shoal("start", "--node", "n6")
         for node in FENCED.values():
             self.until(f"{node} is back", lambda: self.is_ready(node, at=node))
         self.until("a pod that was not replaced starts again",

@@ -12,9 +12,8 @@ import signal
 import tempfile
 import unittest
 
-import api
-import group
-from shoald_node import USAGE, Node
+from harness import api, group
+from harness.shoald_node import Node, USAGE
 
 TWO_DAYS_S = 2 * 24 * 3600
 NODES = "/api/v1/nodes"

@@ -13,8 +13,9 @@ import subprocess
 import tempfile
 import unittest
 
-import shoald_node
-from shoald_node import PATIENCE_S, USAGE, Node
+from harness import shoald_node
+from harness.shoald_node import Node, USAGE
+from harness.waiting import PATIENCE_S
 
 HEADERS = {"X-User": "ann", "X-Uid": "7", "X-Group": "dev", "X-Extra-Example.com%2Fteam": "red"}
 

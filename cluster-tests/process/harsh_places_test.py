@@ -8,10 +8,10 @@ import re
 import signal
 import subprocess
 
-import group
-from group import await_true
-from privileges import needs_root
-from shoald_node import DISK_FAILED, MAPS, Node
+from harness import group
+from harness.privileges import needs_root
+from harness.shoald_node import DISK_FAILED, MAPS, Node
+from harness.waiting import until
 
 FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # of false_clock.cpp
 YEAR_S = 365 * 24 * 3600
@@ -34,13 +34,13 @@ class WrongClocks(group.Group):
     def change_leader(self):
         """Whoever leads is stopped until another does; who that is decides the cluster."""
         asked = "n1" if self.led_by("n1") != "n1" else "n2"
-        leader = await_true("somebody leads", lambda: self.led_by(asked))
+        leader = until("somebody leads", lambda: self.led_by(asked))
         self.send(leader, signal.SIGSTOP)
         try:
-            await_true("another leads", lambda: self.led_by(asked) not in (None, "", leader))
+            until("another leads", lambda: self.led_by(asked) not in (None, "", leader))
         finally:
             self.send(leader, signal.SIGCONT)
-        await_true("all follow one", lambda: len({self.led_by(each) for each in self.nodes} - {None, ""}) == 1)
+        until("all follow one", lambda: len({self.led_by(each) for each in self.nodes} - {None, ""}) == 1)
 
     def version(self, link):
         return int(link.get(MAPS)["metadata"]["resourceVersion"])
@@ -52,7 +52,7 @@ class WrongClocks(group.Group):
             self.nodes[name].end(signal.SIGTERM)
             self.off_by(name, years)
             self.start(name)
-            await_true(f"{name} follows", lambda: self.led_by(name))
+            until(f"{name} follows", lambda: self.led_by(name))
         versions = [self.version(self.client)]
         for turn in range(TURNS):
             self.change_leader()
@@ -66,7 +66,7 @@ class WrongClocks(group.Group):
             self.nodes[name].end(signal.SIGKILL)
             self.nodes[name].environment = dict(os.environ)
             self.start(name)
-            await_true(f"{name} serves", lambda: wanted <= self.names(self.link(name)))
+            until(f"{name} serves", lambda: wanted <= self.names(self.link(name)))
         self.client.call("POST", MAPS, {"metadata": {"name": "after"}})
 
     def test_clients_are_told_of_a_certificate_that_a_wrong_clock_made(self):
@@ -98,7 +98,7 @@ class SmallDisk(group.Group):
         self.addCleanup(joiner.end, signal.SIGKILL)
         token = self.nodes["n1"].data / "join-token"
         self.start("n2", "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", str(token))
-        await_true("it says that its disk is full", lambda: re.search("[Nn]o space left", joiner.log.read_text()))
+        until("it says that its disk is full", lambda: re.search("[Nn]o space left", joiner.log.read_text()))
         self.client.call("POST", MAPS, {"metadata": {"name": "others-go-on"}})
         self.assertEqual(["n1"], self.voters())
         if joiner.process.poll() is None:
@@ -110,7 +110,7 @@ class SmallDisk(group.Group):
         if joiner.process.poll() is not None:
             self.start("n2")  # as the guard would
         wanted = {f"big-{i}" for i in range(count)} | {"others-go-on"}
-        await_true("it has everything", lambda: wanted <= self.names(self.link("n2")))
+        until("it has everything", lambda: wanted <= self.names(self.link("n2")))
 
     def test_a_follower_whose_disk_fills_stops_and_the_others_go_on(self):
         follower = self.nodes["n3"] = Node(self.folder, "n3")
@@ -129,7 +129,7 @@ class SmallDisk(group.Group):
             self.client.call("POST", MAPS, {"metadata": {"name": name}, "data": {"text": text}})
             wanted.add(name)
             return follower.process.poll() is not None
-        await_true("it stops", stopped)
+        until("it stops", stopped)
         self.assertEqual(DISK_FAILED, follower.process.poll(), follower.log.read_text()[-2000:])
         self.assertIn("event=disk_failed", follower.log.read_text())
         code, said = follower.refused(*self.flags["n3"])  # as the guard would, as long as it is full
@@ -137,7 +137,7 @@ class SmallDisk(group.Group):
         self.assertIn("o space left on device", said)
         ballast.unlink()
         self.start("n3")
-        await_true("it has everything", lambda: wanted <= self.names(self.link("n3")))
+        until("it has everything", lambda: wanted <= self.names(self.link("n3")))
 
 
 if __name__ == "__main__":

@@ -17,9 +17,9 @@ import struct
 import tempfile
 import unittest
 
-import api
-import shoald_node
-from shoald_node import MAPS, PATIENCE_S, Node
+from harness import api, shoald_node
+from harness.shoald_node import MAPS, Node
+from harness.waiting import PATIENCE_S
 
 MIB = 1 << 20
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"

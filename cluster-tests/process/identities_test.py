@@ -17,9 +17,9 @@ import threading
 import time
 import unittest
 
-import shoald_node
-from shoald_node import MAPS, Node
-from webhook_server import Webhooks, make_certificate
+from harness import shoald_node
+from harness.shoald_node import MAPS, Node
+from harness.webhook_server import Webhooks, make_certificate
 
 WHOAMI = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
 POLICY = """

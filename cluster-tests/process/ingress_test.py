@@ -20,8 +20,10 @@ import threading
 import time
 import unittest
 
-import api
-from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
+from harness import api
+from harness.local_cluster import inside
+from harness.pod_cluster import CORE, NETWORKING, PodCluster, SLICES
+from harness.waiting import until
 
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1"
 ACME = {"kubernetes.io/tls-acme": "true"}

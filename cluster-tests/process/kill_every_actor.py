@@ -2,17 +2,17 @@
 
     kill_every_actor.py SHOAL-BINARY
 """
-import json
 import os
 import re
-import subprocess
 import sys
-import tempfile
 import threading
 import time
 import unittest
 
-import api
+from harness import api
+from harness.local_cluster import LocalCluster
+from harness.processes import pids_of
+from harness.waiting import PATIENCE_S, until
 
 SHOAL = ""
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -20,29 +20,13 @@ PODS = "/api/v1/namespaces/default/pods"
 OBJECT_ACTOR = re.compile(r"[^/]+/controllers/[^/]+/(?!shard-)")
 DEPLOYMENT = "/apis/apps/v1/namespaces/default/deployments/kept"
 ACTORS = "/apis/shoal.dev/v1alpha1/actors"
-PATIENCE_S = 120
 REPLACED_S = 4  # longer than the pods of a dead node wait for their replacements
-LOOK_EVERY_S = 0.01
-LOOK_QUICKLY_EVERY_S = 0.002
+POLL_QUICKLY_EVERY_S = 0.002
 WRITE_EVERY_S = 0.005
 RETRY_EVERY_S = 0.01
 PASSING = {409, 429, 500, 503, 504}  # refusals that a client meets with another attempt
 TALKER = ("import itertools, time\n"
           "for i in itertools.count(): print('line', i); time.sleep(0.002)")
-
-
-def until(what, condition, every_s=LOOK_EVERY_S):
-    deadline = time.monotonic() + PATIENCE_S
-    last = None
-    while True:
-        try:
-            if found := condition():
-                return found
-        except (api.Unsure, api.Refused) as error:
-            last = error
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {PATIENCE_S} s: {what} ({last})")
-        time.sleep(every_s)
 
 
 def pod(name, node, *command, restart="Always"):
@@ -107,31 +91,16 @@ class Writer(threading.Thread):
 
 class KillEveryActor(unittest.TestCase):
     def setUp(self):
-        self.name = f"k{os.getpid() % 100000}"
-        self.folder = tempfile.mkdtemp(prefix="shoal-test-")
-        self.addCleanup(self.down)
-        up = json.loads(self.shoal("up", "--nodes", "3", "--runtime", "process", "--json"))
-        self.nodes = {node["name"]: node for node in up["nodes"]}
+        self.cluster = LocalCluster(SHOAL, "kills", 3, "process").up()
+        self.addCleanup(self.cluster.down)
+        self.nodes = self.cluster.nodes
         # The leader is the victim: its Raft actor is the one that costs most.
-        self.victim = next(node["name"] for node in up["nodes"] if node["leader"])
+        self.victim = self.cluster.leader()["name"]
         self.asked, self.other = [name for name in sorted(self.nodes) if name != self.victim]
-        self.tls = api.tls_of(up["kubeconfig"])
         self.api = self.client(self.asked)
 
-    def down(self):
-        self.shoal("down")
-        self.assertFalse(os.path.exists(self.folder))
-
-    def shoal(self, *words):
-        command = [SHOAL, words[0], "--name", self.name, *words[1:]]
-        result = subprocess.run(command, env=dict(os.environ, SHOAL_LOCAL_STATE=self.folder),
-                                capture_output=True, text=True)
-        if result.returncode != 0:
-            raise AssertionError(f"{' '.join(command)}: {result.returncode}\n{result.stderr}")
-        return result.stdout
-
     def client(self, node):
-        client = api.Api(self.nodes[node]["api"], self.tls)
+        client = self.cluster.client(node)
         self.addCleanup(client.close)
         return client
 
@@ -145,7 +114,7 @@ class KillEveryActor(unittest.TestCase):
         return bool(containers) and all(one["ready"] for one in containers)
 
     def make_deployment(self, replicas):
-        word = f"{self.name}-kept"
+        word = f"{self.cluster.name}-kept"
         body = deployment(replicas, "sh", "-c", "while :; do sleep 1; done", word)
         self.api.call("POST", DEPLOYMENT.rsplit("/", 1)[0], body)
         until("all pods ready", lambda: self.ready_replicas() == replicas)
@@ -170,7 +139,7 @@ class KillEveryActor(unittest.TestCase):
         """Kills it and waits until it runs again. The seconds that took."""
         before = until("seen", lambda: self.actors().get(path))
         killed_at = time.monotonic()
-        self.shoal("kill", path)
+        self.cluster.shoal("kill", path)
 
         def back():
             now = self.actors().get(path)
@@ -206,7 +175,7 @@ class KillEveryActor(unittest.TestCase):
 
     def test_every_actor_comes_back_and_nothing_is_lost_or_done_twice(self):
         word = self.make_deployment(6)
-        pods, pids = self.pods(), api.pids_of(word)
+        pods, pids = self.pods(), pids_of(word)
         self.assertEqual(6, len(pods))
         writer = Writer(self.client(self.asked))
         writer.start()
@@ -220,20 +189,20 @@ class KillEveryActor(unittest.TestCase):
         self.check_writes(writer)
         time.sleep(REPLACED_S)  # a node that counted as dead for a while would lose its pods
         self.assertEqual(pods, self.pods())
-        self.assertEqual(pids, api.pids_of(word))
+        self.assertEqual(pids, pids_of(word))
         # All of them still work: one more pod goes through controllers, scheduler and agents.
         more = {"spec": {"replicas": 7}}
         self.api.call("PATCH", DEPLOYMENT, more, "application/merge-patch+json")
         until("a seventh pod", lambda: self.ready_replicas() == 7)
 
     def test_shoald_comes_back_and_its_pods_never_noticed(self):
-        node, quitter, talker = self.victim, f"{self.name}-quitter", f"{self.name}-talker"
+        node, quitter, talker = self.victim, f"{self.cluster.name}-quitter", f"{self.cluster.name}-talker"
         script = "trap 'exit 7' USR1; while :; do sleep 0.01; done"
         quits = pod("quitter", node, "sh", "-c", script, quitter, restart="Never")
         self.api.call("POST", PODS, quits)
         self.api.call("POST", PODS, pod("talker", node, "python3", "-uc", TALKER, talker))
         until("both run", lambda: self.runs("quitter") and self.runs("talker"))
-        pids = api.pids_of(talker)
+        pids = pids_of(talker)
         outage_s = self.kill_process(node, lambda: self.tell_to_quit(quitter))
         print(f"shoald of {node} killed: its API away for {outage_s * 1000:.0f} ms",
               file=sys.stderr)
@@ -243,14 +212,14 @@ class KillEveryActor(unittest.TestCase):
         self.assertEqual((7, 0), (ended["exitCode"], state["restartCount"]), ended)
         until("the other is as before", lambda: self.runs("talker"))
         self.assertEqual(0, self.status_of("talker")["containerStatuses"][0]["restartCount"])
-        self.assertEqual(pids, api.pids_of(talker))
+        self.assertEqual(pids, pids_of(talker))
         time.sleep(0.2)  # so that lines from after the restart are among those looked at
         lines = self.api.get(f"{PODS}/talker/log").splitlines()
         self.assertGreater(len(lines), 100)
         self.assertEqual([f"line {i}" for i in range(len(lines))], lines)
 
     def tell_to_quit(self, word):
-        for pid in api.pids_of(word):
+        for pid in pids_of(word):
             with open(f"/proc/{pid}/comm") as file:
                 if file.read().strip() == "sh":
                     os.kill(pid, 10)
@@ -276,11 +245,11 @@ class KillEveryActor(unittest.TestCase):
                     last[0] = now
                 except (api.Unsure, api.Refused):
                     client.close()
-                time.sleep(LOOK_QUICKLY_EVERY_S)
+                time.sleep(POLL_QUICKLY_EVERY_S)
         looker = threading.Thread(target=look, daemon=True)
         looker.start()
         until("its API is looked at", lambda: last[0])
-        self.shoal("kill", "--process", node)
+        self.cluster.shoal("kill", "--process", node)
         meanwhile()
 
         until("a new shoald", lambda: self.shoald_of(node) not in (0, before))

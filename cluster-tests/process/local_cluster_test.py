@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 import unittest
-from privileges import needs_root
+from harness.privileges import needs_root
 
 HERE = pathlib.Path(__file__).resolve().parent
 STANDIN = ("--programs", HERE / "standin", "--runtime", "process")

@@ -5,7 +5,7 @@
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import group
+from harness import group
 
 JOBS = "/apis/batch/v1/namespaces/default/jobs"
 DEPLOYMENTS = "/apis/apps/v1/namespaces/kube-public/deployments"
@@ -35,9 +35,9 @@ class ManyJobs(group.Group):
         created = time.monotonic()
         link.call("POST", DEPLOYMENTS, {"metadata": {"name": "web"}, "spec": {
             "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": {"containers": CONTAINERS}}}})
-        self.await_true("the Deployment is ready", lambda: link.get(f"{DEPLOYMENTS}/web")["status"].get("readyReplicas"))
+        self.until("the Deployment is ready", lambda: link.get(f"{DEPLOYMENTS}/web")["status"].get("readyReplicas"))
         ready = time.monotonic()
-        self.await_true("all Jobs succeed", lambda: time.sleep(2) or not link.get(
+        self.until("all Jobs succeed", lambda: time.sleep(2) or not link.get(
             f"{JOBS}?fieldSelector=status.successful%3D0&limit=1")["items"], PATIENCE_S)
         print(f"created in {created - began:.1f} s, Deployment ready {ready - created:.1f} s later, "
               f"all succeeded after {time.monotonic() - began:.1f} s")

@@ -7,9 +7,10 @@ import re
 import socket
 import ssl
 
-import group
+from harness import group
+from harness.shoald_node import free_port
+from harness.waiting import until
 from proxy_test import API_SERVICES, CORE, ProxyCase
-from shoald_node import free_port
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 METRICS = "/apis/metrics.k8s.io/v1beta1"
@@ -17,17 +18,17 @@ METRICS = "/apis/metrics.k8s.io/v1beta1"
 
 class MetricsApi(ProxyCase):
     def await_top(self, pattern, *words):
-        self.await_true(pattern, lambda: re.fullmatch(pattern, self.kubectl("n1", "top", *words, "--no-headers")))
+        self.until(pattern, lambda: re.fullmatch(pattern, self.kubectl("n1", "top", *words, "--no-headers")))
 
     def port_of(self, node):
-        status = group.await_true(node, lambda: (
+        status = until(node, lambda: (
             found := self.client.get(f"/api/v1/nodes/{node}")["status"]).get("addresses") and found)
         return status["daemonEndpoints"]["kubeletEndpoint"]["Port"]
 
     def test_top_shows_the_pods_of_another_node(self):
         self.grow(2)
         for name, amount in ("small", "150"), ("large", "400"):
-            self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+            self.until("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
                 "metadata": {"name": name, "labels": {"size": name}, "annotations": {
                     "shoal.dev/simulated-cpu-milli": amount, "shoal.dev/simulated-memory-mib": amount}},
                 "spec": {"nodeName": "n2", "containers": [{"name": "main", "image": "none"}]}}))
@@ -38,12 +39,12 @@ class MetricsApi(ProxyCase):
     def test_the_kubelet_api_of_another_node(self):
         self.grow(2, "--simulated-nodes", "1")
         for node in ("n2", "n2-sim-0"):
-            self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+            self.until("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
                 "metadata": {"name": node, "annotations": {"shoal.dev/simulated-memory-mib": "1"}},
                 "spec": {"nodeName": node, "containers": [{"name": "main", "image": "none"}]}}))
-            group.await_true("the node", lambda: self.client.get(f"/api/v1/nodes/{node}"))
+            until("the node", lambda: self.client.get(f"/api/v1/nodes/{node}"))
             proxy = f"/api/v1/nodes/{node}:10250/proxy"
-            pod, = group.await_true("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
+            pod, = until("it is measured", lambda: self.client.get(proxy + "/stats/summary")["pods"])
             self.assertEqual([pod["podRef"]["name"], pod["memory"]["workingSetBytes"]], [node, 1 << 20])
             self.assertEqual([each["metadata"]["name"] for each in self.client.get(proxy + "/pods/")["items"]], [node])
             for page in ("resource", "cadvisor"):
@@ -83,7 +84,7 @@ class MetricsApi(ProxyCase):
         self.assertEqual([self.port_of(node) for node in ("n1", "n2", "n2-sim-0")], [0, port, 0])
         self.assertEqual(self.ask(f"/api/v1/nodes/n2:{port}/proxy/healthz").text, "ok")
         trusts_cluster = ssl.create_default_context(
-            cadata=group.await_true("the CA", lambda: self.client.get(CORE + "/configmaps/kube-root-ca.crt"))["data"]["ca.crt"])
+            cadata=until("the CA", lambda: self.client.get(CORE + "/configmaps/kube-root-ca.crt"))["data"]["ca.crt"])
         elsewhere = self.account_with("proxy", "n1")
         tokens = {each: self.account_with(each, "n2") for each in ("stats", "metrics", "log", "pods", "healthz", "proxy")}
         self.link("n2").get(RBAC + "/clusterrolebindings")  # n2 has them afterwards
@@ -100,7 +101,7 @@ class MetricsApi(ProxyCase):
         self.assertEqual([ask("/pods", tokens["pods"], "POST")[0], ask("/pods", None, "POST", self.client.tls)[0]], [403, 405])
         self.assertIn("nodes/pods", ask("/pods", tokens["stats"], **{"Impersonate-User": "kubernetes-admin"})[1])
         self.client.call("DELETE", CORE + "/serviceaccounts/pods-n2")
-        group.await_true("the token is void", lambda: ask("/pods", tokens["pods"])[0] == 401)
+        until("the token is void", lambda: ask("/pods", tokens["pods"])[0] == 401)
 
     def test_a_node_runs_without_its_kubelet_port_if_that_is_taken(self):
         port = free_port()

@@ -7,7 +7,7 @@ import subprocess
 import sys
 import time
 
-import group
+from harness import group
 
 INSIDE = "SHOAL_TEST_IN_NAMESPACE"
 NETWORK = "10.78.0."
@@ -48,11 +48,11 @@ class MovedNodes(group.Group):
     def check_together(self, written):
         """Each node takes writes, has everything, and the addresses in replicated state are true."""
         for name in self.nodes:
-            self.await_true(f"{name} writes", lambda: self.write(name, f"{written}-{name}"))
+            self.until(f"{name} writes", lambda: self.write(name, f"{written}-{name}"))
         wanted = {"before"} | {f"{written}-{name}" for name in self.nodes}
         for name in self.nodes:
-            self.await_true(f"{name} has everything", lambda: wanted <= self.names(self.link(name)))
-            self.await_true(f"{name} is known where it is", lambda: self.known_hosts(name) == {
+            self.until(f"{name} has everything", lambda: wanted <= self.names(self.link(name)))
+            self.until(f"{name} is known where it is", lambda: self.known_hosts(name) == {
                 each: node.host for each, node in self.nodes.items()})
 
     def known_hosts(self, at):
@@ -86,7 +86,7 @@ class MovedNodes(group.Group):
 
     def test_all_move_and_the_one_they_are_told_of_cannot_lead(self):
         self.stop("n1")
-        self.await_true("the others write on", lambda: self.write("n2", "without-n1"))
+        self.until("the others write on", lambda: self.write("n2", "without-n1"))
         self.stop("n2", "n3")
         self.move("n1", "--init")
         for name in ("n2", "n3"):

@@ -4,7 +4,8 @@ import signal
 import socket
 import threading
 
-from pod_cluster import CORE, SLICES, until
+from harness.pod_cluster import CORE, SLICES
+from harness.waiting import until
 
 DNS = "169.254.20.10"
 DOMAIN = "default.svc.cluster.local"

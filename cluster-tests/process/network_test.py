@@ -16,9 +16,12 @@ import threading
 import time
 import unittest
 
-import api
+from harness import api
+from harness.local_cluster import inside
+from harness.pod_cluster import CORE, NETWORKING, PodCluster, SLICES
+from harness.processes import pids_of
+from harness.waiting import until
 from name_server_checks import DNS, DOMAIN, NameServerChecks
-from pod_cluster import CORE, NETWORKING, SLICES, PodCluster, inside, until
 
 UPSTREAM = "127.0.0.53"  # in the namespace of n1
 PEER_PORT = 6444
@@ -360,7 +363,7 @@ class Network(WithPods, NameServerChecks):
 
     def test_policies_change_while_the_runtime_hangs(self):
         uid = self.cluster.api.get(f"{CORE}/pods/c")["metadata"]["uid"]
-        shims = api.pids_of(f"{self.cluster.folder}/nodes/n2/data/pods/{uid}/shim")
+        shims = pids_of(f"{self.cluster.folder}/nodes/n2/data/pods/{uid}/shim")
         self.assertTrue(shims)
         for pid in shims:
             os.kill(pid, signal.SIGSTOP)

@@ -7,9 +7,8 @@ import socket
 import ssl
 import subprocess
 
-import api
-import group
-import shoald_node
+from harness import api, group, shoald_node
+from harness.waiting import PATIENCE_S, until
 from proxy_test import KUBECTL
 
 PODS = "/api/v1/namespaces/default/pods"
@@ -19,7 +18,7 @@ class NodeFlagsTest(group.Group):
     def test_without_containerd_the_first_start_says_what_to_do(self):
         new = f"{self.folder}/new"
         done = subprocess.run([shoald_node.SHOALD, "--init", "--name=new", f"--data-dir={new}", f"--cri-socket={new}/socket",
-                               f"--cni-config-dir={new}"], capture_output=True, text=True, timeout=group.PATIENCE_S)
+                               f"--cni-config-dir={new}"], capture_output=True, text=True, timeout=PATIENCE_S)
         self.assertEqual(shoald_node.USAGE, done.returncode)
         self.assertIn("or pass --runtime process", done.stderr)
         self.assertFalse(os.path.exists(new))
@@ -54,7 +53,7 @@ class NodeFlagsTest(group.Group):
 
     def test_a_node_registers_with_its_labels_taints_and_maximum_of_pods(self):
         self.grow(2, "--node-labels=disk=ssd", "--register-with-taints=gpu=a100:NoSchedule", "--provider-id=metal://7", "--max-pods=42")
-        node = group.await_true("n2 has a status", lambda: (found := self.client.get("/api/v1/nodes/n2"))["status"].get("allocatable") and found)
+        node = until("n2 has a status", lambda: (found := self.client.get("/api/v1/nodes/n2"))["status"].get("allocatable") and found)
         self.assertEqual([node["metadata"]["labels"]["disk"], node["spec"]["providerID"], node["status"]["allocatable"]["pods"]],
                          ["ssd", "metal://7", "42"])
         self.assertIn({"key": "gpu", "value": "a100", "effect": "NoSchedule"}, node["spec"]["taints"])
@@ -73,7 +72,7 @@ class NodeFlagsTest(group.Group):
             except (ConnectionError, ssl.SSLCertVerificationError):
                 return False
 
-        self.await_true("the certificate names 10.50.0.1", verifies)
+        self.until("the certificate names 10.50.0.1", verifies)
 
     def test_logs_and_the_kubeconfig_work_with_a_certificate_of_another_ca(self):
         certificate, key = f"{self.folder}/other.crt", f"{self.folder}/other.key"
@@ -85,12 +84,12 @@ class NodeFlagsTest(group.Group):
         with self.assertRaises(api.Unsure, msg="clients get the certificate of the file"):
             api.Api("https://" + self.link("n2").host, cluster_only).get(PODS)
         pod = {"metadata": {"name": "far"}, "spec": {"nodeName": "n2", "containers": [{"name": "app", "image": "any"}]}}
-        self.await_true("the pod", lambda: self.client.call("POST", PODS, pod))
-        self.await_true("its log", lambda: self.client.get(PODS + "/far/log") is not None)
+        self.until("the pod", lambda: self.client.call("POST", PODS, pod))
+        self.until("its log", lambda: self.client.get(PODS + "/far/log") is not None)
         self.nodes["n1"].end()
         first = self.start("n1", "--init", "--tls-cert-file", certificate, "--tls-private-key-file", key)
         command = [KUBECTL, "--kubeconfig", first.data / "admin.kubeconfig", "get", "--raw", PODS]
-        self.await_true("kubectl trusts n1", lambda: subprocess.run(command, capture_output=True).returncode == 0)
+        self.until("kubectl trusts n1", lambda: subprocess.run(command, capture_output=True).returncode == 0)
 
 
 if __name__ == "__main__":

@@ -5,9 +5,8 @@ where all die of it they hold before it, are read, and go on when an operator sk
 """
 import re
 
-import api
-import group
-from group import await_true, shoal
+from harness import api, group
+from harness.group import shoal
 
 NAMES = ["n1", "n2", "n3"]
 PATIENCE_S = 120
@@ -26,7 +25,7 @@ class PoisonedEntry(group.Group):
     def common_flags(self, name):
         return ("--disk-faults",)
 
-    def until(self, condition):
+    def eventually(self, condition):
         """As the guard does, whoever died is started again meanwhile."""
         def look():
             for name, node in self.nodes.items():
@@ -34,7 +33,7 @@ class PoisonedEntry(group.Group):
                     self.deaths[name] += 1
                     self.start(name)
             return condition()
-        self.await_true("what they should come to", look, PATIENCE_S)
+        self.until("what they should come to", look, PATIENCE_S)
 
     def served_by(self, name):
         return self.names(self.link(name))
@@ -55,17 +54,17 @@ class PoisonedEntry(group.Group):
         self.write("n1", "kept")
         self.poison("n2")
         before = self.ids()["n2"]
-        self.until(lambda: self.write("n3", "poison-1"))
-        self.until(lambda: self.said("n2", "replica_rebuilt"))
-        self.until(lambda: {"kept", "poison-1"} <= self.served_by("n2"))
-        self.until(lambda: self.voters() == NAMES)
-        self.until(lambda: self.link("n2").get("/readyz"))
-        self.until(lambda: self.write("n2", "after"))
+        self.eventually(lambda: self.write("n3", "poison-1"))
+        self.eventually(lambda: self.said("n2", "replica_rebuilt"))
+        self.eventually(lambda: {"kept", "poison-1"} <= self.served_by("n2"))
+        self.eventually(lambda: self.voters() == NAMES)
+        self.eventually(lambda: self.link("n2").get("/readyz"))
+        self.eventually(lambda: self.write("n2", "after"))
         self.assertIn("deaths=3", self.said("n2", "replica_held")[0])
         self.assertEqual(1, len(self.said("n2", "replica_rebuilt")))
         self.assertGreaterEqual(self.deaths["n2"], 4, "three of the entry, one by itself")
         self.assertEqual((0, 0), (self.deaths["n1"], self.deaths["n3"]))
-        self.until(lambda: self.ids()["n2"] != before)
+        self.eventually(lambda: self.ids()["n2"] != before)
 
     def test_where_all_die_of_it_they_are_read_and_go_on_when_it_is_skipped(self):
         kept = {f"kept-{number}" for number in range(20)}
@@ -74,10 +73,10 @@ class PoisonedEntry(group.Group):
         self.poison(*NAMES)
         with self.assertRaises((api.Unsure, api.Refused)):
             self.write("n1", "poison-1")
-        self.until(lambda: all(self.said(name, "replica_held") for name in NAMES))
+        self.eventually(lambda: all(self.said(name, "replica_held") for name in NAMES))
         entry = int(re.search(r"entry=(\d+)", self.said("n1", "replica_held")[0]).group(1))
         for name in NAMES:
-            self.until(lambda: kept <= self.served_by(name))
+            self.eventually(lambda: kept <= self.served_by(name))
             self.assertNotIn("poison-1", self.served_by(name))
             ready = self.refusal(lambda: self.link(name).get("/readyz/apply"))
             self.assertEqual(503, ready.status)
@@ -91,10 +90,10 @@ class PoisonedEntry(group.Group):
         done = shoal("raft", "skip", entry, *self.asked_at("n1"))
         self.assertEqual(0, done.returncode, done.stderr)
         for name in NAMES:
-            self.until(lambda: self.write(name, f"after-{name}"))
-            self.until(lambda: self.link(name).get("/readyz"))
+            self.eventually(lambda: self.write(name, f"after-{name}"))
+            self.eventually(lambda: self.link(name).get("/readyz"))
         for name in NAMES:
-            self.until(lambda: kept | {f"after-{one}" for one in NAMES} <= self.served_by(name))
+            self.eventually(lambda: kept | {f"after-{one}" for one in NAMES} <= self.served_by(name))
             self.assertFalse({"poison-1", "too-early"} & self.served_by(name))
         self.assertEqual(0, shoal("raft", "skip", entry, *self.asked_at("n2")).returncode)
         self.assertEqual({3}, set(self.deaths.values()), "nobody died any more")

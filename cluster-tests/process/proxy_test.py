@@ -12,8 +12,9 @@ import ssl
 import subprocess
 import threading
 
-import group
-from webhook_server import Webhooks, make_certificate, patched
+from harness import group
+from harness.waiting import until
+from harness.webhook_server import Webhooks, make_certificate, patched
 
 KUBECTL = pathlib.Path(__file__).resolve().parents[2] / "tools/kubectl"
 CORE = "/api/v1/namespaces/default"
@@ -96,7 +97,7 @@ class AggregatedServers(ProxyCase):
     NAME = API_SERVICES + "/v1.sea.example.com"
 
     def await_reason(self, reason, at="n1"):
-        self.await_true(reason, lambda: [reason] == [
+        self.until(reason, lambda: [reason] == [
             each["reason"] for each in self.link(at).get(self.NAME)["status"].get("conditions", [])])
 
     def register(self):
@@ -123,7 +124,7 @@ class AggregatedServers(ProxyCase):
     def test_every_node_serves_an_aggregated_api(self):
         self.grow(3)
         self.register()
-        self.await_true("n2 knows it", lambda: FISH[1:] in self.ask("/openapi/v3", at="n2").text)
+        self.until("n2 knows it", lambda: FISH[1:] in self.ask("/openapi/v3", at="n2").text)
         self.assertEqual(self.kubectl("n2", "get", "fi", "cod", "-o", "name"), "fish.sea.example.com/cod\n")
         self.assertEqual(self.client.get("/apis/sea.example.com")["preferredVersion"]["version"], "v1")
         self.assertEqual(self.client.get("/openapi/v3" + FISH)["path"], "/openapi/v3" + FISH)
@@ -142,7 +143,7 @@ class AggregatedServers(ProxyCase):
                          {"x-remote-user": ["ann"], "x-remote-extra-a%2fb": ["c"],
                           "x-remote-group": ["system:masters", "system:authenticated"]})
 
-        published, leader = self.client.get(AUTHENTICATION), group.await_true("a leader", self.leader)
+        published, leader = self.client.get(AUTHENTICATION), until("a leader", self.leader)
         self.nodes[leader].end(signal.SIGKILL)
         other = "n3" if leader == "n2" else "n2"
         self.patch(self.NAME, {"spec": {"service": {"name": "gone"}}}, other)
@@ -154,7 +155,7 @@ class AggregatedServers(ProxyCase):
 
 class Connections(ProxyCase):
     def add_pod(self, name, **spec):
-        self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+        self.until("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
             "metadata": {"name": name},
             "spec": {"containers": [{"name": "main", "image": "none"}], **spec}}))
 
@@ -193,7 +194,7 @@ class Connections(ProxyCase):
     def test_exec_is_authorized_and_admitted_once(self):
         self.grow(2)
         self.add_pod("far", nodeName="n2")
-        self.await_true("it runs", lambda: self.client.get(CORE + "/pods/far")["status"]["phase"] == "Running")
+        self.until("it runs", lambda: self.client.get(CORE + "/pods/far")["status"]["phase"] == "Running")
         url = CORE + "/pods/far/exec?command=ls&command=a+b&stdout=1&tty=False"
         self.client.call("POST", RBAC + "/roles", {"metadata": {"name": "read"}, "rules": [
             {"apiGroups": [""], "resources": ["*"], "verbs": ["get"]}]})

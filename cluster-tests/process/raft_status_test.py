@@ -5,9 +5,10 @@ that are stopped and of one that lags.
 """
 import signal
 
-import group
-from group import await_true, shoal
-from shoald_node import MAPS
+from harness import group
+from harness.group import shoal
+from harness.shoald_node import MAPS
+from harness.waiting import until
 
 SAME_ON_ALL = ("term", "leader")
 
@@ -26,7 +27,7 @@ class RaftStatus(group.Group):
             code, status, verdict = self.status_of(name)
             done = status["log"]["applied"] == status["log"]["committed"] == status["log"]["last"]
             return (code, status, verdict) if done else None
-        return await_true(f"{name} has applied its log", look)
+        return until(f"{name} has applied its log", look)
 
     def test_every_node_tells_the_same_over_the_api_and_over_its_peer_port(self):
         leader = self.leader()
@@ -51,7 +52,7 @@ class RaftStatus(group.Group):
         def leaderless():
             code, status, verdict = self.status_of(name)
             return (code, status, verdict) if status.get("leader") == "" else None
-        code, status, verdict = await_true(f"{name} knows that nobody leads", leaderless)
+        code, status, verdict = until(f"{name} knows that nobody leads", leaderless)
         self.assertEqual(1, code)
         self.assertNotEqual("Leader", status["role"])
         self.assertIn("hears no leader and cannot accept writes", verdict)
@@ -71,9 +72,9 @@ class RaftStatus(group.Group):
         self.check_nobody_leads(leader, [leader])  # who led until now is no exception
         for dead in self.others(leader):
             self.start(dead)
-        await_true("somebody leads", lambda: self.leader(at=leader))
+        until("somebody leads", lambda: self.leader(at=leader))
         # Another may lead by one that was started with it, before it has reached this node.
-        await_true(f"{leader} knows it", lambda: self.status_of(leader)[0] == 0)
+        until(f"{leader} knows it", lambda: self.status_of(leader)[0] == 0)
 
     def test_nodes_that_are_stopped_do_not_count(self):
         leader = self.leader()
@@ -86,23 +87,23 @@ class RaftStatus(group.Group):
         self.assertIn("does not answer", said.stdout)
         for name in stopped:
             self.send(name, signal.SIGCONT)
-        await_true("somebody leads", lambda: self.leader(at=leader))
+        until("somebody leads", lambda: self.leader(at=leader))
         for name in self.nodes:
-            await_true(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
+            until(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
 
     def test_a_leader_that_was_stopped_is_not_believed_for_long(self):
         old = self.leader()
         term = self.statuses()[old]["term"]
         asked = self.others(old)[0]
         self.send(old, signal.SIGSTOP)
-        new = await_true("another leads", lambda: self.leader(at=asked))
+        new = until("another leads", lambda: self.leader(at=asked))
         self.assertNotEqual(old, new)
         self.link(new).call("POST", MAPS, {"metadata": {"name": "meanwhile"}})
         self.assertNotIn(old, self.statuses(at=asked))
         self.send(old, signal.SIGCONT)
-        await_true("the old one follows", lambda: self.status_of(old)[1].get("leader") == new)
+        until("the old one follows", lambda: self.status_of(old)[1].get("leader") == new)
         self.assertGreater(self.status_of(old)[1]["term"], term)
-        await_true("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
+        until("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
 
     def test_a_node_that_lags_says_how_far(self):
         leader = self.leader()
@@ -119,7 +120,7 @@ class RaftStatus(group.Group):
         self.assertEqual(ahead["log"]["last"] - peer["match"], peer["lag"])
         self.assertGreater(peer["lag"], 15)
         fault.unlink()
-        await_true("it has caught up",
+        until("it has caught up",
                    lambda: self.status_of(name)[1]["log"]["applied"] >= ahead["log"]["applied"])
 
 

@@ -13,10 +13,11 @@ import shutil
 import signal
 import subprocess
 
-import group
-from group import await_true, shoal
-from privileges import needs_root
-from shoald_node import MAPS, PATIENCE_S, USAGE, Node
+from harness import group
+from harness.group import shoal
+from harness.privileges import needs_root
+from harness.shoald_node import MAPS, Node, USAGE
+from harness.waiting import PATIENCE_S, until
 
 ROUNDS = int(os.environ.get("SHOAL_RECOVERY_ROUNDS", "2"))
 BEFORE = 40  # writes that every disk has
@@ -102,16 +103,16 @@ class Recover(group.Group):
         token = self.nodes[chosen].data / "join-token"
         self.nodes[chosen].until(token.exists)
         self.start(name, "--join", f"127.0.0.1:{self.nodes[chosen].peer_port}", "--token-file", str(token))
-        await_true(f"{name} follows", lambda: self.status_of(name)[1].get("leader") == chosen)
+        until(f"{name} follows", lambda: self.status_of(name)[1].get("leader") == chosen)
         joined = self.link(name)
-        await_true(f"{name} serves", lambda: self.names(joined) == self.names(link))
+        until(f"{name} serves", lambda: self.names(joined) == self.names(link))
 
     def round(self, count, dead, seed):
         """`dead` voters die while a client writes; the rest is stopped, and one of them goes on."""
         dice = random.Random(seed)
         self.grow(count)
         writer = group.Writer(self.own_link("n1"), "w")
-        await_true("enough is written", lambda: writer.acknowledged >= BEFORE)
+        until("enough is written", lambda: writer.acknowledged >= BEFORE)
         lost = dice.sample(sorted(self.nodes), dead)
         left = [name for name in self.nodes if name not in lost]
         kept = min(self.seen_by(name) for name in left)  # by their own log and state
@@ -156,17 +157,17 @@ class Recover(group.Group):
     def test_pods_leave_lost_nodes_although_these_are_the_majority(self):
         self.grow(3)
         pods = "/api/v1/namespaces/default/pods"
-        await_true("the pod is created", lambda: self.client.call("POST", pods, {"metadata": {"name": "a"}, "spec": {
+        until("the pod is created", lambda: self.client.call("POST", pods, {"metadata": {"name": "a"}, "spec": {
             "nodeName": "n3", "containers": [{"name": "main", "image": "none"}],
             "tolerations": [{"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 1}]}}))
-        await_true("it runs", lambda: self.client.get(f"{pods}/a")["status"]["phase"] == "Running")
+        until("it runs", lambda: self.client.get(f"{pods}/a")["status"]["phase"] == "Running")
         for node in self.nodes.values():
             node.process.kill()
         for node in self.nodes.values():
             node.end()
         self.recover(["n1"])
         link = self.start("n1").ready()
-        await_true("the pod is evicted", lambda: not link.get(pods)["items"])
+        until("the pod is evicted", lambda: not link.get(pods)["items"])
 
     def test_three_of_five_are_lost_for_good(self):
         self.again(5, 3)
@@ -197,7 +198,7 @@ class Recover(group.Group):
         self.assertIn("a shoald uses it", said.stderr)
         self.grow(2)
         self.start("w", "--witness", *self.flags["n2"])
-        await_true("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
+        until("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
         self.nodes["w"].end()
         said = shoal("recover", "--yes", self.nodes["w"].data)
         self.assertEqual(1, said.returncode)

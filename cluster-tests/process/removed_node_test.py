@@ -6,9 +6,10 @@ import re
 import shutil
 import signal
 
-import group
-from group import await_true, shoal
-from shoald_node import MAPS, PATIENCE_S, USAGE
+from harness import group
+from harness.group import shoal
+from harness.shoald_node import MAPS, USAGE
+from harness.waiting import PATIENCE_S, until
 
 
 class RemovedNode(group.Group):
@@ -33,8 +34,8 @@ class RemovedNode(group.Group):
         self.check_refused("n1", "n1 is not dead: stop it")
         self.check_refused("n7", "there is no member n7")
         self.nodes["n3"].end(signal.SIGKILL)
-        await_true("it is declared dead and removed", self.removed)
-        await_true("one votes of two", lambda: len(self.voters()) == 1)
+        until("it is declared dead and removed", self.removed)
+        until("one votes of two", lambda: len(self.voters()) == 1)
         self.assertEqual(sorted(self.ids()), ["n1", "n2"])
         self.write("n2", "without")
 
@@ -49,8 +50,8 @@ class RemovedNode(group.Group):
 
         shutil.rmtree(node.data)
         self.start("n3")
-        await_true("it votes again", lambda: self.voters() == ["n1", "n2", "n3"])
-        await_true("it serves", lambda: self.link("n3").get(MAPS))
+        until("it votes again", lambda: self.voters() == ["n1", "n2", "n3"])
+        until("it serves", lambda: self.link("n3").get(MAPS))
         self.assertNotEqual(self.ids()["n3"], before["n3"])
         self.assertLessEqual({"before", "without", "beside"}, self.names(self.link("n3")))
 
@@ -58,11 +59,11 @@ class RemovedNode(group.Group):
         self.grow(2)
         self.start("e", "--edge", *self.flags["n2"]).ready()
         self.start("w", "--witness", *self.flags["n2"])
-        await_true("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
+        until("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
         for name in ("e", "w"):
             self.send(name, signal.SIGSTOP)
         for name in ("e", "w"):
-            await_true(f"{name} is removed", lambda: self.remove(name).returncode == 0)
+            until(f"{name} is removed", lambda: self.remove(name).returncode == 0)
             self.send(name, signal.SIGCONT)
         for name in ("e", "w"):
             self.assertEqual(USAGE, self.nodes[name].process.wait(PATIENCE_S))
@@ -77,10 +78,10 @@ class RemovedNode(group.Group):
         shutil.rmtree(node.data)  # its key, too
         node.log.unlink()
         self.start("n3")
-        command = await_true("it says what to run", lambda: re.search(r"shoal (raft remove n3 .*)", node.log.read_text()))
-        await_true("that removes it", lambda: shoal(*command[1].split()).returncode == 0)
-        await_true("it has joined", lambda: self.ids().get("n3", before) != before)
-        await_true("it serves", lambda: self.link("n3").get(MAPS))
+        command = until("it says what to run", lambda: re.search(r"shoal (raft remove n3 .*)", node.log.read_text()))
+        until("that removes it", lambda: shoal(*command[1].split()).returncode == 0)
+        until("it has joined", lambda: self.ids().get("n3", before) != before)
+        until("it serves", lambda: self.link("n3").get(MAPS))
 
 
 if __name__ == "__main__":

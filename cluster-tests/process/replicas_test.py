@@ -11,9 +11,10 @@ import random
 import signal
 import threading
 
-import group
-from group import await_true, shoal
-from shoald_node import MAPS
+from harness import group
+from harness.group import shoal
+from harness.shoald_node import MAPS
+from harness.waiting import until
 
 DEATHS = 10
 BYTES_MAX = 3000  # of what a write carries
@@ -77,11 +78,11 @@ class Replicas(group.Group):
             before = sum(len(one.acknowledged) for one in writers)
             self.nodes[name].end(dice.choice((signal.SIGTERM, signal.SIGKILL)))
             self.start(name)
-            await_true(f"{name} follows", lambda: self.status_of(name)[1].get("leader"))
-            await_true("writes go on", lambda: sum(len(one.acknowledged) for one in writers) > before)
+            until(f"{name} follows", lambda: self.status_of(name)[1].get("leader"))
+            until("writes go on", lambda: sum(len(one.acknowledged) for one in writers) > before)
         acknowledged = set().union(*(writer.end() for writer in writers))
         for name in self.nodes:
-            found = await_true(f"{name} serves", lambda: self.names(self.link(name)))
+            found = until(f"{name} serves", lambda: self.names(self.link(name)))
             self.assertEqual(set(), acknowledged - found, f"lost on {name}")
         contents = self.of_one_index()
         for name, content in contents.items():

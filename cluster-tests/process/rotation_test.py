@@ -11,10 +11,10 @@ import shutil
 import signal
 import ssl
 
-import api
-import group
-from group import shoal
-from shoald_node import MAPS
+from harness import api, group
+from harness.group import shoal
+from harness.shoald_node import MAPS
+from harness.waiting import PATIENCE_S, until
 
 CORE = "/api/v1/namespaces/default"
 SECRETS = f"{CORE}/secrets"
@@ -25,7 +25,7 @@ class RotationTest(group.Group):
         def attempt():  # a node that has just started refuses until it has published its key
             done = shoal("rotate", *words, *self.asked_at(at), "-o", "json")
             return "has published its public key yet" not in done.stderr and done
-        done = group.await_true("a node has published its key", attempt)
+        done = until("a node has published its key", attempt)
         self.assertEqual(done.returncode, 0, done.stderr)
         return json.loads(done.stdout)
 
@@ -42,7 +42,7 @@ class RotationTest(group.Group):
 
     def secrets(self, at):
         """The first answer counts: a node must never leave out a Secret because it lacks a key."""
-        items = group.await_true(f"{at} answers", lambda: self.link(at).get(SECRETS))["items"]
+        items = until(f"{at} answers", lambda: self.link(at).get(SECRETS))["items"]
         return {one["metadata"]["uid"]: one["data"] for one in items}
 
     def test_a_rotation_survives_the_leader_and_reaches_absent_and_new_nodes(self):
@@ -54,7 +54,7 @@ class RotationTest(group.Group):
         other = next(name for name in self.nodes if name != leader)
         begun = self.rotate(other, "data-key", "--timeout", "0")
         self.nodes[leader].end(signal.SIGKILL)
-        self.await_true("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 150)
+        self.until("the next leader completes it", lambda: self.rotate(other, "status")["secretsCurrent"] == 150)
         last = self.rotate(other, "data-key")
         self.assertEqual(len({one["dataKey"] for one in (first, begun, last)}), 3)
         self.start(leader)
@@ -92,7 +92,7 @@ class RotationTest(group.Group):
         self.assertEqual(bundle.count("BEGIN CERTIFICATE"), authorities)
         tls = api.tls_of(self.nodes["n1"].data / "admin.kubeconfig")
         link = self.connect("n2", tls)
-        self.await_true("pods get the bundle", lambda: link.get(MAPS + "/kube-root-ca.crt")["data"]["ca.crt"] == bundle)
+        self.until("pods get the bundle", lambda: link.get(MAPS + "/kube-root-ca.crt")["data"]["ca.crt"] == bundle)
         return tls
 
     def test_the_authority_is_replaced_without_restarts(self):
@@ -119,7 +119,7 @@ class RotationTest(group.Group):
         self.join("n4")
         for name in self.nodes:
             link = self.connect(name, final)
-            self.await_true(f"{name} uses the new authority", lambda: link.get(MAPS))
+            self.until(f"{name} uses the new authority", lambda: link.get(MAPS))
 
     def accepts(self, link, token):
         review = link.call("POST", "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}})
@@ -130,7 +130,7 @@ class RotationTest(group.Group):
 
     def test_service_account_tokens_follow_the_authority(self):
         self.grow(2)
-        self.await_true("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
+        self.until("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
         old = self.new_token(self.client)
         self.ca_step("start", 2)
         link = self.connect("n1", self.ca_step("switch", 2))
@@ -144,34 +144,34 @@ class RotationTest(group.Group):
     def test_the_procedure_for_a_stolen_machine(self):
         """Follows docs/how-to/key-rotation.md."""
         self.grow(3)
-        self.await_true("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
+        self.until("the account exists", lambda: self.client.get(f"{CORE}/serviceaccounts/default"))
         self.client.call("POST", SECRETS, {"type": "kubernetes.io/service-account-token", "metadata": {
             "name": "legacy", "annotations": {"kubernetes.io/service-account.name": "default"}}})
 
         def legacy_token(link):
             return base64.b64decode(link.get(f"{SECRETS}/legacy").get("data", {}).get("token", "")).decode()
         stolen_tls = self.client.tls
-        stolen_tokens = [self.new_token(self.client), group.await_true("a token", lambda: legacy_token(self.client))]
+        stolen_tokens = [self.new_token(self.client), until("a token", lambda: legacy_token(self.client))]
         stolen_tls.check_hostname, stolen_tls.verify_mode = False, ssl.CERT_NONE
-        spy = http.client.HTTPSConnection(self.link("n2").host, context=stolen_tls, timeout=group.PATIENCE_S)
+        spy = http.client.HTTPSConnection(self.link("n2").host, context=stolen_tls, timeout=PATIENCE_S)
         self.addCleanup(spy.close)
         spy.request("GET", f"{SECRETS}?watch=true")
         watch = spy.getresponse()
         self.nodes["n3"].end(signal.SIGKILL)
 
-        self.await_true("n3 is removed", lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0)
+        self.until("n3 is removed", lambda: shoal("raft", "remove", "n3", *self.asked_at("n1")).returncode == 0)
         bundle = self.rotate("n1", "all")["caBundle"]
 
         with contextlib.suppress(http.client.IncompleteRead, ConnectionError, ssl.SSLError):
             watch.read()  # fails with a timeout if the watch goes on
         for name in ("n1", "n2"):
-            self.await_true(f"{name} has the new keys", lambda: self.rotate(name, "status")["caBundle"] == bundle)
+            self.until(f"{name} has the new keys", lambda: self.rotate(name, "status")["caBundle"] == bundle)
             link = self.connect(name, api.tls_of(self.nodes["n1"].data / "admin.kubeconfig"))
             with self.assertRaisesRegex(api.Refused, "401"):
                 self.connect(name, stolen_tls).get(MAPS)
             self.assertEqual([self.accepts(link, token) for token in stolen_tokens], [False, False])
             self.assertTrue(self.accepts(link, self.new_token(link)))
-            self.await_true("the Secret has a new token", lambda: self.accepts(link, legacy_token(link)))
+            self.until("the Secret has a new token", lambda: self.accepts(link, legacy_token(link)))
 
     def test_edge_nodes_start_rotations_and_follow_them(self):
         first = self.nodes["n1"]

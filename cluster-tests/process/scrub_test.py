@@ -6,9 +6,10 @@ from what the others have, whether it follows or leads.
 import os
 import signal
 
-import shoald_node
+from harness import shoald_node
+from harness.shoald_node import DISK_FAILED, MAPS
+from harness.waiting import PATIENCE_S
 import wiped_node_test
-from shoald_node import DISK_FAILED, MAPS, PATIENCE_S
 
 COUNT = 40  # maps that are written at once
 

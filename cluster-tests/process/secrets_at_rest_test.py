@@ -13,8 +13,9 @@ import tempfile
 import time
 import unittest
 
-import api
-from shoald_node import PATIENCE_S, free_port
+from harness import api
+from harness.shoald_node import free_port
+from harness.waiting import PATIENCE_S
 
 SHOALD = ""
 SPACE = "/api/v1/namespaces/default/"

@@ -4,8 +4,8 @@ import shutil
 import subprocess
 import tempfile
 
-import local_nodes
-from local_nodes import PODS
+from harness import local_nodes
+from harness.local_nodes import PODS
 
 APPS = "/apis/apps/v1/namespaces/default"
 STAYING = {"bare", "job", "stateful", "recreate"}
@@ -54,8 +54,8 @@ class ShortCut(local_nodes.LocalNodes):
     def test_only_the_pod_of_the_replica_set_ends_and_it_ends_in_order(self):
         self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
         self.addCleanup(shutil.rmtree, self.out)
-        self.up("--nodes", 3)
-        self.until("three nodes vote", lambda: [node["role"] for node in self.nodes().values()].count("Voter") == 2)
+        self.up(3)
+        self.until("three nodes vote", lambda: [node["role"] for node in self.cluster.status().values()].count("Voter") == 2)
         self.until("n3 is ready", lambda: self.is_ready("n3", at="n1"))
         self.create_workloads()
         self.until("all pods are ready", lambda: len(self.ready_pods()) == len(list(self.out.iterdir())) == 5)

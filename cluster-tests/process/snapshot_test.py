@@ -10,10 +10,11 @@ import shutil
 import signal
 import subprocess
 
-import group
-from group import await_true, shoal
-from privileges import needs_root
-from shoald_node import MAPS, PATIENCE_S, PEERS, USAGE, Node
+from harness import group
+from harness.group import shoal
+from harness.privileges import needs_root
+from harness.shoald_node import MAPS, Node, PEERS, USAGE
+from harness.waiting import PATIENCE_S, until
 
 BEFORE = 60
 GONE = 410
@@ -54,7 +55,7 @@ class Snapshot(group.Group):
     def test_each_node_is_saved_while_writes_go_on_and_the_file_becomes_a_new_cluster(self):
         self.grow(3)
         writer = group.Writer(self.own_link("n2"), "w")
-        await_true("enough is written", lambda: writer.acknowledged >= BEFORE)
+        until("enough is written", lambda: writer.acknowledged >= BEFORE)
         saved = {}
         for name in self.nodes:
             began = writer.acknowledged
@@ -113,8 +114,8 @@ class Snapshot(group.Group):
         shutil.rmtree(n1.data)
         self.assertRegex(self.restore(n1).communicate()[1], f"(?s)second cluster.*n3 at 127.0.0.1:{n3.peer_port}")
         self.start("n1").ready()
-        self.await_true("n2 warns", lambda: "event=second_cluster" in n2.log.read_text())
-        self.await_true("the old cluster still works", lambda: self.write("n2", "newer"))
+        self.until("n2 warns", lambda: "event=second_cluster" in n2.log.read_text())
+        self.until("the old cluster still works", lambda: self.write("n2", "newer"))
         n3.end(signal.SIGKILL)
         self.assertEqual(USAGE, n2.process.wait(PATIENCE_S))
         self.assertIn("of the cluster has ended", n2.log.read_text())
@@ -223,7 +224,7 @@ class Snapshot(group.Group):
         self.grow(2)
         self.assertNotIn("no leader", shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")).stderr)
         self.nodes["n1"].end(signal.SIGKILL)
-        await_true("n2 has no leader", lambda: self.status_of("n2")[0] == 1)
+        until("n2 has no leader", lambda: self.status_of("n2")[0] == 1)
         said = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
         self.assertEqual(0, said.returncode, said.stderr)
         self.assertIn("may lack the newest writes", said.stderr)

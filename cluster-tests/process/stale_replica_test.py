@@ -6,9 +6,9 @@ behind on a healthy cluster, and far behind when it was cut off.
 import signal
 import threading
 
-import group
-from group import await_true
-from shoald_node import MAPS
+from harness import group
+from harness.shoald_node import MAPS
+from harness.waiting import until
 
 ROUNDS = 200
 MERGE = "application/merge-patch+json"
@@ -51,10 +51,10 @@ class StaleReplica(group.Group):
         self.write(name, "v")
         self.patch(name, "1")
         other = next(each for each in self.nodes if each != name)
-        self.first_after_a_pause(name, lambda: await_true("others write", lambda: self.write(other, "during")),
+        self.first_after_a_pause(name, lambda: until("others write", lambda: self.write(other, "during")),
                                  "DELETE", f"{MAPS}/during")
         self.assertNotIn("during", self.names(self.link(other)))
-        self.first_after_a_pause(name, lambda: await_true("others write", lambda: self.patch(other, "2")),
+        self.first_after_a_pause(name, lambda: until("others write", lambda: self.patch(other, "2")),
                                  "PATCH", f"{MAPS}/v", {"data": {"a": "1"}}, MERGE)
         self.assertEqual("1", self.link(other).get(f"{MAPS}/v")["data"]["a"])
 

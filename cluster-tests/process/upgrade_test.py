@@ -13,9 +13,8 @@ import tempfile
 import threading
 import unittest
 
-import api
-import shoald_node
-from shoald_node import MAPS, RAFT, USAGE, Node
+from harness import api, shoald_node
+from harness.shoald_node import MAPS, Node, RAFT, USAGE
 
 SHOAL = ""
 BEFORE = ("--feature-level-max", "1")  # the program of before, played by this one

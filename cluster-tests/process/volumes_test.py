@@ -8,8 +8,9 @@ import sys
 import tempfile
 import unittest
 
-import api
-from pod_cluster import CORE, PodCluster, until
+from harness import api
+from harness.pod_cluster import CORE, PodCluster
+from harness.waiting import until
 
 CLAIMS, VOLUMES = f"{CORE}/persistentvolumeclaims", "/api/v1/persistentvolumes"
 CLAIM = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}

@@ -11,10 +11,9 @@ import tempfile
 import threading
 import unittest
 
-import api
-import shoald_node
-from shoald_node import MAPS, Node
-from webhook_server import Webhooks, patched
+from harness import api, shoald_node
+from harness.shoald_node import MAPS, Node
+from harness.webhook_server import Webhooks, patched
 
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1"
 SETS = "/apis/apps/v1/namespaces/default/replicasets"

@@ -9,8 +9,8 @@ import ssl
 
 import websocket
 
-import group
-from shoald_node import MAPS
+from harness import group
+from harness.shoald_node import MAPS
 
 CORE = "/api/v1/namespaces/default"
 TOKEN_PREFIX = "base64url.bearer.authorization.k8s.io."
@@ -53,18 +53,18 @@ class WebSockets(group.Group):
 
     def test_a_log_of_another_node_begins_with_an_empty_message(self):
         self.grow(2)
-        self.await_true("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
+        self.until("the pod is created", lambda: self.client.call("POST", CORE + "/pods", {
             "metadata": {"name": "far"}, "spec": {"nodeName": "n2", "containers": [
                 {"name": "main", "image": "none"}]}}))
         path = CORE + "/pods/far/log"
-        self.await_true("it has a log", lambda: self.client.get(path) == "")
+        self.until("it has a log", lambda: self.client.get(path) == "")
         for name, first in ("binary.k8s.io", b""), ("base64.binary.k8s.io", ""):
             socket = self.connect(path, subprotocols=[name])
             self.assertEqual(socket.recv(), first)
             self.assertEqual(socket.recv_data()[0], websocket.ABNF.OPCODE_CLOSE)
         # A quiet log opens at once, and a reader that has left does not keep its place.
         self.connect(path + "?follow=1").shutdown()
-        self.await_true("the reader is gone", lambda: re.search(
+        self.until("the reader is gone", lambda: re.search(
             r'(?m)^apiserver_longrunning_requests.*subresource="log".* 0$', self.link("n2").get("/metrics")))
 
 

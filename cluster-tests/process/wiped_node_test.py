@@ -6,9 +6,8 @@ import pathlib
 import shutil
 import signal
 
-import group
-import shoald_node
-from shoald_node import MAPS, Node
+from harness import group, shoald_node
+from harness.shoald_node import MAPS, Node
 
 
 def damage(node):

@@ -9,7 +9,7 @@ TYPE = re.compile(rf"\b(?:class|struct)\s+(?P<name>{UNNAMED}|\w+(?:Manager|Helpe
 DEBT = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X|HA" r"CK)\b")
 MACHINES = re.compile(r"/wor[k]/|\b(pypi|npmjs|crates|rubygems|docker|quay|gcr)[.](org|com|io)\b|registry[.]k8s[.]io")
 MACHINES_ALLOWED = re.compile(r"^(schema|docs|cluster-tests)/")
-OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "Chart.yaml", "NOTES.txt"}
+OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "Chart.yaml", "NOTES.txt", "__init__.py"}
 
 
 def names_of_files(tree):

@@ -10,7 +10,8 @@ import struct
 from datetime import datetime, timezone
 
 from addon_cluster import SLOW_S, images
-from containers import DEFAULT, until
+from harness.containers import DEFAULT
+from harness.waiting import until
 from go_modules import Module
 
 CUT_S = 6

@@ -3,7 +3,7 @@
 The kustomize controller runs on the leader's node, so another pod has to take over its lease.
 """
 from addon_cluster import SLOW_S
-from containers import until
+from harness.waiting import until
 from go_modules import Module
 
 # Flux speaks only the smart protocol of Git, which git-http-backend serves as a CGI program.

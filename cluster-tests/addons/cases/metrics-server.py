@@ -1,6 +1,6 @@
 """metrics-server reads the kubelet API of all nodes, and feeds `kubectl top` and an autoscaler. It runs on the leader's node."""
 from addon_cluster import SLOW_S
-from containers import until
+from harness.waiting import until
 from go_modules import Module
 
 # Each pod uses its limit, which is four times the target.

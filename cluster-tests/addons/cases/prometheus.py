@@ -6,7 +6,7 @@ import json
 from urllib.parse import urlencode
 
 from addon_cluster import SLOW_S, conda_program
-from containers import until
+from harness.waiting import until
 from go_modules import Module
 
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"

@@ -1,5 +1,6 @@
 """rsyslog collects the logs of all pods, asks the API about each pod, and ships the lines over TCP."""
-from containers import DEFAULT, pod, until
+from harness.containers import DEFAULT, pod
+from harness.waiting import until
 
 MODULES = "imfile", "lmnet", "lmnetstrms", "lmnsd_ptcp", "lmregexp", "lmtcpclt", "mmkubernetes"
 IMAGE = {"packages": ["rsyslog", "rsyslog-kubernetes", "libestr0", "libfastjson4", "liblognorm5"], "folders": ["modules"],

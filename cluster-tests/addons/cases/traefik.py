@@ -2,7 +2,7 @@
 import http.client
 
 from addon_cluster import conda_program
-from containers import until
+from harness.waiting import until
 
 MANIFESTS = """
 {apiVersion: v1, kind: Namespace, metadata: {name: traefik}}

@@ -6,6 +6,9 @@ import os
 import subprocess
 import sys
 
+from harness.programs import ROOT
+
+sys.path.append(str(ROOT / "cluster-tests"))
 from conformance import suite
 from recording.client import TOKEN_FILE
 from recording.node import free_port, wait_until_ready

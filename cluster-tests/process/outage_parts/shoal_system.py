@@ -7,13 +7,11 @@ import json
 import os
 import re
 import signal
-import sys
 import tempfile
 
 from .machine import Broken, Network, now_ns, run, until
 
-sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from api import Api, Refused, Unsure, tls_of  # noqa: E402
+from harness.api import Api, Refused, Unsure, tls_of
 
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 READY_S = 30

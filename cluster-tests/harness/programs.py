@@ -1,9 +1,10 @@
 """The programs that a script starts: built when they are stale, or taken from a folder that the user names."""
 import os
+import pathlib
 import subprocess
 import sys
 
-ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 NODE = ("shoald", "shoal-guard", "shoal-shim")
 CLUSTER = (*NODE, "shoal")
 

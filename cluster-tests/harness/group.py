@@ -7,12 +7,11 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 import unittest
 
-import api
-import shoald_node
-from shoald_node import MAPS, PATIENCE_S, PEERS, RAFT, Node
+from harness import api, shoald_node
+from harness.shoald_node import MAPS, Node, PEERS, RAFT
+from harness.waiting import PATIENCE_S, until
 
 COMMAND_S = 30
 SHOAL = ""
@@ -21,21 +20,6 @@ SHOAL = ""
 def shoal(*words):
     """The command's exit code, what it printed and what it complained of."""
     return subprocess.run([SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S)
-
-
-def await_true(what, condition, patience_s=PATIENCE_S):
-    """Until the condition holds; answers that are refused or missing count as not yet."""
-    deadline = time.monotonic() + patience_s
-    while True:
-        try:
-            found = condition()
-            if found:
-                return found
-        except (api.Unsure, api.Refused):
-            pass
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {patience_s} s: {what}")
-        time.sleep(0.01)
 
 
 class Writer(threading.Thread):
@@ -94,14 +78,14 @@ class Group(unittest.TestCase):
             self.start(f"n{number}", "--join", f"{first.host}:{first.peer_port}", "--token-file", str(token), *flags)
         names = sorted(f"n{number}" for number in range(1, count + 1))
         voters = names[:1] if count == 2 else names  # of two one votes
-        self.await_true(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)
+        self.until(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)
         for name in names:
-            self.await_true(f"{name} serves", lambda: self.link(name).get(MAPS))
+            self.until(f"{name} serves", lambda: self.link(name).get(MAPS))
 
-    def await_true(self, what, condition, patience_s=PATIENCE_S):
+    def until(self, what, condition, patience_s=PATIENCE_S):
         """The same, and when it does not come about, what the nodes logged last."""
         try:
-            await_true(what, condition, patience_s)
+            until(what, condition, timeout_s=patience_s)
         except AssertionError as error:
             logs = [f"{name}: {node.log.read_text()[-1500:]}" for name, node in self.nodes.items()]
             raise AssertionError(f"{error}\n" + "\n----\n".join(logs)) from error
@@ -142,7 +126,7 @@ class Group(unittest.TestCase):
         pid = self.nodes[name].process.pid
         os.kill(pid, number)
         if number == signal.SIGSTOP:
-            await_true(f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG))
+            until(f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG))
 
     def inject(self, name, file, text):
         """A fault into a node that runs with --disk-faults; it lasts as long as the file that is returned."""

@@ -2,7 +2,6 @@
 import base64
 import http.client
 import json
-import os
 import re
 import ssl
 import tempfile
@@ -70,26 +69,3 @@ class Api:
         if self.link is not None:
             self.link.close()
         self.link = None
-
-
-def process_runs(pid):
-    """Whether the process is there and is no zombie."""
-    try:
-        with open(f"/proc/{pid}/stat") as file:
-            return file.read().rsplit(")", 1)[1].split()[0] not in "ZX"
-    except OSError:
-        return False
-
-
-def pids_of(word):
-    """The processes that have `word` among the words of their command line."""
-    found = set()
-    for pid in filter(str.isdigit, os.listdir("/proc")):
-        try:
-            with open(f"/proc/{pid}/cmdline") as file:
-                words = file.read().split("\0")
-        except OSError:
-            continue
-        if word in words and process_runs(pid):
-            found.add(int(pid))
-    return found

@@ -9,12 +9,12 @@ import sys
 import time
 import unittest
 
-import api
+from harness import api
+from harness.waiting import PATIENCE_S
 
 MAPS = "/api/v1/namespaces/default/configmaps"
 PEERS = "/apis/shoal.dev/v1alpha1/peers"
 RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
-PATIENCE_S = 120  # only tests that hang wait that long; a busy machine can need a minute
 DISK_FAILED = 74  # the exit code of what may be mended when the guard starts another process
 USAGE = 78  # the exit code of what a restart cannot mend
 SHOALD = ""

@@ -1,76 +1,31 @@
 """A local cluster with the process runtime, for tests that act from inside its nodes and pods."""
 import contextlib
-import ctypes
-import json
 import os
 import signal
 import subprocess
-import tempfile
-import time
 
-import api
+from harness.local_cluster import LocalCluster, inside
+from harness.processes import pids_of
+from harness.waiting import until
 
-PATIENCE_S = 120
 CORE = "/api/v1/namespaces/default"
 SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 NETWORKING = "/apis/networking.k8s.io/v1/namespaces/default"
-LIBC = ctypes.CDLL(None, use_errno=True)
 
 
-def until(what, condition):
-    deadline = time.monotonic() + PATIENCE_S
-    while not (found := condition()):
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {PATIENCE_S} s: {what}")
-        time.sleep(0.05)
-    return found
-
-
-@contextlib.contextmanager
-def inside(network):
-    """Sockets and processes that this thread creates meanwhile belong to the network namespace."""
-    def enter(file):
-        if LIBC.setns(file.fileno(), 0) != 0:
-            raise RuntimeError(f"cannot enter {file.name}: {os.strerror(ctypes.get_errno())}")
-
-    with open("/proc/thread-self/ns/net") as own, open(network) as other:
-        enter(other)
-        try:
-            yield
-        finally:
-            enter(own)
-
-
-class PodCluster:
-    def __init__(self, shoal, name, nodes, flags=()):
+class PodCluster(LocalCluster):
+    def __init__(self, program, name, nodes, flags=()):
         if os.geteuid() != 0:
             raise AssertionError("network namespaces need root")
-        self.program, self.name = shoal, f"{name}{os.getpid() % 100000}"
-        self.state = tempfile.mkdtemp(prefix="shoal-test-")
-        try:
-            up = json.loads(self.shoal("up", "--nodes", str(nodes), "--runtime", "process", "--json", "--", *flags))
-        except AssertionError:
-            self.down()
-            raise
-        self.folder = os.path.dirname(up["kubeconfig"])
-        self.nodes = {node["name"]: node for node in up["nodes"]}
-        self.tls = api.tls_of(up["kubeconfig"])
-        self.api = api.Api(self.nodes["n1"]["api"], self.tls, timeout_s=60)
+        super().__init__(program, name, nodes, "process", flags)
+        self.up()
         # By name: the namespaces of the nodes, of the switch between them, and of started pods.
-        self.networks = {each: f"/run/netns/shoal-{self.name}-{each}" for each in [*self.nodes, "switch"]}
+        self.networks = {each: self.network(each) for each in [*self.nodes, "switch"]}
         self.ips = {each: node["address"] for each, node in self.nodes.items()}
         self.ips["switch"] = self.ips["n1"].rsplit(".", 1)[0] + ".1"
+
+    def wait_until_usable(self):
         until("the default ServiceAccount", lambda: self.api.get(f"{CORE}/serviceaccounts")["items"])
-
-    def shoal(self, verb, *words):
-        result = subprocess.run([self.program, verb, "--name", self.name, *words], text=True, capture_output=True,
-                                env=dict(os.environ, SHOAL_LOCAL_STATE=self.state))
-        if result.returncode != 0:
-            raise AssertionError(f"shoal {verb}: {result.stderr}")
-        return result.stdout
-
-    def down(self):
-        self.shoal("down")
 
     def run(self, place, *command, check=True):
         with inside(self.networks[place]):
@@ -80,7 +35,7 @@ class PodCluster:
         """The process IDs of the node's guard and of its shoald."""
         def find():
             pids = {}
-            for pid in api.pids_of(f"{self.folder}/nodes/{node}/data"):
+            for pid in pids_of(self.data_dir(node)):
                 with contextlib.suppress(OSError), open(f"/proc/{pid}/stat") as file:
                     _, name, _, parent = file.read().split()[:4]
                     pids[pid] = name, int(parent)
@@ -120,4 +75,4 @@ class PodCluster:
         path = f"{CORE}/pods/{name}"
         until(f"{name} runs", lambda: self.api.get(path)["status"]["phase"] == "Running")
         self.ips[name] = self.api.get(path)["status"]["podIP"]
-        self.networks[name] = f"/proc/{min(until(word, lambda: api.pids_of(word)))}/ns/net"
+        self.networks[name] = f"/proc/{min(until(word, lambda: pids_of(word)))}/ns/net"

@@ -5,9 +5,9 @@ import sys
 import tempfile
 import unittest
 
-from process.privileges import needs_root
+from privileges import needs_root
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 SCRIPTS = {
     "process/outage": (["--fault", "kill-node"], "outage-writer"),
     "addons/run": ([], "shoal"),
@@ -24,7 +24,7 @@ class Programs(unittest.TestCase):
     def test_a_missing_program_ends_the_script_with_its_name(self):
         for script, (words, program) in SCRIPTS.items():
             with self.subTest(script), tempfile.TemporaryDirectory() as empty:
-                ended = subprocess.run([sys.executable, "-B", os.path.join(HERE, script), *words, "--programs", empty],
+                ended = subprocess.run([sys.executable, "-B", os.path.join(TESTS, script), *words, "--programs", empty],
                                        check=False, capture_output=True, text=True)
                 self.assertEqual(ended.returncode, 1, ended.stderr)
                 self.assertIn(program, ended.stderr)

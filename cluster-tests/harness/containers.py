@@ -5,26 +5,18 @@
         address = cluster.wait_ready("web")["status"]["podIP"]
         print(cluster.output(pod("client", f"ping -c1 {address}")))
 """
-import ctypes
-import json
 import os
-import shutil
 import signal
 import subprocess
-import sys
-import tempfile
-import time
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-from api import Api, Refused, Unsure, tls_of
+from harness.local_cluster import LocalCluster, inside, output_of
+from harness.programs import ROOT
+from harness.waiting import PATIENCE_S, until
 
-ROOT = Path(__file__).resolve().parents[2]
 BUSYBOX = "local.test/busybox:1"
 DEFAULT = "/api/v1/namespaces/default"
 PODS = DEFAULT + "/pods"
 IDLE = "trap exit TERM; sleep 9999 & wait"
-WAIT_S = 180
 
 
 def container(name, script=IDLE, **fields):
@@ -38,69 +30,23 @@ def pod(name, script=IDLE, app=None, **spec):
                      "terminationGracePeriodSeconds": 1, **spec}}
 
 
-def until(what, look, accept=bool, timeout_s=WAIT_S):
-    """Calls look() until accept() is true for its result, and returns that result."""
-    deadline, seen = time.monotonic() + timeout_s, None
-    while time.monotonic() < deadline:
-        try:
-            seen = look()
-        except (Refused, Unsure) as error:
-            seen = error
-        else:
-            try:
-                if accept(seen):
-                    return seen
-            except LookupError:  # a field of the status is not set yet
-                pass
-        time.sleep(0.1)
-    raise AssertionError(f"{what}: not within {timeout_s} s; last seen: {seen}")
-
-
-class ContainerCluster:
-    """`flags` are passed to every shoald. `prefix` has at most 12 characters."""
-
-    def __init__(self, program, prefix, nodes=1, flags=(), runtime="cri", edge_nodes=0):
-        self.program, self.name = os.path.abspath(program), f"{prefix}-{os.getpid()}"
-        self.up = ["--nodes", str(nodes), "--runtime", runtime, "--timeout", str(WAIT_S), "--json",
-                   "--edge-nodes", str(edge_nodes), "--", *flags]
+class ContainerCluster(LocalCluster):
+    def __init__(self, program, name, nodes=1, flags=(), runtime="cri", edge_nodes=0):
+        super().__init__(program, name, nodes, runtime, flags, ["--edge-nodes", edge_nodes])
 
     def __enter__(self):
         signal.signal(signal.SIGTERM, lambda *_: os.kill(os.getpid(), signal.SIGINT))
-        self.state = tempfile.mkdtemp(prefix="shoal-containers-")
-        try:
-            started = until("free ports", self.try_start)
-            self.kubeconfig = started["kubeconfig"]
-            self.folder = Path(self.kubeconfig).parent
-            self.nodes = {node["name"]: node for node in started["nodes"]}
-            self.api = Api(self.nodes["n1"]["api"], tls_of(self.kubeconfig), timeout_s=30)
-            until("the default service account", lambda: self.api.get(DEFAULT + "/serviceaccounts/default"))
-            for node in self.nodes:
-                until(f"{node} ready", lambda: self.api.get(f"/api/v1/nodes/{node}"),
-                      lambda found: is_ready(found) and not found["spec"].get("taints"))
-        except BaseException:
-            self.__exit__(*sys.exc_info())
-            raise
-        return self
+        return self.up()
 
-    def try_start(self):
-        try:
-            return json.loads(self.shoal("up", *self.up))
-        except AssertionError as error:  # another test may have chosen the same ports at this moment
-            if "Address already in use" not in str(error):
-                raise
-
-    def __exit__(self, *_):
-        self.shoal("down")
-        shutil.rmtree(self.state, ignore_errors=True)
+    def wait_until_usable(self):
+        until("the default service account", lambda: self.api.get(DEFAULT + "/serviceaccounts/default"))
+        for node in self.nodes:
+            until(f"{node} ready", lambda: self.api.get(f"/api/v1/nodes/{node}"),
+                  lambda found: is_ready(found) and not found["spec"].get("taints"))
 
     def run(self, *command, **options):
-        result = subprocess.run(command, capture_output=True, text=True, timeout=4 * WAIT_S,
-                                env={**os.environ, "SHOAL_LOCAL_STATE": self.state}, **options)
-        assert result.returncode == 0, f"{command}: exit code {result.returncode}\n{result.stderr}"
-        return result.stdout
-
-    def shoal(self, verb, *words):
-        return self.run(self.program, verb, "--name", self.name, *words)
+        return output_of(subprocess.run(command, capture_output=True, text=True, timeout=4 * PATIENCE_S,
+                                        env=self.environment, check=False, **options))
 
     def kubectl(self, *words, node="n1", **options):
         """Runs kubectl against the API of one node and returns its output."""
@@ -113,21 +59,16 @@ class ContainerCluster:
 
     def in_network(self, function, node="n1"):
         """Calls a function in the network namespace of a node. Its sockets stay in that namespace."""
-        def enter_and_call():
-            with open(f"/run/netns/shoal-{self.name}-{node}") as namespace:
-                assert ctypes.CDLL(None).setns(namespace.fileno(), 0) == 0
+        with inside(self.network(node)):
             return function()
-
-        with ThreadPoolExecutor(1) as thread:
-            return thread.submit(enter_and_call).result()
 
     def start_node(self, node):
         self.shoal("start", "--node", node)
-        api = Api(self.nodes[node]["api"], self.api.tls)
+        api = self.client(node)
         until(f"{node} ready", lambda: api.get("/readyz"))
         api.close()
         self.api.close()
-        self.nodes = {each["name"]: each for each in json.loads(self.shoal("status", "-o", "json"))["nodes"]}
+        self.nodes = self.status()
 
     def three_voters(self):
         """Waits until three nodes vote. Returns their names, that of the leader last."""

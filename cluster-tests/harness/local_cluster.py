@@ -1,0 +1,130 @@
+"""A cluster of `shoal up`.
+
+    with LocalCluster(path_of_shoal, "mytest", nodes=3) as cluster:
+        cluster.shoal("kill", "--node", cluster.leader()["name"])
+"""
+import contextlib
+import ctypes
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+
+from harness.api import Api, tls_of
+from harness.processes import Process
+from harness.waiting import PATIENCE_S, until
+
+API_PORT, PEER_PORT = 6443, 6444  # inside the network namespace of each node
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+
+@contextlib.contextmanager
+def inside(network):
+    """Sockets and processes that this thread creates meanwhile belong to the network namespace."""
+    def enter(file):
+        if LIBC.setns(file.fileno(), 0) != 0:
+            raise RuntimeError(f"cannot enter {file.name}: {os.strerror(ctypes.get_errno())}")
+
+    with open("/proc/thread-self/ns/net") as own, open(network) as other:
+        enter(other)
+        try:
+            yield
+        finally:
+            enter(own)
+
+
+class LocalCluster:
+    """The cluster runs between up() and down(), or within a `with`.
+
+    `flags` are passed to every shoald, and `options` to `shoal up`. The name of a private cluster is `name` (at most
+    12 characters) with the ID of this process, and only commands with its `environment` find it. Other clusters keep
+    their name, so that users can run `shoal` on them; up() replaces one that an earlier run has left behind."""
+
+    def __init__(self, program, name, nodes=3, runtime="simulated", flags=(), options=(), private=True):
+        self.program, self.private = os.path.abspath(program), private
+        self.name = f"{name}-{os.getpid()}" if private else name
+        self.environment = dict(os.environ)
+        self._words = ["--nodes", nodes, "--runtime", runtime, "--timeout", PATIENCE_S, "--json", *options, "--", *flags]
+
+    def __enter__(self):
+        return self.up()
+
+    def __exit__(self, *_):
+        self.down()
+
+    def up(self):
+        """Starts the cluster. Sets `kubeconfig`, `folder`, `tls`, `nodes` (by name) and `api` (a client of n1)."""
+        if self.private:
+            self.environment["SHOAL_LOCAL_STATE"] = tempfile.mkdtemp(prefix="shoal-test-")
+        else:
+            self.attempt("down")
+        try:
+            for _ in range(5):  # another test may choose the same ports at this moment
+                done = self.attempt("up", *self._words)
+                if "Address already in use" not in done.stderr:
+                    break
+            started = json.loads(output_of(done))
+            self.kubeconfig = started["kubeconfig"]
+            self.folder = pathlib.Path(self.kubeconfig).parent
+            self.nodes = {node["name"]: node for node in started["nodes"]}
+            self.tls = tls_of(self.kubeconfig)
+            self.api = self.client("n1", timeout_s=60)
+            self.wait_until_usable()
+        except BaseException:
+            self.down()
+            raise
+        return self
+
+    def wait_until_usable(self):
+        """Subclasses wait here for what their tests need besides the API."""
+
+    def down(self):
+        if hasattr(self, "api"):
+            self.api.close()
+        self.shoal("down")
+        if self.private:
+            shutil.rmtree(self.environment["SHOAL_LOCAL_STATE"], ignore_errors=True)
+
+    def command(self, verb, *words):
+        """Returns the command line of `shoal VERB` for this cluster."""
+        return [self.program, verb, "--name", self.name, *map(str, words)]
+
+    def attempt(self, verb, *words):
+        """Runs `shoal VERB`, which may fail, and returns the CompletedProcess."""
+        return subprocess.run(self.command(verb, *words), env=self.environment, capture_output=True, text=True,
+                              timeout=4 * PATIENCE_S, check=False)
+
+    def shoal(self, verb, *words):
+        """Runs `shoal VERB`, which must succeed, and returns its output."""
+        return output_of(self.attempt(verb, *words))
+
+    def status(self):
+        """Returns the nodes of `shoal status` by name. No node leads during an election."""
+        return {node["name"]: node for node in json.loads(self.attempt("status", "-o", "json").stdout)["nodes"]}
+
+    def leader(self):
+        """Waits until a node leads, and returns its status."""
+        return until("a node leads", lambda: [node for node in self.status().values() if node["leader"]], every_s=0.2)[0]
+
+    def client(self, node, timeout_s=5):
+        return Api(self.nodes[node]["api"], self.tls, timeout_s)
+
+    def servers(self):
+        """Returns the shoald processes that up() has started."""
+        return [Process(name, node["pid"]) for name, node in self.nodes.items()]
+
+    def data_dir(self, node):
+        return f"{self.folder}/nodes/{node}/data"
+
+    def network(self, place):
+        """Returns the network namespace of a node, or of the "switch" between the nodes."""
+        return f"/run/netns/shoal-{self.name}-{place}"
+
+
+def output_of(done):
+    """Returns the output of a CompletedProcess. Raises AssertionError if it has failed."""
+    if done.returncode != 0:
+        raise AssertionError(f"{' '.join(map(str, done.args))}: exit code {done.returncode}\n{done.stderr}")
+    return done.stdout
