@@ -32,9 +32,9 @@ struct RequestActor::Write {
 
 namespace {
 
-constexpr Duration ask_again_after = std::chrono::milliseconds(10);
-constexpr Duration propose_timeout_min = std::chrono::seconds(1);
-constexpr Duration explain_timeout = std::chrono::seconds(1);
+constexpr shoal::Duration ask_again_after = std::chrono::milliseconds(10);
+constexpr shoal::Duration propose_timeout_min = std::chrono::seconds(1);
+constexpr shoal::Duration explain_timeout = std::chrono::seconds(1);
 
 bool timed_out(const std::vector<Result<store::Outcome>>& outcomes) {
   return std::any_of(outcomes.begin(), outcomes.end(),

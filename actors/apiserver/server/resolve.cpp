@@ -8,6 +8,7 @@
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/setup.hpp"
+#include "actors/writes/admission/admission.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "schema/model/values/time.hpp"

@@ -11,7 +11,7 @@
 namespace shoal::api {
 namespace {
 
-constexpr Duration check_every = std::chrono::milliseconds(500);
+constexpr shoal::Duration check_every = std::chrono::milliseconds(500);
 
 // A watch outlives changes of its CustomResourceDefinition. With the old kind, it could not read
 // objects that are stored in a new version.
@@ -71,10 +71,10 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
   if (webhook_calls) session->set_kind(custom::as_custom(*m.call.kind)->origin);
   uint64_t id = next_id_++;
   auto seconds = session->timeout_s();
-  Duration lasts = seconds
-                       ? std::chrono::seconds(std::max<int64_t>(*seconds, 0))
-                       : watch_timeout_min + Duration(context().random().below(
-                                                 static_cast<uint64_t>(watch_timeout_min.count())));
+  shoal::Duration lasts =
+      seconds ? std::chrono::seconds(std::max<int64_t>(*seconds, 0))
+              : watch_timeout_min + shoal::Duration(context().random().below(
+                                        static_cast<uint64_t>(watch_timeout_min.count())));
   auto now = context().now();
   Answer head;
   add_kind_warnings(m.call, head);
