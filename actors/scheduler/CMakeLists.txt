@@ -3,4 +3,4 @@
 shoal_subfolders()
 shoal_module(scheduler PURE
              LINKS base values descriptor kinds walk objects store registry log_format cel
-             TEST_LINKS scheduler_testing scheduler_config)
+             TEST_LINKS golden scheduler_testing scheduler_config)

@@ -3,13 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "actors/scheduler/config/config.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
 #include "actors/scheduler/testing/notation.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "storage/objects/key.hpp"
@@ -19,7 +18,13 @@ namespace {
 
 class Story {
  public:
-  std::string run(const std::string& line) {
+  std::string run(const golden::Block& block) {
+    std::string result;
+    for (const std::string& line : block.lines) result += run_line(line);
+    return result;
+  }
+
+  std::string run_line(const std::string& line) {
     std::istringstream in(line);
     std::string verb, rest;
     in >> verb;
@@ -130,41 +135,8 @@ class Story {
   MonoTime now_{};
 };
 
-// Runs a file. Each block of lines ends with "----", and is followed by the result up to an empty
-// line.
-std::string replay(std::istream& in) {
-  Story story;
-  std::string line, out, answer;
-  bool in_answer = false;
-  while (std::getline(in, line)) {
-    if (in_answer) {
-      in_answer = !line.empty();
-      if (!in_answer) out += "\n";
-      continue;
-    }
-    out += line + "\n";
-    if (line == "----") {
-      out += answer;
-      answer.clear();
-      in_answer = true;
-    } else if (!line.empty() && line[0] != '#') {
-      answer += story.run(line);
-    }
-  }
-  return out;
-}
-
 TEST(Stories, come_out_as_they_are_written) {
-  size_t stories = 0;
-  for (const auto& entry : std::filesystem::directory_iterator("testdata")) {
-    std::ifstream in(entry.path());
-    std::string replayed = replay(in);
-    if (std::getenv("REWRITE")) std::ofstream(entry.path()) << replayed;
-    std::ifstream written(entry.path());
-    EXPECT_EQ(replayed, std::string(std::istreambuf_iterator<char>(written), {})) << entry.path();
-    ++stories;
-  }
-  EXPECT_GT(stories, 5u);
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 
 }  // namespace

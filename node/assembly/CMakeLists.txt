@@ -6,5 +6,5 @@ shoal_module(assembly
                cri_runtime http_client control_plane keys supervision watchdog fencing logging scheduler_config network
                node_volumes node_ingress node_sync node_plugins api_streams aggregator metrics_api kubelet_api
              EXTERNAL fmt
-             TEST_LINKS assembly_testing)
+             TEST_LINKS golden assembly_testing)
 shoal_subfolders()

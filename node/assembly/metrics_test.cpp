@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "node/assembly/testing/one_node.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/metrics/page.hpp"
 
 namespace shoal::node {
@@ -25,12 +26,6 @@ double value_of(const Page& page, const std::string& name,
       if (sample.name == name && sample.labels == labels) return sample.value;
   }
   return -1;
-}
-
-std::string text_of(const char* path) {
-  std::ostringstream text;
-  text << std::ifstream(path).rdbuf();
-  return text.str();
 }
 
 // Returns the labels of the first series. Without any series, takes them from the old document.
@@ -85,12 +80,11 @@ TEST(NodeMetrics, are_a_strict_page_that_the_document_lists) {
   EXPECT_EQ(value_of(page, "scheduler_pending_pods", {{"queue", "active"}}), 0);
   EXPECT_GE(value_of(page, "shoal_actors", {{"branch", "controllers"}}), 10);
 
-  const auto text = text_of(document);
+  const auto text = golden::read_file(document);
   const auto table = table_of(page, text);
   const auto at = text.find(table_head);
   ASSERT_NE(at, std::string::npos) << document << " has no table";
-  if (std::getenv("REWRITE")) std::ofstream(document) << text.substr(0, at) << table;
-  EXPECT_EQ(text.substr(at), table) << "REWRITE=1 writes the table of " << document;
+  EXPECT_EQ(golden::check_text(document, text.substr(0, at) + table), "");
 }
 
 }  // namespace

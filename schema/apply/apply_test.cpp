@@ -3,12 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <fstream>
 #include <sstream>
 
 #include "schema/apply/last_applied.hpp"
 #include "schema/apply/struct_rules.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -123,47 +122,24 @@ class Story {
 };
 
 // Each command is a line with its name and arguments. All but "kind" are followed by a line of
-// JSON. The result is between "----" and an empty line.
-std::string replay(std::istream& in) {
-  std::ostringstream out;
-  Story story;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    std::istringstream words(line);
-    std::string command, name, last;
-    words >> command >> name >> last;
-    if (command.empty() || command == "#") continue;
-    if (command != "kind") {
-      std::getline(in, last);
-      out << last << "\n";
+// JSON.
+struct Transcript {
+  std::string run(const golden::Block& block) {
+    std::string result;
+    for (size_t i = 0; i < block.lines.size(); ++i) {
+      std::string command, name, last;
+      std::istringstream(block.lines[i]) >> command >> name >> last;
+      if (command != "kind") last = block.lines.at(++i);
+      result = story.run(command, name, last);
     }
-    const std::string result = story.run(command, name, last);
-    if (command == "kind") continue;
-    out << "----\n" << result << "\n";
-    while (std::getline(in, line) && !line.empty()) {
-    }
+    return result;
   }
-  return out.str();
+  Story story;
+};
+
+TEST(Apply, transcripts_are_as_recorded) {
+  EXPECT_EQ(golden::check_stories<Transcript>("testdata"), "");
 }
-
-class Transcript : public testing::TestWithParam<const char*> {};
-
-TEST_P(Transcript, is_as_recorded) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  ASSERT_TRUE(file) << "run the test in schema/apply";
-  std::stringstream expected;
-  expected << file.rdbuf();
-  std::istringstream in(expected.str());
-  const std::string actual = replay(in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << actual;
-  else
-    EXPECT_EQ(actual, expected.str());
-}
-
-INSTANTIATE_TEST_SUITE_P(Apply, Transcript,
-                         testing::Values("config_map", "deployment", "service", "limits"));
 
 }  // namespace
 }  // namespace shoal::apply

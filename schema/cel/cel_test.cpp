@@ -1,10 +1,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
 
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/cel/evaluate.hpp"
 
@@ -26,39 +24,19 @@ std::string evaluate_text(const std::string& text, const json::Value& self) {
   return result;
 }
 
-// Runs a file of test data: "self JSON" sets the variable, and each line that begins with "> " is
-// an expression. The next line is its value.
-std::string run_expressions(std::istream& in) {
-  std::ostringstream out;
-  json::Value self;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    if (line.starts_with("self ")) self = *json::parse(std::string_view(line).substr(5));
-    if (!line.starts_with("> ")) continue;
-    out << evaluate_text(line.substr(2), self) << "\n";
-    std::getline(in, line);
+// "self JSON" sets the variable. A line that begins with "> " is an expression.
+struct Story {
+  std::string run(const golden::Block& block) {
+    for (const std::string& line : block.lines)
+      if (line.starts_with("self ")) self = *json::parse(std::string_view(line).substr(5));
+    return evaluate_text(block.lines.back().substr(2), self) + "\n";
   }
-  return out.str();
+  json::Value self;
+};
+
+TEST(Expressions, have_the_recorded_values) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
-
-class Expressions : public testing::TestWithParam<const char*> {};
-
-TEST_P(Expressions, have_the_recorded_values) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  ASSERT_FALSE(recorded.str().empty()) << path;
-  std::istringstream in(recorded.str());
-  const std::string actual = run_expressions(in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << actual;
-  else
-    EXPECT_EQ(actual, recorded.str());
-}
-
-INSTANTIATE_TEST_SUITE_P(Files, Expressions, testing::Values("language", "functions", "kubernetes"),
-                         [](const auto& info) { return std::string(info.param); });
 
 TEST(Evaluation, stops_at_its_cost_limit) {
   const auto expression = Expression::parse(

@@ -7,9 +7,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include <fstream>
 #include <iterator>
 
+#include "schema/base/golden/golden.hpp"
 #include "schema/compiler/emit.hpp"
 #include "schema/compiler/lock.hpp"
 #include "schema/compiler/names.hpp"
@@ -25,10 +25,7 @@ std::vector<FileModel> sample() {
 }
 
 void expect_golden(const std::string& name, const std::string& text) {
-  std::string path = "testdata/" + name;
-  if (getenv("REWRITE")) std::ofstream(path) << text;
-  std::ifstream in(path);
-  EXPECT_EQ(text, std::string(std::istreambuf_iterator<char>(in), {})) << path;
+  EXPECT_EQ(golden::check_text("testdata/" + name, text), "");
 }
 
 TEST(Golden, a_struct_of_every_shape_becomes_plain_members) {

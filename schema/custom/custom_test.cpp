@@ -1,9 +1,6 @@
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
-
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/custom/schema.hpp"
@@ -30,53 +27,30 @@ std::string process(const std::string& text, const Value& old, const Schema& sch
   return result.empty() ? "ok\n" : result;
 }
 
-// Runs a file of test data. "schema", "old", "object NAME" and "status NAME" are each followed by a
-// line of JSON. The lines after "----" are the result. `old` stays until the next schema.
-std::string run(std::istream& in) {
-  std::ostringstream out;
+// "schema", "old", "object NAME" and "status NAME" are each followed by a line of JSON. `old` stays
+// until the next schema.
+struct Story {
+  std::string run(const golden::Block& block) {
+    std::string result;
+    for (size_t i = 0; i < block.lines.size(); i += 2) {
+      const std::string &command = block.lines[i], &text = block.lines.at(i + 1);
+      const Part part = command.starts_with("status") ? Part::status : Part::object;
+      if (command.starts_with("schema"))
+        schema = Schema::compile(*json::parse(text)), old = Value();
+      else if (command.starts_with("old"))
+        old = *json::parse(text);
+      else
+        result = process(text, old, *schema, part);
+    }
+    return result;
+  }
   std::shared_ptr<const Schema> schema;
   Value old;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    const std::string command = line.substr(0, line.find(' '));
-    if (command != "schema" && command != "old" && command != "object" && command != "status")
-      continue;
-    std::getline(in, line);
-    out << line << "\n";
-    if (command == "schema") {
-      schema = Schema::compile(*json::parse(line)), old = Value();
-    } else if (command == "old") {
-      old = *json::parse(line);
-    } else {
-      const Part part = command == "status" ? Part::status : Part::object;
-      out << "----\n" << process(line, old, *schema, part) << "\n";
-      while (std::getline(in, line) && !line.empty()) {
-      }
-    }
-  }
-  return out.str();
+};
+
+TEST(Objects, are_processed_as_recorded) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata/objects"), "");
 }
-
-class Transcript : public testing::TestWithParam<const char*> {};
-
-TEST_P(Transcript, of_objects_is_as_recorded) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  ASSERT_FALSE(recorded.str().empty()) << path;
-  std::istringstream in(recorded.str());
-  const std::string actual = run(in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << actual;
-  else
-    EXPECT_EQ(actual, recorded.str());
-}
-
-INSTANTIATE_TEST_SUITE_P(Files, Transcript,
-                         testing::Values("structure", "limits", "alternatives", "formats", "rules",
-                                         "updates"),
-                         [](const auto& info) { return std::string(info.param); });
 
 // Returns an object with many errors below a long key.
 Value with_long_key(size_t key_bytes, size_t errors) {

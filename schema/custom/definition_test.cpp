@@ -1,9 +1,6 @@
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
-
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/custom/definition.hpp"
@@ -24,33 +21,14 @@ std::string faults_of(const Value& schema, bool has_status) {
   return result.empty() ? "ok\n" : result;
 }
 
-// Runs a file of test data. "schema NAME" and "status NAME" are each followed by a schema, and the
-// result follows "----". The second is for a version with the subresource status.
-std::string run_schemas(std::istream& in) {
-  std::ostringstream out;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    const bool has_status = line.starts_with("status ");
-    if (!has_status && !line.starts_with("schema ")) continue;
-    std::getline(in, line);
-    out << line << "\n----\n" << faults_of(*json::parse(line), has_status) << "\n";
-    while (std::getline(in, line) && !line.empty()) {
-    }
-  }
-  return out.str();
+// "schema NAME" and "status NAME" are each followed by a schema. The second is for a version with
+// the subresource status.
+std::string run_schema(const golden::Block& block) {
+  return faults_of(*json::parse(block.body()), block.command().starts_with("status "));
 }
 
 TEST(Definition, schemas_are_validated_as_recorded) {
-  const std::string path = "testdata/schemas.txt";
-  std::ifstream file(path);
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  std::istringstream in(recorded.str());
-  const std::string actual = run_schemas(in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << actual;
-  else
-    EXPECT_EQ(actual, recorded.str());
+  EXPECT_EQ(golden::check_file("testdata/schemas.txt", run_schema), "");
 }
 
 TEST(Definition, selectable_fields_are_scalars) {

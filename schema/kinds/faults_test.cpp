@@ -1,9 +1,8 @@
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
+#include <filesystem>
 
+#include "schema/base/golden/golden.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/cause_order.hpp"
@@ -57,41 +56,21 @@ std::string faults_of(const schema::Kind& kind, const std::string& text) {
   return lines.empty() ? "valid\n" : lines;
 }
 
-// Runs a file of test data. Each test consists of a line "PLURAL: description", YAML, "----", the
-// errors in order, and an empty line.
-std::string run(std::istream& in) {
-  std::ostringstream out;
-  std::string line;
-  while (std::getline(in, line)) {
-    out << line << "\n";
-    const schema::Kind* kind = kind_named(line.substr(0, line.find(':')));
-    if (line.empty() || line.starts_with('#') || !kind) continue;
-    std::string text;
-    while (std::getline(in, line) && line != "----") text += line + "\n";
-    out << text << "----\n" << faults_of(*kind, text) << "\n";
-    while (std::getline(in, line) && !line.empty()) continue;
+// A block consists of a line "PLURAL: description" and YAML. Its result lists the errors in order.
+std::string run(const golden::Block& block) {
+  const schema::Kind* kind = kind_named(block.command().substr(0, block.command().find(':')));
+  return kind ? faults_of(*kind, block.body()) : "no such kind\n";
+}
+
+TEST(FieldErrors, are_those_recorded_of_kubernetes) {
+  size_t folders = 0;
+  for (const auto& folder : std::filesystem::recursive_directory_iterator(".")) {
+    if (folder.path().filename() != "testdata") continue;
+    EXPECT_EQ(golden::check_folder(folder.path(), [] { return run; }), "");
+    ++folders;
   }
-  return out.str();
+  EXPECT_GT(folders, 0u);
 }
-
-class KindErrors : public testing::TestWithParam<const char*> {};
-
-TEST_P(KindFaults, are_those_recorded_of_kubernetes) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::stringstream recorded;
-  recorded << std::ifstream(path).rdbuf();
-  ASSERT_FALSE(recorded.str().empty()) << path;
-  const std::string now = run(recorded);
-  if (std::getenv("REWRITE")) std::ofstream(path) << now;
-  EXPECT_EQ(now, recorded.str());
-}
-
-INSTANTIATE_TEST_SUITE_P(Of, KindErrors,
-                         testing::Values("metadata", "pods", "containers", "volumes", "workloads",
-                                         "services", "configuration", "nodes", "updates", "jobs",
-                                         "autoscaling", "networking", "access", "storage",
-                                         "webhooks", "cluster", "definitions", "events"),
-                         [](const auto& info) { return std::string(info.param); });
 
 }  // namespace
 }  // namespace shoal

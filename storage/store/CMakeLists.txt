@@ -2,5 +2,5 @@
 shoal_module(store PURE
              LINKS base planted log feature_level engine
              EXTERNAL xxhash fmt
-             TEST_LINKS rocks_engine engine_measured)
+             TEST_LINKS golden rocks_engine engine_measured)
 shoal_subfolders()

@@ -6,10 +6,9 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
+#include "schema/base/golden/golden.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/store/held_body.hpp"
 #include "storage/store/state_store.hpp"
@@ -119,9 +118,9 @@ class Story {
  public:
   // Runs one block: "from ORIGIN INSTANCE SEQUENCE" and the parts of the transaction, or a command:
   // "garbage TEXT", "epoch N", "skip-ahead N", "watch N", "flush", "kill" or "show".
-  std::string run(const std::string& block) {
+  std::string run(const golden::Block& block) {
     log::Transaction t;
-    std::istringstream lines(block);
+    std::istringstream lines(block.text);
     Bytes raw;
     for (std::string line; std::getline(lines, line);) {
       const auto w = split(line);
@@ -248,63 +247,8 @@ class Story {
   ClusterEpoch epoch_{1};
 };
 
-// Blocks are separated by empty lines. A block consists of commands, "----" and results.
-std::string replay(const std::string& text) {
-  Story story;
-  std::string out, block;
-  bool in_result = false;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    if (line == "----") {
-      out += block + "----\n" + story.run(block) + "\n";
-      block.clear();
-      in_result = true;
-    } else if (line.empty()) {
-      in_result = false;
-    } else if (!in_result) {
-      block += line + "\n";
-    }
-  }
-  if (!out.empty()) out.pop_back();
-  return out;
-}
-
-// Each file is a test with the same name.
-class Reported : public ::testing::Test {
- public:
-  explicit Reported(std::string path) : path_(std::move(path)) {}
-  void TestBody() override {
-    std::stringstream expected;
-    expected << std::ifstream(path_).rdbuf();
-    const auto actual = replay(expected.str());
-    if (std::getenv("REWRITE"))
-      std::ofstream(path_) << actual;
-    else
-      EXPECT_EQ(actual, expected.str());
-  }
-
- private:
-  std::string path_;
-};
-
-size_t register_stories() {
-  std::vector<std::string> names;
-  std::error_code missing;
-  for (const auto& file : std::filesystem::directory_iterator("testdata", missing))
-    names.push_back(file.path().stem().string());
-  std::sort(names.begin(), names.end());
-  for (const auto& name : names) {
-    const std::string path = "testdata/" + name + ".txt";
-    ::testing::RegisterTest("Apply", name.c_str(), nullptr, nullptr, __FILE__, __LINE__,
-                            [path]() -> ::testing::Test* { return new Reported(path); });
-  }
-  return names.size();
-}
-
-const size_t stories = register_stories();
-
-TEST(Apply, finds_its_stories) {
-  EXPECT_GE(stories, 6u);
+TEST(Apply, stories_have_their_results) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 
 }  // namespace

@@ -11,14 +11,12 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "actors/access/authorization/grants.hpp"
 #include "actors/access/authorization/impersonation.hpp"
 #include "actors/apiserver/rest/testing.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
@@ -28,7 +26,8 @@ namespace {
 
 class Stage {
  public:
-  std::string run(const std::string& command, const std::string& input) {
+  std::string run(const golden::Block& block) {
+    const std::string command = block.command(), input = block.body();
     if (command == "given") return given(input);
     std::istringstream words(command);
     std::string names, method, url, as, other;
@@ -105,40 +104,8 @@ class Stage {
   testing::Log log_;
 };
 
-// Returns the story with its current results.
-std::string replay(std::istream& story) {
-  Stage stage;
-  std::string out, command, input;
-  bool in_result = false;
-  for (std::string line; std::getline(story, line);) {
-    if (in_result) {
-      in_result = !line.empty();
-      continue;
-    }
-    const bool comment = line.starts_with("#") && command.empty();
-    if (line != "----") out += line + "\n";
-    if (comment || line.empty()) continue;
-    if (line == "----") {
-      out += "----\n" + stage.run(command, input) + "\n";
-      command.clear(), input.clear();
-      in_result = true;
-    } else if (command.empty()) {
-      command = line;
-    } else {
-      input += line + "\n";
-    }
-  }
-  return out;
-}
-
 TEST(Authorization, stories) {
-  for (const auto& entry : std::filesystem::directory_iterator("testdata")) {
-    std::stringstream expected;
-    expected << std::ifstream(entry.path()).rdbuf();
-    const auto replayed = replay(expected);
-    if (std::getenv("REWRITE")) std::ofstream(entry.path()) << replayed;
-    EXPECT_EQ(replayed, expected.str()) << entry.path();
-  }
+  EXPECT_EQ(golden::check_stories<Stage>("testdata"), "");
 }
 
 TEST(Grants, are_kept_until_a_role_or_a_binding_changes) {

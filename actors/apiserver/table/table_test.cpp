@@ -5,10 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
-
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -46,42 +43,14 @@ std::string row_of(const schema::Kind& kind, const std::string& text) {
   return row.members().size() == 1 ? json::print(*row.find("cells")) : json::print(row);
 }
 
-std::string run(std::istream& in) {
-  std::ostringstream out;
-  const schema::Kind* kind = nullptr;
-  std::string object;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    if (line.starts_with("row ")) {
-      kind = kind_named(line.substr(4));
-      object.clear();
-    } else if (line == "----") {
-      out << (kind ? row_of(*kind, object) : "no such kind") << "\n";
-      std::getline(in, line);
-    } else if (!line.starts_with("#")) {
-      object += line;
-    }
-  }
-  return out.str();
+std::string run(const golden::Block& block) {
+  const schema::Kind* kind = kind_named(block.command().substr(4));
+  return (kind ? row_of(*kind, block.body()) : "no such kind") + "\n";
 }
 
-class Rows : public testing::TestWithParam<const char*> {};
-
-TEST_P(Rows, are_as_recorded) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  ASSERT_TRUE(file) << path;
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  const std::string now_given = run(recorded);
-  EXPECT_FALSE(now_given.empty());
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << now_given;
-  else
-    EXPECT_EQ(now_given, recorded.str());
+TEST(Table, rows_are_as_recorded) {
+  EXPECT_EQ(golden::check_folder("testdata", [] { return run; }), "");
 }
-
-INSTANTIATE_TEST_SUITE_P(Of, Rows, testing::Values("pods", "nodes", "services", "others"));
 
 TEST(Table, every_kind_writes_as_many_cells_as_it_has_columns) {
   for (const auto& kind : kinds()) {

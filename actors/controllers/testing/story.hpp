@@ -57,10 +57,6 @@ class Stage {
   std::map<std::string, FactTimes> times_;
 };
 
-// Returns the story with its current results.
-std::string replay(std::string_view story, std::span<const ControllerRow> rows,
-                   const Questions& questions = {});
-
 // Runs every .txt file of the folder. Returns an empty string if all results were as expected,
 // otherwise the differences. A folder without stories is an error, too.
 std::string failed_stories(const std::string& folder, std::span<const ControllerRow> rows,

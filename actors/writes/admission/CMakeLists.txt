@@ -3,5 +3,5 @@ shoal_module(admission PURE
              LINKS pod_security base descriptor kinds walk objects request auth authorization webhook cel apply patch
                custom_kinds json log_format store routing
              EXTERNAL fmt
-             TEST_LINKS rest)
+             TEST_LINKS golden rest)
 shoal_subfolders()

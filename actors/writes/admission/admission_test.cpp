@@ -7,12 +7,10 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "actors/apiserver/rest/testing.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -35,7 +33,8 @@ const json::Value* find(const json::Value* value, const std::string& path) {
 
 class Requests {
  public:
-  std::string run(const std::string& first, const std::string& body) {
+  std::string run(const golden::Block& block) {
+    const std::string first = block.command(), body = block.body();
     std::istringstream words(first);
     std::string method, path;
     words >> method >> path;
@@ -66,41 +65,8 @@ class Requests {
   testing::Log log_;
 };
 
-// Returns the file with the current results.
-std::string play(std::istream& in) {
-  Requests requests;
-  std::ostringstream out;
-  std::string first, body;
-  for (std::string line; std::getline(in, line);) {
-    if (first.empty()) {
-      out << line << "\n";
-      if (!line.empty() && line[0] != '#') first = line;
-    } else if (line != "----") {
-      out << line << "\n";
-      body += line + "\n";
-    } else {
-      out << "----\n" << requests.run(first, body) << "\n";
-      while (std::getline(in, line) && !line.empty()) continue;
-      first.clear(), body.clear();
-    }
-  }
-  return out.str();
-}
-
 TEST(Admission, answers_as_recorded) {
-  int files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator("testdata")) {
-    ++files;
-    std::stringstream recorded;
-    recorded << std::ifstream(entry.path()).rdbuf();
-    std::istringstream in(recorded.str());
-    const std::string actual = play(in);
-    if (std::getenv("REWRITE"))
-      std::ofstream(entry.path()) << actual;
-    else
-      EXPECT_EQ(actual, recorded.str()) << entry.path();
-  }
-  EXPECT_GT(files, 0);
+  EXPECT_EQ(golden::check_stories<Requests>("testdata"), "");
 }
 
 }  // namespace

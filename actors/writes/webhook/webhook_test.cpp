@@ -9,13 +9,10 @@
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
-
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/writes/webhook/hooks.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 
@@ -162,42 +159,19 @@ class Cluster {
   std::map<std::string, Reported> answers_;
 };
 
-std::string play(std::istream& in) {
-  std::ostringstream out;
-  Cluster cluster;
-  std::string result;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    if (line == "----") {
-      out << result << "\n";
-      while (std::getline(in, line) && !line.empty()) {
-      }
-    } else if (!line.empty() && !line.starts_with("#")) {
-      result = cluster.run(line);
-    }
+// A block has the result of its last line.
+struct Story {
+  std::string run(const golden::Block& block) {
+    std::string result;
+    for (const std::string& line : block.lines) result = cluster.run(line);
+    return result;
   }
-  return out.str();
+  Cluster cluster;
+};
+
+TEST(Reviews, behave_as_recorded) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
-
-class Reviews : public ::testing::TestWithParam<const char*> {};
-
-TEST_P(Reviews, behave_as_recorded) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  ASSERT_FALSE(recorded.str().empty()) << path;
-  std::istringstream in(recorded.str());
-  const std::string actual = play(in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << actual;
-  else
-    EXPECT_EQ(actual, recorded.str());
-}
-
-INSTANTIATE_TEST_SUITE_P(Files, Reviews,
-                         ::testing::Values("review", "mutating", "validating", "selection"),
-                         [](const auto& info) { return std::string(info.param); });
 
 }  // namespace
 }  // namespace shoal::webhook

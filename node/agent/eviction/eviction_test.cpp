@@ -1,12 +1,13 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <gtest/gtest.h>
 
 #include <sstream>
 
 #include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/qos.hpp"
-#include "node/network/testing/check_story.hpp"
 #include "node/runtime/cgroup_driver.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/core/pod_qos.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -22,8 +23,8 @@ namespace {
 //   separate-image-disk, rank, admit, cgroups
 class Story {
  public:
-  std::string run(const std::string& commands) {
-    std::istringstream lines(commands);
+  std::string run(const golden::Block& block) {
+    std::istringstream lines(block.text);
     for (std::string line, verb, word; std::getline(lines, line);) {
       std::istringstream words(line);
       words >> verb;
@@ -112,11 +113,7 @@ class Story {
 };
 
 TEST(Eviction, follows_the_stories) {
-  for (const std::string name : {"cgroups", "ranking", "shutdown", "thresholds"}) {
-    Story story;
-    network::check_story("testdata/" + name + ".txt",
-                         [&](const auto& text) { return story.run(text); });
-  }
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 
 TEST(Cgroups, a_slice_of_systemd_repeats_the_names_of_its_parents) {

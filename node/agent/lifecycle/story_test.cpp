@@ -22,12 +22,11 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "node/agent/lifecycle/images.hpp"
 #include "node/agent/lifecycle/status.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
@@ -44,8 +43,8 @@ std::string seconds(Duration d) {
 
 class Story {
  public:
-  std::string run(const std::string& block) {
-    std::istringstream lines(block);
+  std::string run(const golden::Block& block) {
+    std::istringstream lines(block.text);
     std::string yaml;
     bool in_pod = false;
     for (std::string line; std::getline(lines, line);) {
@@ -270,40 +269,8 @@ class Story {
   std::vector<std::pair<std::string, std::string>> config_errors_;
 };
 
-std::string replay(const std::string& text) {
-  Story story;
-  std::string out, block;
-  bool in_result = false;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    if (line == "----") {
-      out += block + "----\n" + story.run(block) + "\n";
-      block.clear();
-      in_result = true;
-    } else if (line.empty()) {
-      in_result = false;
-    } else if (!in_result) {
-      block += line + "\n";
-    }
-  }
-  if (!out.empty()) out.pop_back();
-  return out;
-}
-
 TEST(PodLife, goes_as_the_stories_say) {
-  size_t stories = 0;
-  for (const auto& file : std::filesystem::directory_iterator("testdata")) {
-    std::ifstream in(file.path());
-    const std::string text{std::istreambuf_iterator<char>(in), {}};
-    const std::string now = replay(text);
-    ++stories;
-    if (getenv("REWRITE")) {
-      std::ofstream(file.path()) << now;
-      continue;
-    }
-    EXPECT_EQ(now, text) << file.path();
-  }
-  EXPECT_GE(stories, 6u);
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 
 }  // namespace

@@ -1,9 +1,12 @@
 // The encoding is also tested with dig, in cluster-tests/process/network_test.py.
 
+#include <gtest/gtest.h>
+
 #include <sstream>
 
+#include "actors/controllers/testing/story.hpp"
 #include "node/network/dns/zone.hpp"
-#include "node/network/testing/check_story.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::dns {
@@ -37,7 +40,8 @@ TEST(Zone, has_the_names_of_services_and_pods) {
   controllers::testing::Stage stage{std::span<const controllers::ControllerRow>()};
   network::ServiceIndex index;
   Zone zone(1);
-  network::check_story("testdata/names.txt", [&](const std::string& command) {
+  const auto run = [&](const golden::Block& block) {
+    const std::string& command = block.text;
     std::string verb, type, name;
     std::istringstream(command) >> verb >> type >> name;
     if (verb != "ask") return stage.run(command);
@@ -46,7 +50,8 @@ TEST(Zone, has_the_names_of_services_and_pods) {
       zone.put(id, index.find(id));
     const auto query = parse_query(print_query(name, types.at(type))).value();
     return text_of(zone.resolve(query.name, query.type));
-  });
+  };
+  EXPECT_EQ(golden::check_file("testdata/names.txt", run), "");
 }
 
 TEST(Messages, of_any_content_get_a_bounded_response_or_none) {

@@ -2,4 +2,4 @@
 shoal_module(network_rules PURE
              LINKS base kinds objects store walk cluster_rules load_balancer_controller
              EXTERNAL fmt
-             TEST_LINKS controllers_testing)
+             TEST_LINKS golden controllers_testing)

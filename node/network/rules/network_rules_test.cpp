@@ -1,8 +1,11 @@
+#include <gtest/gtest.h>
+
 #include "actors/cluster/rules/member.hpp"
+#include "actors/controllers/testing/story.hpp"
 #include "node/network/rules/announcements.hpp"
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
-#include "node/network/testing/check_story.hpp"
+#include "schema/base/golden/golden.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/read_check.hpp"
 
@@ -19,10 +22,11 @@ class NetworkRules : public testing::Test {
     return services_.table().take_script() + policies_.take_script();
   }
   void check(const std::string& path) {
-    check_story(path, [&](const std::string& command) {
-      const auto error = stage_.run(command);
+    const auto run = [&](const golden::Block& block) {
+      const auto error = stage_.run(block.text);
       return error + script();
-    });
+    };
+    EXPECT_EQ(golden::check_file(path, run), "");
   }
 
   const LocalNode node_{"n1", "east", *parse_ipv4("10.0.0.1"), *parse_ipv4_range("10.244.1.0/24"),

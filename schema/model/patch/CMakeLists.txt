@@ -1,2 +1,2 @@
 # The three kinds of patch on JSON trees.
-shoal_module(patch PURE LINKS json descriptor base TEST_LINKS walk)
+shoal_module(patch PURE LINKS json descriptor base TEST_LINKS golden walk)

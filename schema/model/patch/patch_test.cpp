@@ -1,10 +1,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <fstream>
-#include <sstream>
 
+#include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/patch/patch.hpp"
@@ -30,45 +28,21 @@ Result<Value> apply(const std::string& kind, Value state, const Value& patch) {
   return apply_merge_patch(std::move(state), patch);
 }
 
-// Runs a file of test data. "state" and "patch NAME" are each followed by a line of JSON. The line
-// after "----" is the patched state.
-std::string run(const std::string& kind, std::istream& in) {
-  std::ostringstream out;
-  Value state;
-  for (std::string line; std::getline(in, line);) {
-    out << line << "\n";
-    if (line == "state") {
-      std::getline(in, line);
-      state = *json::parse(line);
-      out << line << "\n";
-    } else if (line.starts_with("patch ")) {
-      std::getline(in, line);
-      const auto result = apply(kind, state, *json::parse(line));
-      out << line << "\n----\n" << shown(result) << "\n";
-      std::getline(in, line);
-      std::getline(in, line);
-      if (result) state = *result;
-    }
+// "state" and "patch NAME" are each followed by a line of JSON. The result is the patched state.
+std::string run(const std::string& kind, Value& state, const golden::Block& block) {
+  if (block.command() == "state") state = *json::parse(block.lines.at(1));
+  const auto result = apply(kind, state, *json::parse(block.lines.back()));
+  if (result) state = *result;
+  return shown(result) + "\n";
+}
+
+TEST(Patch, transcripts_are_as_recorded) {
+  for (const std::string kind : {"strategic", "json", "merge"}) {
+    Value state;
+    const auto run_block = [&](const golden::Block& block) { return run(kind, state, block); };
+    EXPECT_EQ(golden::check_file("testdata/" + kind + ".txt", run_block), "");
   }
-  return out.str();
 }
-
-class Transcript : public testing::TestWithParam<const char*> {};
-
-TEST_P(Transcript, of_patches_is_as_recorded) {
-  const std::string path = std::string("testdata/") + GetParam() + ".txt";
-  std::ifstream file(path);
-  std::stringstream recorded;
-  recorded << file.rdbuf();
-  ASSERT_FALSE(recorded.str().empty()) << path;
-  std::istringstream in(recorded.str());
-  const std::string now = run(GetParam(), in);
-  if (std::getenv("REWRITE"))
-    std::ofstream(path) << now;
-  else
-    EXPECT_EQ(now, recorded.str());
-}
-INSTANTIATE_TEST_SUITE_P(Patch, Transcript, testing::Values("strategic", "json", "merge"));
 
 TEST(Patch, operations_are_bounded) {
   Value operations = Value::array();

@@ -354,21 +354,10 @@ const std::map<std::string, Stage::Action>& Stage::table() {
 
 }  // namespace
 
-std::string play(const std::string& story) {
-  Stage stage;
-  std::stringstream in(story);
-  std::string out;
-  bool answer = false;  // inside an old result, which is replaced
-  for (std::string line; std::getline(in, line);) {
-    if (line.empty()) answer = false;
-    if (answer || line == "----") {
-      answer = true;
-      continue;
-    }
-    out += line + "\n";
-    if (!line.empty() && line[0] != '#') out += "----\n" + stage.run(line);
-  }
-  return out;
+golden::Run new_story() {
+  return [stage = std::make_shared<Stage>()](const golden::Block& block) {
+    return block.lines.size() == 1 ? stage->run(block.command()) : "a block has one command\n";
+  };
 }
 
 }  // namespace shoal::raft::testing

@@ -20,11 +20,11 @@
 //   committed voters=1,2 [outgoing=3] 1=10 2=7 ; votes voters=1,2 [outgoing=3] yes=1 no=2
 //   status ; progress 1 ; log 1 ; queue
 
-#include <string>
+#include "schema/base/golden/golden.hpp"
 
 namespace shoal::raft::testing {
 
-// Runs the commands and returns the text with the actual results.
-std::string play(const std::string& story);
+// Returns a function that runs the commands of one file, each in a block of its own.
+golden::Run new_story();
 
 }  // namespace shoal::raft::testing

@@ -3,14 +3,12 @@
 // until there are no more actions. Run with REWRITE=1 to update the results.
 
 #include "actors/runtime/supervision/rules/rules.hpp"
+#include "schema/base/golden/golden.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <deque>
-#include <filesystem>
-#include <fstream>
 #include <map>
 #include <sstream>
 
@@ -47,7 +45,13 @@ struct Printer {
 
 class Story {
  public:
-  std::string run(const std::string& line) {
+  std::string run(const golden::Block& block) {
+    std::string result;
+    for (const std::string& line : block.lines) result += run_line(line);
+    return result;
+  }
+
+  std::string run_line(const std::string& line) {
     out_.clear();
     std::istringstream words(line);
     std::string verb;
@@ -177,54 +181,9 @@ class Story {
   std::string out_;
 };
 
-// Runs one file. It contains blocks of commands, "----" and results. An empty line ends a block,
-// and # starts a comment.
-std::string replay(const std::string& text) {
-  Story story;
-  std::istringstream in(text);
-  std::string out;
-  std::string result;
-  bool skipping = false;
-  for (std::string line; std::getline(in, line);) {
-    if (line == "----") {
-      out += "----\n" + result;
-      result.clear();
-      skipping = true;
-    } else if (line.empty()) {
-      skipping = false;
-      out += "\n";
-    } else if (!skipping) {
-      out += line + "\n";
-      if (line[0] != '#') result += story.run(line);
-    }
-  }
-  return out;
+TEST(Rules, stories_have_their_results) {
+  EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
-
-class Stories : public testing::TestWithParam<std::filesystem::path> {};
-
-TEST_P(Stories, replays_as_written) {
-  std::ifstream file(GetParam());
-  std::string text((std::istreambuf_iterator<char>(file)), {});
-  auto got = replay(text);
-  if (std::getenv("REWRITE")) {
-    std::ofstream(GetParam()) << got;
-  } else {
-    EXPECT_EQ(got, text);
-  }
-}
-
-std::vector<std::filesystem::path> story_files() {
-  std::vector<std::filesystem::path> files;
-  for (const auto& entry : std::filesystem::directory_iterator("testdata")) {
-    files.push_back(entry.path());
-  }
-  std::sort(files.begin(), files.end());
-  return files;
-}
-
-INSTANTIATE_TEST_SUITE_P(Rules, Stories, testing::ValuesIn(story_files()),
-                         [](const auto& info) { return info.param.stem().string(); });
 
 TEST(BackOff, grows_to_its_cap_and_stays_within_its_jitter) {
   BackOff back_off{.base = 100ms, .cap = 1s, .jitter_percent = 20};

@@ -1,0 +1,2 @@
+# Runs tests that are written as text files.
+shoal_module(golden)
