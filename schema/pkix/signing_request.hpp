@@ -7,19 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "schema/base/result.hpp"
+#include "schema/pkix/x509.hpp"
 
 namespace shoal {
 
-struct RequestedCertificate {
-  std::string common_name;                 // the last one, if there are several
-  std::vector<std::string> organizations;  // in the order of the request
-  // Alternative names. IP addresses are texts.
-  std::vector<std::string> dns, ips, emails, uris;
-  bool operator==(const RequestedCertificate&) const = default;
-};
-
-// The error is Code::invalid, and its message describes only the fault.
+// The error is Code::invalid, and its message describes only the defect.
 Result<RequestedCertificate> read_signing_request(std::string_view pem);
 
 inline constexpr std::string_view client_signer = "kubernetes.io/kube-apiserver-client",

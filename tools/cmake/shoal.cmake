@@ -51,6 +51,7 @@ shoal_external(caf LIBS caf_core Threads::Threads)
 shoal_external(capnp LIBS capnp kj)
 shoal_external(rocksdb LIBS rocksdb Threads::Threads)
 shoal_external(openssl LIBS ssl crypto)
+shoal_external(libcrypto LIBS crypto)  # hashes and parsers, which pure modules may use
 shoal_external(nghttp2 LIBS nghttp2)
 shoal_external(asio LIBS Threads::Threads DEFINES BOOST_ASIO_NO_DEPRECATED)
 shoal_external(options LIBS boost_program_options)

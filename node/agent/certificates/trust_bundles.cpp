@@ -5,7 +5,7 @@
 #include "actors/net/tls/certificate.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/model/walk/select.hpp"
-#include "schema/pkix/der.hpp"
+#include "schema/pkix/pem.hpp"
 
 namespace shoal::agent {
 namespace {

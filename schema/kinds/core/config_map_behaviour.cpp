@@ -4,7 +4,7 @@
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
-#include "schema/pkix/der.hpp"
+#include "schema/pkix/pem.hpp"
 
 namespace shoal {
 namespace {
