@@ -1,15 +1,16 @@
-"""h2load (Debian: nghttp2-client) as a client: it costs little itself, and says what each request took."""
+"""Uses h2load (Debian: nghttp2-client) as a load generator. It needs little CPU and logs the latency of each
+request."""
 import os
 import re
 import subprocess
 import tempfile
 
-STREAMS = 16  # requests under way on one connection
+STREAMS = 16  # concurrent requests on one connection
 TOKEN = "bench-token"
 
 
 def token_flags(folder):
-    """Flags for shoald and the file behind them: h2load has no client certificate, so it brings a token."""
+    """Writes a token file and returns the flags of shoald for it. h2load cannot present a client certificate."""
     path = os.path.join(folder, "tokens.csv")
     with open(os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC, 0o600), "w", encoding="ascii") as file:
         file.write(f'{TOKEN},bench,bench,"system:masters"\n')
@@ -21,13 +22,13 @@ def percentile(ordered, share):
 
 
 class H2:
-    """Closed-loop clients against one address; each waits for its answer before it asks again."""
+    """Runs closed-loop clients: each one waits for a response before it sends its next request."""
 
     def __init__(self, folder):
         self.folder = folder
 
     def run(self, urls, clients, requests, method=None, body=None, headers=(), prefix=()):
-        """{"rate", "p50_ms", "p99_ms", "failed", "requests"} of one run. `urls` take turns."""
+        """Sends the requests to `urls` in turn. Returns {"rate", "p50_ms", "p99_ms", "failed", "requests"}."""
         log = tempfile.NamedTemporaryFile(dir=self.folder)
         connections = max(1, clients // STREAMS)
         command = [*prefix, "h2load", "-n", str(requests), "-c", str(connections), "-m",

@@ -1,4 +1,4 @@
-"""The single questions of bench/store: restart, snapshot to a new node, bytes to the disk, memory for each object."""
+"""Further measurements of bench/store: restart time, snapshot transfer, write amplification and memory per object."""
 import json
 import os
 import shutil
@@ -15,9 +15,9 @@ from harness.programs import ROOT
 sys.path.append(str(ROOT / "tools/demo"))
 from api_client import Access, Api
 
-NEVER_TWICE = 10**12  # so many keys that each write makes an object
+NEVER_TWICE = 10**12  # enough keys that every write creates a new object
 WAIT_S = 600
-REST_CORES = 0.1  # of all servers together
+REST_CORES = 0.1  # the servers are idle when they use less CPU than this in total
 
 
 def wanted(args):
@@ -45,7 +45,7 @@ def load(cluster, args, *words):
 
 
 def fill(cluster, args, objects, value_bytes=256):
-    """At least so many new objects."""
+    """Creates at least `objects` objects, and returns their number."""
     made = 0
     while made < objects:
         seconds = 2 if objects - made < 50_000 else 5
@@ -59,7 +59,7 @@ def fill(cluster, args, objects, value_bytes=256):
 
 
 def raft_of(cluster, node):
-    """What that node says of itself, or None while it does not answer."""
+    """Returns the Raft status that a node reports, or None if it does not answer."""
     try:
         api = Api(Access(cluster.kubeconfig, f"{cluster.name}-{node}"), timeout_s=2)
         return api.get(f"/apis/shoal.dev/v1alpha1/raftstatuses/{node}")["status"]
@@ -68,7 +68,7 @@ def raft_of(cluster, node):
 
 
 def restart(args):
-    """From SIGKILL of a follower's shoald until it answers again with all that was applied before."""
+    """Measures the time from killing a follower's shoald until it has applied all earlier entries again."""
     with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.restart)
         leader = cluster.leader()["name"]
@@ -89,7 +89,7 @@ def restart(args):
 
 
 def settle(cluster):
-    """Until the servers rest: what was written before has been flushed and merged."""
+    """Waits until the servers are idle, which means that their flushes and compactions are finished."""
     for _ in range(60):
         before = sum(each.cpu_s() for each in cluster.servers())
         time.sleep(1)
@@ -98,7 +98,7 @@ def settle(cluster):
 
 
 class NewNode:
-    """A fourth shoald beside n3, which joins the cluster."""
+    """A fourth shoald that runs in the network namespace of n3 and joins the cluster."""
 
     def __init__(self, cluster, args):
         self.folder = tempfile.mkdtemp(prefix="bench-store-", dir="/var/lib")
@@ -119,7 +119,7 @@ class NewNode:
 
 
 def snapshot(args):
-    """From the start of a new node until it has the state, and what writes meanwhile took beside those before."""
+    """Measures how long a new node takes to receive the state, and the latency of writes before and meanwhile."""
     value = 16 * 1024
     with measured_cluster(args.name, 3, args.programs) as cluster:
         objects = fill(cluster, args, args.snapshot_mb * 1_000_000 // value, value)
@@ -150,7 +150,7 @@ def wait_for(cluster, node, goal, began):
 
 
 def disk(args):
-    """What the three servers send to the disk for each byte of value, until all of it has been flushed."""
+    """Measures the bytes that three servers write to the disk for each byte of a value, including flushes."""
     with measured_cluster(args.name, 3, args.programs) as cluster:
         before = sum(p.written_bytes() for p in cluster.servers())
         made = load(cluster, args, "--clients", 256, "--seconds", 20)["total"]
@@ -161,9 +161,9 @@ def disk(args):
 
 
 def memory(args):
-    """How much larger a replica becomes with each 100,000 objects of 256 bytes."""
+    """Measures the memory that a replica needs for 100,000 objects of 256 bytes."""
     with measured_cluster(args.name, 3, args.programs) as cluster:
-        fill(cluster, args, 20_000)  # buffers that exist whatever is stored
+        fill(cluster, args, 20_000)  # warm up the buffers whose size does not depend on the data
         time.sleep(3)
         before = [p.resident_mb() for p in cluster.servers()]
         made = fill(cluster, args, 200_000)

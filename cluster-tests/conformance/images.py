@@ -96,7 +96,7 @@ def from_recipe(recipe):
     return fill
 
 
-# By the last part of an image's name. Each function fills a folder and returns the image's configuration.
+# The key is the last part of an image's name. Each function fills a folder and returns the image's configuration.
 IMAGES = {
     "agnhost": agnhost,
     "busybox": busybox,

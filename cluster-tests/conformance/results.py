@@ -24,13 +24,13 @@ class Result:
 
 
 def named_in(line, names):
-    """The name with which a line begins. ginkgo adds labels behind it."""
+    """Returns the test name with which a line begins. ginkgo appends labels to the name."""
     text = MARK.sub("", line).strip()
     return max((name for name in names if text.startswith(name)), key=len, default=None)
 
 
 def result_of(block, names):
-    """The result that a block of lines describes, or None if it describes something else."""
+    """Returns the result that a block of lines describes, or None if it describes something else."""
     header = HEADER.fullmatch(block[0]) if len(block) > 1 else None
     name = named_in(block[1], names) if header else None
     if not name:

@@ -1,4 +1,4 @@
-"""Kubernetes' conformance suite: how it is built, and how it is run."""
+"""Builds and runs the Kubernetes conformance suite."""
 import contextlib
 import fcntl
 import hashlib
@@ -19,7 +19,7 @@ VERSION_PACKAGES = ("k8s.io/component-base/version", "k8s.io/client-go/pkg/versi
 
 
 def read_list(file):
-    """The names of tests in a file: one a line, without comments."""
+    """Returns the test names in a file. It has one name per line, and may have comments."""
     lines = (line.strip() for line in file.read_text().splitlines())
     return [line for line in lines if line and not line.startswith("#")]
 
@@ -63,7 +63,7 @@ def compile_suite(folder, jobs):
 
 
 def cache_folder(module=HERE):
-    """The folder for the programs that are compiled from the present content of go.mod."""
+    """Returns the folder for the programs that are compiled from the current go.mod."""
     folder = CACHE.with_name(module.name) / hashlib.sha256((module / "go.mod").read_bytes()).hexdigest()[:12]
     folder.mkdir(parents=True, exist_ok=True)
     return folder
@@ -81,8 +81,8 @@ def build_suite(jobs):
 
 
 def command_line(programs, names, kubeconfig, processes, timeout_m):
-    """Runs exactly the named tests. Everything else is as the suite does it by default, but it does not
-    wait for parts that a cluster of simulated nodes does not have."""
+    """Returns the command that runs exactly the named tests. It uses the suite's defaults, but does not wait for
+    components that a cluster of simulated nodes lacks."""
     alternatives = "|".join(map(re.escape, names))
     processes = max(processes, 2)  # with one process, the suite prints its results in another form
     return [programs / "ginkgo", f"--procs={processes}", f"--timeout={timeout_m}m", "-v", "--no-color",

@@ -1,4 +1,4 @@
-"""What the tests of drivers share. They play the sidecars that attach, provision and resize."""
+"""Helpers for the tests of drivers. The tests act as the sidecars that attach, provision and resize volumes."""
 import suite
 from harness.containers import DEFAULT, IDLE, PODS, pod
 from harness.waiting import until

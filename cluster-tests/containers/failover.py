@@ -1,4 +1,4 @@
-"""A Deployment behind a Service, and what happens to it when a node is killed. For tests and benchmarks."""
+"""Deploys pods behind a Service and measures their failover when a node is killed. For tests and benchmarks."""
 import time
 
 from harness.api import Api
@@ -9,7 +9,7 @@ SLICES = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices?labelSelec
 
 
 def serving_nodes(api):
-    """The node of each ready endpoint."""
+    """Returns the node of each ready endpoint."""
     return sorted(endpoint["nodeName"] for each in api.get(SLICES)["items"]
                   for endpoint in each.get("endpoints") or [] if endpoint["conditions"]["ready"])
 

@@ -123,6 +123,6 @@ REGISTRY = "/var/lib/kubelet/plugins_registry"
 servers = [serve(ENDPOINT, "", "", ""), serve(f"{REGISTRY}/csi.sock", "CSIPlugin", NAME, "1.0.0"),
            serve(f"{REGISTRY}/dra.sock", "DRAPlugin", NAME, "v1.DRAPlugin"),
            serve(f"{REGISTRY}/bad/name.sock", "CSIPlugin", "../escape", "1.0.0")]
-sys.stdin.read()  # ends with the test
+sys.stdin.read()  # exit when the test closes the pipe
 for each in servers:
     each.stop(0).wait()

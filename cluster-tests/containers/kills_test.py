@@ -8,9 +8,10 @@ from harness.containers import PODS, is_ready, pod
 from harness.processes import process_runs
 from harness.waiting import until
 
-# The counter writes only while the file "go" exists, and records how far it is.
+# The counter writes only while the file "go" exists, and creates a file for each number.
 COUNTER = "i=0; while sleep 0.05; do test -e /v/go && echo $((i += 1)) && touch /v/$i; done"
-# Before it creates a container other than a sandbox, it waits until the test removes the file "held-ID".
+# This wrapper of runc delays the creation of a container, but not of a sandbox, until the test removes the file
+# "held-ID".
 SLOW_RUNC = """#!/bin/sh
 for id; do :; done
 if echo "$*" | grep -q " create " && grep -q container-name /run/containerd/*/k8s.io/$id/config.json; then
@@ -45,7 +46,7 @@ class Kills(ContainerTest):
 
     @contextlib.contextmanager
     def undisturbed(self):
-        """The block must call meanwhile(). Checks the containers, their logs and their exits."""
+        """Checks that containers, logs and exit codes survive the block, which must call meanwhile()."""
         probe = {"exec": {"command": ["true"]}, "periodSeconds": 1, "timeoutSeconds": 60, "failureThreshold": 1}
         self.start("counter", COUNTER, {"livenessProbe": probe})
         for name in ("go", "later"):
@@ -63,7 +64,7 @@ class Kills(ContainerTest):
         self.assertEqual(before["containerStatuses"][0]["containerID"], after["containerStatuses"][0]["containerID"])
 
     def meanwhile(self):
-        """One container exits and another one writes to its log."""
+        """Makes one container exit and another one write to its log."""
         (self.shared / "go").touch()
         until("ten lines", (self.shared / "10").exists)
 

@@ -10,8 +10,8 @@ from harness.waiting import until
 
 MONITORING = ROOT / "tools/monitoring"
 OF_POD, OF_CLAIM = {"namespace": "default", "pod": "web"}, {"namespace": "default", "persistentvolumeclaim": "data"}
-# By page: the series that version 88 of the chart reads, with labels that it selects or groups by.
-# The test of NodeStats covers container_fs_*, which needs a disk, and docs/how-to/monitoring.md lists what is missing.
+# For each path, the series that version 88 of the chart reads, with the labels that it selects or groups by. The test
+# of NodeStats covers container_fs_*, which needs a disk, and docs/how-to/monitoring.md lists the missing series.
 STANDARD = {
     "/metrics/cadvisor": [
         ("container_cpu_usage_seconds_total container_cpu_cfs_periods_total container_cpu_cfs_throttled_periods_total "
@@ -61,7 +61,8 @@ class Monitoring(ContainerTest):
         for path in STANDARD:
             until(f"no series of {path} is missing", lambda: missing(path), lambda names: not names)
             checked = subprocess.run([ROOT / "tools/promtool", "check", "metrics"], input=self.page(path), capture_output=True, text=True)
-            self.assertIn(checked.returncode, (0, 3), checked.stderr)  # 3: it objects to names of Kubernetes and etcd
+            # 3: lint warnings about the names of Kubernetes and etcd.
+            self.assertIn(checked.returncode, (0, 3), checked.stderr)
         page = self.page("/metrics")
         self.assertEqual([round(each / 1e6) for each in self.values(page, "kubelet_volume_stats_used_bytes", OF_CLAIM)], [3])
         self.assertEqual(self.values(page, "kubelet_running_pods", {}), [1])

@@ -1,4 +1,4 @@
-"""What log collectors, backup tools, service meshes and clients of the API expect of a node."""
+"""Tests the behaviour that log collectors, backup tools, service meshes and API clients expect of a node."""
 import json
 import os
 import signal

@@ -10,14 +10,14 @@ from harness.waiting import until
 
 
 class Nodes(ContainerTest):
-    folder = None  # of the manifests; all nodes read it
+    folder = None  # the folder of static pod manifests, which all nodes read
 
     @classmethod
     def tearDownClass(cls):
-        """Two nodes are dead now."""
+        """Skips the check for remains of pods, because two nodes are dead now."""
 
     def write(self, version):
-        """The pod notes its starts and its graceful ends in a file that is named after it."""
+        """Writes the manifest. The pod logs its starts and graceful stops to a file that has its name."""
         note = f"{version} >> /v/$HOSTNAME"
         manifest = pod("static", f"trap 'echo end {note}; exit' TERM; echo {version}; echo start {note}; sleep 999 & wait",
                        {"volumeMounts": [{"name": "v", "mountPath": "/v"}]}, terminationGracePeriodSeconds=60,

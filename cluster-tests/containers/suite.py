@@ -34,7 +34,7 @@ class ContainerTest(unittest.TestCase):
 
     @classmethod
     def pods_folder(cls, node="n1"):
-        """Returns what the node sees as /var/lib/kubelet/pods, without the mounts below it."""
+        """Returns the folder that the node sees as /var/lib/kubelet/pods, without the mounts below it."""
         return cls.cluster.folder / "nodes" / node / "kubelet/pods"
 
     @classmethod

@@ -1,4 +1,4 @@
-"""A client of a local cluster's API for tests: the admin of its kubeconfig, one kept connection."""
+"""An API client for tests. It authenticates with the certificate of a kubeconfig and keeps one connection open."""
 import base64
 import http.client
 import json
@@ -8,7 +8,7 @@ import tempfile
 
 
 class Refused(Exception):
-    """An answer other than success: the server has spoken."""
+    """The server has answered with a status of 300 or higher."""
 
     def __init__(self, status, body):
         super().__init__(f"{status}: {body[:300]}")
@@ -16,11 +16,11 @@ class Refused(Exception):
 
 
 class Unsure(Exception):
-    """No answer: the request may have been carried out or not."""
+    """The server has not answered. The request may or may not have taken effect."""
 
 
 def tls_of(kubeconfig):
-    """The client certificate and the authorities of a kubeconfig that `shoal up` wrote."""
+    """Returns a TLS context with the client certificate and the CA bundle of a kubeconfig that shoal has written."""
     with open(kubeconfig) as file:
         text = file.read()
 
@@ -29,7 +29,7 @@ def tls_of(kubeconfig):
 
     context = ssl.create_default_context(cadata=field("certificate-authority-data").decode())
     context.check_hostname = False
-    with tempfile.NamedTemporaryFile() as pair:  # mode 0600; gone when read
+    with tempfile.NamedTemporaryFile() as pair:  # mode 0600; deleted after it is loaded
         pair.write(field("client-certificate-data") + b"\n" + field("client-key-data"))
         pair.flush()
         context.load_cert_chain(pair.name)
@@ -37,7 +37,7 @@ def tls_of(kubeconfig):
 
 
 class Api:
-    """Not for several threads at once: each takes its own."""
+    """A client of one node. It is not thread-safe."""
 
     def __init__(self, address, tls, timeout_s=5):
         self.host = address.split("//")[1]
@@ -45,7 +45,7 @@ class Api:
         self.link = None
 
     def call(self, method, path, body=None, kind="application/json"):
-        """The body of a success, parsed. Raises Refused or Unsure."""
+        """Sends a request and returns the body of the response, parsed if it is JSON. Raises Refused or Unsure."""
         try:
             if self.link is None:
                 self.link = http.client.HTTPSConnection(self.host, context=self.tls,

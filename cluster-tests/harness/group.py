@@ -18,7 +18,7 @@ SHOAL = ""
 
 
 def shoal(*words):
-    """The command's exit code, what it printed and what it complained of."""
+    """Runs the command `shoal` and returns the CompletedProcess."""
     return subprocess.run([SHOAL, *map(str, words)], capture_output=True, text=True, timeout=COMMAND_S)
 
 
@@ -36,7 +36,7 @@ class Writer(threading.Thread):
             try:
                 self.link.call("POST", MAPS, {"metadata": {"name": f"{self.name}-{self.acknowledged}"}})
             except (api.Unsure, api.Refused):
-                return  # it may have happened: the next name would hide a hole
+                return  # the write may have taken effect, so continuing could hide a lost write
             self.acknowledged += 1
 
     def end(self):
@@ -46,7 +46,7 @@ class Writer(threading.Thread):
 
 
 class Group(unittest.TestCase):
-    """setUp founds n1; grow() lets others join until so many vote."""
+    """A base class for tests. setUp() creates a cluster with the node n1, and grow() adds more nodes."""
 
     def setUp(self):
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
@@ -55,7 +55,7 @@ class Group(unittest.TestCase):
         self.client = self.start("n1", "--init").ready()
 
     def start(self, name, *flags):
-        """Again as it was started first, or with other flags from now on."""
+        """Starts or restarts a node. Without `flags`, it uses the flags of the node's previous start."""
         if name not in self.nodes:
             self.nodes[name] = Node(self.folder, name, self.host_of(name))
             self.addCleanup(self.nodes[name].end, signal.SIGKILL)
@@ -63,11 +63,11 @@ class Group(unittest.TestCase):
         return self.nodes[name].start(*self.common_flags(name), *self.flags[name])
 
     def host_of(self, name):
-        """The address that a node begins with, for a test to say."""
+        """Returns the first IP address of a node. Subclasses may override this."""
         return "127.0.0.1"
 
     def common_flags(self, name):
-        """Those of every start of this node, for a test to say."""
+        """Returns the flags that are added to every start of a node. Subclasses may override this."""
         return ()
 
     def grow(self, count, *flags):
@@ -77,13 +77,13 @@ class Group(unittest.TestCase):
         for number in range(2, count + 1):
             self.start(f"n{number}", "--join", f"{first.host}:{first.peer_port}", "--token-file", str(token), *flags)
         names = sorted(f"n{number}" for number in range(1, count + 1))
-        voters = names[:1] if count == 2 else names  # of two one votes
+        voters = names[:1] if count == 2 else names  # a cluster of two nodes has one voter
         self.until(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)
         for name in names:
             self.until(f"{name} serves", lambda: self.link(name).get(MAPS))
 
     def until(self, what, condition, patience_s=PATIENCE_S):
-        """The same, and when it does not come about, what the nodes logged last."""
+        """Like waiting.until(), but a failure also shows the end of each node's log."""
         try:
             until(what, condition, timeout_s=patience_s)
         except AssertionError as error:
@@ -96,14 +96,14 @@ class Group(unittest.TestCase):
         return self.links[name]
 
     def own_link(self, name):
-        """For a thread that shares it with nobody."""
+        """Returns a new client of a node, for use in another thread."""
         node = self.nodes[name]
         link = api.Api(f"https://{node.host}:{node.api_port}", self.client.tls)
         self.addCleanup(link.close)
         return link
 
     def statuses(self, at="n1"):
-        """What each node that answers says of its log, as the API of `at` gathers it."""
+        """Returns the Raft status of each reachable node by name, as the API of the node `at` reports it."""
         items = self.link(at).get(RAFT)["items"]
         return {item["metadata"]["name"]: item["status"] for item in items}
 
@@ -118,24 +118,24 @@ class Group(unittest.TestCase):
         return sorted(statuses[leader]["configuration"]["voters"]) if leader in statuses else []
 
     def ids(self, at="n1"):
-        """The member id under each name."""
+        """Returns the member IDs by node name."""
         return {peer["metadata"]["name"]: peer["status"]["memberId"] for peer in self.link(at).get(PEERS)["items"]}
 
     def send(self, name, number):
-        """A stop has happened when this returns: threads that run go on until they see the signal."""
+        """Sends a signal to a node. After SIGSTOP, waits until all threads have stopped."""
         pid = self.nodes[name].process.pid
         os.kill(pid, number)
         if number == signal.SIGSTOP:
             until(f"{name} stands still", lambda: os.waitid(os.P_PID, pid, os.WSTOPPED | os.WNOHANG))
 
     def inject(self, name, file, text):
-        """A fault into a node that runs with --disk-faults; it lasts as long as the file that is returned."""
+        """Injects a fault into a node that runs with --disk-faults. Deleting the returned file ends the fault."""
         fault = self.nodes[name].data / file
         fault.with_suffix(".new").write_text(text)
         return fault.with_suffix(".new").rename(fault)
 
     def write(self, at, name):
-        """True once it is acknowledged."""
+        """Creates a ConfigMap through the node `at`. Returns True, so that until() can retry it."""
         self.link(at).call("POST", MAPS, {"metadata": {"name": name}})
         return True
 
@@ -144,14 +144,14 @@ class Group(unittest.TestCase):
                 if item["metadata"]["name"].startswith(prefix)}
 
     def asked_at(self, name):
-        """The words by which a command asks this node over its peer port."""
+        """Returns the flags that make a `shoal` command connect to this node's peer port."""
         node = self.nodes[name]
         return ("--data-dir", node.data, "--node", name, "--at", f"{node.host}:{node.peer_port}")
 
     def status_of(self, name):
-        """Of a node over its peer port: exit code, its own words, and the verdict."""
+        """Runs `shoal raft status` against a node's peer port. Returns the exit code, the status and the verdict."""
         said = shoal("raft", "status", *self.asked_at(name), "-o", "json")
-        if not said.stdout:  # it has no identity yet
+        if not said.stdout:  # the node has no identity yet
             return said.returncode, {}, said.stderr
         answer = json.loads(said.stdout)
         items = answer["items"]

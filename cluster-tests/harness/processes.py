@@ -5,7 +5,7 @@ TICK_S = os.sysconf("SC_CLK_TCK")
 
 
 def process_runs(pid):
-    """Whether the process is there and is no zombie."""
+    """Returns whether the process exists and is not a zombie."""
     try:
         with open(f"/proc/{pid}/stat") as file:
             return file.read().rsplit(")", 1)[1].split()[0] not in "ZX"
@@ -14,7 +14,7 @@ def process_runs(pid):
 
 
 def pids_of(word):
-    """The processes that have `word` among the words of their command line."""
+    """Returns the IDs of the running processes that have `word` as an argument."""
     found = set()
     for pid in filter(str.isdigit, os.listdir("/proc")):
         try:
@@ -28,7 +28,7 @@ def pids_of(word):
 
 
 class Process:
-    """A server: what it has used so far."""
+    """Reads the resource usage of a process from /proc."""
 
     def __init__(self, name, pid):
         self.name, self.pid = name, pid
@@ -38,7 +38,7 @@ class Process:
             return file.read()
 
     def cpu_s(self):
-        """User and system time, to 10 ms."""
+        """Returns the user and system time, with a resolution of 10 ms."""
         fields = self._file("stat").rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / TICK_S
 
@@ -47,12 +47,12 @@ class Process:
         return int(kib) * 1024 / 1e6
 
     def written_bytes(self):
-        """What it caused to be sent to the disk, not merely to the page cache."""
+        """Returns the number of bytes that the process has caused to be written to the disk."""
         return next(int(line.split()[1]) for line in self._file("io").splitlines()
                     if line.startswith("write_bytes:"))
 
     def wakeups(self):
-        """Times one of its threads was put to sleep and woken again."""
+        """Returns the number of voluntary context switches of all threads."""
         count = 0
         for thread in os.listdir(f"/proc/{self.pid}/task"):
             for line in self._file(f"task/{thread}/status").splitlines():

@@ -1,4 +1,4 @@
-"""The programs that a script starts: built when they are stale, or taken from a folder that the user names."""
+"""Finds the programs that a script starts. They are built if necessary, unless the user names a folder."""
 import os
 import pathlib
 import subprocess
@@ -10,14 +10,14 @@ CLUSTER = (*NODE, "shoal")
 
 
 def add_programs_flag(parser, names):
-    """--programs, for find_programs."""
+    """Adds the flag --programs, whose value is the `folder` of find_programs()."""
     parser.add_argument("--programs", metavar="FOLDER",
                         help=f"where {', '.join(names)} are (default: they are built, into build/bin)")
 
 
 def find_programs(folder, names):
-    """The folder that holds the programs `names`: `folder`, or the build's own when it is None. Ends the script with a
-    message when one cannot be built or is missing."""
+    """Returns the folder that contains the programs `names`. If `folder` is None, builds them and returns the build
+    folder. Exits with a message if a program is missing or cannot be built."""
     script = os.path.basename(sys.argv[0])
     if folder is None:
         if subprocess.run([os.path.join(ROOT, "tools/build"), "--quiet", *names], check=False).returncode != 0:

@@ -1,4 +1,4 @@
-"""Scripts that start programs of this repository say which one is missing, instead of measuring nothing."""
+"""A script that starts programs of this repository must fail and name the program if one is missing."""
 import os
 import subprocess
 import sys
@@ -21,7 +21,7 @@ SCRIPTS = {
 
 @needs_root("runs process/outage")
 class Programs(unittest.TestCase):
-    def test_a_missing_program_ends_the_script_with_its_name(self):
+    def test_a_script_exits_and_names_the_missing_program(self):
         for script, (words, program) in SCRIPTS.items():
             with self.subTest(script), tempfile.TemporaryDirectory() as empty:
                 ended = subprocess.run([sys.executable, "-B", os.path.join(TESTS, script), *words, "--programs", empty],

@@ -1,4 +1,4 @@
-"""One real shoald process on this host, and the words that tests of such processes share."""
+"""Runs one shoald process on this host. Also defines constants that the process tests share."""
 import os
 import pathlib
 import random
@@ -15,10 +15,10 @@ from harness.waiting import PATIENCE_S
 MAPS = "/api/v1/namespaces/default/configmaps"
 PEERS = "/apis/shoal.dev/v1alpha1/peers"
 RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
-DISK_FAILED = 74  # the exit code of what may be mended when the guard starts another process
-USAGE = 78  # the exit code of what a restart cannot mend
+DISK_FAILED = 74  # exit code after a disk error, which a restart by the guard may fix
+USAGE = 78  # exit code after an error that a restart cannot fix
 SHOALD = ""
-# Makes every node of a test an edge node of one more node, which the test does not see.
+# Runs every node of a test as an edge node. Its upstream is an additional node that the test does not see.
 THROUGH_EDGE = os.environ.get("SHOAL_TEST_EDGE") == "1"
 
 
@@ -39,7 +39,7 @@ def free_port():
 
 
 class Node:
-    """One shoald without a guard, on ports of its own."""
+    """One shoald without a guard. It listens on reserved ports."""
 
     def __init__(self, folder, name, host="127.0.0.1"):
         self.host = host
@@ -74,7 +74,7 @@ class Node:
         return self
 
     def refused(self, *more):
-        """Runs it to its end; (exit code, what it said)."""
+        """Runs shoald until it exits, and returns the exit code and the standard error."""
         done = subprocess.run(self.command(*more), capture_output=True, text=True,
                               timeout=PATIENCE_S)
         return done.returncode, done.stderr

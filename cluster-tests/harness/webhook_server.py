@@ -1,4 +1,4 @@
-"""An HTTPS server on this host that answers as the webhooks of a cluster."""
+"""An HTTPS server on this host that implements webhooks for tests."""
 import base64
 import http.server
 import json
@@ -9,7 +9,7 @@ import threading
 
 
 def make_certificate(folder):
-    """Returns the files of a new key and of its certificate for 127.0.0.1, which signs itself."""
+    """Creates a key and a self-signed certificate for 127.0.0.1, and returns their files."""
     key, certificate = pathlib.Path(folder, "key.pem"), pathlib.Path(folder, "certificate.pem")
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
                     "-nodes", "-days", "2", "-subj", "/CN=webhooks", "-addext",

@@ -71,7 +71,7 @@ def apt_sources():
 
 
 def system_image(package):
-    """Returns the folder of a system that has what shoal's package needs, but not shoal."""
+    """Returns the folder of a system image that has the dependencies of shoal's package, but not shoal."""
     needs = output("dpkg-deb", "--show", "--showformat", "${Depends}, ${Recommends}", package)
     packages = ",".join(sorted({*GUEST_PACKAGES, *re.findall(r"(?:^|, )([^ ,]+)", needs)}))
     release = platform.freedesktop_os_release()["VERSION_CODENAME"]

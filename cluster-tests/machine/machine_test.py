@@ -1,4 +1,4 @@
-"""What only a whole machine can show: cgroup v2, swap, systemd and reboots. `run` starts these tests."""
+"""Tests that need a whole machine: cgroup v2, swap, systemd and reboots. The script `run` starts them."""
 import re
 import unittest
 

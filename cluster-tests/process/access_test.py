@@ -1,4 +1,4 @@
-"""No node is special: join tokens, kubeconfigs, and how commands find a cluster that is not local.
+"""Tests join tokens, kubeconfigs, and how commands find a cluster that is not local. They must work on every node.
 
     access_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -76,7 +76,7 @@ class Tokens(Access):
         for file in pathlib.Path(self.folder).glob("n[12]*/**/*"):
             self.assertFalse(file.is_file() and secret in file.read_bytes(), file)
 
-    def test_a_token_ends(self):
+    def test_expired_revoked_and_rotated_tokens_are_refused(self):
         (revoked, revoked_file), (kept, kept_file) = self.token("n1"), self.token("n1", "--ttl", "30d")
         expired, expired_file = self.token("n1", "--ttl", "1s")
         self.on("n1", "token", "revoke", revoked)
@@ -94,7 +94,7 @@ class Tokens(Access):
         for words in (["create", "--ttl", "0s"], ["create", "--ttl", "366d"], ["create", "--role", "king"], ["revoke"]):
             self.assertEqual(2, shoal("token", *words, "--data-dir", self.nodes["n1"].data).returncode, words)
 
-    def test_roles_are_bounded(self):
+    def test_a_token_admits_only_its_own_role(self):
         (_, for_witness), (_, for_edge) = self.token("n1", "--role", "witness"), self.token("n1", "--role", "edge")
         self.check_refused(self.through("n1", for_witness), "admits only a witness")
         members = self.nodes["n1"].data / "identity/members"
@@ -106,7 +106,7 @@ class Tokens(Access):
         self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
         self.assertNotIn("refused a message", self.nodes["n1"].log.read_text())
         witness.end()
-        (witness.data / "identity/members").write_bytes(only_n1)  # a thief makes it forget its role
+        (witness.data / "identity/members").write_bytes(only_n1)  # an attacker makes the witness forget its role
         code, said = witness.refused("--edge")
         self.assertEqual(USAGE, code, said)
         self.assertIn("no member lets it come back: w is a witness", said)
@@ -120,7 +120,7 @@ class Commands(Access):
                 "--audit-policy-file", str(policy), "--audit-log-path", f"{self.folder}/{name}.audit")
 
     def commands(self, label):
-        """Those that only administrators may use."""
+        """Returns the commands that only administrators may run."""
         return (["status"], ["tree"], ["kill", "n1/scrub"], ["raft", "status"], ["raft", "status", "--node", "n1"],
                 ["upgrade", "status"], ["upgrade", "hold"], ["upgrade", "finalize"], ["rotate", "status"],
                 ["snapshot", "save", f"{self.folder}/{label}.backup"], ["rebalance"], ["why", "pod/idle"],
@@ -172,7 +172,7 @@ class Commands(Access):
                 self.assertEqual(1, done.returncode, words)
                 self.assertRegex(done.stdout + done.stderr, "forbidden|not an administrator", words)
 
-    def test_the_node_of_this_machine_comes_after_kubeconfig(self):
+    def test_a_kubeconfig_takes_precedence_over_the_node_of_this_machine(self):
         self.assertEqual(0, os.geteuid(), "this test needs root, for a mount namespace")
         script = ('[ ! -d /etc/shoal ] || mount -t tmpfs none /etc/shoal; '
                   'mount -t tmpfs none /var/lib && ln -s "$0" /var/lib/shoal && exec "$@"')
@@ -190,7 +190,7 @@ class Commands(Access):
                       ["witness", "--join", "10.77.24.74:6444"]):
             self.assertIn("is an address of a local cluster", shoal(*words, before=alone).stderr, words)
 
-    def test_certificates_have_the_further_names(self):
+    def test_certificates_include_additional_server_names(self):
         node = self.nodes["n1"]
         text = self.on("n1", "kubeconfig", "--server", "https://api.example.test:443/")
         self.assertIn("server: https://api.example.test:443\n    certificate-authority-data", text)

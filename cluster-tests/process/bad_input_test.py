@@ -1,5 +1,5 @@
-"""What a node is given and cannot be right: options, directories, tokens, peers, disks. Each ends in a
-clear error, and what was stored is still there afterwards.
+"""Tests a node with invalid options, directories, tokens and peers, and with full disks. Each case must end in a clear
+error, and no stored data may be lost.
 
     bad_input_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -43,7 +43,7 @@ class BadInput(unittest.TestCase):
             self.assertIn(word, said)
         self.assertEqual(1, len(said.strip().splitlines()), said)
 
-    def test_options_that_cannot_be_right(self):
+    def test_invalid_options_are_refused(self):
         node = self.node("n1")
         config = pathlib.Path(self.folder, "config")
         config.write_text("no-such-flag = 1\n")
@@ -79,7 +79,7 @@ class BadInput(unittest.TestCase):
                 else:
                     self.check_refused(node, flags, *words)
 
-    def test_a_port_that_is_taken_is_named(self):
+    def test_the_error_names_a_port_that_is_in_use(self):
         node = self.node("n1")
         with socket.socket() as other:
             other.bind(("127.0.0.1", node.api_port))
@@ -118,7 +118,7 @@ class BadInput(unittest.TestCase):
         version.write_text(before)
         two.start("--init").ready()
 
-    def test_a_token_that_is_not_the_clusters_admits_nobody(self):
+    def test_a_wrong_join_token_is_refused(self):
         one, two = self.node("n1"), self.node("n2")
         client = one.start("--init").ready()
         one.until((one.data / "join-token").exists)
@@ -132,7 +132,7 @@ class BadInput(unittest.TestCase):
         peers = client.get(PEERS)["items"]
         self.assertEqual(["n1"], [peer["metadata"]["name"] for peer in peers])
 
-    def test_garbage_and_strangers_on_the_peer_port(self):
+    def test_the_peer_port_refuses_garbage_and_unknown_clients(self):
         node = self.node("n1")
         client = node.start("--init").ready()
         for garbage in (b"", b"\0" * 4096, os.urandom(65536), b"GET / HTTP/1.1\r\n\r\n", b"\x16\x03\x01\xff\xff"):
@@ -140,7 +140,7 @@ class BadInput(unittest.TestCase):
                 try:
                     link.sendall(garbage)
                 except OSError:
-                    pass  # refused already
+                    pass  # the node has already closed the connection
         stranger = ssl.create_default_context()
         stranger.check_hostname, stranger.verify_mode = False, ssl.CERT_NONE
         with self.assertRaises((OSError, ssl.SSLError, AssertionError)):
@@ -152,13 +152,13 @@ class BadInput(unittest.TestCase):
         client.call("POST", MAPS, {"metadata": {"name": "still-here"}})
         self.assertIsNone(node.process.poll())
 
-    def test_what_is_too_large_is_refused_by_itself(self):
+    def test_oversized_requests_are_refused_and_later_requests_work(self):
         node = self.node("n1")
         client = node.start("--init").ready()
-        for size in (4 << 20, 16 << 20, 64 << 20):  # of a transaction, of an entry, of a frame
+        for size in (4 << 20, 16 << 20, 64 << 20):  # the limits of a transaction, an entry and a frame
             with self.subTest(size=size), self.assertRaises((api.Refused, api.Unsure)) as refused:
                 client.call("POST", MAPS, {"metadata": {"name": "large"}, "data": {"text": "x" * size}})
-            if isinstance(refused.exception, api.Refused):  # else the link was closed while it was sent
+            if isinstance(refused.exception, api.Refused):  # otherwise the node closed the connection during the upload
                 self.assertEqual(413, refused.exception.status)
         client.call("POST", MAPS, {"metadata": {"name": "small"}})
         names = [one["metadata"]["name"] for one in client.get(MAPS)["items"]]
@@ -199,7 +199,7 @@ class BadInput(unittest.TestCase):
         self.assertEqual([], [secret for secret in secrets if secret in said])
 
     def small_disk(self, node):
-        """The node's data is on a disk of its own, and may be filled."""
+        """Mounts a small tmpfs on the node's data directory."""
         node.data.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={FULL_DISK_BYTES}", "shoal-test",
                         str(node.data)], check=True)
@@ -207,14 +207,14 @@ class BadInput(unittest.TestCase):
         self.addCleanup(node.end, signal.SIGKILL)
 
     def leave(self, node, free_bytes):
-        """Fills that disk up to so many bytes; what frees it again."""
+        """Fills the node's disk until `free_bytes` are left. Returns the file that takes up the space."""
         space = os.statvfs(node.data)
         ballast = node.data / "ballast"
         ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - free_bytes))
         return ballast
 
     @needs_root("mounts a small disk")
-    def test_a_full_disk_is_told_and_what_was_acknowledged_is_there(self):
+    def test_a_full_disk_is_reported_and_acknowledged_writes_survive(self):
         node = self.node("n1")
         self.small_disk(node)
         client = node.start("--init").ready()
@@ -230,20 +230,20 @@ class BadInput(unittest.TestCase):
         self.assertLessEqual({f"big-{i}" for i in range(kept)}, names)
 
     @needs_root("mounts a small disk")
-    def test_a_start_on_a_full_disk_may_be_tried_again(self):
+    def test_a_start_on_a_full_disk_can_be_retried(self):
         node = self.node("n1")
         node.data.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64k", "shoal-test", str(node.data)], check=True)
         self.addCleanup(subprocess.run, ["umount", str(node.data)], check=True)
         code, said = node.refused("--init")
         self.assertIn("o space left on device", said)
-        self.assertEqual(1, code)  # the guard restarts it, so that nobody has to once there is room
+        self.assertEqual(1, code)  # the guard retries after this code, so the node starts when space is freed
         subprocess.run(["mount", "-o", f"remount,size={FULL_DISK_BYTES}", str(node.data)], check=True)
         self.addCleanup(node.end, signal.SIGKILL)
         node.start("--init").ready()
 
     @needs_root("mounts a small disk")
-    def test_below_the_watermark_nothing_grows_and_deletes_are_taken(self):
+    def test_low_disk_space_refuses_creates_and_allows_deletes(self):
         node = self.node("n1")
         self.small_disk(node)
         client = node.start("--init").ready()
@@ -262,7 +262,7 @@ class BadInput(unittest.TestCase):
         client.call("POST", MAPS, {"metadata": {"name": "more"}})
 
     @needs_root("mounts a small disk")
-    def test_below_the_watermark_controllers_wait_and_below_the_critical_mark_a_node_is_not_ready(self):
+    def test_low_disk_space_pauses_controllers_and_critical_disk_space_makes_the_node_not_ready(self):
         node = self.node("n1")
         self.small_disk(node)
         client = node.start("--init", "--disk-soft", "12%", "--disk-critical", "4%").ready()
@@ -279,7 +279,7 @@ class BadInput(unittest.TestCase):
         scale["spec"]["replicas"] = 2
         client.call("PUT", DEPLOYMENTS + "/held/scale", scale)
         node.until(lambda: client.get(SETS)["items"][0]["spec"]["replicas"] == 2)
-        time.sleep(0.5)  # it tries, and is refused
+        time.sleep(0.5)  # the controller tries to create pods and is refused
         self.assertEqual([], client.get(PODS)["items"])
         self.assertTrue(client.get("/readyz"))
         ballast.unlink()
@@ -288,12 +288,12 @@ class BadInput(unittest.TestCase):
             client.get("/readyz")
         self.assertIn("disk", str(refused.exception))
         node.until(lambda: "event=disk_room state=critical" in node.log.read_text())
-        client.call("DELETE", MAPS + "/kube-root-ca.crt")  # there is nobody else to lead
+        client.call("DELETE", MAPS + "/kube-root-ca.crt")  # no other node can take over as leader
         ballast.unlink()
         node.until(lambda: len(client.get(PODS)["items"]) == 2)
 
     @needs_root("mounts a small disk")
-    def test_the_disk_of_the_leader_counts_on_every_node(self):
+    def test_low_disk_space_on_the_leader_refuses_creates_on_every_node(self):
         leader, other = self.node("n1"), self.node("n2")
         self.small_disk(leader)
         leader.start("--init").ready()
@@ -319,7 +319,7 @@ class BadInput(unittest.TestCase):
         other.until(lambda: client.call("POST", MAPS, {"metadata": {"name": "after"}}))
 
     def fill(self, client):
-        """Writes until it is refused; how many were acknowledged."""
+        """Creates ConfigMaps until a write fails. Returns the number of acknowledged writes."""
         text = os.urandom(300_000).hex()
         for i in range(2 * FULL_DISK_BYTES // len(text)):
             try:

@@ -1,4 +1,4 @@
-"""Clocks that are wrong, differ, or are set while the nodes run.
+"""Tests nodes whose clocks are wrong, differ from each other, or are set while the nodes run.
 
     FALSE_CLOCK=false_clock.so clocks_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -10,7 +10,7 @@ import time
 
 from harness import group
 
-FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # of false_clock.cpp
+FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # the library built from false_clock.cpp
 DAY_S = 24 * 3600
 TOLERATION_S = 4
 SLACK_S = 3  # for a busy machine
@@ -48,14 +48,14 @@ class Certificates(FalseClocks):
         return [ssl.cert_time_to_seconds(found[end]) for end in ("notBefore", "notAfter")]
 
     def is_served(self, offset_s):
-        """A client whose clock is that of the node is served, with the credentials that are there now."""
+        """Returns whether the node serves a client that shares its clock and uses the current admin.kubeconfig."""
         node = self.nodes["n1"]
         shown = ssl.get_server_certificate((node.host, node.api_port))
         begin, end = self.dates_of(shown)
         if not begin < time.time() + offset_s < end:
             return False
         tls = group.api.tls_of(node.data / "admin.kubeconfig")
-        tls.verify_mode = ssl.CERT_NONE  # this process has the true time
+        tls.verify_mode = ssl.CERT_NONE  # this process has the real time and would reject the certificate
         link = group.api.Api(f"https://{node.host}:{node.api_port}", tls)
         self.addCleanup(link.close)
         return link.get("/readyz")

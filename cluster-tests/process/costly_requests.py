@@ -66,7 +66,7 @@ def template(**own):
 
 
 def field(number, content):
-    """A field of a protobuf message that has a length."""
+    """Encodes a length-delimited protobuf field."""
     def varint(value):
         return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + varint(value >> 7)
 

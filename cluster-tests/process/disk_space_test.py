@@ -18,10 +18,10 @@ DISK = "192m"  # with less, the files of one compaction do not fit between the l
 SOFT, CRITICAL = "25%", "10%"
 TEXT = base64.b64encode(random.Random(1).randbytes(375_000)).decode()  # cannot be compressed with LZ4
 CREATES_MAX = 1000
-AGAIN_S = 45  # at most, from the deletes to the next create
+AGAIN_S = 45  # maximum time from the deletes until creates succeed again
 ROUNDS = 2
 DISK_FAILED = 74
-RESTARTS_MAX = 4  # of all nodes together
+RESTARTS_MAX = 4  # the sum over all nodes
 REFUSED = "Creating objects is refused until space is freed; deleting objects works."
 
 
@@ -39,7 +39,7 @@ class DiskSpace(group.Group):
         return ("--disk-soft", SOFT, "--disk-critical", CRITICAL)
 
     def restart_nodes(self):
-        """Does what the guard does."""
+        """Restarts the nodes that have exited, as the guard would."""
         for name, node in list(self.nodes.items()):
             if node.process.poll() is None:
                 continue
@@ -49,7 +49,7 @@ class DiskSpace(group.Group):
             self.start(name)
 
     def names(self, link, prefix=""):
-        """In pages, because all objects together are too large for one answer in time."""
+        """Lists the names in pages, because one response with all objects would time out."""
         found, after = set(), ""
         while True:
             page = link.get(f"{MAPS}?limit=10&continue={after}")
@@ -59,7 +59,7 @@ class DiskSpace(group.Group):
                 return {name for name in found if name.startswith(prefix)}
 
     def persist(self, what, attempt):
-        """The result of attempt(), which may have no answer while nodes are restarted."""
+        """Retries attempt() until it gets an answer, and returns its result. Restarts nodes in the meantime."""
         results = []
 
         def succeeds():
@@ -83,7 +83,8 @@ class DiskSpace(group.Group):
         return self.persist(f"{at} answers", look)
 
     def change(self, method, path, body, done):
-        """None, or why it is refused. A request without an answer is repeated; `done` is the status if it took effect."""
+        """Sends a request until it is answered. Returns None on success, or the reason for the refusal. `done` is the
+        status that a retry gets if an earlier attempt took effect."""
         def attempt():
             try:
                 self.client.call(method, path, body)
@@ -101,7 +102,7 @@ class DiskSpace(group.Group):
         return self.change("POST", MAPS, {"metadata": {"name": name}, "data": {"text": TEXT}}, 409)
 
     def fill(self, prefix):
-        """The names that were created until the disk was too full."""
+        """Creates objects until the disks are too full, and returns their names."""
         made = []
         while (refused := self.create(f"{prefix}-{len(made)}")) is None:
             made.append(f"{prefix}-{len(made)}")
@@ -113,7 +114,7 @@ class DiskSpace(group.Group):
         self.assertIsNone(self.change("DELETE", f"{MAPS}/{name}", None, 404))
 
     def refill(self, prefix, count):
-        """Creates so many, however often that is refused; how long it took."""
+        """Creates `count` objects and retries those that are refused. Returns the elapsed seconds."""
         began = time.monotonic()
         for number in range(count):
             self.until(f"{prefix}-{number} of {count} is created",

@@ -102,7 +102,7 @@ class EdgeNodes(local_nodes.LocalNodes):
         pid = self.until("the upstream runs", lambda: self.cluster.status()[self.upstream_of(edge)]["pid"])
         os.kill(pid, signal.SIGSTOP)
         writes_continue()
-        if process_runs(pid):  # its guard may have replaced it
+        if process_runs(pid):  # the guard may have restarted shoald already
             os.kill(pid, signal.SIGCONT)
         self.cluster.shoal("kill", "--process", self.until("a node leads", lambda: self.with_role("Leader"))[0])
         writes_continue()

@@ -41,7 +41,7 @@ class Fencing(local_nodes.LocalNodes):
                                 "volumeMounts": [{"name": "out", "mountPath": "/out"}]}]}}}})
 
     def runs(self, name):
-        """The number of lines that each writer has added in a row."""
+        """Returns the length of each run of consecutive lines from the same pod."""
         file = self.out / name
         return [len(list(lines)) for _, lines in itertools.groupby(file.read_text().split() if file.exists() else [])]
 
@@ -86,13 +86,14 @@ class Fencing(local_nodes.LocalNodes):
             starts = self.log(node).count("event=serving")
             os.kill(nodes[node][which], signal.SIGKILL)
             self.until(f"{node} has restarted", lambda: self.log(node).count("event=serving") > starts)
-            self.until(f"{node} has caught up", lambda: self.is_ready(node, at=node))  # or the quorum is lost next
+            # Otherwise the next fault would cost the quorum.
+            self.until(f"{node} has caught up", lambda: self.is_ready(node, at=node))
         replaced = self.cluster.status()["n2"]
         self.assertEqual((replaced["state"], replaced["guard_pid"]), ("running", nodes["n2"]["pid"]))
         killed = [nodes["n6"]["guard_pid"], nodes["n6"]["pid"]]
         stopped = [nodes["n5"]["guard_pid"], nodes["n5"]["pid"], nodes["n4"]["pid"]]
         self.set_port("n3", "down")
-        self.set_port("n4", "down")  # its guard may take it for spinning and replace it
+        self.set_port("n4", "down")  # the guard may take the stopped shoald for a busy loop and restart it
         for pid in stopped + killed:
             os.kill(pid, signal.SIGSTOP)
         for pid in killed:

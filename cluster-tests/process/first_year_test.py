@@ -49,7 +49,7 @@ class FirstYear(unittest.TestCase):
         return machine
 
     def api_of(self, name):
-        """Always with the kubeconfig of the first day."""
+        """Returns a client of a node. It always uses the kubeconfig of the first day."""
         machine = self.machines[name]
         link = api.Api(f"https://{machine.host}:{machine.api_port}", self.tls)
         self.addCleanup(link.close)
@@ -104,7 +104,7 @@ class FirstYear(unittest.TestCase):
                 if any((one["type"], one["status"]) == ("Ready", "True") for one in node["status"].get("conditions", []))}
 
     def await_service(self, on):
-        """All replicas are ready endpoints, and all ready endpoints are on machines that exist."""
+        """Waits until all replicas are ready endpoints, and all ready endpoints are on machines that exist."""
         link = self.api_of(on)
 
         def is_served():

@@ -45,11 +45,11 @@ class FrontProxyTest(unittest.TestCase):
         return pair
 
     def whoami(self, subject, authority, headers):
-        """The user whom the node sees, or the HTTP status of an error."""
+        """Returns the user that the node authenticates, or the HTTP status of the error."""
         tls = ssl._create_unverified_context()
         if subject:
             certificate, key = self.issue("client", subject, authority)
-            # Anybody can send the certificate of an authority along; that must prove nothing.
+            # Anybody can append a CA's certificate to the chain, so it must not grant anything.
             certificate.write_text(certificate.read_text() + self.proxies[0].read_text())
             tls.load_cert_chain(certificate, key)
         with contextlib.closing(http.client.HTTPSConnection(self.client.host, context=tls, timeout=PATIENCE_S)) as link:
@@ -68,7 +68,7 @@ class FrontProxyTest(unittest.TestCase):
         self.assertEqual(self.whoami("/CN=gateway", self.issue("forged", "/CN=ca"), HEADERS), 401)
         self.assertEqual(self.whoami("/CN=other", self.proxies, HEADERS), 401)
 
-    def test_the_certificate_of_a_proxy_is_no_user(self):
+    def test_the_certificate_of_a_proxy_does_not_authenticate_a_user(self):
         self.assertEqual(self.whoami("/O=system:masters/CN=gateway", self.proxies, {}), 401)
 
     def test_dangerous_and_useless_flags_are_refused(self):

@@ -1,5 +1,5 @@
-"""Members in places that cannot be right: a clock that is years off, a disk too small for the snapshot that a
-joiner is sent. Each says so, and none of them lies.
+"""Tests members with a clock that is wrong by years, or with a disk that is too small. Each node must report the
+problem and must never return wrong data.
 
     FALSE_CLOCK=false_clock.so harsh_places_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -13,26 +13,27 @@ from harness.privileges import needs_root
 from harness.shoald_node import DISK_FAILED, MAPS, Node
 from harness.waiting import until
 
-FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # of false_clock.cpp
+FALSE_CLOCK = os.environ.get("FALSE_CLOCK")  # the library built from false_clock.cpp
 YEAR_S = 365 * 24 * 3600
-TURNS = 4  # changes of the leader: with three nodes at least two of them lead
+TURNS = 4  # leader changes; at least two of the three nodes get to lead
 SMALL_BYTES, LARGE_BYTES = 24 << 20, 256 << 20
 STATE_BYTES = 40 << 20
 
 
 class WrongClocks(group.Group):
     def off_by(self, name, years):
-        """From its next start on; only the time of day is false, as on a real machine."""
+        """Shifts a node's wall clock from its next start on. Its monotonic clock is not affected."""
         self.assertTrue(FALSE_CLOCK, "FALSE_CLOCK must name libfalse_clock.so, as ctest sets it")
         node = self.nodes[name]
         node.environment = dict(os.environ, LD_PRELOAD=FALSE_CLOCK, SHOAL_CLOCK_OFF_BY=str(years * YEAR_S))
 
     def led_by(self, name):
-        """As the node says over its peer port: what its API shows of certificates depends on its clock."""
+        """Returns the leader that a node reports. Uses the peer port, because a wrong clock makes the API's certificate
+        invalid."""
         return self.status_of(name)[1].get("leader")
 
     def change_leader(self):
-        """Whoever leads is stopped until another does; who that is decides the cluster."""
+        """Stops the leader until the cluster has elected another one."""
         asked = "n1" if self.led_by("n1") != "n1" else "n2"
         leader = until("somebody leads", lambda: self.led_by(asked))
         self.send(leader, signal.SIGSTOP)
@@ -45,7 +46,7 @@ class WrongClocks(group.Group):
     def version(self, link):
         return int(link.get(MAPS)["metadata"]["resourceVersion"])
 
-    def test_leaders_whose_clocks_differ_by_years_lose_nothing_and_never_go_back(self):
+    def test_leaders_whose_clocks_differ_by_years_lose_no_writes_and_revisions_never_decrease(self):
         self.grow(3)
         self.client.call("POST", MAPS, {"metadata": {"name": "before"}})
         for name, years in (("n2", 9), ("n3", -9)):
@@ -62,14 +63,14 @@ class WrongClocks(group.Group):
         self.assertEqual(sorted(set(versions)), versions)
         wanted = {"before"} | {f"turn-{turn}-{i}" for turn in range(TURNS) for i in range(20)}
         self.assertLessEqual(wanted, self.names(self.client))
-        for name in ("n2", "n3"):  # and once their clocks are right
+        for name in ("n2", "n3"):  # check again with correct clocks
             self.nodes[name].end(signal.SIGKILL)
             self.nodes[name].environment = dict(os.environ)
             self.start(name)
             until(f"{name} serves", lambda: wanted <= self.names(self.link(name)))
         self.client.call("POST", MAPS, {"metadata": {"name": "after"}})
 
-    def test_clients_are_told_of_a_certificate_that_a_wrong_clock_made(self):
+    def test_clients_reject_a_certificate_that_was_issued_with_a_wrong_clock(self):
         self.nodes["n1"].end(signal.SIGTERM)
         self.off_by("n1", -9)
         self.start("n1")
@@ -87,7 +88,7 @@ class SmallDisk(group.Group):
         node.data.mkdir(mode=0o700, exist_ok=True)
         subprocess.run(["mount", "-t", "tmpfs", "-o", options, "shoal-test", str(node.data)], check=True)
 
-    def test_a_joiner_without_room_for_the_snapshot_says_so_and_joins_once_there_is(self):
+    def test_a_joining_node_reports_a_lack_of_space_for_the_snapshot_and_joins_when_space_is_freed(self):
         text = os.urandom(250_000).hex()
         count = STATE_BYTES // len(text)
         for i in range(count):
@@ -112,7 +113,7 @@ class SmallDisk(group.Group):
         wanted = {f"big-{i}" for i in range(count)} | {"others-go-on"}
         until("it has everything", lambda: wanted <= self.names(self.link("n2")))
 
-    def test_a_follower_whose_disk_fills_stops_and_the_others_go_on(self):
+    def test_a_follower_with_a_full_disk_exits_and_the_others_continue(self):
         follower = self.nodes["n3"] = Node(self.folder, "n3")
         self.mount(follower, 2 * SMALL_BYTES)
         self.addCleanup(subprocess.run, ["umount", str(follower.data)], check=True)
@@ -124,7 +125,7 @@ class SmallDisk(group.Group):
         text = os.urandom(100_000).hex()
         wanted = set()
 
-        def stopped():  # by the first page of the log that finds no room
+        def stopped():  # the node exits when a page of its log does not fit
             name = f"m-{len(wanted)}"
             self.client.call("POST", MAPS, {"metadata": {"name": name}, "data": {"text": text}})
             wanted.add(name)
@@ -132,7 +133,7 @@ class SmallDisk(group.Group):
         until("it stops", stopped)
         self.assertEqual(DISK_FAILED, follower.process.poll(), follower.log.read_text()[-2000:])
         self.assertIn("event=disk_failed", follower.log.read_text())
-        code, said = follower.refused(*self.flags["n3"])  # as the guard would, as long as it is full
+        code, said = follower.refused(*self.flags["n3"])  # restart as the guard would, while the disk is still full
         self.assertEqual(1, code, said)
         self.assertIn("o space left on device", said)
         ballast.unlink()

@@ -68,7 +68,7 @@ class HostileClientsTest(unittest.TestCase):
         return int(re.search(r"VmHWM:\s+(\d+)", status).group(1)) // 1024
 
     def check_unharmed(self, growth_mib):
-        """A new client can write and watch, and the peak of memory has grown by less than this."""
+        """Checks that a new client can write and watch, and that peak memory has grown by less than `growth_mib`."""
         events = self.ask("GET", MAPS + "?watch=1&fieldSelector=metadata.name=polite")
         self.assertEqual(self.ask("POST", MAPS, '{"metadata": {"name": "polite"}}').status, 201)
         self.assertEqual(json.loads(events.readline())["type"], "ADDED")
@@ -94,7 +94,7 @@ class HostileClientsTest(unittest.TestCase):
         return self.enterContext(tls.wrap_socket(plain))
 
     def open_watches(self, path, count):
-        """Opens them on one HTTP/2 connection, and never reads their events."""
+        """Opens `count` watches on one HTTP/2 connection, and never reads their events."""
         tls = api.tls_of(self.node.data / "admin.kubeconfig")
         tls.set_alpn_protocols(["h2"])
         self.connect(tls).sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + h2_frame(H2_SETTINGS, 0, 0) +

@@ -1,5 +1,4 @@
-"""Users whom others have authenticated: an OpenID Connect provider and a webhook for tokens. And the
-audit log, which names them.
+"""Tests authentication by an OpenID Connect provider and by a token webhook, and the audit log.
 
     identities_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -137,7 +136,7 @@ class IdentitiesTest(unittest.TestCase):
         return self.server.keys[key].sign(whole)
 
     def whoami(self, token):
-        """The status, the id of the request, and the user whom the node sees."""
+        """Returns the HTTP status, the audit ID, and the user that the node authenticates."""
         link = http.client.HTTPSConnection(self.client.host, timeout=30,
                                            context=ssl._create_unverified_context())
         link.request("POST", WHOAMI, json.dumps({}),
@@ -148,7 +147,7 @@ class IdentitiesTest(unittest.TestCase):
         return answer.status, answer.getheader("Audit-Id"), body.get("status", {})
 
     def event(self, wanted):
-        """Waits for the event in the audit log that fits."""
+        """Waits for an audit event for which wanted(event) is true, and returns it."""
         found = []
 
         def look():

@@ -54,7 +54,7 @@ class Echo(http.server.BaseHTTPRequestHandler):
 
 
 def self_signed(name):
-    """A key and its certificate."""
+    """Returns a new key and its self-signed certificate in PEM format."""
     return subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "-", "-subj", "/CN=own",
                            "-addext", f"subjectAltName={name}"], capture_output=True, text=True, check=True).stdout
 
@@ -96,7 +96,7 @@ class WithBackend(unittest.TestCase):
             return socket.create_connection((self.cluster.ips[node], port), timeout=60)
 
     def ask(self, host, path="/app", tls=None, node="n1", body=None, headers=(), port=None):
-        """The status, and the body or the target of a redirect. 0: the connection has failed."""
+        """Returns the status, and the body or the target of a redirect. The status is 0 if the connection fails."""
         with contextlib.closing(http.client.HTTPConnection(host)) as client:
             try:
                 link = self.connect(port or (443 if tls else 80), node)
@@ -112,7 +112,7 @@ class WithBackend(unittest.TestCase):
         until(f"{host} answers {status}", lambda: self.ask(host, **options)[0] == status)
 
     def define_gateway_api(self):
-        """Minimal definitions. GATEWAY_API_CRDS can name a file or folder with the published ones."""
+        """Installs minimal CRDs, or the published ones if GATEWAY_API_CRDS names their file or folder."""
         if published := os.environ.get("GATEWAY_API_CRDS"):
             subprocess.run(["../../tools/kubectl", "--kubeconfig", f"{self.cluster.folder}/kubeconfig", "create", "-f", published], check=True)
         group = GATEWAYS.split("/")[2]
@@ -196,7 +196,7 @@ class Ingress(WithBackend):
             "metadata": {"name": "dead", "labels": {"kubernetes.io/service-name": "flaky"}}, "addressType": "IPv4",
             "ports": [{"port": 9}], "endpoints": [{"addresses": [self.cluster.ips["web"]]}]})
         self.expect(502, host, body="x")
-        time.sleep(5)  # for so long, the endpoint is avoided
+        time.sleep(5)  # the proxy avoids a failed endpoint for this long
         self.assertEqual({self.ask(host)[0] for _ in range(6)}, {200})
 
     def test_certificates(self):
@@ -322,7 +322,7 @@ class Failover(WithBackend):
             self.cluster.api.call("POST", SLICES, {
                 "metadata": {"name": f"unsent-{port}", "labels": {"kubernetes.io/service-name": "unsent"}},
                 "addressType": "IPv4", "ports": [{"name": "", "port": port}], "endpoints": [{"addresses": [ip]}]})
-        self.expect(200, self.publish("after-unsent"))  # the node has seen all slices then
+        self.expect(200, self.publish("after-unsent"))  # once this works, the node has seen all earlier slices
         self.assertEqual([self.ask(host, "/app/unsent", body="x")[0] for _ in range(3)], [200] * 3)
         self.assertEqual(Echo.paths.count("/app/unsent"), 3)
 
@@ -353,7 +353,7 @@ class Failover(WithBackend):
         self.assertEqual(spared.result()[0], 200, "an endpoint that has left its Service finishes its requests")
 
     def check_declared_death(self, host, doomed):
-        """Only shoald is down, so the requests go on."""
+        """Checks that requests in flight survive when only shoald is down and its node is declared dead."""
         answers = [self.hold(host, doomed, "/app/post", "x"), self.hold(host, doomed, "/app/get")]
         with self.cluster.without_shoald("n3"):
             until("n3 is declared dead", lambda: "unreachable" in str(self.cluster.api.get("/api/v1/nodes/n3")["spec"]))

@@ -1,4 +1,4 @@
-"""Every actor is killed once under a stream of writes; then shoald itself, under pods that go on.
+"""Kills every actor once while a client writes. Then kills shoald itself, whose pods must keep running.
 
     kill_every_actor.py SHOAL-BINARY
 """
@@ -20,11 +20,11 @@ PODS = "/api/v1/namespaces/default/pods"
 OBJECT_ACTOR = re.compile(r"[^/]+/controllers/[^/]+/(?!shard-)")
 DEPLOYMENT = "/apis/apps/v1/namespaces/default/deployments/kept"
 ACTORS = "/apis/shoal.dev/v1alpha1/actors"
-REPLACED_S = 4  # longer than the pods of a dead node wait for their replacements
+REPLACED_S = 4  # longer than the delay before the pods of a dead node are replaced
 POLL_QUICKLY_EVERY_S = 0.002
 WRITE_EVERY_S = 0.005
 RETRY_EVERY_S = 0.01
-PASSING = {409, 429, 500, 503, 504}  # refusals that a client meets with another attempt
+PASSING = {409, 429, 500, 503, 504}  # statuses after which a client retries
 TALKER = ("import itertools, time\n"
           "for i in itertools.count(): print('line', i); time.sleep(0.002)")
 
@@ -47,8 +47,8 @@ def deployment(replicas, *command):
 
 
 class Writer(threading.Thread):
-    """Creates config maps one after another. Each attempt has a label of its own, and the server
-    chooses the name: an attempt that is carried out twice leaves two objects."""
+    """Creates ConfigMaps one after another. Each attempt has a unique label and the server generates the name, so an
+    attempt that takes effect twice leaves two objects."""
 
     def __init__(self, client):
         super().__init__(daemon=True)
@@ -60,7 +60,7 @@ class Writer(threading.Thread):
         try:
             while not self.stopped.wait(WRITE_EVERY_S):
                 self.write()
-        except Exception as error:  # for the test to show, which runs in another thread
+        except Exception as error:  # the test thread raises it
             self.error = error
 
     def write(self):
@@ -94,7 +94,7 @@ class KillEveryActor(unittest.TestCase):
         self.cluster = LocalCluster(SHOAL, "kills", 3, "process").up()
         self.addCleanup(self.cluster.down)
         self.nodes = self.cluster.nodes
-        # The leader is the victim: its Raft actor is the one that costs most.
+        # Kill the actors of the leader, because the loss of its Raft actor disturbs the cluster most.
         self.victim = self.cluster.leader()["name"]
         self.asked, self.other = [name for name in sorted(self.nodes) if name != self.victim]
         self.api = self.client(self.asked)
@@ -108,7 +108,7 @@ class KillEveryActor(unittest.TestCase):
         return self.api.get(f"{PODS}/{name}").get("status", {})
 
     def runs(self, name):
-        """The pod runs and all its containers are ready."""
+        """Returns whether the pod runs and all its containers are ready."""
         status = self.status_of(name)
         containers = status.get("containerStatuses", [])
         return bool(containers) and all(one["ready"] for one in containers)
@@ -124,7 +124,7 @@ class KillEveryActor(unittest.TestCase):
         return self.api.get(DEPLOYMENT).get("status", {}).get("readyReplicas", 0)
 
     def pods(self):
-        """What must not change of each pod: its identity and how often it was started."""
+        """Returns the uid, the node and the restart counts of each pod. None of them may change."""
         found = {}
         for one in self.api.get(PODS)["items"]:
             starts = [c["restartCount"] for c in one["status"].get("containerStatuses", [])]
@@ -136,7 +136,7 @@ class KillEveryActor(unittest.TestCase):
         return {actor["status"]["path"]: actor["status"] for actor in self.api.get(ACTORS)["items"]}
 
     def kill_actor(self, path):
-        """Kills it and waits until it runs again. The seconds that took."""
+        """Kills an actor and waits until it runs again. Returns the elapsed seconds."""
         before = until("seen", lambda: self.actors().get(path))
         killed_at = time.monotonic()
         self.cluster.shoal("kill", path)
@@ -151,10 +151,9 @@ class KillEveryActor(unittest.TestCase):
         return time.monotonic() - killed_at
 
     def victims(self):
-        """All actors of the victim but its root, the process; and every node's controllers.
+        """Returns the actors to kill: all actors of the victim except its root, and the controllers of all nodes.
 
-        A controller's actor for one object ends when it is idle, so only those are killed that work
-        for the Deployment of this test."""
+        The actor of a single object stops when it is idle, so only those of this test's Deployment are included."""
         name = DEPLOYMENT.rsplit("/", 1)[1]
         return [path for path in sorted(self.actors())
                 if (path.startswith(self.victim + "/") or "/controllers" in path)
@@ -173,7 +172,7 @@ class KillEveryActor(unittest.TestCase):
                 if found.get(attempt) != [uid]]
         self.assertEqual([], lost, "acknowledged writes that are not there")
 
-    def test_every_actor_comes_back_and_nothing_is_lost_or_done_twice(self):
+    def test_every_actor_restarts_and_no_write_is_lost_or_duplicated(self):
         word = self.make_deployment(6)
         pods, pids = self.pods(), pids_of(word)
         self.assertEqual(6, len(pods))
@@ -190,12 +189,12 @@ class KillEveryActor(unittest.TestCase):
         time.sleep(REPLACED_S)  # a node that counted as dead for a while would lose its pods
         self.assertEqual(pods, self.pods())
         self.assertEqual(pids, pids_of(word))
-        # All of them still work: one more pod goes through controllers, scheduler and agents.
+        # Check that all actors still work: one more pod passes through controllers, scheduler and agents.
         more = {"spec": {"replicas": 7}}
         self.api.call("PATCH", DEPLOYMENT, more, "application/merge-patch+json")
         until("a seventh pod", lambda: self.ready_replicas() == 7)
 
-    def test_shoald_comes_back_and_its_pods_never_noticed(self):
+    def test_shoald_restarts_without_disturbing_its_pods(self):
         node, quitter, talker = self.victim, f"{self.cluster.name}-quitter", f"{self.cluster.name}-talker"
         script = "trap 'exit 7' USR1; while :; do sleep 0.01; done"
         quits = pod("quitter", node, "sh", "-c", script, quitter, restart="Never")
@@ -213,7 +212,7 @@ class KillEveryActor(unittest.TestCase):
         until("the other is as before", lambda: self.runs("talker"))
         self.assertEqual(0, self.status_of("talker")["containerStatuses"][0]["restartCount"])
         self.assertEqual(pids, pids_of(talker))
-        time.sleep(0.2)  # so that lines from after the restart are among those looked at
+        time.sleep(0.2)  # so that the log includes lines from after the restart
         lines = self.api.get(f"{PODS}/talker/log").splitlines()
         self.assertGreater(len(lines), 100)
         self.assertEqual([f"line {i}" for i in range(len(lines))], lines)
@@ -225,13 +224,13 @@ class KillEveryActor(unittest.TestCase):
                     os.kill(pid, 10)
 
     def shoald_of(self, node):
-        """The child of the node's guard; 0 while there is none."""
+        """Returns the process ID of the node's shoald, or 0 if its guard has no child."""
         guard = self.nodes[node]["guard_pid"]
         with open(f"/proc/{guard}/task/{guard}/children") as file:
             return int((file.read().split() or ["0"])[0])
 
     def kill_process(self, node, meanwhile):
-        """Kills shoald of this node. The seconds from the last answer of its API to the next."""
+        """Kills a node's shoald. Returns the longest gap between two answers of its API, in seconds."""
         before = self.nodes[node]["pid"]
         client, last = self.client(node), [0.0]
         done, gap = threading.Event(), [0.0]

@@ -1,4 +1,4 @@
-"""Local clusters, with stand-ins for shoald and its guard: up, the two faults, down, and what remains.
+"""Tests `shoal up`, `kill` and `down` with stand-ins for shoald and its guard, and checks that nothing is left behind.
 
     local_cluster_test.py SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -48,7 +48,7 @@ def until(what, condition):
 
 
 def connects(port):
-    """Whether something behind the forwarder accepts: a refused backend ends the connection."""
+    """Returns whether a node accepts the forwarded connection. The forwarder closes it if the node refuses."""
     with socket.create_connection(("127.0.0.1", port), timeout=5) as link:
         link.settimeout(0.3)
         try:
@@ -64,7 +64,7 @@ def port_of(node):
 
 
 def traces(name):
-    """Everything of a cluster of this name that is left on the machine."""
+    """Returns the namespaces, cgroups, mounts and processes that remain of the cluster with this name."""
     found = [str(path) for path in pathlib.Path("/run/netns").glob(f"shoal-{name}-*")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"*/shoal/{name}")]
     found += [str(path) for path in pathlib.Path("/sys/fs/cgroup").glob(f"shoal/{name}")]
@@ -83,7 +83,7 @@ def traces(name):
 class LocalCluster(unittest.TestCase):
     as_nobody = False
 
-    def setUp(self):  # up waits at most 20 s: a stand-in is ready within one
+    def setUp(self):  # `shoal up` waits at most 20 s; a stand-in is ready within 1 s
         self.name = f"t{os.getpid() % 100000}"
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         if self.as_nobody:
@@ -93,7 +93,7 @@ class LocalCluster(unittest.TestCase):
     def tearDown(self):
         self.shoal("down")
         self.assertEqual([], traces(self.name))
-        self.assertFalse(os.path.exists(self.folder))  # it was the last cluster there
+        self.assertFalse(os.path.exists(self.folder))  # the last cluster removes the state folder
 
     def shoal(self, *words, **options):
         command = [words[0], "--name", self.name, *map(str, words[1:])]
@@ -119,7 +119,7 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual(1, again.returncode)
         self.assertIn("is up", again.stderr)
 
-    def test_a_cluster_of_another_name_stands_beside_it(self):
+    def test_two_clusters_with_different_names_coexist(self):
         second = self.name + "b"
         words = ["up", "--name", second, "--nodes", "1", "--json", "--timeout", "20", *STANDIN]
         up = json.loads(shoal(*map(str, words), state=self.folder, as_nobody=self.as_nobody).stdout)
@@ -128,7 +128,7 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual([], traces(second))
         self.assertTrue(connects(port_of(self.up["nodes"][0])))
 
-    def test_a_killed_process_comes_back_and_its_pod_runs_on(self):
+    def test_a_killed_process_restarts_and_its_pod_keeps_running(self):
         before, pod = self.node("n2"), self.pod_of("n2")
         self.shoal("kill", "--process", "n2")
         until("a new shoald", lambda: self.node("n2")["pid"] not in (0, before["pid"]))
@@ -143,10 +143,10 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual("killed", self.node("n1")["state"])
         self.assertFalse(connects(port_of(dead)))
         self.assertTrue(connects(port_of(self.node("n2"))))
-        # The cluster's one address leads to a live node, whichever the forwarder asked first.
+        # The address of the cluster leads to a live node, even if the forwarder tries the dead one first.
         self.assertTrue(connects(port_of(dead) - 1))
 
-    def test_what_a_killed_run_has_left_goes_with_the_next_command(self):
+    def test_the_next_command_cleans_up_after_a_killed_run(self):
         shutil.rmtree(pathlib.Path(self.folder, self.name))
         os.kill(self.up["nodes"][0]["guard_pid"], signal.SIGKILL)
         words = ["--nodes", "1", "--json", "--timeout", "20", *STANDIN]
@@ -163,7 +163,7 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual(2, result.returncode)
         self.assertIn("cri, process or simulated", result.stderr)
 
-    def test_what_is_not_there_is_said(self):
+    def test_unknown_nodes_and_missing_arguments_are_reported(self):
         for words in (["kill", "--node", "n9"], ["kill", "--process", "n9"]):
             result = self.shoal(*words, check=False)
             self.assertEqual(1, result.returncode)
@@ -173,7 +173,7 @@ class LocalCluster(unittest.TestCase):
 
 @needs_root("creates network namespaces")
 class AsRoot(LocalCluster):
-    def test_each_node_has_a_network_and_groups_of_its_own(self):
+    def test_each_node_has_its_own_network_namespace_and_cgroups(self):
         networks = {os.readlink(f"/proc/{node['pid']}/ns/net") for node in self.up["nodes"]}
         self.assertEqual(3, len(networks - {os.readlink("/proc/self/ns/net")}))
         for node in self.up["nodes"]:
@@ -186,25 +186,25 @@ class AsRoot(LocalCluster):
         out = self.shoal("enter", "--node", "n3", "--", "cat", "/proc/net/fib_trie").stdout
         self.assertIn(self.node("n3")["address"], out)
 
-    def test_a_killed_node_refuses_at_once(self):
+    def test_a_killed_node_refuses_connections_at_once(self):
         self.shoal("kill", "--node", "n2")
         address = self.node("n2")["address"]
         program = f"import socket,time; t=time.monotonic()\ntry: socket.create_connection(('{address}',6443))\n" \
                   "except ConnectionRefusedError: print(time.monotonic()-t)"
         out = self.shoal("enter", "--node", "n1", "--", sys.executable, "-c", program).stdout
-        self.assertLess(float(out), 0.9)  # TCP repeats a request that gets no answer after 1 s
+        self.assertLess(float(out), 0.9)  # TCP retransmits an unanswered SYN after 1 s
 
 
 @needs_root("gives up root itself")
 class WithoutRoot(LocalCluster):
     as_nobody = True
 
-    def test_nodes_have_addresses_of_their_own(self):
+    def test_each_node_has_its_own_address(self):
         self.assertEqual(3, len({node["address"] for node in self.up["nodes"]}))
         self.assertEqual([""] * 3, [node["cgroup"] for node in self.up["nodes"]])
 
 
-del LocalCluster  # the two above run its tests
+del LocalCluster  # only its two subclasses run its tests
 
 if __name__ == "__main__":
     SHOAL = os.path.abspath(sys.argv.pop(1))

@@ -28,7 +28,7 @@ class ManyJobs(group.Group):
             link.call("POST", JOBS, {"metadata": {"name": f"job-{number}"}, "spec": {
                 "template": {"spec": {"restartPolicy": "Never", "containers": CONTAINERS}}}})
 
-    def test_all_complete_and_nothing_else_suffers(self):
+    def test_all_jobs_complete_and_a_deployment_still_starts(self):
         link, labels, began = self.patient_link(), {"app": "web"}, time.monotonic()
         with ThreadPoolExecutor(CLIENTS) as clients:
             list(clients.map(self.create_jobs, range(CLIENTS)))

@@ -87,7 +87,7 @@ class MetricsApi(ProxyCase):
             cadata=until("the CA", lambda: self.client.get(CORE + "/configmaps/kube-root-ca.crt"))["data"]["ca.crt"])
         elsewhere = self.account_with("proxy", "n1")
         tokens = {each: self.account_with(each, "n2") for each in ("stats", "metrics", "log", "pods", "healthz", "proxy")}
-        self.link("n2").get(RBAC + "/clusterrolebindings")  # n2 has them afterwards
+        self.link("n2").get(RBAC + "/clusterrolebindings")  # this read waits until n2 has the bindings
 
         for path, status, allowed in (
                 ("/stats/summary?only_cpu_and_memory=true", 200, {"stats"}), ("/metrics", 200, {"metrics"}),

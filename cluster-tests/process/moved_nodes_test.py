@@ -1,4 +1,4 @@
-"""Nodes that start again under another address find each other. Runs in a network namespace of its own.
+"""Nodes that restart with another address must find each other. The test runs in its own network namespace.
 
     moved_nodes_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -11,7 +11,7 @@ from harness import group
 
 INSIDE = "SHOAL_TEST_IN_NAMESPACE"
 NETWORK = "10.78.0."
-QUIET_S = 3  # in which no link may be made or lost
+QUIET_S = 3  # no link may open or close for this long
 
 
 def ip(*words):
@@ -26,7 +26,7 @@ class MovedNodes(group.Group):
         self.write("n1", "before")
 
     def host_of(self, name):
-        """n1 is at 10.78.0.11 first, then at 10.78.0.21, and so on."""
+        """Returns the node's next address: n1 gets 10.78.0.11 first, then 10.78.0.21, and so on."""
         turn = self.hosts[name] = self.hosts.get(name, 0) + 1
         host = f"{NETWORK}{turn}{name[1:]}"
         ip("address", "add", f"{host}/32", "dev", "lo")
@@ -38,7 +38,7 @@ class MovedNodes(group.Group):
             self.nodes[name].end()
 
     def move(self, name, *flags):
-        """Starts a node that was stopped at its next address; nothing is left at the one before."""
+        """Starts a stopped node at its next address, and removes the previous address."""
         node = self.nodes[name]
         ip("address", "del", f"{node.host}/32", "dev", "lo")
         node.host = self.host_of(name)
@@ -46,7 +46,7 @@ class MovedNodes(group.Group):
         self.start(name, *flags)
 
     def check_together(self, written):
-        """Each node takes writes, has everything, and the addresses in replicated state are true."""
+        """Checks that each node accepts writes, has all objects, and knows the current addresses of all nodes."""
         for name in self.nodes:
             self.until(f"{name} writes", lambda: self.write(name, f"{written}-{name}"))
         wanted = {"before"} | {f"{written}-{name}" for name in self.nodes}
@@ -60,7 +60,7 @@ class MovedNodes(group.Group):
         return {item["metadata"]["name"]: item["status"]["address"].rsplit(":", 1)[0] for item in items}
 
     def check_links_stay(self):
-        """Both nodes of a pair may connect; one connection is kept, and nobody replaces it."""
+        """Checks that the links are stable: both nodes of a pair may connect, but they keep one connection."""
         before = {name: node.log.stat().st_size for name, node in self.nodes.items()}
         time.sleep(QUIET_S)
         for name, node in self.nodes.items():
@@ -75,7 +75,7 @@ class MovedNodes(group.Group):
                 self.check_together(f"moved-{name}")
         self.check_links_stay()
 
-    def test_all_move_at_once_and_are_told_of_one(self):
+    def test_all_nodes_move_at_once_and_know_the_address_of_one(self):
         self.stop(*self.nodes)
         self.move("n1", "--init")
         for name in ("n2", "n3"):
@@ -84,7 +84,7 @@ class MovedNodes(group.Group):
         self.check_links_stay()
         self.assertIn("n1 listens at", self.nodes["n2"].log.read_text())
 
-    def test_all_move_and_the_one_they_are_told_of_cannot_lead(self):
+    def test_all_nodes_move_and_the_one_with_a_known_address_cannot_lead(self):
         self.stop("n1")
         self.until("the others write on", lambda: self.write("n2", "without-n1"))
         self.stop("n2", "n3")

@@ -54,7 +54,7 @@ class NameServerChecks:
         self.service("far", None, type="ExternalName", externalName="far.example")
         self.resolves("www.example", "192.0.2.7")
         self.resolves(f"far.{DOMAIN}", "far.example.", "192.0.2.7")
-        self.assertIn("SERVFAIL", self.dig("www.example", place="c"))  # n2 has no upstream
+        self.assertIn("SERVFAIL", self.dig("www.example", place="c"))  # n2 has no upstream name server
 
     def test_one_client_cannot_exhaust_the_name_server(self):
         self.resolves(f"kubernetes.{DOMAIN}", "10.96.0.1", place="b")
@@ -103,7 +103,7 @@ class NameServerChecks:
         self.assertLessEqual(max(numbers) + 1 - len(numbers), 2, "each process can lose the query that it has just read")
 
     def test_an_absent_name_server_refuses_nothing(self):
-        """This rule stands for a node without shoald and its guard, because no socket has this address."""
+        """The nftables rule simulates a node without shoald and its guard, where no socket has this address."""
         self.cluster.run("n2", "/usr/sbin/nft", """table ip absent { chain c { type filter hook input priority 0;
             ip saddr %s tcp dport 53 reject with tcp reset; ip saddr %s udp dport 53 reject; }; }""" % (self.ips["c"], self.ips["c"]))
         self.addCleanup(self.cluster.run, "n2", "/usr/sbin/nft", "delete table ip absent")

@@ -54,7 +54,7 @@ def serve(network, address, respond):
 
 
 def upstream_answer(request, _, over_tcp):
-    """Every name has the address 192.0.2.7."""
+    """Resolves every name to 192.0.2.7."""
     query = request[2:] if over_tcp else request
     question = query[12:query.index(0, 12) + 5]
     response = (query[:2] + bytes.fromhex("8180 0001 0001 0000 0000") + question
@@ -63,7 +63,7 @@ def upstream_answer(request, _, over_tcp):
 
 
 def ask(link, address):
-    """The name of the server and the client address that it saw, or REFUSED or DROPPED."""
+    """Returns the name of the server and the client address that it saw, or REFUSED or DROPPED."""
     try:
         link.settimeout(0.3)
         link.connect(address)
@@ -326,7 +326,7 @@ class Network(WithPods, NameServerChecks):
         self.policy("a", ingress=[{"from": [{"podSelector": {"matchLabels": {"name": "old"}}}]}])
         self.expect("c", "a", 8080, DROPPED)
         self.expect("old", "a", 8080, ("a", "old"))
-        # A new interface stands for a new pod whose address is not in its status yet.
+        # A new interface simulates a new pod whose address is not in its status yet.
         ip = self.ips["old"]
         self.cluster.run("old", "sh", "-ec", f"""
             ip link del eth0
@@ -472,7 +472,7 @@ class Overlay(WithPods):
     def check_announcements_without_a_leader(self, ip):
         """n3 announces `ip` before and afterwards."""
         def senders(seconds):
-            """The nodes that answer for the address or announce it."""
+            """Returns the nodes that answer ARP requests for the address or announce it."""
             with inside(self.cluster.networks["switch"]):
                 link = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x806))
             self.cluster.run("switch", "ip", "neighbour", "flush", "to", ip)

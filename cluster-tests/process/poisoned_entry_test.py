@@ -1,5 +1,5 @@
-"""An entry that kills whoever applies it: one node that alone dies of it is rebuilt from the others;
-where all die of it they hold before it, are read, and go on when an operator skips it.
+"""Tests a log entry that crashes the node that applies it. If only one node crashes, it is rebuilt from the others. If
+all nodes crash, they stop before the entry, still serve reads, and continue when an operator skips it.
 
     poisoned_entry_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -18,7 +18,7 @@ class PoisonedEntry(group.Group):
         super().setUp()
         self.deaths = dict.fromkeys(NAMES, 0)
         self.grow(len(NAMES))
-        for node in self.nodes.values():  # by which it comes back
+        for node in self.nodes.values():  # a rebuilt node needs this file to rejoin
             node.until((node.data / "identity" / "members").exists)
         (self.nodes["n1"].data / "join-token").unlink()
 
@@ -26,7 +26,7 @@ class PoisonedEntry(group.Group):
         return ("--disk-faults",)
 
     def eventually(self, condition):
-        """As the guard does, whoever died is started again meanwhile."""
+        """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard would."""
         def look():
             for name, node in self.nodes.items():
                 if node.process.poll() is not None:
@@ -50,7 +50,7 @@ class PoisonedEntry(group.Group):
             act()
         return refused.exception
 
-    def test_who_alone_dies_of_it_is_rebuilt_from_the_others(self):
+    def test_the_only_node_that_crashes_on_an_entry_is_rebuilt_from_the_others(self):
         self.write("n1", "kept")
         self.poison("n2")
         before = self.ids()["n2"]
@@ -66,7 +66,7 @@ class PoisonedEntry(group.Group):
         self.assertEqual((0, 0), (self.deaths["n1"], self.deaths["n3"]))
         self.eventually(lambda: self.ids()["n2"] != before)
 
-    def test_where_all_die_of_it_they_are_read_and_go_on_when_it_is_skipped(self):
+    def test_if_all_nodes_crash_on_an_entry_they_serve_reads_and_continue_when_it_is_skipped(self):
         kept = {f"kept-{number}" for number in range(20)}
         for number, name in enumerate(sorted(kept)):
             self.write(NAMES[number % 3], name)

@@ -1,5 +1,5 @@
-"""What `shoal raft status` and the API say of the log is true: with a leader, without a quorum, of nodes
-that are stopped and of one that lags.
+"""Checks that `shoal raft status` and the API report the true state of Raft: with a leader, without a quorum, with
+stopped nodes, and with a node that lags.
 
     raft_status_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -22,14 +22,14 @@ class RaftStatus(group.Group):
         return [other for other in self.nodes if other != name]
 
     def settled(self, name):
-        """The node's own words once it has applied all of its log."""
+        """Waits until a node has applied its whole log, and returns the result of status_of()."""
         def look():
             code, status, verdict = self.status_of(name)
             done = status["log"]["applied"] == status["log"]["committed"] == status["log"]["last"]
             return (code, status, verdict) if done else None
         return until(f"{name} has applied its log", look)
 
-    def test_every_node_tells_the_same_over_the_api_and_over_its_peer_port(self):
+    def test_every_node_reports_the_same_status_over_the_api_and_its_peer_port(self):
         leader = self.leader()
         for name in self.nodes:
             code, status, verdict = self.settled(name)
@@ -48,7 +48,7 @@ class RaftStatus(group.Group):
                                  [other[field] for field in SAME_ON_ALL])
 
     def check_nobody_leads(self, name, answering):
-        """As the node itself, its API and the command tell it."""
+        """Checks that the node, its API and the command all report that there is no leader."""
         def leaderless():
             code, status, verdict = self.status_of(name)
             return (code, status, verdict) if status.get("leader") == "" else None
@@ -63,20 +63,20 @@ class RaftStatus(group.Group):
         with self.assertRaises((group.api.Refused, group.api.Unsure)):
             self.link(name).call("POST", MAPS, {"metadata": {"name": "never"}})
 
-    def test_without_a_quorum_nobody_is_said_to_lead(self):
+    def test_no_leader_is_reported_without_a_quorum(self):
         leader = self.leader()
         for dead in self.others(leader):
             self.nodes[dead].end(signal.SIGKILL)
             code, status, verdict = self.status_of(dead)
             self.assertEqual((1, {}), (code, status))
-        self.check_nobody_leads(leader, [leader])  # who led until now is no exception
+        self.check_nobody_leads(leader, [leader])  # even the former leader must report this
         for dead in self.others(leader):
             self.start(dead)
         until("somebody leads", lambda: self.leader(at=leader))
-        # Another may lead by one that was started with it, before it has reached this node.
+        # The two restarted nodes may elect a leader before they have reached this node.
         until(f"{leader} knows it", lambda: self.status_of(leader)[0] == 0)
 
-    def test_nodes_that_are_stopped_do_not_count(self):
+    def test_stopped_nodes_do_not_count_towards_the_quorum(self):
         leader = self.leader()
         stopped = self.others(leader)
         for name in stopped:
@@ -91,7 +91,7 @@ class RaftStatus(group.Group):
         for name in self.nodes:
             until(f"{name} knows it", lambda: self.status_of(name)[0] == 0)
 
-    def test_a_leader_that_was_stopped_is_not_believed_for_long(self):
+    def test_a_paused_leader_soon_stops_reporting_itself_as_leader(self):
         old = self.leader()
         term = self.statuses()[old]["term"]
         asked = self.others(old)[0]
@@ -105,15 +105,15 @@ class RaftStatus(group.Group):
         self.assertGreater(self.status_of(old)[1]["term"], term)
         until("it serves what was written meanwhile", lambda: "meanwhile" in self.names(self.link(old)))
 
-    def test_a_node_that_lags_says_how_far(self):
+    def test_a_lagging_node_reports_its_lag(self):
         leader = self.leader()
-        name = next(each for each in self.others(leader) if each != "n1")  # n1 has no disk faults
+        name = next(each for each in self.others(leader) if each != "n1")  # n1 runs without --disk-faults
         fault = self.inject(name, "log-fault", "hang")
         for i in range(20):
             self.link(leader).call("POST", MAPS, {"metadata": {"name": f"m-{i}"}})
         _, ahead, _ = self.settled(leader)
         code, behind, verdict = self.status_of(name)
-        self.assertEqual(0, code, verdict)  # it hears a leader all the same
+        self.assertEqual(0, code, verdict)  # it still hears from the leader
         for word in ("applied", "saved"):
             self.assertLess(behind["log"][word] + 15, ahead["log"][word])
         peer = next(one for one in ahead["peers"] if one["name"] == name)

@@ -1,8 +1,8 @@
-"""A quorum is lost for good: `shoal recover` plans without changing a byte, begins a new life from what is
-left, says what is lost, and the old members are refused.
+"""Tests the permanent loss of a quorum. `shoal recover` must plan without changing any file, start a new cluster epoch
+from the remaining disks, and report what is lost. The old members must then be refused.
 
     recover_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
-    SHOAL_RECOVERY_ROUNDS=20 recover_test.py ...      so many rounds instead of the first two
+    SHOAL_RECOVERY_ROUNDS=20 recover_test.py ...      runs 20 rounds instead of two
 """
 import hashlib
 import json
@@ -20,14 +20,14 @@ from harness.shoald_node import MAPS, Node, USAGE
 from harness.waiting import PATIENCE_S, until
 
 ROUNDS = int(os.environ.get("SHOAL_RECOVERY_ROUNDS", "2"))
-BEFORE = 40  # writes that every disk has
+BEFORE = 40  # writes that are acknowledged before any node is killed
 DISK_BYTES = 64 << 20
-ROOMS = [0, 1 << 20, 4 << 20]  # for nothing, for a database to open, for half of what is there
-MEANWHILE_S = 0.2  # the writer goes on for so long before the kill
+ROOMS = [0, 1 << 20, 4 << 20]  # free bytes: none, enough to open a database, enough for half of the data
+MEANWHILE_S = 0.2  # maximum time for which the writer continues before the kill
 
 
 def bytes_of(folder):
-    """Every file below, by name: a change of one byte, of a mode or of a date is seen."""
+    """Returns the hash, the mode and the modification time of every file below a folder, by name."""
     found = {}
     for path in sorted(folder.rglob("*")):
         facts = path.lstat()
@@ -41,7 +41,7 @@ class Recover(group.Group):
         return [self.nodes[name].data for name in names]
 
     def plan(self, names):
-        """Without --yes: nothing on the disks is another afterwards."""
+        """Runs `shoal recover` without --yes, checks that it changes no file, and returns the plan."""
         before = [bytes_of(folder) for folder in self.data(names)]
         said = shoal("recover", "-o", "json", *self.data(names))
         self.assertEqual(0, said.returncode, said.stderr)
@@ -66,7 +66,8 @@ class Recover(group.Group):
             self.assertIn(str(self.nodes[name].data), plan["plan"])
 
     def lives_on(self, chosen, kept, acknowledged):
-        """The new life has what the disks had, in its order, and takes writes."""
+        """Checks that the recovered cluster has the writes of the remaining disks without gaps, and accepts new
+        ones."""
         node = self.start(chosen)
         self.links.pop(chosen, None)
         link = self.link(chosen)
@@ -75,30 +76,30 @@ class Recover(group.Group):
         there = sorted(int(name[2:]) for name in found)
         self.assertEqual(list(range(len(there))), there, "a hole")
         self.assertGreaterEqual(len(there), kept)
-        self.assertLessEqual(len(there), acknowledged + 1)  # the last may have had no answer
+        self.assertLessEqual(len(there), acknowledged + 1)  # the last write may have been committed without an answer
         link.call("POST", MAPS, {"metadata": {"name": f"after-{len(there)}"}})
-        # Written just after the API has started: the machine with the old one may be lost.
+        # The node writes a kubeconfig just after its API has started, because the old one may be lost.
         node.until(lambda: (node.data / "admin.kubeconfig").exists())
         code, status, _ = self.status_of(chosen)
         self.assertEqual((0, "Leader", [chosen]), (code, status["role"], status["configuration"]["voters"]))
         return link
 
     def old_members_are_refused(self, names, link):
-        """Started again as ever, on the ports they had: each ends and says why, nobody else leads."""
+        """Restarts the old members with their old flags and ports. Each one must exit and report the reason."""
         for name in names:
             self.start(name)
         for name in names:
             node = self.nodes[name]
             self.assertEqual(USAGE, node.process.wait(PATIENCE_S), node.log.read_text()[-2000:])
             self.assertIn("of the cluster has ended", node.log.read_text())
-        for name in names:  # the last of them too, when all others are away
+        for name in names:  # they also refuse to start when no other old member runs
             code, said = self.nodes[name].refused(*self.flags[name])
             self.assertEqual(USAGE, code, said)
             self.assertNotIn("event=elected", said)
         link.call("POST", MAPS, {"metadata": {"name": f"still-{len(self.names(link))}"}})
 
     def returns(self, name, chosen, link):
-        """With an empty data directory and a token, as the plan says."""
+        """Lets an old member rejoin with an empty data directory and a token, as the plan advises."""
         shutil.rmtree(self.nodes[name].data)
         token = self.nodes[chosen].data / "join-token"
         self.nodes[chosen].until(token.exists)
@@ -108,14 +109,14 @@ class Recover(group.Group):
         until(f"{name} serves", lambda: self.names(joined) == self.names(link))
 
     def round(self, count, dead, seed):
-        """`dead` voters die while a client writes; the rest is stopped, and one of them goes on."""
+        """Kills `dead` voters while a client writes, stops the others, and recovers the cluster from their disks."""
         dice = random.Random(seed)
         self.grow(count)
         writer = group.Writer(self.own_link("n1"), "w")
         until("enough is written", lambda: writer.acknowledged >= BEFORE)
         lost = dice.sample(sorted(self.nodes), dead)
         left = [name for name in self.nodes if name not in lost]
-        kept = min(self.seen_by(name) for name in left)  # by their own log and state
+        kept = min(self.seen_by(name) for name in left)  # every remaining disk has at least these writes
         goes_on = dice.random() * MEANWHILE_S
         writer.join(goes_on)
         for name in lost:
@@ -140,7 +141,7 @@ class Recover(group.Group):
         self.returns(lost[0], chosen, link)
 
     def seen_by(self, name):
-        """So many of the acknowledged writes a node can show are on its disk as well."""
+        """Returns the number of writes that a node serves. These writes are also on its disk."""
         return len(self.names(self.link(name), "w-"))
 
     def again(self, count, dead):
@@ -151,7 +152,7 @@ class Recover(group.Group):
                     self.setUp()
                 self.round(count, dead, seed)
 
-    def test_two_of_three_are_lost_for_good(self):
+    def test_two_of_three_voters_are_lost_permanently(self):
         self.again(3, 2)
 
     def test_pods_leave_lost_nodes_although_these_are_the_majority(self):
@@ -169,7 +170,7 @@ class Recover(group.Group):
         link = self.start("n1").ready()
         until("the pod is evicted", lambda: not link.get(pods)["items"])
 
-    def test_three_of_five_are_lost_for_good(self):
+    def test_three_of_five_voters_are_lost_permanently(self):
         self.again(5, 3)
 
     def test_with_the_disks_of_a_quorum_nothing_acknowledged_is_lost(self):
@@ -191,7 +192,7 @@ class Recover(group.Group):
             self.nodes["n1"].process.send_signal(signal.SIGCONT)
         self.assertEqual(USAGE, old.process.wait(PATIENCE_S), old.log.read_text()[-2000:])
 
-    def test_what_is_running_or_no_replicas_is_left_alone(self):
+    def test_recovery_refuses_a_running_node_and_a_directory_without_a_replica(self):
         first = self.nodes["n1"]
         said = shoal("recover", "--yes", first.data)
         self.assertEqual(1, said.returncode)
@@ -206,7 +207,7 @@ class Recover(group.Group):
         self.assertIn("no state", said.stderr)
 
     @needs_root("mounts a small disk")
-    def test_without_room_it_says_so_and_what_was_there_is_there(self):
+    def test_recovery_without_disk_space_reports_it_and_keeps_the_data(self):
         node = Node(self.folder, "only")
         node.data.mkdir(mode=0o700)
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={DISK_BYTES}", "shoal-test", str(node.data)], check=True)

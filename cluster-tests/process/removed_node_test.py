@@ -1,4 +1,4 @@
-"""A node that is gone for good: an operator removes it, and its name is free.
+"""An operator removes a node that is permanently gone. Its name can then be used again.
 
     removed_node_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -18,7 +18,8 @@ class RemovedNode(group.Group):
 
     def removed(self):
         said = self.remove("n3")
-        return said.returncode == 0 or "there is no member n3" in said.stderr  # the answer before was lost
+        # An earlier attempt succeeded, but its answer was lost.
+        return said.returncode == 0 or "there is no member n3" in said.stderr
 
     def check_refused(self, name, why):
         said = self.remove(name)
@@ -26,7 +27,7 @@ class RemovedNode(group.Group):
         self.assertIn(why, said.stderr)
         self.assertEqual(sorted(self.ids()), ["n1", "n2", "n3"])
 
-    def test_who_is_gone_is_no_member_and_another_may_have_its_name(self):
+    def test_a_removed_node_is_refused_and_its_name_can_be_reused(self):
         self.grow(3)
         self.write("n1", "before")
         before = self.ids()
@@ -41,7 +42,7 @@ class RemovedNode(group.Group):
 
         node = self.nodes["n3"]
         term = self.statuses()["n1"]["term"]
-        self.start("n3")  # with its own key and disk
+        self.start("n3")  # with its old key and disk
         self.assertEqual(USAGE, node.process.wait(PATIENCE_S))
         self.assertIn("n3 is no longer a member", node.log.read_text())
         self.write("n1", "beside")
@@ -55,7 +56,7 @@ class RemovedNode(group.Group):
         self.assertNotEqual(self.ids()["n3"], before["n3"])
         self.assertLessEqual({"before", "without", "beside"}, self.names(self.link("n3")))
 
-    def test_members_of_every_role_end_when_they_return_after_their_removal(self):
+    def test_members_of_every_role_exit_when_they_return_after_their_removal(self):
         self.grow(2)
         self.start("e", "--edge", *self.flags["n2"]).ready()
         self.start("w", "--witness", *self.flags["n2"])
@@ -70,12 +71,12 @@ class RemovedNode(group.Group):
             self.assertIn(f"{name} is no longer a member", self.nodes[name].log.read_text())
         self.assertIn("e is no longer a member", self.nodes["e"].refused(*self.flags["e"])[1])
 
-    def test_a_machine_that_was_installed_anew_says_what_to_run_and_then_joins(self):
+    def test_a_reinstalled_machine_logs_the_command_to_run_and_then_joins(self):
         self.grow(3)
         before = self.ids()["n3"]
         node = self.nodes["n3"]
         node.end(signal.SIGKILL)
-        shutil.rmtree(node.data)  # its key, too
+        shutil.rmtree(node.data)  # this also deletes its key
         node.log.unlink()
         self.start("n3")
         command = until("it says what to run", lambda: re.search(r"shoal (raft remove n3 .*)", node.log.read_text()))

@@ -1,8 +1,8 @@
-"""Nodes are stopped and killed in turn while all of them are written to: nothing acknowledged is lost, and
-snapshots of all replicas at one index are the same, byte for byte.
+"""Stops and kills nodes in turn while clients write to all of them. No acknowledged write may be lost, and the
+snapshots of all replicas at the same index must be identical.
 
     replicas_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
-    SHOAL_REPLICAS_SEED=7 replicas_test.py ...      other kills, at other moments
+    SHOAL_REPLICAS_SEED=7 replicas_test.py ...      kills other nodes at other times
 """
 import json
 import os
@@ -17,12 +17,12 @@ from harness.shoald_node import MAPS
 from harness.waiting import until
 
 DEATHS = 10
-BYTES_MAX = 3000  # of what a write carries
-HEAD_BYTES = 78  # of a snapshot file: its time and checksum are its own
+BYTES_MAX = 3000  # maximum size of the data in one write
+HEAD_BYTES = 78  # the header of a snapshot file, whose time and checksum differ between files
 
 
 class PatientWriter(threading.Thread):
-    """Goes on when its node has died."""
+    """A writer that keeps trying while its node is down."""
 
     def __init__(self, link, name, seed):
         super().__init__(daemon=True)
@@ -41,7 +41,7 @@ class PatientWriter(threading.Thread):
                 self.link.call("POST", MAPS, {"metadata": {"name": name}, "data": {"text": text}})
                 self.acknowledged.add(name)
             except (group.api.Refused, group.api.Unsure):
-                self.ending.wait(0.02)  # its node is away, or has no leader yet
+                self.ending.wait(0.02)  # the node is down, or has no leader yet
 
     def end(self):
         self.ending.set()
@@ -51,7 +51,7 @@ class PatientWriter(threading.Thread):
 
 class Replicas(group.Group):
     def snapshot_of(self, name, number):
-        """The index it is of, and what is in the file besides its head and its keys."""
+        """Saves a snapshot. Returns its index, and its content without the header and the keys."""
         file = pathlib.Path(self.folder, f"{name}-{number}.shoal")
         said = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
         self.assertEqual(0, said.returncode, said.stderr)
@@ -61,7 +61,7 @@ class Replicas(group.Group):
         return json.loads(said.stdout)["index"], content
 
     def of_one_index(self):
-        """Snapshots of all nodes at the same index; something may be written between two of them."""
+        """Returns snapshots of all nodes at the same index. Retries if a write happens between two of them."""
         for number in range(50):
             taken = {name: self.snapshot_of(name, number) for name in self.nodes}
             if len({index for index, _ in taken.values()}) == 1:

@@ -30,7 +30,7 @@ class RotationTest(group.Group):
         return json.loads(done.stdout)
 
     def join(self, name):
-        token = pathlib.Path(self.folder, "new-token")  # the rotation has ended the first one
+        token = pathlib.Path(self.folder, "new-token")  # the rotation has invalidated the first token
         token.touch(0o600)
         token.write_text(shoal("token", "create", *self.asked_at("n1")).stdout)
         self.start(name, "--join", f"127.0.0.1:{self.nodes['n1'].peer_port}", "--token-file", token)
@@ -41,7 +41,7 @@ class RotationTest(group.Group):
         return self.secrets("n1")
 
     def secrets(self, at):
-        """The first answer counts: a node must never leave out a Secret because it lacks a key."""
+        """Returns the first answer without retrying it: a node must never omit a Secret because it lacks a key."""
         items = until(f"{at} answers", lambda: self.link(at).get(SECRETS))["items"]
         return {one["metadata"]["uid"]: one["data"] for one in items}
 
@@ -163,7 +163,7 @@ class RotationTest(group.Group):
         bundle = self.rotate("n1", "all")["caBundle"]
 
         with contextlib.suppress(http.client.IncompleteRead, ConnectionError, ssl.SSLError):
-            watch.read()  # fails with a timeout if the watch goes on
+            watch.read()  # times out if the watch stays open
         for name in ("n1", "n2"):
             self.until(f"{name} has the new keys", lambda: self.rotate(name, "status")["caBundle"] == bundle)
             link = self.connect(name, api.tls_of(self.nodes["n1"].data / "admin.kubeconfig"))

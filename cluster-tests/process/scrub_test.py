@@ -1,5 +1,5 @@
-"""Bytes of a running node's disk change behind its back: it finds that by itself, ends, and comes back
-from what the others have, whether it follows or leads.
+"""Corrupts the disk of a running follower and of a running leader. Each node must detect the damage, exit, and restore
+its data from the other nodes.
 
     scrub_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -11,15 +11,15 @@ from harness.shoald_node import DISK_FAILED, MAPS
 from harness.waiting import PATIENCE_S
 import wiped_node_test
 
-COUNT = 40  # maps that are written at once
+COUNT = 40  # ConfigMaps in one batch of writes
 
 
 class Scrub(wiped_node_test.WipedNode):
-    # What wiped_node_test.py tests is tested there.
-    test_every_node_in_turn_comes_back_without_a_token = None
-    test_a_return_that_was_cut_short_is_tried_again = None
-    test_a_damaged_disk_is_given_up_for_what_the_others_have = None
-    test_a_damaged_disk_that_nobody_else_has_is_left_alone = None
+    # Do not repeat the tests of the base class.
+    test_every_wiped_node_rejoins_without_a_token = None
+    test_an_interrupted_rejoin_is_retried = None
+    test_a_damaged_disk_is_set_aside_and_restored_from_the_other_nodes = None
+    test_the_damaged_disk_of_a_single_node_is_not_modified = None
 
     def common_flags(self, name):
         return ("--scrub-interval-seconds", "1", *super().common_flags(name))
@@ -31,7 +31,7 @@ class Scrub(wiped_node_test.WipedNode):
         self.written = first + COUNT
 
     def flush_all(self):
-        """A polite end flushes the state, and the next start the log: both are in files then."""
+        """Restarts all nodes. A graceful stop flushes the state to SST files, and the next start flushes the log."""
         for name, node in self.nodes.items():
             node.end(signal.SIGTERM)
             self.start(name)
@@ -62,7 +62,7 @@ class Scrub(wiped_node_test.WipedNode):
         self.assertIn("event=disk_damaged", node.log.read_text())
         node.until(lambda: len(self.link(name).get(f"{MAPS}?limit=1000")["items"]) >= self.written)
 
-    def test_damage_on_a_running_follower_and_on_a_running_leader_is_found_and_mended(self):
+    def test_a_running_follower_and_a_running_leader_detect_and_repair_damage(self):
         self.write_maps("n1", 0)
         self.flush_all()
         leader = self.leader()

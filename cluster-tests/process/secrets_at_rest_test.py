@@ -1,4 +1,4 @@
-"""A node keeps no plain text of a secret in its data directory: log, state, before and after a stop.
+"""A node's data directory must never contain the plain text of a Secret, whether the node runs or is stopped.
 
     secrets_at_rest_test.py SHOALD-BINARY
 """
@@ -22,7 +22,7 @@ SPACE = "/api/v1/namespaces/default/"
 
 
 def files_with(folder, text):
-    """Of each text the first word is left out: a packed body has a byte of its own behind it."""
+    """Returns the files that contain the text. Skips its first 8 bytes, after which packed encoding inserts a byte."""
     text = text[8:]
     return [str(path) for path in pathlib.Path(folder).rglob("*")
             if path.is_file() and text.encode() in path.read_bytes()]
@@ -73,7 +73,7 @@ class SecretsAtRest(unittest.TestCase):
         self.api.call("POST", SPACE + "secrets",
                       {"metadata": {"name": "t", "annotations": {"note": removed}}})
         self.api.call("DELETE", SPACE + "secrets/t")
-        # What is no secret is found: the search can see.
+        # As a control, the search must find the value of a ConfigMap.
         self.api.call("POST", SPACE + "configmaps",
                       {"metadata": {"name": "c"}, "data": {"note": shown}})
         for moment in ("running", "stopped", "started again"):

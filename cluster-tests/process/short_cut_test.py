@@ -1,4 +1,4 @@
-"""A node is cut off for some seconds: what can be replaced is, and nothing else is harmed (docs/reference/failover.md)."""
+"""Cuts a node off for some seconds. Only replaceable pods may be replaced (docs/reference/failover.md)."""
 import pathlib
 import shutil
 import subprocess
@@ -13,7 +13,7 @@ STAYING = {"bare", "job", "stateful", "recreate"}
 
 class ShortCut(local_nodes.LocalNodes):
     def template(self, name, **spec):
-        """Its pods prefer n3, and note their starts, hooks and SIGTERMs in a file with their name."""
+        """Returns a template for pods that prefer n3. Each pod logs its starts, hooks and SIGTERMs to its own file."""
         note = f">> {self.out}/$POD"
         script = f"trap 'sleep 3; echo term {note}; exit' TERM; echo start {note}; sleep 999 & wait"
         preferred = {"weight": 100, "preference": {"matchExpressions": [
@@ -51,7 +51,7 @@ class ShortCut(local_nodes.LocalNodes):
     def set_port(self, *words):
         subprocess.run(["ip", "-n", f"shoal-{self.name}-switch", "link", "set", "p3", *words], check=True)
 
-    def test_only_the_pod_of_the_replica_set_ends_and_it_ends_in_order(self):
+    def test_only_the_pod_of_the_replica_set_is_replaced_and_it_stops_gracefully(self):
         self.out = pathlib.Path(tempfile.mkdtemp(prefix="shoal-test-"))
         self.addCleanup(shutil.rmtree, self.out)
         self.up(3)
@@ -66,7 +66,7 @@ class ShortCut(local_nodes.LocalNodes):
         self.set_port("nomaster")
         self.until("the old pod is superseded", lambda: "deletionTimestamp" in self.pods()[old]["metadata"])
         replacement, = self.ready_pods()
-        # As after a longer cut, the node does not find the object any more.
+        # Delete the object, as would happen after a longer cut.
         self.links["n1"].call("DELETE", f"{PODS}/{old}?gracePeriodSeconds=0")
         self.set_port("master", "br0")
 

@@ -1,5 +1,5 @@
-"""A cluster that is written to is saved, the file verified, and restored into a new cluster; files that were
-altered or cut short are refused, and old clients' watches are told to begin anew.
+"""Saves a cluster while a client writes, verifies the file, and restores it into a new cluster. Altered and truncated
+files must be refused, and watches from the old cluster must be told to start again.
 
     snapshot_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -21,7 +21,7 @@ GONE = 410
 
 
 def watch_from(link, version):
-    """The code of what a watch resumed at this version is told first."""
+    """Resumes a watch at `version`. Returns the code of its error, or the type of its first event."""
     channel = http.client.HTTPSConnection(link.host, context=link.tls, timeout=5)
     try:
         channel.request("GET", f"{MAPS}?watch=1&resourceVersion={version}&timeoutSeconds=2")
@@ -45,14 +45,14 @@ class Snapshot(group.Group):
         return json.loads(said.stdout)
 
     def refused(self, command, file, *words):
-        """A command that this file makes fail: the reason names it, in one line."""
+        """Checks that a command refuses the file with a one-line error that names it. Returns the error."""
         said = shoal("snapshot", command, file, *words)
         self.assertEqual(1, said.returncode, said.stdout)
         self.assertIn(file.name, said.stderr)
         self.assertEqual(1, len(said.stderr.strip().splitlines()), said.stderr)
         return said.stderr
 
-    def test_each_node_is_saved_while_writes_go_on_and_the_file_becomes_a_new_cluster(self):
+    def test_a_snapshot_of_any_node_during_writes_can_be_restored_into_a_new_cluster(self):
         self.grow(3)
         writer = group.Writer(self.own_link("n2"), "w")
         until("enough is written", lambda: writer.acknowledged >= BEFORE)
@@ -69,7 +69,7 @@ class Snapshot(group.Group):
         for node in self.nodes.values():
             node.end(signal.SIGKILL)
         for name, (began, summary) in saved.items():
-            with self.subTest(saved=name):  # each attempt ends the watches of the one before
+            with self.subTest(saved=name):  # each restore must invalidate the watches of the previous one
                 old_version = self.check_restored(name, began, summary, old_version)
 
     def check_restored(self, name, began, summary, old_version):
@@ -101,12 +101,12 @@ class Snapshot(group.Group):
         return last
 
     def restore(self, node):
-        """With the recovery key alone. Returns the process, which may not have ended yet."""
+        """Starts a restore that uses only the recovery key, and returns its process."""
         return subprocess.Popen([group.SHOAL, "snapshot", "restore", self.path("backup"), "--recovery-key",
                                  self.path("backup.key"), "--data-dir", node.data, "-o", "json"],
                                 stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
-    def test_old_members_that_meet_the_restored_node_end_unless_they_have_a_leader(self):
+    def test_old_members_that_reach_the_restored_node_exit_unless_they_have_a_leader(self):
         self.grow(3)
         self.save("n1", self.path("backup"))
         n1, n2, n3 = self.nodes.values()
@@ -123,7 +123,7 @@ class Snapshot(group.Group):
         self.assertEqual(USAGE, code, said)
         self.assertNotIn("event=serving", said)
 
-    def test_an_old_member_that_is_sent_to_the_restored_node_with_its_old_disk_ends(self):
+    def test_an_old_member_exits_if_it_joins_the_restored_node_with_its_old_disk(self):
         self.grow(2)
         self.save("n1", self.path("backup"))
         for node in self.nodes.values():
@@ -158,7 +158,7 @@ class Snapshot(group.Group):
         self.assertEqual([{"of-a"}, set()], [self.names(self.link(name), "of-") for name in "ab"])
         self.assertEqual(["b"], list(self.ids("b")))
 
-    def test_files_that_were_altered_or_cut_short_are_refused(self):
+    def test_altered_and_truncated_files_are_refused(self):
         for i in range(BEFORE):
             self.client.call("POST", MAPS, {"metadata": {"name": f"w-{i}"}, "data": {"k": "v" * 4000}})
         good = self.path("good.shoal")
@@ -230,13 +230,13 @@ class Snapshot(group.Group):
         self.assertIn("may lack the newest writes", said.stderr)
         self.assertRegex(said.stdout, r"saved +\d{4}-.*\nepoch +1\n")
 
-    def test_a_save_that_cannot_be_finished_leaves_no_file(self):
+    def test_a_failed_save_leaves_no_file(self):
         self.grow(2)
         self.nodes["n2"].end(signal.SIGKILL)
         file = self.path("never.shoal")
         self.assertEqual(1, shoal("snapshot", "save", file, *self.asked_at("n2")).returncode)
         self.assertEqual([], list(self.path(".").glob("never*")))
-        # Of one that is stopped its own disk is read; of one without a leader what it has applied.
+        # A stopped node is saved from its disk.
         self.assertEqual(0, shoal("snapshot", "save", file, "--data-dir", self.nodes["n2"].data).returncode)
         self.assertEqual(0, shoal("snapshot", "verify", file).returncode)
 

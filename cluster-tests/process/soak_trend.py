@@ -1,14 +1,14 @@
-"""Whether a figure that was sampled over time still grows."""
+"""Decides whether a figure that was sampled over time still grows."""
 from collections import namedtuple
 from statistics import median
 
-# Of one figure over the last third of a run. `percent` is how much it grew there, relative to its median.
+# The trend of one figure over the last third of a run. `percent` is its growth there, relative to its median.
 Trend = namedtuple("Trend", "first middle last percent flat")
 
 
 def growth_percent(values):
-    """How much steadily sampled `values` grew from the first to the last. The medians of the two halves are half of that
-    apart. Outliers, and a sawtooth as compactions cause it, hardly move them."""
+    """Estimates the growth of evenly sampled `values` as twice the difference between the medians of their halves.
+    Outliers and the sawtooth pattern of compactions hardly affect the medians."""
     level = median(values)
     if level == 0:
         return 0.0

@@ -1,4 +1,4 @@
-"""The judgement of cluster-tests/process/soak: what is flat, and what is not."""
+"""Tests how cluster-tests/process/soak decides whether a figure is flat."""
 import random
 import unittest
 
@@ -29,12 +29,12 @@ class Trend(unittest.TestCase):
         chance = random.Random(1)
         self.assertFalse(trend_of(series(lambda t: 100 + t + chance.uniform(-20, 20)), PERCENT_MAX).flat)
 
-    def test_some_more_files_are_no_growth(self):
+    def test_growth_within_the_slack_is_flat(self):
         files = series(lambda t: 20 + t // 60)
         self.assertTrue(trend_of(files, 0, slack=5).flat)
         self.assertFalse(trend_of(series(lambda t: 20 + t), 0, slack=5).flat)
 
-    def test_nothing_is_flat(self):
+    def test_a_series_of_zeros_has_no_growth(self):
         self.assertEqual(growth_percent(series(lambda t: 0)), 0)
 
 

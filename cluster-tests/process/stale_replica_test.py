@@ -1,5 +1,5 @@
-"""Writes are judged by the cluster's state, not by what the node that is asked remembers: a replica can be a moment
-behind on a healthy cluster, and far behind when it was cut off.
+"""A write must be checked against the current state of the cluster, not against the replica that receives it. A replica
+can lag slightly in a healthy cluster, and far after it was cut off.
 
     stale_replica_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -16,7 +16,7 @@ MERGE = "application/merge-patch+json"
 
 class StaleReplica(group.Group):
     def patch(self, node, value):
-        """The object's version after the change."""
+        """Patches the object and returns its new resourceVersion."""
         changed = self.link(node).call("PATCH", f"{MAPS}/v", {"data": {"a": value}}, MERGE)
         self.assertEqual(value, changed["data"]["a"])
         return int(changed["metadata"]["resourceVersion"])
@@ -27,14 +27,14 @@ class StaleReplica(group.Group):
         versions = [self.patch(f"n{i % 3 + 1}", "xy"[i % 2]) for i in range(ROUNDS)]
         self.assertEqual(sorted(set(versions)), versions, "each of these patches changes the object")
 
-    def test_what_one_node_created_the_next_one_deletes(self):
+    def test_an_object_created_on_one_node_can_be_deleted_on_the_next_at_once(self):
         self.grow(3)
         for i in range(ROUNDS):
-            self.write(f"n{i % 3 + 1}", "v")  # was deleted at the node before
+            self.write(f"n{i % 3 + 1}", "v")  # the previous round has deleted it through this node
             self.link(f"n{(i + 1) % 3 + 1}").call("DELETE", f"{MAPS}/v")
 
     def first_after_a_pause(self, name, others_write, *request):
-        """The node stands still while others write. The first request that it handles then must succeed."""
+        """Pauses a node while others write. The first request that it handles afterwards must succeed."""
         answers = []
         link = self.link(name)
         asking = threading.Thread(target=lambda: answers.append(link.call(*request)))
@@ -58,11 +58,11 @@ class StaleReplica(group.Group):
                                  "PATCH", f"{MAPS}/v", {"data": {"a": "1"}}, MERGE)
         self.assertEqual("1", self.link(other).get(f"{MAPS}/v")["data"]["a"])
 
-    def test_a_follower_that_stood_still(self):
+    def test_a_follower_that_was_paused(self):
         self.grow(3)
         self.judges_by_the_present(next(name for name in self.nodes if name != self.leader()))
 
-    def test_a_leader_that_stood_still_while_another_was_elected(self):
+    def test_a_leader_that_was_paused_while_another_was_elected(self):
         self.grow(3)
         self.judges_by_the_present(self.leader())
 

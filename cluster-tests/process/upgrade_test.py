@@ -1,5 +1,5 @@
-"""A rolling upgrade: the feature level stays until the last member runs the newer program, a writer loses
-nothing meanwhile, an operator may hold the level, and the program of before is refused from then on.
+"""Tests a rolling upgrade. The feature level must not rise until the last member runs the new version, or while an
+operator holds it. No write may be lost, and the old version must be refused once the level has risen.
 
     upgrade_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -17,12 +17,12 @@ from harness import api, shoald_node
 from harness.shoald_node import MAPS, Node, RAFT, USAGE
 
 SHOAL = ""
-BEFORE = ("--feature-level-max", "1")  # the program of before, played by this one
+BEFORE = ("--feature-level-max", "1")  # makes shoald behave like the old version
 NAMES = ("n1", "n2", "n3")
 
 
 class Writer(threading.Thread):
-    """Creates objects at whichever node answers; knows which were acknowledged."""
+    """Creates objects through any node that answers, and remembers which were acknowledged."""
 
     def __init__(self, links):
         super().__init__()
@@ -45,7 +45,7 @@ class Writer(threading.Thread):
 
 
 def files(folder):
-    """What stands there, with the size and the time of the last change."""
+    """Returns the size and the modification time of every file below a folder."""
     return {str(path): (path.stat().st_size, path.stat().st_mtime_ns)
             for path in sorted(folder.rglob("*")) if path.is_file()}
 
@@ -112,13 +112,13 @@ class Upgrade(unittest.TestCase):
         self.assertIn("the cluster is at feature level 2, and this shoald knows levels 1 to 1: "
                       "start a newer shoald", said)
 
-    def test_one_after_another_then_no_way_back(self):
+    def test_a_rolling_upgrade_cannot_be_rolled_back_once_it_is_finalized(self):
         writer = Writer([self.link(name) for name in NAMES])
         writer.start()
         self.addCleanup(writer.stop)
         self.assertTrue(self.upgrade("hold")["held"])
         self.restart("n2")
-        self.restart("n2", *BEFORE)  # while it is held there is a way back
+        self.restart("n2", *BEFORE)  # a rollback is possible while the level is held
         self.restart("n2")
         self.restart("n3")
         shown = self.upgrade("finalize")

@@ -1,5 +1,5 @@
-"""Webhooks of a real node: they change and refuse objects of clients and controllers, and one that
-does not answer delays nobody else.
+"""Tests webhooks on a real node. They change and refuse objects of clients and controllers, and a webhook that does not
+answer delays no other requests.
 
     webhooks_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -24,7 +24,7 @@ MAPS_RULE = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE", 
 
 
 def widgets(client_config):
-    """Definition of a kind with two versions, which a webhook converts."""
+    """Returns the definition of a kind with two versions, which a webhook converts."""
     number, text = {"type": "integer"}, {"type": "string"}
 
     def version(name, stored, **fields):
@@ -53,7 +53,7 @@ class WebhookTest(unittest.TestCase):
         cls.client = cls.node.ready()
 
     def add(self, kind, path, client_config=None, **fields):
-        """Adds a webhook for the time of the test. `kind` is mutating or validating."""
+        """Adds a webhook until the end of the test. `kind` is "mutating" or "validating"."""
         name = f"{path.strip('/')}.example.com"
         hook = {"name": name, "clientConfig": client_config or self.hooks.client_config(path),
                 "rules": [MAPS_RULE], "sideEffects": "None", "admissionReviewVersions": ["v1"], **fields}
@@ -175,13 +175,13 @@ class WebhookTest(unittest.TestCase):
                                       "metadata": {"name": "a"}, "spec": {"size": "2x3"}})
         self.client.call("POST", v2, {"apiVersion": "example.com/v2", "kind": "Widget",
                                       "metadata": {"name": "b"}, "spec": {"width": 4, "height": 5}})
-        # The watch has its objects converted, too. It must be done before the test counts questions.
+        # The watch also causes conversions. They must be finished before the test counts the calls.
         self.assertEqual([2, 4], [next(watch)["object"]["spec"]["width"] for _ in range(2)])
         self.assertEqual({"width": 2, "height": 3}, self.client.get(f"{v2}/a")["spec"])
         self.assertEqual(["2x3", "4x5"], [w["spec"]["size"] for w in self.client.get(v1)["items"]])
         asked = len(self.hooks.seen)
         self.assertEqual([2, 4], [w["spec"]["width"] for w in self.client.get(v2)["items"]])
-        self.assertEqual(asked + 1, len(self.hooks.seen))  # one question for the whole list
+        self.assertEqual(asked + 1, len(self.hooks.seen))  # one call converts the whole list
         changed = self.client.call("PATCH", f"{v2}/a", {"spec": {"width": 9}},
                                    "application/merge-patch+json")
         self.assertEqual({"width": 9, "height": 3}, changed["spec"])
@@ -192,7 +192,7 @@ class WebhookTest(unittest.TestCase):
             version["storage"] = not version["storage"]
         self.client.call("PUT", f"{DEFINITIONS}/widgets.example.com", definition)
         self.assertEqual([9, 4], [w["spec"]["width"] for w in self.client.get(v2)["items"]])
-        self.client.call("PUT", f"{v2}/b", self.client.get(f"{v2}/b"))  # is now stored in v2
+        self.client.call("PUT", f"{v2}/b", self.client.get(f"{v2}/b"))  # this stores the object in v2
         self.hooks.answers["/convert"] = lambda _: {"result": {"status": "Failure", "message": "no"}}
         with self.assertRaises(api.Refused) as caught:
             self.client.get(f"{v2}/a")

@@ -29,7 +29,7 @@ class WebSockets(group.Group):
         text = self.connect(path, skip_utf8_validation=True)
         binary = self.connect(path, header=["Accept: application/vnd.kubernetes.protobuf"])
         names = [f"map-{number}" for number in range(40)]
-        for name in names:  # more than all buffers hold, while nobody reads
+        for name in names:  # write more than all buffers hold before reading
             self.client.call("POST", MAPS, {"metadata": {"name": name, "labels": {"watched": ""}},
                                             "data": {"text": "line\n" * 40_000}})
         self.assertCountEqual([json.loads(text.recv())["object"]["metadata"]["name"] for _ in names], names)
@@ -62,7 +62,7 @@ class WebSockets(group.Group):
             socket = self.connect(path, subprotocols=[name])
             self.assertEqual(socket.recv(), first)
             self.assertEqual(socket.recv_data()[0], websocket.ABNF.OPCODE_CLOSE)
-        # A quiet log opens at once, and a reader that has left does not keep its place.
+        # A log without output opens at once, and the node releases a reader that has disconnected.
         self.connect(path + "?follow=1").shutdown()
         self.until("the reader is gone", lambda: re.search(
             r'(?m)^apiserver_longrunning_requests.*subresource="log".* 0$', self.link("n2").get("/metrics")))

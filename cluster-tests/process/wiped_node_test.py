@@ -1,4 +1,4 @@
-"""A node whose disk was emptied is started again as ever, and is a member again under its name.
+"""A node whose disk was wiped is restarted with its usual flags, and rejoins the cluster under its old name.
 
     wiped_node_test.py SHOALD-BINARY [NAMES OF TESTS]
 """
@@ -11,7 +11,7 @@ from harness.shoald_node import MAPS, Node
 
 
 def damage(node):
-    """Flips a bit in the largest file of its log; that file, and what is in it now."""
+    """Flips a bit in the largest file of the node's log. Returns the file and its new content."""
     log = max(node.data.glob("log/*.log"), key=lambda path: path.stat().st_size)
     written = bytearray(log.read_bytes())
     written[len(written) // 3] ^= 0x40
@@ -37,7 +37,7 @@ class WipedNode(group.Group):
         (self.nodes["n1"].data / "join-token").unlink(missing_ok=True)
 
     def check_is_back(self, name, at):
-        """Started again it is another member under its name, which serves what the others have."""
+        """Restarts a node. Checks that it rejoins with a new member ID and serves the data of the cluster."""
         before = self.ids(at)[name]
         self.start(name)
         self.nodes[at].until(lambda: self.ids(at)[name] != before)
@@ -47,32 +47,32 @@ class WipedNode(group.Group):
         self.nodes[name].until(lambda: link.get(f"{MAPS}/after-{name}"))
         self.assertIn("kept", self.names(link))
 
-    def test_every_node_in_turn_comes_back_without_a_token(self):
+    def test_every_wiped_node_rejoins_without_a_token(self):
         self.write("n1", "kept")
-        self.lose("n2")  # all of its data directory; its key stands elsewhere
+        self.lose("n2")  # its whole data directory; its key is stored elsewhere
         self.check_is_back("n2", at="n1")
-        self.lose("n1", "identity", "admin.kubeconfig")  # the founder: its log and state
+        self.lose("n1", "identity", "admin.kubeconfig")  # the first node loses only its log and state
         self.nodes["n3"].until(lambda: self.link("n3").get(MAPS))
         self.check_is_back("n1", at="n3")
 
-    def test_a_return_that_was_cut_short_is_tried_again(self):
+    def test_an_interrupted_rejoin_is_retried(self):
         self.write("n1", "kept")
         n2 = self.nodes["n2"]
-        n2.end(signal.SIGTERM)  # its state is on the disk, and only its log is lost
+        n2.end(signal.SIGTERM)  # this saves its state; only its log is deleted
         for path in n2.data.iterdir():
             if path.name == "log":
                 shutil.rmtree(path)
         for name in ("n1", "n3"):
             self.send(name, signal.SIGSTOP)
-        self.start("n2")  # nobody answers
+        self.start("n2")  # the other nodes cannot answer
         n2.until(lambda: list(n2.data.glob("log/*.log")))
-        n2.until(lambda: max(path.stat().st_size for path in n2.data.glob("log/*.log")))  # its new id
+        n2.until(lambda: max(path.stat().st_size for path in n2.data.glob("log/*.log")))  # it saves its new ID
         n2.end(signal.SIGKILL)
         for name in ("n1", "n3"):
             self.send(name, signal.SIGCONT)
         self.check_is_back("n2", at="n1")
 
-    def test_a_damaged_disk_is_given_up_for_what_the_others_have(self):
+    def test_a_damaged_disk_is_set_aside_and_restored_from_the_other_nodes(self):
         n2 = self.nodes["n2"]
         self.write("n1", "kept")
         n2.end(signal.SIGKILL)
@@ -81,7 +81,7 @@ class WipedNode(group.Group):
         self.assertIn("event=disk_damaged", n2.log.read_text())
         self.assertEqual(written, (n2.data / "damaged" / "log" / log.name).read_bytes())
 
-    def test_a_damaged_disk_that_nobody_else_has_is_left_alone(self):
+    def test_the_damaged_disk_of_a_single_node_is_not_modified(self):
         only = Node(self.folder, "only")
         self.addCleanup(only.end, signal.SIGKILL)
         only.start("--init").ready()

@@ -1,5 +1,5 @@
-"""Two nodes and a witness: either node may die, writes go on, and the witness never has a state. And a
-snapshot of a node that serves: of one index, while writes go on.
+"""Tests two nodes with a witness: writes continue if either node dies, and the witness never stores the state. Also
+tests that a snapshot of a running node is consistent while writes continue.
 
     witness_test.py SHOALD-BINARY SHOAL-BINARY [NAMES OF TESTS]
 """
@@ -62,7 +62,7 @@ class Witness(unittest.TestCase):
     def shoal(self, *words):
         return subprocess.run([SHOAL, *words], capture_output=True, text=True, timeout=60)
 
-    def test_either_node_dies_and_writes_go_on(self):
+    def test_writes_continue_when_either_node_dies(self):
         links = {name: self.link(name) for name in ("n1", "n2")}
         self.write(self.client, "kept")
         for dead, left in (("n1", "n2"), ("n2", "n1")):
@@ -79,13 +79,13 @@ class Witness(unittest.TestCase):
         self.assertLessEqual({"kept", "without-n1", "without-n2", "without-w"},
                              self.names(links["n1"]))
 
-    def test_a_node_gets_what_it_missed_from_the_witness_also_after_a_rotation(self):
+    def test_a_node_catches_up_from_the_witness_even_after_a_key_rotation(self):
         n1, link = self.nodes["n1"], self.link("n2")
 
         def rotate():
             return self.shoal("rotate", "data-key", "--data-dir", str(n1.data)).returncode == 0
 
-        n1.until(rotate)  # it waits until n2 has published its key, which the next rotation needs
+        n1.until(rotate)  # this succeeds once n2 has published its key, which the next rotation needs
         n1.until(lambda: self.voters(link) == ["n1", "n2", "w"])
         self.nodes["n2"].end(signal.SIGKILL)
         n1.until(rotate)
@@ -95,10 +95,10 @@ class Witness(unittest.TestCase):
 
     def own_status(self, words):
         said = self.shoal(*words)
-        self.assertIn(said.returncode, (0, 1), said.stderr)  # it hears a leader, or none
+        self.assertIn(said.returncode, (0, 1), said.stderr)  # the witness may or may not know a leader
         return json.loads(said.stdout)["items"][0]["status"]
 
-    def test_it_never_leads_and_has_no_state_no_secret_and_no_api(self):
+    def test_a_witness_never_leads_and_has_no_state_secrets_or_api(self):
         self.client.call("POST", "/api/v1/namespaces/default/secrets",
                          {"metadata": {"name": "s"}, "stringData": {"key": "correct-horse"}})
         witness = self.nodes["w"]
@@ -117,13 +117,13 @@ class Witness(unittest.TestCase):
             if path.is_file():
                 self.assertNotIn(b"correct-horse", path.read_bytes(), path)
 
-    def test_a_replicas_disk_is_never_taken_for_a_witness(self):
+    def test_the_disk_of_a_replica_cannot_be_used_for_a_witness(self):
         self.nodes["n2"].end(signal.SIGKILL)
         code, said = self.nodes["n2"].refused("--witness")
         self.assertEqual(USAGE, code, said)
         self.assertIn("has a replica", said)
 
-    def test_a_running_node_is_saved_while_writes_go_on(self):
+    def test_a_running_node_is_saved_while_writes_continue(self):
         for i in range(WRITES_BEFORE):
             self.write(self.client, f"before-{i}")
         n1 = self.nodes["n1"]
@@ -158,7 +158,7 @@ class Witness(unittest.TestCase):
         self.restore(files[-1], *saved[-1])
 
     def restore(self, file, began, summary):
-        """What was acknowledged before the save began is there, and what follows has no holes."""
+        """Restores the file. It must contain all writes from before the save, and later writes without gaps."""
         data = pathlib.Path(self.folder, "n9")
         said = self.shoal("snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data))
         self.assertEqual(0, said.returncode, said.stderr)

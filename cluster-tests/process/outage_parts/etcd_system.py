@@ -1,4 +1,4 @@
-"""A cluster of etcd in network namespaces like shoal's, with etcd's own defaults."""
+"""An etcd cluster with default settings, in network namespaces like those of a shoal cluster."""
 import base64
 import http.client
 import json
@@ -35,7 +35,7 @@ class Etcd:
         return f"etcd {self.build}"
 
     def start(self):
-        # On the disk where shoal's data is.
+        # Use the same disk as shoal.
         self.folder = tempfile.mkdtemp(prefix="outage-etcd-", dir="/var/lib")
         self.make_network()
         for node in self.nodes:

@@ -1,4 +1,4 @@
-"""The faults: each is begun at a leader, perhaps lasts a while, and is taken back."""
+"""The faults of the outage benchmark. Each one hits the leader, may last for some time, and is then undone."""
 import random
 import signal
 import time
@@ -13,25 +13,26 @@ DOWN_S = 30
 
 
 class Fault:
-    """nodes: how many; trials: how many the figures need; `hold_s`: how long it lasts."""
+    """`nodes` is the size of the cluster, `trials` the number of measurements, and `hold_s` the duration of the
+    fault."""
     nodes, trials, hold_s = 3, 20, 0
     gate = ""
-    flags = ()  # of shoald
+    flags = ()  # additional flags of shoald
 
     def begin(self, system, leader):
-        """Returns when it began."""
+        """Injects the fault and returns the time at which it began."""
         raise NotImplementedError
 
     def hold(self, system, writer):
-        """What goes on while it lasts."""
+        """Runs while the fault lasts."""
         time.sleep(self.hold_s)
 
     def end(self, system):
-        """Takes it back; the system need not be healthy when this returns."""
+        """Undoes the fault. The system need not be healthy yet when this returns."""
 
 
 class KillNode(Fault):
-    """SIGKILL for everything on the leading node."""
+    """Kills all processes of the leader's node with SIGKILL."""
     trials, gate = 500, "p50 <= 20 ms, p99 <= 60 ms"
     dead = ()
 
@@ -45,7 +46,7 @@ class KillNode(Fault):
 
 
 class Silent(Fault):
-    """What the leading node sends and what is sent to it is lost without a word."""
+    """Silently drops all packets from and to the leader's node."""
     trials, gate = 100, "p99 <= 500 ms"
     node = None
 
@@ -59,7 +60,7 @@ class Silent(Fault):
 
 
 class Pause(Fault):
-    """SIGSTOP for everything on the leading node, for 10 s; then it wakes up and believes it leads."""
+    """Stops all processes of the leader's node for 10 s. The node then resumes and believes that it still leads."""
     trials, hold_s, gate = 20, PAUSE_S, "p99 <= 500 ms"
     pids = ()
 
@@ -77,7 +78,7 @@ class Pause(Fault):
 
 
 class Graceful(Fault):
-    """The leading node is asked to stop (SIGTERM)."""
+    """Stops the leader's node with SIGTERM."""
     trials, gate = 100, "<= 10 ms"
     node = None
 
@@ -91,7 +92,7 @@ class Graceful(Fault):
 
 
 class Flap(Fault):
-    """The leading node's link goes and comes, 30 to 150 ms each, for 3 s."""
+    """Takes the leader's link down and up for 3 s, in steps of 30 to 150 ms."""
     trials, gate = 100, "a working leader within 2 s"
     node = None
 
@@ -114,14 +115,14 @@ class Flap(Fault):
 
 
 class Partition(Fault):
-    """Some pairs of nodes do not hear each other; afterwards all do again."""
+    """The base class of faults that cut the links between some pairs of nodes."""
 
     def end(self, system):
         system.network.mend()
 
 
 class BrokenLink(Partition):
-    """The leader and one follower do not reach each other: nothing must happen."""
+    """Cuts the link between the leader and one follower. This must not cause an outage."""
     trials, hold_s, gate = 20, PARTITION_S, "nothing"
 
     def begin(self, system, leader):
@@ -136,7 +137,7 @@ def pairs(nodes):
 
 
 class QuorumLoss(Partition):
-    """Everyone reaches only one node, and the leader is another."""
+    """Cuts all links except those of one follower."""
     nodes, trials, hold_s, gate = 5, 20, PARTITION_S, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -163,7 +164,7 @@ class Constrained(Partition):
 
 
 class Chained(Partition):
-    """The nodes form a line, and the leader is one end of it."""
+    """Connects the nodes only in a line, with the leader at one end."""
     nodes, trials, hold_s, gate = 5, 20, PARTITION_S, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -175,7 +176,7 @@ class Chained(Partition):
 
 
 class TwoOfFive(KillNode):
-    """Seven nodes, five of them vote: the leader and another voter are killed at once."""
+    """Kills the leader and another voter at once, in a cluster of seven nodes with five voters."""
     nodes, trials, gate = 7, 20, "a working leader within 2 s"
 
     def begin(self, system, leader):
@@ -189,9 +190,9 @@ class TwoOfFive(KillNode):
 
 
 class DownToTwo(KillNode):
-    """Five nodes are killed one after another, the leader each time, down to two."""
+    """Kills the current leader repeatedly, until two of five nodes are left."""
     nodes, trials, gate = 5, 20, "a working leader within 2 s each time"
-    apart_s = 4  # the dead are declared and their votes taken away
+    apart_s = 4  # time for the cluster to declare a node dead and remove its vote
 
     def hold(self, system, writer):
         while len(system.nodes) - len(self.dead) > 2:
@@ -209,7 +210,7 @@ class DownToTwo(KillNode):
 
 
 class DiskHang(Fault):
-    """The leading node's log device hangs: what is written to it does not end."""
+    """Makes all writes to the leader's log hang."""
     trials, gate, hold_s = 20, "a new leader within 2 s", 3
     flags = ("--disk-faults",)
     node = None

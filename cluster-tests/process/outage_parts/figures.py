@@ -1,11 +1,11 @@
-"""What a trial's writes say: the outage, its parts, and whether the system told the truth. Pure."""
+"""Pure functions that compute the outage of a trial and its phases, and check the acknowledged writes."""
 
 PARTS = ("detection", "vote", "first_commit", "client")
 
 
 def outage_of(writes, since_ns):
-    """The longest time between acknowledged writes that follow each other, from the last one before
-    the fault on: (length, end), or None when none was acknowledged afterwards."""
+    """Returns (length, end) of the longest gap between two acknowledged writes, starting at the last write before the
+    fault. Returns None if no write was acknowledged after the fault."""
     acknowledged = sorted(end for _, _, end, revision in writes if revision is not None)
     before = [at for at in acknowledged if at <= since_ns]
     after = [at for at in acknowledged if at > since_ns]
@@ -18,7 +18,7 @@ def outage_of(writes, since_ns):
 
 
 def parts_of(events, since_ns, outage):
-    """How the outage after a kill divides, from the survivors' logs; empty when they do not say."""
+    """Splits the outage after a kill into phases, using the survivors' logs. Returns {} if the logs lack an event."""
     length, end = outage
     inside = {name: [at for at in times if since_ns <= at <= end] for name, times in events.items()}
     if not all(inside.get(name) for name in ("campaign", "elected", "first_commit")):
@@ -35,9 +35,9 @@ def parts_of(events, since_ns, outage):
 
 
 def violations_of(writes, history):
-    """Sentences, one for each way in which what was acknowledged is not what was stored.
+    """Returns one message for each difference between the acknowledged and the stored writes.
 
-    `history` is every change of the written object, in order: (number, revision)."""
+    `history` lists every change of the written object in order, as (number, revision)."""
     found = []
     revision_of = {}
     for number, revision in history:
@@ -63,14 +63,14 @@ def violations_of(writes, history):
 
 
 def quantile(values, share):
-    """The nearest rank: always a value that was measured."""
+    """Uses the nearest-rank method, so the result is always a measured value."""
     values = sorted(values)
     rank = -(-int(share * 1000) * len(values) // 1000)
     return values[max(0, rank - 1)]
 
 
 def summary(results):
-    """Of the trials of one system; None of none."""
+    """Summarizes the trials of one system. Returns None if there are no trials."""
     outages = [result["outage_ms"] for result in results]
     if not outages:
         return None

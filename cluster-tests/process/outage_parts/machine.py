@@ -1,4 +1,4 @@
-"""What both systems stand on: commands, network namespaces, processes, the writer."""
+"""The code that the shoal and etcd clusters share: commands, network namespaces, processes and the writer."""
 import contextlib
 import ctypes
 import mmap
@@ -10,14 +10,14 @@ import tempfile
 import time
 
 CLONE_NEWNET = 0x40000000
-NOWHERE = "02:00:00:00:00:01"  # nobody's link address: what is sent there is lost without a word
-FIRST_WRITES = 50  # before a fault
+NOWHERE = "02:00:00:00:00:01"  # an unused MAC address; frames sent to it are dropped silently
+FIRST_WRITES = 50  # writes that must be acknowledged before a fault begins
 STEADY_S, STEADY_WRITES = 0.25, 20
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 class Broken(Exception):
-    """The harness could not do its part: the trial says nothing about the system."""
+    """The harness itself has failed, so the trial is invalid."""
 
 
 def now_ns():
@@ -44,7 +44,7 @@ def until(what, condition, seconds, pause_s=0.02):
 
 @contextlib.contextmanager
 def inside(namespace):
-    """Sockets made by this thread are made in that network namespace."""
+    """Makes this thread create its sockets in the network namespace."""
     home = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
     there = os.open(f"/run/netns/{namespace}", os.O_RDONLY)
     try:
@@ -75,21 +75,21 @@ def cpu_s(pid):
 
 
 class Network:
-    """Nodes on one bridge: each in a namespace with eth0, each with a port in the switch's."""
+    """Nodes on one bridge. Each node has a namespace with eth0, and a port in the namespace of the switch."""
 
     def __init__(self, switch, namespaces, ports, addresses):
-        self.switch = switch          # namespace of the bridge br0, where the writer is
+        self.switch = switch          # namespace of the bridge br0 and of the writer
         self.namespaces, self.ports, self.addresses = namespaces, ports, addresses  # by node
 
     def unplug(self, node):
-        """The node's cable is cut behind its network card: it and the others notice only silence."""
+        """Detaches the node's port from the bridge. Its link stays up, so packets are dropped silently."""
         run("ip", "-n", self.switch, "link", "set", self.ports[node], "nomaster")
 
     def plug(self, node):
         run("ip", "-n", self.switch, "link", "set", self.ports[node], "master", "br0")
 
     def cut(self, pairs):
-        """Silently drops what each pair of nodes sends to each other; the writer reaches all."""
+        """Silently drops the packets between each pair of nodes. The writer still reaches all nodes."""
         lines = {}
         for one, other in pairs:
             lines.setdefault(one, []).append(self.addresses[other])
@@ -114,7 +114,7 @@ class Network:
 
 
 class Writer:
-    """The program outage-writer, running; connected to the first of its targets first."""
+    """A running outage-writer process. It tries its targets in order."""
 
     def __init__(self, program, switch, words):
         with tempfile.NamedTemporaryFile() as file:
@@ -132,7 +132,7 @@ class Writer:
         return int.from_bytes(self.count[:8], "little")
 
     def wait_resumed(self, seconds_max):
-        """Until writes are acknowledged steadily; false when that takes too long."""
+        """Waits until writes are acknowledged steadily. Returns False after `seconds_max`."""
         deadline = time.monotonic() + seconds_max
         while time.monotonic() < deadline:
             before = self.acknowledged()
@@ -144,7 +144,8 @@ class Writer:
         return False
 
     def stop(self):
-        """Its writes, (number, start, end, revision or None), and connections, (start, end)."""
+        """Stops the writer. Returns its writes as (number, start, end, revision or None), and its connections as
+        (start, end)."""
         text, _ = self.process.communicate()
         if self.process.returncode:
             raise Broken("the writer failed")

@@ -1,4 +1,4 @@
-"""A local cluster of shoal, as the outage harness sees it."""
+"""A local shoal cluster with the interface that the outage benchmark needs."""
 import base64
 import glob
 import hashlib
@@ -15,7 +15,7 @@ from harness.api import Api, Refused, Unsure, tls_of
 
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 READY_S = 30
-# As nodes log it, in nanoseconds of CLOCK_MONOTONIC or CLOCK_BOOTTIME: the same on a machine that never slept.
+# Nodes log nanoseconds of CLOCK_MONOTONIC or CLOCK_BOOTTIME. These are equal unless the machine was suspended.
 EVENT = re.compile(r"event=(?:raft_)?(peer_refused|campaign|elected|first_commit) mono_ns=(\d+)")
 
 
@@ -68,7 +68,7 @@ class Shoal:
         return Api(self.forwarded[node], self.tls, timeout_s)
 
     def peers(self, node):
-        """What the node says of all members, by name; None when it says nothing."""
+        """Returns the status of all members by name, as this node reports it, or None if the request fails."""
         try:
             items = self.api(node).get("/apis/shoal.dev/v1alpha1/peers")["items"]
         except (Refused, Unsure):
@@ -87,7 +87,7 @@ class Shoal:
         return [name for name, status in peers.items() if status["role"] in ("Leader", "Voter")]
 
     def is_healthy(self):
-        """All see all, one term, one leader, logs level."""
+        """Returns whether all nodes are connected, agree on the term and the leader, and have caught up."""
         for node in self.nodes:
             peers = self.peers(node)
             if not peers or len(peers) < self.count or not all(p["connected"] for p in peers.values()):
@@ -103,7 +103,7 @@ class Shoal:
         until("every node sees every other", self.is_healthy, READY_S)
 
     def writer_words(self, first):
-        """Told to begin with the leader; the others follow in order."""
+        """Returns the leader and the arguments of outage-writer. The leader is its first target."""
         leader = until("a leader", self.leader, READY_S)
         order = [leader] + [node for node in self.nodes if node != leader]
         words = [word for node in order for word in ("--target", f"{self.addresses[node]}:6443")]
@@ -114,7 +114,7 @@ class Shoal:
         return leader, words
 
     def history(self, node, after, until_revision):
-        """Every change of the written object after one revision, up to another: (number, revision)."""
+        """Returns the changes of the written object between two revisions, as (number, revision)."""
         link = http.client.HTTPSConnection(self.forwarded[node].split("//")[1], context=self.tls, timeout=3)
         link.request("GET", f"{OBJECTS}?watch=1&fieldSelector=metadata.name%3Doutage&resourceVersion={after}"
                             "&timeoutSeconds=10")
@@ -157,14 +157,14 @@ class Shoal:
         run(self.shoal, "start", "--name", self.name, "--node", node)
 
     def stop_gently(self, node):
-        """SIGTERM for the guard, which passes it on and ends with shoald."""
+        """Sends SIGTERM to the guard, which forwards it and exits after shoald."""
         guard = next(pid for pid in self.pids(node) if self.program(pid) == "shoal-guard")
         at = now_ns()
         os.kill(guard, signal.SIGTERM)
         return at
 
     def hang_disk(self, node):
-        """What the node's log writes waits from now on (with the flag --disk-faults)."""
+        """Makes writes to the node's log hang. Needs the flag --disk-faults."""
         at, data = now_ns(), os.path.join(self.folder, "nodes", node, "data")
         with open(os.path.join(data, "log-fault.new"), "w", encoding="ascii") as file:
             file.write("hang\n")
@@ -186,7 +186,7 @@ class Shoal:
             return file.read().strip()
 
     def events(self, since_ns):
-        """What the nodes logged of their elections since then: {event: [times]}."""
+        """Returns the election events that the nodes have logged since `since_ns`, as {event: [times]}."""
         events = {}
         for node in self.nodes:
             with open(os.path.join(self.folder, "nodes", node, "shoald.log"), errors="replace") as log:
