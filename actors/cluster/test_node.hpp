@@ -14,12 +14,12 @@
 
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/cluster/rules/join.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
-#include "storage/replica/thread_executor.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -185,8 +185,8 @@ class TestNode {
 
   Status entered;
   std::promise<Status> fault;  // a fault of its disk, which would end a real process
-  std::unique_ptr<Executor> log_executor = replica::make_thread_executor("log");
-  std::unique_ptr<Executor> apply_executor = replica::make_thread_executor("apply");
+  std::unique_ptr<Executor> log_executor = make_thread_executor("log");
+  std::unique_ptr<Executor> apply_executor = make_thread_executor("apply");
   std::unique_ptr<replica::Disk> disk;
   replica::Leadership leadership;
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();

@@ -2,8 +2,8 @@
 
 #include "actors/cluster/identity/entry_tags.hpp"
 #include "actors/cluster/rules/senders.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "storage/raft/codec.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -20,8 +20,7 @@ Transport::Transport(ClusterContextPtr cluster)
       feeds_(std::make_shared<SnapshotFeeds>(cluster_)),
       sender_(std::make_shared<SnapshotSender>(cluster_, feeds_)) {
   const auto& make = cluster_->setup.make_snapshot_reader;
-  reader_ =
-      make ? make() : replica::make_thread_executor("shoal-snapshot", {}, replica::background_nice);
+  reader_ = make ? make() : make_thread_executor("shoal-snapshot", {.nice = background_nice});
 }
 
 void Transport::close() {

@@ -84,7 +84,8 @@ class RealCluster final : public Cluster {
     std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, cluster_),
                                  worker<DiskActor>("disk", disk_, cluster_)};
     if (!cluster_->setup.self.has_replica()) return specs;
-    specs.push_back(worker<FailureDetectorActor>("watch", watch_, cluster_));
+    specs.push_back(
+        worker<FailureDetectorActor>("watch", watch_, cluster_).on(Scheduler::consensus));
     specs.push_back(worker<PlacementActor>("placement", placement_, cluster_));
     specs.push_back(worker<RetentionActor>("retention", retention_, cluster_));
     // A replica can only be found to be held when it starts.
@@ -93,7 +94,7 @@ class RealCluster final : public Cluster {
     return specs;
   }
   ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
-    return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_);
+    return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_).on(Scheduler::consensus);
   }
 
   Members members() const override { return *cluster_->directory.members(); }

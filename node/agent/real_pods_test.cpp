@@ -8,6 +8,7 @@
 #include <future>
 #include <thread>
 
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "node/agent/agent_fixture.hpp"
@@ -16,7 +17,6 @@
 #include "node/agent/node_shutdown.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/process_runtime.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -41,8 +41,8 @@ class RealPods : public testing::Test {
     };
     setup->runtime = std::move(*runtime);
     setup->prober = setup->hook_prober = make_prober();
-    setup->files = replica::make_thread_executor("files");
-    setup->changing_groups = replica::make_thread_executor("fsgroup");
+    setup->files = make_thread_executor("files");
+    setup->changing_groups = make_thread_executor("fsgroup");
     setup->facts = measure_node(dir_);
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/routing/node_label.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/agent/drivers/pod_requests.hpp"
 #include "node/agent/eviction/shutdown.hpp"
@@ -24,7 +25,6 @@
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "storage/replica/outbox.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
 namespace {
@@ -141,9 +141,9 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   machine.pods_limits.pids_limit = pids - reserved.pids;
   if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = cri_folder(options);
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
-  setup.measuring = replica::make_thread_executor("shoal-measure");
-  setup.counting_files = replica::make_thread_executor("shoal-count");
-  setup.measuring_volumes = replica::make_thread_executor("shoal-vol-stats");
+  setup.measuring = make_thread_executor("shoal-measure");
+  setup.counting_files = make_thread_executor("shoal-count");
+  setup.measuring_volumes = make_thread_executor("shoal-vol-stats");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }
@@ -214,9 +214,9 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     if (!setup->runtime->capabilities().images)
       setup->open_port =
           agent::make_port_opener(own_network ? "0.0.0.0" : setup->facts.internal_ip);
-    setup->files = replica::make_thread_executor("shoal-files");
-    setup->changing_groups = replica::make_thread_executor("shoal-fsgroup");
-    setup->generating_keys = replica::make_thread_executor("shoal-pod-keys");
+    setup->files = make_thread_executor("shoal-files");
+    setup->changing_groups = make_thread_executor("shoal-fsgroup");
+    setup->generating_keys = make_thread_executor("shoal-pod-keys");
     setup->cgroup_parent = machine_of(options).pods_cgroup;
     SHOAL_TRY(manage_resources(options, *setup));
     setup->static_pods = std::make_shared<agent::StaticPods>(options.pod_manifest_path);

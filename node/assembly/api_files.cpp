@@ -6,9 +6,9 @@
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/external_tokens/token_providers.hpp"
 #include "actors/net/tls/pem_file.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/scheduler/config/config.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
 namespace {
@@ -47,7 +47,7 @@ Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::strin
         .settings = std::move(one),
         .clock = &clock,
         .fetch = api::fetch_keys,
-        .worker = replica::make_thread_executor("oidc"),
+        .worker = make_thread_executor("oidc"),
         .on_failed = [issuer](const std::string& why) {
           log_event(Severity::warning, "event=oidc_keys_failed issuer=" + quoted_text(issuer) +
                                            " reason=" + quoted_text(why));

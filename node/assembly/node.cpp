@@ -9,6 +9,7 @@
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/net/http/tls_channel.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/writes/admission/admission.hpp"
 #include "actors/writes/registry/service_ranges.hpp"
 #include "node/assembly/certificate_signer.hpp"
@@ -22,7 +23,6 @@
 #include "node/guard/watchdog/watchdog.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
 namespace {

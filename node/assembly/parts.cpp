@@ -29,8 +29,7 @@ std::unique_ptr<System> make_actor_system(const std::string& node, RunningPage* 
   system.node = node;
   system.clock = &system_clock();
   system.seed = entropy();
-  // Behind thousands of busy actors, Raft would miss its heartbeats and lose the leadership.
-  system.dedicated_path = node + "/raft";
+  system.threads = ThreadCounts::of_this_machine();
   system.running_page = running_page;
   system.on_crash = [](const CrashReport& report) {
     // The request that the message in hand was sent for.

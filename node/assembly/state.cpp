@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "actors/runtime/services/thread_executor.hpp"
 #include "node/assembly/damage.hpp"
 #include "node/assembly/parts.hpp"
 #include "node/guard/decide.hpp"
@@ -14,7 +15,6 @@
 #include "storage/engine/rocks/rocks_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
 #include "storage/replica/apply_fault.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
 namespace {
@@ -140,11 +140,11 @@ Status State::use_no_databases(replica::DiskParts& parts) {
 Result<std::unique_ptr<State>> State::open(const StateOptions& options) {
   SHOAL_TRY(log::check_directory(options.data_dir, options.levels));
   std::unique_ptr<State> state(new State());
-  const replica::ExecutorMeter meter{options.metrics, options.clock};
-  state->flush_executor_ = replica::make_thread_executor("shoal-flush", meter);
-  state->apply_executor_ = replica::make_thread_executor("shoal-apply", meter);
-  state->log_executor_ = replica::make_thread_executor("shoal-log", meter);
-  state->scrub_executor_ = replica::make_thread_executor("shoal-scrub");
+  const ThreadOptions meter{options.metrics, options.clock, 0, /*exceptions_are_fatal=*/true};
+  state->flush_executor_ = make_thread_executor("shoal-flush", meter);
+  state->apply_executor_ = make_thread_executor("shoal-apply", meter);
+  state->log_executor_ = make_thread_executor("shoal-log", meter);
+  state->scrub_executor_ = make_thread_executor("shoal-scrub");
   replica::DiskParts parts;
   SHOAL_TRY(state->open_databases(options, parts));
   parts.witness = options.witness;

@@ -32,9 +32,11 @@ constexpr Duration propose_timeout = std::chrono::seconds(30);
 
 std::vector<ActorSpec> Node::tree() {
   std::vector<ActorSpec> children{
-      self_.edge ? cluster_->upstream(refs_.raft)
-                 : worker<replica::RaftActor>("raft", refs_.raft, raft_setup()),
-      worker<replica::ProposerActor>("proposer", refs_.proposer, proposer_setup()),
+      self_.edge
+          ? cluster_->upstream(refs_.raft)
+          : worker<replica::RaftActor>("raft", refs_.raft, raft_setup()).on(Scheduler::consensus),
+      worker<replica::ProposerActor>("proposer", refs_.proposer, proposer_setup())
+          .on(Scheduler::consensus),
       supervisor("cluster", {}, cluster_->actors()),
       api::api_tree(refs_.api, api_),
       control_plane_->bootstrap(),
@@ -42,7 +44,7 @@ std::vector<ActorSpec> Node::tree() {
                                 std::function<Status()>([this] { return renew_certificates(); })),
       keys_actor(),
       worker<CacheActor>("cache", make_ref<CacheActor>(), state_->cache()),
-      worker<GuardActor>("guard", make_ref<GuardActor>()),
+      worker<GuardActor>("guard", make_ref<GuardActor>()).on(Scheduler::consensus),
       worker<replica::ScrubActor>("scrub", make_ref<replica::ScrubActor>(), scrub_setup()),
   };
   for (auto& actor : std::exchange(extension_actors_, {})) children.push_back(std::move(actor));

@@ -24,9 +24,10 @@ Result<std::unique_ptr<Witness>> Witness::start(const Options& options) {
   witness->system_ = make_actor_system(options.name, witness->running_page_.get());
   SHOAL_TRY(witness->join_links());
   witness->system_->run(
-      {}, {worker<replica::RaftActor>("raft", witness->raft_, witness->raft_setup()),
+      {}, {worker<replica::RaftActor>("raft", witness->raft_, witness->raft_setup())
+               .on(Scheduler::consensus),
            supervisor("cluster", {}, witness->cluster_->actors()),
-           worker<GuardActor>("guard", make_ref<GuardActor>()),
+           worker<GuardActor>("guard", make_ref<GuardActor>()).on(Scheduler::consensus),
            worker<replica::ScrubActor>(
                "scrub", make_ref<replica::ScrubActor>(),
                std::shared_ptr<const replica::ScrubSetup>(scrub_of(*witness->state_, options)))});

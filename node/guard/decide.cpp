@@ -15,13 +15,12 @@ int64_t restart_delay(Deaths& deaths, int64_t lived_ns) {
 bool spins(Watch& watch, uint64_t heartbeat, int64_t oldest_since_ns, int64_t now_ns,
            int64_t bound_ns) {
   const bool paused = now_ns - std::exchange(watch.checked_ns, now_ns) > guard_pause_ns;
-  if (heartbeat != watch.heartbeat || heartbeat == 0 || paused) {
-    watch.heartbeat = heartbeat;
-    watch.changed_ns = now_ns;
-    return false;
-  }
-  bool still = now_ns - watch.changed_ns >= bound_ns;
-  return still && oldest_since_ns != 0 && now_ns - oldest_since_ns >= bound_ns;
+  if (heartbeat == 0 || paused) watch.began_ns = watch.changed_ns = now_ns;
+  if (std::exchange(watch.heartbeat, heartbeat) != heartbeat) watch.changed_ns = now_ns;
+  if (oldest_since_ns == 0) return false;
+  const int64_t handling_ns = now_ns - std::max(oldest_since_ns, watch.began_ns);
+  const bool still = now_ns - watch.changed_ns >= bound_ns;
+  return handling_ns >= (still ? bound_ns : lone_spin_bounds * bound_ns);
 }
 
 }  // namespace shoal::guard

@@ -279,6 +279,14 @@ TEST(Decide, a_spin_needs_a_still_heart_and_an_old_message) {
   EXPECT_TRUE(spins(watch, 2, 9000, 9700, 100));
 }
 
+TEST(Decide, one_spinning_handler_is_noticed_while_the_heartbeat_continues) {
+  Watch watch;
+  uint64_t beats = 0;
+  for (int64_t now = 1000; now < 1000 + lone_spin_bounds * 100; now += 50)
+    ASSERT_FALSE(spins(watch, ++beats, 1000, now, 100)) << now;
+  EXPECT_TRUE(spins(watch, ++beats, 1000, 1000 + lone_spin_bounds * 100, 100));
+}
+
 TEST(Watchdog, a_pause_of_the_machine_is_no_spin) {
   constexpr int64_t ms = 1'000'000, bound = 2000 * ms;
   Watch watch;

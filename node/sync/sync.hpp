@@ -1,6 +1,6 @@
 #pragma once
 // A Sync keeps a part of this machine in line with the replicated state: its routes, its packet
-// filter, the folders of its volumes. That work blocks, so each Sync has its own thread. A
+// filter, the folders of its volumes. That work blocks, so it runs in the blocking pool. A
 // supervised actor decides when it runs: after a change, after a failure, and every few seconds, so
 // that it can repair what other programs have changed.
 
@@ -20,7 +20,8 @@ class Registry;
 
 namespace shoal::node {
 
-// Only one thread uses a Sync. It is replaced by a new one when its actor restarts.
+// One thread at a time uses a Sync. It is replaced by a new one when its actor restarts. Threads
+// that it starts belong to that actor.
 class Sync {
  public:
   virtual ~Sync() = default;
@@ -52,7 +53,7 @@ struct SyncSetup {
 
 struct SyncWorker;
 
-// Owns the threads of all Syncs of a node.
+// Owns all Syncs of a node.
 class Syncs {
  public:
   Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs);
@@ -61,7 +62,7 @@ class Syncs {
   std::vector<ActorSpec> actors() const;
   // Call this when the local replica has applied changes of these resources. Thread safe.
   void changed(const store::Resources& resources) const;
-  // Waits for the threads. Call this after the actors have stopped.
+  // Waits for their runs. Call this after the actors have stopped.
   void stop();
 
  private:

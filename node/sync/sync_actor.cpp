@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <atomic>
 
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "node/sync/sync.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "storage/objects/read_check.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace shoal::node {
 
@@ -41,8 +41,8 @@ struct SyncWorker {
   std::shared_ptr<std::atomic<bool>> changed = std::make_shared<std::atomic<bool>>(false);
   metrics::Histogram* durations = nullptr;
   metrics::Counter* failures = nullptr;
-  std::unique_ptr<Sync> sync;  // used only by `thread`
-  std::unique_ptr<Executor> thread;
+  std::unique_ptr<Sync> sync;  // used only by `executor`
+  std::unique_ptr<Executor> executor;
 };
 
 namespace {
@@ -54,7 +54,9 @@ constexpr Duration pause_max = std::chrono::seconds(1);
 }  // namespace
 
 Status SyncActor::start() {
-  worker_.thread->post([&worker = worker_] {
+  if (!worker_.executor)
+    worker_.executor = make_serial_executor(context().blocking_pool(), "sync-" + worker_.spec.name);
+  worker_.executor->post([&worker = worker_] {
     worker.sync.reset();
     worker.sync = worker.spec.make();
   });
@@ -86,17 +88,14 @@ void SyncActor::verify_regularly() {
 void SyncActor::run_if_due() {
   if (waiting_ || busy_ || !(worker_.changed->exchange(false) || verify_)) return;
   busy_ = true;
-  worker_.thread->post([this, &worker = worker_, verify = std::exchange(verify_, false),
-                        back = context().reentry(), began = context().now()] {
-    try {
-      const objects::ReadCheck reads;
-      Status status = worker.sync->run(worker.setup.view(), verify);
-      if (!reads.ok()) status = reads.status();
-      const bool again = worker.sync->in_progress();
-      back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
-    } catch (const std::exception& error) {
-      back.post([this, why = std::string(error.what())] { context().die(why); }, "crashed");
-    }
+  worker_.executor->post([this, &worker = worker_, verify = std::exchange(verify_, false),
+                          back = context().reentry(), began = context().now()] {
+    if (!worker.sync) return;  // make() has failed, which ends the actor
+    const objects::ReadCheck reads;
+    Status status = worker.sync->run(worker.setup.view(), verify);
+    if (!reads.ok()) status = reads.status();
+    const bool again = worker.sync->in_progress();
+    back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
   });
 }
 
@@ -136,7 +135,6 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
     for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));
     worker.durations = &durations.with({spec.name});
     worker.failures = &failures.with({spec.name});
-    worker.thread = replica::make_thread_executor("shoal-" + spec.name);
     worker.setup = setup;
     if (spec.wake)
       *spec.wake = [changed = worker.changed, ref = worker.ref] {
@@ -150,7 +148,7 @@ Syncs::~Syncs() = default;
 
 void Syncs::stop() {
   for (const auto& worker : workers_) {
-    worker->thread.reset();
+    worker->executor.reset();
     worker->sync.reset();
   }
 }

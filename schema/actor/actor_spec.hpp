@@ -24,6 +24,7 @@ struct ActorSpec {
   ActorSpec& restart(Restart r) { return rules.restart = r, *this; }
   ActorSpec& shutdown(Shutdown s) { return rules.shutdown = s, *this; }
   ActorSpec& significant() { return rules.significant = true, *this; }
+  ActorSpec& on(Scheduler s) { return rules.scheduler = s, *this; }
 };
 
 // A worker whose incarnations are created with ActorClass(context, arguments...). The arguments are

@@ -5,7 +5,8 @@
 namespace shoal {
 namespace {
 thread_local TraceContext current;
-}
+thread_local const Reentry* working_for = nullptr;
+}  // namespace
 
 TraceContext current_trace() {
   return current;
@@ -23,6 +24,20 @@ void Reentry::post(std::function<void()> job, std::string_view name) const {
   auto letter = std::make_unique<JobLetter>(generation_, std::move(job));
   letter->name = name;
   mailbox->post_unbounded(std::move(letter));
+}
+
+void Reentry::fail(std::string why) const {
+  post([why = std::move(why)] { throw ActorDeath{why}; }, "failure");
+}
+
+Reentry current_actor() {
+  return working_for ? *working_for : Reentry();
+}
+ActorScope::ActorScope(const Reentry& actor) : before_(working_for) {
+  working_for = &actor;
+}
+ActorScope::~ActorScope() {
+  working_for = before_;
 }
 
 TimerId Context::later(Duration delay, std::function<void()> job, std::string_view name) {

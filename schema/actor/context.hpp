@@ -8,11 +8,13 @@
 
 #include "schema/actor/mailbox.hpp"
 #include "schema/actor/timers.hpp"
+#include "schema/base/child_spec.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
 
+class BlockingPool;  // schema/actor/blocking.hpp
 class Spawner;  // in actors/runtime/supervision; used by supervisors
 
 // Runs jobs in one incarnation of an actor, from any thread. Jobs that arrive after the incarnation
@@ -23,10 +25,28 @@ class Reentry {
   Reentry(std::weak_ptr<Mailbox> mailbox, uint64_t generation)
       : mailbox_(std::move(mailbox)), generation_(generation) {}
   void post(std::function<void()> job, std::string_view name = "job") const;
+  // Ends the incarnation with an error, like Context::die().
+  void fail(std::string why) const;
 
  private:
   std::weak_ptr<Mailbox> mailbox_;
   uint64_t generation_ = 0;
+};
+
+// Returns the incarnation that the calling thread works for: the one whose handler is running, that
+// has started the thread, or that has posted the blocking job. Empty if there is none.
+Reentry current_actor();
+
+// Sets current_actor() of this thread while it lives. `actor` must outlive it.
+class ActorScope {
+ public:
+  explicit ActorScope(const Reentry& actor);
+  ~ActorScope();
+  ActorScope(const ActorScope&) = delete;
+  ActorScope& operator=(const ActorScope&) = delete;
+
+ private:
+  const Reentry* before_;
 };
 
 // Thrown by Context::die() to end an incarnation. The code that runs actors catches it.
@@ -44,6 +64,8 @@ class Context {
     Timers* timers = nullptr;
     Spawner* spawner = nullptr;
     uint64_t seed = 0;
+    BlockingPool* blocking_pool = nullptr;
+    Scheduler scheduler = Scheduler::control;
   };
   explicit Context(World world) : world_(std::move(world)), random_(world_.seed) {}
   Context(const Context&) = delete;
@@ -56,6 +78,8 @@ class Context {
   const Clock& clock() const { return *world_.clock; }
   Random& random() { return random_; }
   Spawner& spawner() const { return *world_.spawner; }
+  BlockingPool& blocking_pool() const { return *world_.blocking_pool; }
+  Scheduler scheduler() const { return world_.scheduler; }  // never `inherited`
   const std::shared_ptr<Mailbox>& mailbox() const { return world_.mailbox; }
 
   Reentry reentry() const { return {world_.mailbox, world_.generation}; }

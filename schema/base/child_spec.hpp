@@ -20,6 +20,14 @@ enum class Restart : uint8_t {
 
 enum class ChildType : uint8_t { worker, supervisor };
 
+// The threads on which an actor runs. Actors of one scheduler never wait for those of another.
+enum class Scheduler : uint8_t {
+  inherited,  // that of the supervisor; `control` for children of the root
+  consensus,  // Raft, links and failure detection; they do no work that a tenant can make long
+  control,    // controllers, the scheduler of pods, the agent
+  requests,   // API requests and watches
+};
+
 enum class AutoShutdown : uint8_t { never, any_significant, all_significant };
 
 // How long a child has to end by itself before it is killed. Zero: it is killed at once.
@@ -38,6 +46,7 @@ struct ChildRules {
   Shutdown shutdown;
   ChildType type = ChildType::worker;
   bool significant = false;
+  Scheduler scheduler = Scheduler::inherited;
 };
 
 // The delay between restarts of a child that fails repeatedly: base, 2*base, and so on up to cap,

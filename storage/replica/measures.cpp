@@ -48,23 +48,4 @@ ProposerMeasures::ProposerMeasures(metrics::Registry& r)
                           "Time from the proposal of a write to its outcome on this node (sampled)",
                           metrics::disk_seconds)) {}
 
-ExecutorMeasures::ExecutorMeasures(metrics::Registry& r, const std::string& name)
-    : waiting(r.gauges("shoal_executor_queue_depth", "Jobs in the queue of a background thread",
-                       {"executor"})
-                  .with({name})),
-      waited(r.histograms("shoal_executor_queue_duration_seconds",
-                          "Time that jobs waited for a background thread", {"executor"},
-                          metrics::queue_seconds)
-                 .with({name})),
-      run(r.histograms("shoal_executor_work_duration_seconds",
-                       "Time that jobs ran on a background thread", {"executor"},
-                       metrics::queue_seconds)
-              .with({name})) {}
-
-void ExecutorMeasures::ran(MonoTime posted, MonoTime began, MonoTime ended) {
-  waiting.add(-1);
-  waited.observe(began - posted);
-  run.observe(ended - began);
-}
-
 }  // namespace shoal::replica

@@ -1,8 +1,6 @@
 #pragma once
-// Metrics of the log, the proposer and the executors, with etcd's names where etcd has the same
+// Metrics of the log and the proposer, with etcd's names where etcd has the same
 // metric. Each user creates its struct once and needs no further lookups. Thread safe.
-
-#include <string>
 
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/time.hpp"
@@ -35,14 +33,6 @@ struct ProposerMeasures {
   metrics::Counter& failed;
   metrics::Counter& repeated;
   metrics::Histogram& seconds;
-};
-
-struct ExecutorMeasures {
-  ExecutorMeasures(metrics::Registry& registry, const std::string& name);
-  metrics::Gauge& waiting;
-  metrics::Histogram& waited;
-  metrics::Histogram& run;
-  void ran(MonoTime posted, MonoTime began, MonoTime ended);
 };
 
 }  // namespace shoal::replica

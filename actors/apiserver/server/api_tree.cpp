@@ -24,7 +24,7 @@ ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
   if (const auto& gate = setup->flow_gate)
     children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));
-  return supervisor("api", {}, std::move(children));
+  return supervisor("api", {}, std::move(children)).on(Scheduler::requests);
 }
 
 }  // namespace shoal::api

@@ -15,9 +15,11 @@
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::http {
-
+namespace shoal {
 class IoLoop;
+}
+
+namespace shoal::http {
 
 constexpr size_t response_bytes_max = 64 * 1024 * 1024;
 constexpr size_t idle_connections_max = 8;  // for each client

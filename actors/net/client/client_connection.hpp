@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/net/http/io_loop.hpp"
 #include "actors/net/http/tls_channel.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal::http {

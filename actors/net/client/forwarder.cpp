@@ -1,4 +1,5 @@
 #include "actors/net/client/forwarder.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -10,7 +11,6 @@
 #include <map>
 #include <set>
 
-#include "actors/net/http/io_loop.hpp"
 
 namespace shoal::http {
 namespace asio = boost::asio;

@@ -1,4 +1,5 @@
 #include "actors/net/client/proxy.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -8,7 +9,6 @@
 #include <optional>
 #include <set>
 
-#include "actors/net/http/io_loop.hpp"
 
 namespace shoal::http {
 namespace {

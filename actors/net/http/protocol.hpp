@@ -9,8 +9,8 @@
 #include <string_view>
 
 #include "actors/net/http/exchange.hpp"
-#include "actors/net/http/io_loop.hpp"
 #include "actors/net/http/server.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal::http {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/net/http/exchange.hpp"
-#include "actors/net/http/io_loop.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 
 namespace shoal::http {
 

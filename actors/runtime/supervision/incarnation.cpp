@@ -79,7 +79,7 @@ class Incarnation : public caf::event_based_actor {
   void on_exit() override { end(handle_->exit_when_killed(), "killed"); }
 
  private:
-  void look();
+  void on_wake();
   bool start();
   void process();
   bool handle(const Letter& letter);
@@ -93,6 +93,7 @@ class Incarnation : public caf::event_based_actor {
   IncarnationSetup world_;
   std::shared_ptr<Handle> handle_;
   std::unique_ptr<Context> context_;
+  Reentry self_;
   std::unique_ptr<ActorBase> body_;
   std::unique_ptr<Letter> in_hand_;
   // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
@@ -111,14 +112,15 @@ caf::behavior Incarnation::make_behavior() {
     end(handle_->exit_when_killed(), "killed");
     quit(std::move(message.reason));
   });
-  return {[this](WakeAtom) { look(); },
+  return {[this](WakeAtom) { on_wake(); },
           [this](StopAtom) {
             if (body_ && !guarded([this] { body_->stopped(); })) return;
             end(Exit::shutdown, "shutdown");
           }};
 }
 
-void Incarnation::look() {
+void Incarnation::on_wake() {
+  const ActorScope scope(self_);
   if (ended_ || (!body_ && !start())) return;
   process();
 }
@@ -144,9 +146,10 @@ bool Incarnation::start() {
   auto wake = [incarnation = caf::actor(this)] { caf::anon_send(incarnation, WakeAtom::value); };
   auto generation = world_.spec.mailbox->attach(std::move(wake), *world_.clock);
   if (!generation) return false;
-  context_ = std::make_unique<Context>(Context::World{world_.path, world_.spec.mailbox, *generation,
-                                                      world_.clock, world_.timers, world_.spawner,
-                                                      world_.seed});
+  context_ = std::make_unique<Context>(
+      Context::World{world_.path, world_.spec.mailbox, *generation, world_.clock, world_.timers,
+                     world_.spawner, world_.seed, world_.blocking_pool, world_.scheduler});
+  self_ = context_->reentry();
   Status started;
   if (!guarded([&] {
         body_ = world_.spec.make(*context_);
@@ -166,7 +169,8 @@ bool Incarnation::start() {
 
 void Incarnation::process() {
   RunningPage* page = world_.running_page;
-  for (size_t i = 0; i < batch_messages_max; ++i) {
+  const MonoTime until = world_.clock->mono() + batch_time_max;
+  for (size_t i = 0; i < batch_messages_max && world_.clock->mono() < until; ++i) {
     in_hand_ = world_.spec.mailbox->take();
     if (!in_hand_) return;
     if (page) page->begin(world_.path, in_hand_->id);
@@ -219,7 +223,10 @@ void Incarnation::end(Exit exit, std::string reason) {
   }
   in_hand_ = nullptr;
   if (exit == Exit::failure) report(reason);
+  // The destructor of a service joins threads, so it can hang like a handler.
+  if (world_.running_page) world_.running_page->begin(world_.path, 0);
   body_ = nullptr;
+  if (world_.running_page) world_.running_page->end();
   if (context_) world_.spec.mailbox->detach();
   context_ = nullptr;
   world_.record->ended(handle_.get());

@@ -15,7 +15,9 @@
 
 namespace shoal {
 
-constexpr size_t batch_messages_max = 50;  // messages handled before other cells get their turn
+// After so many messages, or after this time, the other actors of the scheduler get their turn.
+constexpr size_t batch_messages_max = 50;
+constexpr Duration batch_time_max = 2ms;
 
 struct IncarnationSetup {
   ActorSpec spec;
@@ -27,6 +29,8 @@ struct IncarnationSetup {
   const Clock* clock = nullptr;
   Timers* timers = nullptr;
   Spawner* spawner = nullptr;
+  BlockingPool* blocking_pool = nullptr;
+  Scheduler scheduler = Scheduler::control;
   RunningPage* running_page = nullptr;
   const std::function<void(const CrashReport&)>* on_crash = nullptr;
   std::atomic<size_t>* alive = nullptr;  // number of cells that have not ended yet

@@ -1,7 +1,6 @@
 #include "actors/runtime/supervision/record.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 namespace shoal {
@@ -20,13 +19,6 @@ std::string_view actor_state_name(ActorState state) {
       return "suspended";
   }
   return "unknown";
-}
-
-std::vector<ActorView> find_stuck(const std::vector<ActorView>& tree, Duration limit) {
-  std::vector<ActorView> stuck;
-  std::copy_if(tree.begin(), tree.end(), std::back_inserter(stuck),
-               [&](const ActorView& view) { return view.handling > limit; });
-  return stuck;
 }
 
 Record::Record(std::string path, std::string_view kind, bool supervisor,

@@ -28,11 +28,11 @@ using NotifyParent = std::function<void(ChildEvent)>;
 class Spawner {
  public:
   virtual ~Spawner() = default;
-  // Starts one incarnation. `news` is completed and sent with `notify`: `started` once, then
-  // `ended` once.
+  // Starts one incarnation, on the scheduler of `spec` or else on `inherited`. `child_event` is
+  // completed and sent with `notify`: `started` once, then `ended` once.
   virtual std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
                                                    ChildEvent child_event, NotifyParent notify,
-                                                   uint64_t seed) = 0;
+                                                   uint64_t seed, Scheduler inherited) = 0;
   // Call this when the supervisor has tried to start all its children.
   virtual void supervisor_started(const std::string& path) = 0;
   virtual void mark_degraded(const std::string& path, bool degraded) = 0;

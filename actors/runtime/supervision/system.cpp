@@ -2,8 +2,11 @@
 #include <caf/scheduler/test_coordinator.hpp>
 #include <chrono>
 #include <csignal>
+#include <deque>
 #include <thread>
 
+#include "actors/runtime/services/blocking_pool.hpp"
+#include "actors/runtime/services/thread.hpp"
 #include "actors/runtime/supervision/incarnation.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
@@ -14,21 +17,75 @@ namespace {
 
 constexpr Duration root_retry = 100ms;  // delay before the root supervisor is restarted
 
+class ThreadNamer final : public caf::thread_hook {
+ public:
+  explicit ThreadNamer(std::string name) : name_(std::move(name)) {}
+  void init(caf::actor_system&) override {}
+  void thread_started() override { name_this_thread(name_); }
+  void thread_terminates() override {}
+
+ private:
+  const std::string name_;
+};
+
 struct Config : caf::actor_system_config {
-  Config(const SystemOptions& options, size_t threads) {
-    set("scheduler.policy", options.deterministic ? caf::atom("testing") : caf::atom("sharing"));
-    set("scheduler.max-threads", threads);
-    // Without a limit, one actor could keep others from running. Cells limit their batches as well.
-    set("scheduler.max-throughput", size_t{50});
+  Config(std::string name, size_t threads) {
+    set("scheduler.policy", threads == 0 ? caf::atom("testing") : caf::atom("sharing"));
+    set("scheduler.max-threads", std::max<size_t>(threads, 1));
+    // One message of CAF is a whole batch of ours. After it, the actor goes to the end of the
+    // queue.
+    set("scheduler.max-throughput", size_t{1});
     set("logger.verbosity", caf::atom("quiet"));
+    add_thread_hook<ThreadNamer>(std::move(name));
   }
 };
 
-// A scheduler with one thread. Unlike that of a detached actor, the thread outlives restarts.
-struct DedicatedThread {
-  explicit DedicatedThread(const SystemOptions& options) : config(options, 1), system(config) {}
+// CAF leaves a reference to a system's logger in each thread that creates the system or spawns an
+// actor in it. The destructor of the system would wait for that reference forever.
+void release_caf_logger() {
+  CAF_SET_LOGGER_SYS(nullptr);
+}
+
+// The threads of one scheduler. With zero threads, the caller runs the jobs.
+struct Workers {
+  Workers(std::string name, size_t threads) : config(std::move(name), threads), system(config) {
+    release_caf_logger();
+  }
   Config config;
   caf::actor_system system;
+};
+
+std::map<Scheduler, std::unique_ptr<Workers>> make_workers(const SystemOptions& options) {
+  std::map<Scheduler, std::unique_ptr<Workers>> all;
+  const ThreadCounts& threads = options.threads;
+  all[Scheduler::control] =
+      std::make_unique<Workers>("control", options.deterministic ? 0 : threads.control);
+  if (options.deterministic) return all;
+  all[Scheduler::consensus] = std::make_unique<Workers>("consensus", threads.consensus);
+  all[Scheduler::requests] =
+      std::make_unique<Workers>("requests", threads.short_requests + threads.long_requests);
+  return all;
+}
+
+// The blocking pool of a deterministic system. Jobs run in the order in which they were posted.
+class ManualPool final : public BlockingPool {
+ public:
+  Status post(BlockingCall call, std::function<void()> job) override {
+    if (jobs_.size() >= blocking_jobs_waiting_max)
+      return {Code::too_many_requests, "too many calls are waiting"};
+    jobs_.emplace_back(current_actor(), std::move(job));
+    return {};
+  }
+  bool has_job() const { return !jobs_.empty(); }
+  void run_one() {
+    const auto [owner, job] = std::move(jobs_.front());
+    jobs_.pop_front();
+    const ActorScope scope(owner);
+    run_supervised(job);
+  }
+
+ private:
+  std::deque<std::pair<Reentry, std::function<void()>>> jobs_;
 };
 
 std::unique_ptr<TimerQueue> make_timers(const SystemOptions& options) {
@@ -51,10 +108,10 @@ class RealSystem final : public System, public Spawner {
       : options_(std::move(options)),
         random_(options_.seed),
         timers_(make_timers(options_)),
-        config_(std::make_unique<Config>(options_, options_.threads)),
-        caf_(std::make_unique<caf::actor_system>(*config_)) {
-    if (!options_.deterministic && !options_.dedicated_path.empty())
-      dedicated_ = std::make_unique<DedicatedThread>(options_);
+        workers_(make_workers(options_)) {
+    if (options_.blocking_pool) return;
+    if (!options_.deterministic) own_pool_ = make_blocking_pool(options_.threads.blocking_max);
+    options_.blocking_pool = own_pool_ ? own_pool_.get() : &manual_pool_;
   }
   ~RealSystem() override;
 
@@ -71,6 +128,7 @@ class RealSystem final : public System, public Spawner {
     return inject(path, spin_for_ever, "chaos.spin");
   }
   Timers& timers() override { return *timers_; }
+  BlockingPool& blocking_pool() override { return *options_.blocking_pool; }
   const Clock& clock() const override { return *options_.clock; }
   bool run_one() override;
   size_t run_ready(size_t jobs_max) override;
@@ -79,14 +137,15 @@ class RealSystem final : public System, public Spawner {
 
   std::shared_ptr<IncarnationHandle> spawn(const ActorSpec& spec, const std::string& path,
                                            ChildEvent child_event, NotifyParent notify,
-                                           uint64_t seed) override;
+                                           uint64_t seed, Scheduler inherited) override;
   void supervisor_started(const std::string& path) override;
   void mark_degraded(const std::string& path, bool degraded) override;
   void forget(const std::string& path) override { registry_.forget(path); }
 
  private:
   caf::scheduler::test_coordinator& coordinator() {
-    return static_cast<caf::scheduler::test_coordinator&>(caf_->scheduler());
+    return static_cast<caf::scheduler::test_coordinator&>(
+        workers_.at(Scheduler::control)->system.scheduler());
   }
   Result<std::shared_ptr<Record>> target(const std::string& path) const;
   Status set_suspended(const std::string& path, bool suspended);
@@ -102,9 +161,9 @@ class RealSystem final : public System, public Spawner {
   Registry registry_;
   ActorSpec root_;
   std::unique_ptr<TimerQueue> timers_;
-  std::unique_ptr<Config> config_;
-  std::unique_ptr<caf::actor_system> caf_;
-  std::unique_ptr<DedicatedThread> dedicated_;
+  ManualPool manual_pool_;
+  std::unique_ptr<BlockingPool> own_pool_;
+  std::map<Scheduler, std::unique_ptr<Workers>> workers_;
 };
 
 RealSystem::~RealSystem() {
@@ -112,14 +171,18 @@ RealSystem::~RealSystem() {
   timers_->clear();
   // CAF would wait forever for the thread of a handler that never returns. Since the process is
   // about to end, leave such threads alone; the guard ends the process if necessary.
-  if (alive_ == 0) return;
-  (void)dedicated_.release();
-  (void)caf_.release();
-  (void)config_.release();
+  if (alive_ == 0) {
+    own_pool_.reset();
+    return;
+  }
+  for (auto& [scheduler, workers] : workers_) (void)workers.release();
+  (void)own_pool_.release();
 }
 
 void RealSystem::run(SupervisorFlags flags, std::vector<ActorSpec> children) {
   flags.exceeded = Exceeded::degrade;  // failures of children never end the root
+  for (ActorSpec& child : children)
+    if (child.rules.scheduler == Scheduler::inherited) child.on(Scheduler::control);
   root_ = supervisor(options_.node, flags, std::move(children));
   start_root();
 }
@@ -131,7 +194,8 @@ void RealSystem::start_root() {
       if (!stopping_) start_root();
     });
   };
-  spawn(root_, options_.node, ChildEvent{}, std::move(notify), options_.seed);
+  // The root restarts Raft, so it must not wait for the other schedulers either.
+  spawn(root_, options_.node, ChildEvent{}, std::move(notify), options_.seed, Scheduler::consensus);
 }
 
 void RealSystem::stop(Duration grace) {
@@ -213,8 +277,13 @@ Status RealSystem::inject(const std::string& path, std::function<void()> job,
 // on it.
 bool RealSystem::run_one() {
   auto& jobs = coordinator().jobs;
-  if (jobs.empty()) return false;
-  auto chosen = jobs.begin() + static_cast<ptrdiff_t>(random_.below(jobs.size()));
+  const size_t choices = jobs.size() + manual_pool_.has_job();
+  if (choices == 0) return false;
+  auto chosen = jobs.begin() + static_cast<ptrdiff_t>(random_.below(choices));
+  if (chosen == jobs.end()) {
+    manual_pool_.run_one();
+    return true;
+  }
   std::rotate(jobs.begin(), chosen, chosen + 1);
   coordinator().run_once();
   return true;
@@ -228,7 +297,7 @@ size_t RealSystem::run_ready(size_t jobs_max) {
 
 std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
                                                      ChildEvent child_event, NotifyParent notify,
-                                                     uint64_t seed) {
+                                                     uint64_t seed, Scheduler inherited) {
   IncarnationSetup world;
   world.spec = spec;
   world.path = path;
@@ -243,12 +312,11 @@ std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, cons
   world.running_page = options_.running_page;
   world.on_crash = &options_.on_crash;
   world.alive = &alive_;
-  if (!dedicated_ || path != options_.dedicated_path)
-    return spawn_incarnation(*caf_, std::move(world));
-  auto incarnation = spawn_incarnation(dedicated_->system, std::move(world));
-  // Spawning leaves a reference to the system's logger in the calling thread. The destructor of the
-  // dedicated system would wait for that reference forever.
-  CAF_SET_LOGGER_SYS(caf_.get());
+  world.blocking_pool = options_.blocking_pool;
+  world.scheduler = spec.rules.scheduler == Scheduler::inherited ? inherited : spec.rules.scheduler;
+  Workers& workers = *workers_.at(options_.deterministic ? Scheduler::control : world.scheduler);
+  auto incarnation = spawn_incarnation(workers.system, std::move(world));
+  release_caf_logger();
   return incarnation;
 }
 

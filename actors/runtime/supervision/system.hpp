@@ -1,5 +1,5 @@
 #pragma once
-// System runs the actors of one node. It owns CAF's actor system, the timers and the root
+// System runs the actors of one node. It owns the schedulers, the timers and the root
 // supervisor, whose path is the node's name. In normal operation it uses worker threads and a timer
 // thread. In deterministic mode it has no threads: the test or simulator runs one job at a time, in
 // an order derived from the seed, and advances the clock itself. All functions are thread safe,
@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/services/thread_counts.hpp"
 #include "actors/runtime/supervision/tree.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/ids.hpp"
@@ -25,10 +26,10 @@ struct SystemOptions {
   const Clock* clock = nullptr;  // defaults to &system_clock(); must outlive the system
   uint64_t seed = 1;
   bool deterministic = false;
-  size_t threads = 2;
-  // The path of an actor that gets a thread of its own, so that it never waits for other actors.
-  // Empty: none. Has no effect in deterministic mode.
-  std::string dedicated_path;
+  ThreadCounts threads;  // in deterministic mode, all schedulers are one
+  // Must outlive the system. If it is null, the system creates its own; in deterministic mode, that
+  // one has no threads.
+  BlockingPool* blocking_pool = nullptr;
   std::function<void(const CrashReport&)> on_crash;  // called on any thread; must return quickly
   RunningPage* running_page = nullptr;
 };
@@ -55,6 +56,7 @@ class System {
   virtual Status spin(const std::string& path) = 0;   // the actor's handler never returns
 
   virtual Timers& timers() = 0;
+  virtual BlockingPool& blocking_pool() = 0;
   virtual const Clock& clock() const = 0;
 
   // The following functions are for deterministic mode only.

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <future>
 #include <iostream>
+#include <latch>
 #include <thread>
 
 #include "actors/runtime/supervision/supervisor.hpp"
@@ -50,31 +51,31 @@ SystemOptions real() {
   return options;
 }
 
-TEST(Threads, a_dedicated_actor_answers_while_all_other_threads_are_busy) {
-  auto busy = make_ref<EchoActor>(), urgent = make_ref<EchoActor>();
-  std::promise<void> entered, released;
-  auto options = real();
-  options.threads = 1;
-  options.dedicated_path = "n1/urgent";
-  auto system = System::create(options);
-  system->run({}, {worker<EchoActor>("urgent", urgent), worker<EchoActor>("busy", busy)});
-  (void)busy.send(Ping{Reply<uint64_t>([&](Result<uint64_t>) {
-    entered.set_value();
-    released.get_future().wait();
-  })});
-  entered.get_future().wait();
-  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
-  released.set_value();
-}
-
-TEST(Threads, a_system_ends_if_its_dedicated_actor_was_started_last) {
-  auto urgent = make_ref<EchoActor>();
-  auto options = real();
-  options.dedicated_path = "n1/urgent";
-  auto system = System::create(options);
-  system->run({}, {worker<EchoActor>("urgent", urgent)});
-  EXPECT_EQ(ask(urgent).wait_for(30s), std::future_status::ready);
-  system.reset();  // must not hang
+TEST(Threads, a_scheduler_answers_and_restarts_actors_while_the_others_are_busy) {
+  const std::vector<Scheduler> all{Scheduler::consensus, Scheduler::control, Scheduler::requests};
+  for (const Scheduler free : all) {
+    auto options = real();
+    options.threads = {.consensus = 1, .control = 1, .short_requests = 1, .long_requests = 0};
+    std::latch entered(2), released(1);
+    auto system = System::create(options);
+    std::map<Scheduler, EchoRef> echoes;
+    std::vector<ActorSpec> branches;
+    for (const Scheduler each : all)
+      branches.push_back(
+          supervisor(std::to_string(int(each)), {},
+                     {worker<EchoActor>("echo", echoes[each] = make_ref<EchoActor>())})
+              .on(each));
+    system->run({}, std::move(branches));
+    for (const Scheduler each : all) ask(echoes[each]).wait();
+    const auto block = [&](Result<uint64_t>) { entered.count_down(), released.wait(); };
+    for (const Scheduler each : all)
+      if (each != free) (void)echoes[each].send(Ping{Reply<uint64_t>(block)});
+    entered.wait();
+    EXPECT_TRUE(system->kill("n1/" + std::to_string(int(free)) + "/echo").ok());
+    while (ask(echoes[free]).get().value() != 2) {
+    }
+    released.count_down();
+  }
 }
 
 TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again) {

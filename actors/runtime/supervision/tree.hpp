@@ -54,8 +54,4 @@ struct ActorView {
   std::optional<CrashReport> last_crash;
 };
 
-// Returns the actors whose handler has been running for longer than `limit`, for the watchdog. Only
-// ending the process stops such a handler; shoal-guard does that.
-std::vector<ActorView> find_stuck(const std::vector<ActorView>& tree, Duration limit);
-
 }  // namespace shoal

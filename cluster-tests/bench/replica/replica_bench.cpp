@@ -13,6 +13,7 @@
 #include <mutex>
 #include <thread>
 
+#include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "storage/engine/rocks/rocks_engine.hpp"
@@ -20,7 +21,6 @@
 #include "storage/replica/disk.hpp"
 #include "storage/replica/proposer_actor.hpp"
 #include "storage/replica/raft_actor.hpp"
-#include "storage/replica/thread_executor.hpp"
 
 namespace {
 
@@ -56,8 +56,8 @@ struct Node : replica::PeerSender {
 
   MemberId id;
   std::array<Node*, members>& all_;
-  std::unique_ptr<Executor> log_executor = replica::make_thread_executor("log");
-  std::unique_ptr<Executor> apply_executor = replica::make_thread_executor("apply");
+  std::unique_ptr<Executor> log_executor = make_thread_executor("log");
+  std::unique_ptr<Executor> apply_executor = make_thread_executor("apply");
   std::unique_ptr<replica::Disk> disk;
   replica::Leadership leadership;
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();

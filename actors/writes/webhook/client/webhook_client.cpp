@@ -3,7 +3,7 @@
 #include <atomic>
 
 #include "actors/net/client/client.hpp"
-#include "actors/net/http/io_loop.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 #include "actors/writes/webhook/client/response_text.hpp"
 
 namespace shoal::webhook {
@@ -12,7 +12,7 @@ namespace {
 constexpr size_t answer_bytes_max = 16u << 20;
 
 http::ClientOptions options_for(const Destination& destination, const std::string& ca_pem,
-                                std::shared_ptr<http::IoLoop> loop) {
+                                std::shared_ptr<IoLoop> loop) {
   http::ClientOptions options;
   options.host = destination.host;
   options.port = destination.port;
@@ -58,9 +58,7 @@ struct WebhookClient::Server {
 };
 
 WebhookClient::WebhookClient(std::function<objects::View()> view, OnFailed on_failed)
-    : view_(std::move(view)),
-      on_failed_(std::move(on_failed)),
-      loop_(std::make_shared<http::IoLoop>()) {}
+    : view_(std::move(view)), on_failed_(std::move(on_failed)), loop_(std::make_shared<IoLoop>()) {}
 
 WebhookClient::~WebhookClient() {
   servers_.clear();

@@ -13,10 +13,9 @@
 #include "actors/writes/webhook/destination.hpp"
 #include "actors/writes/webhook/question.hpp"
 
-namespace shoal::http {
-class Client;
+namespace shoal {
 class IoLoop;
-}  // namespace shoal::http
+}
 
 namespace shoal::webhook {
 
@@ -39,7 +38,7 @@ class WebhookClient final : public WebhookDispatcher {
 
   const std::function<objects::View()> view_;
   const OnFailed on_failed_;
-  const std::shared_ptr<http::IoLoop> loop_;
+  const std::shared_ptr<IoLoop> loop_;
   std::mutex mutex_;
   bool started_ = false;  // the thread of the loop; clusters without webhooks do not need it
   std::map<std::string, std::unique_ptr<Server>> servers_;  // by address, name and CA

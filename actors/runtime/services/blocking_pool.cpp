@@ -1,0 +1,218 @@
+#include "actors/runtime/services/blocking_pool.hpp"
+
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <optional>
+
+#include "actors/runtime/services/thread.hpp"
+#include "schema/actor/trace.hpp"
+#include "schema/base/check.hpp"
+
+namespace shoal {
+namespace {
+
+constexpr Duration thread_idle_max = 5s;
+
+// A job, and who has posted it.
+struct PostedJob {
+  std::function<void()> work;
+  Reentry owner = current_actor();
+  TraceContext trace = current_trace();
+
+  void run() {
+    const ActorScope actor(owner);
+    const TraceScope traced(trace);
+    run_supervised(work);
+    work = nullptr;
+  }
+};
+
+// Decides when a job may start. It has no threads and no lock.
+class JobQueues {
+ public:
+  struct Job {
+    BlockingCall call;
+    PostedJob posted;
+  };
+  explicit JobQueues(size_t threads_max) : free_(threads_max) {}
+
+  bool is_full(const std::string& kind) {
+    return kinds_[kind].waiting >= blocking_jobs_waiting_max;
+  }
+  void add(Job job);
+  // Returns a job that may start. It counts as running until finished() is called.
+  std::optional<Job> start_next();
+  void finished(const BlockingCall& call);
+
+ private:
+  struct Kind {
+    std::deque<Job> ready;
+    size_t waiting = 0;  // ready, or behind another job with the same key
+    size_t running = 0;
+  };
+  size_t free_;
+  std::map<std::string, Kind> kinds_;
+  std::map<std::string, std::deque<Job>> behind_;  // has each key with a ready or running job
+};
+
+void JobQueues::add(Job job) {
+  Kind& kind = kinds_[job.call.kind];
+  ++kind.waiting;
+  if (job.call.key.empty()) return kind.ready.push_back(std::move(job));
+  const auto [queue, first] = behind_.try_emplace(job.call.key);
+  (first ? kind.ready : queue->second).push_back(std::move(job));
+}
+
+std::optional<JobQueues::Job> JobQueues::start_next() {
+  Kind* chosen = nullptr;
+  for (auto& [name, kind] : kinds_)
+    if (!kind.ready.empty() && (!chosen || kind.running < chosen->running)) chosen = &kind;
+  if (!chosen || 2 * chosen->running >= free_) return std::nullopt;
+  Job job = std::move(chosen->ready.front());
+  chosen->ready.pop_front();
+  --chosen->waiting;
+  ++chosen->running;
+  --free_;
+  return job;
+}
+
+void JobQueues::finished(const BlockingCall& call) {
+  --kinds_[call.kind].running;
+  ++free_;
+  const auto queue = behind_.find(call.key);
+  if (queue == behind_.end()) return;
+  if (queue->second.empty()) return void(behind_.erase(queue));
+  Job& next = queue->second.front();
+  kinds_[next.call.kind].ready.push_back(std::move(next));
+  queue->second.pop_front();
+}
+
+class ThreadPool final : public BlockingPool {
+ public:
+  explicit ThreadPool(size_t threads_max) : queues_(threads_max) {
+    std::lock_guard lock(mutex_);
+    SHOAL_CHECK(add_thread(), "the blocking pool gets its first thread");
+  }
+  ~ThreadPool() override;
+  Status post(BlockingCall call, std::function<void()> job) override;
+
+ private:
+  void dispatch();
+  bool add_thread();
+  void work();
+
+  std::mutex mutex_;
+  std::condition_variable has_work_, thread_ended_;
+  JobQueues queues_;
+  std::deque<JobQueues::Job> started_;  // until a thread takes them
+  size_t threads_ = 0;
+  size_t busy_ = 0;
+  bool ending_ = false;
+};
+
+ThreadPool::~ThreadPool() {
+  std::unique_lock lock(mutex_);
+  ending_ = true;
+  has_work_.notify_all();
+  thread_ended_.wait(lock, [this] { return threads_ == 0; });
+}
+
+Status ThreadPool::post(BlockingCall call, std::function<void()> job) {
+  std::lock_guard lock(mutex_);
+  if (queues_.is_full(call.kind))
+    return {Code::too_many_requests, "too many calls of the kind " + call.kind + " are waiting"};
+  queues_.add({std::move(call), {std::move(job)}});
+  dispatch();
+  return {};
+}
+
+// If no thread can be created, the job waits for one of the others. The last thread never ends.
+void ThreadPool::dispatch() {
+  while (auto job = queues_.start_next()) {
+    started_.push_back(std::move(*job));
+    if (busy_ + started_.size() <= threads_ || !add_thread()) has_work_.notify_one();
+  }
+}
+
+bool ThreadPool::add_thread() {
+  try {
+    std::thread([this] { work(); }).detach();
+  } catch (const std::system_error&) {
+    return false;
+  }
+  ++threads_;
+  return true;
+}
+
+void ThreadPool::work() {
+  name_this_thread("blocking");
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    has_work_.wait_for(lock, thread_idle_max, [this] { return ending_ || !started_.empty(); });
+    if (started_.empty() && (ending_ || threads_ > 1)) break;
+    if (started_.empty()) continue;
+    auto job = std::move(started_.front());
+    started_.pop_front();
+    ++busy_;
+    lock.unlock();
+    name_this_thread(job.call.kind);
+    job.posted.run();
+    lock.lock();
+    --busy_;
+    queues_.finished(job.call);
+    dispatch();
+  }
+  --threads_;
+  thread_ended_.notify_all();
+}
+
+class SerialExecutor final : public Executor {
+ public:
+  SerialExecutor(BlockingPool& pool, std::string kind) : pool_(pool), kind_(std::move(kind)) {}
+  ~SerialExecutor() override {
+    std::unique_lock lock(mutex_);
+    idle_.wait(lock, [this] { return !draining_; });
+  }
+  void post(std::function<void()> job) override {
+    std::lock_guard lock(mutex_);
+    jobs_.push_back({std::move(job)});
+    if (std::exchange(draining_, true)) return;
+    const Status posted = pool_.post({kind_}, [this] { drain(); });
+    SHOAL_CHECK(posted.ok(), "an executor has at most one job in the pool");
+  }
+
+ private:
+  void drain() {
+    std::unique_lock lock(mutex_);
+    while (!jobs_.empty()) {
+      PostedJob job = std::move(jobs_.front());
+      jobs_.pop_front();
+      lock.unlock();
+      job.run();
+      lock.lock();
+    }
+    draining_ = false;
+    idle_.notify_all();
+  }
+
+  BlockingPool& pool_;
+  const std::string kind_;
+  std::mutex mutex_;
+  std::condition_variable idle_;
+  std::deque<PostedJob> jobs_;
+  bool draining_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<BlockingPool> make_blocking_pool(size_t threads_max) {
+  return std::make_unique<ThreadPool>(threads_max);
+}
+
+std::unique_ptr<Executor> make_serial_executor(BlockingPool& pool, std::string kind) {
+  return std::make_unique<SerialExecutor>(pool, std::move(kind));
+}
+
+}  // namespace shoal

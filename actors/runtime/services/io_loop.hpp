@@ -1,0 +1,49 @@
+#pragma once
+// IoLoop is a thread that runs sockets and timers. A socket is used only on the thread of its loop;
+// other threads call post() or call(). If a handler throws an exception, the actor that the loop
+// belongs to dies (thread.hpp). The loop itself continues, so that the sockets can be closed.
+// Thread safe, except for run_in_thread() and stop(), which only the loop's owner calls.
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "actors/runtime/services/thread.hpp"
+#include "schema/base/time.hpp"
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace shoal {
+
+class IoLoop {
+ public:
+  IoLoop();
+  ~IoLoop();  // stops
+  // The loop belongs to the current actor, unless hand_over() names another.
+  void run_in_thread(const std::string& name);
+  // The loop belongs to `owner` from now on. For a loop that outlives incarnations (service.hpp).
+  void hand_over(Reentry owner);
+  void stop();  // joins the thread; runs jobs that were posted before
+  void post(std::function<void()> job);
+  // Runs the job on the loop's thread and waits for it. Without a thread, it runs the job directly.
+  void call(const std::function<void()>& job);
+  bool here() const { return std::this_thread::get_id() == thread_id_.load(); }
+  MonoTime now() const { return system_clock().mono(); }
+  boost::asio::io_context& context() { return *context_; }
+
+ private:
+  void run();
+
+  std::unique_ptr<boost::asio::io_context> context_;
+  Reentry owner_;     // used on the loop's thread
+  std::mutex mutex_;  // for running_
+  bool running_ = false;
+  std::atomic<std::thread::id> thread_id_{};
+  Thread thread_;
+};
+
+}  // namespace shoal

@@ -1,0 +1,161 @@
+#include <gtest/gtest.h>
+
+#include <future>
+#include <latch>
+#include <semaphore>
+
+#include "actors/runtime/services/blocking_pool.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "actors/runtime/services/service.hpp"
+#include "actors/runtime/services/thread_executor.hpp"
+#include "actors/runtime/supervision/system.hpp"
+
+namespace shoal {
+namespace {
+
+using Signal = std::counting_semaphore<>;
+constexpr Duration patience = 30s;
+
+std::unique_ptr<System> run_with_threads(std::vector<ActorSpec> children) {
+  auto system = System::create({.clock = &system_clock()});
+  system->run({}, std::move(children));
+  return system;
+}
+
+// A service that owns nothing, and runs `at_start` in each incarnation.
+ActorSpec starting_with(std::function<void(Context&)> at_start) {
+  return service("s", "Test", [at_start](Context& context) -> Result<std::unique_ptr<Service>> {
+    at_start(context);
+    return std::make_unique<Service>();
+  });
+}
+
+[[noreturn]] void throw_error() {
+  throw std::runtime_error("broken");
+}
+
+TEST(BlockingPool, hanging_kinds_leave_threads_for_others) {
+  std::latch release(1);
+  std::atomic<size_t> started = 0;
+  Signal done(0);
+  auto pool = make_blocking_pool(16);
+  for (const char* kind : {"pull", "stop", "mount"})
+    for (int i = 0; i < 100; ++i)
+      EXPECT_TRUE(pool->post({kind}, [&] { ++started, release.wait(); }).ok());
+  EXPECT_TRUE(pool->post({"files"}, [&] { done.release(); }).ok());
+  EXPECT_TRUE(done.try_acquire_for(patience));
+  EXPECT_LT(started, 16u);
+  release.count_down();
+  pool.reset();
+  EXPECT_EQ(started, 300u);
+}
+
+TEST(BlockingPool, a_full_queue_refuses_only_its_own_kind) {
+  std::latch release(1);
+  auto pool = make_blocking_pool(4);
+  EXPECT_TRUE(pool->post({"pull", "key"}, [&] { release.wait(); }).ok());
+  for (size_t i = 0; i < blocking_jobs_waiting_max; ++i)
+    EXPECT_TRUE(pool->post({"pull", "key"}, [] {}).ok());
+  EXPECT_EQ(pool->post({"pull"}, [] {}).code(), Code::too_many_requests);
+  EXPECT_TRUE(pool->post({"files"}, [] {}).ok());
+  release.count_down();
+}
+
+TEST(BlockingPool, jobs_of_one_key_or_one_executor_run_in_order) {
+  std::vector<int> keyed, serial, expected;
+  auto pool = make_blocking_pool(16);
+  auto executor = make_serial_executor(*pool, "serial");
+  for (int i = 0; i < 500; ++i) {
+    expected.push_back(i);
+    EXPECT_TRUE(pool->post({i % 3 ? "a" : "b", "pod"}, [&, i] { keyed.push_back(i); }).ok());
+    executor->post([&, i] { serial.push_back(i); });
+  }
+  executor.reset();
+  pool.reset();
+  EXPECT_EQ(keyed, expected);
+  EXPECT_EQ(serial, expected);
+}
+
+TEST(BlockingPool, an_exception_ends_the_actor_that_posted_the_job) {
+  Signal restarted(0);
+  auto system = run_with_threads({starting_with([&](Context& context) {
+    if (context.generation() > 1) return restarted.release();
+    EXPECT_TRUE(context.blocking_pool().post({"files"}, throw_error).ok());
+  })});
+  ASSERT_TRUE(restarted.try_acquire_for(patience));
+  EXPECT_EQ(system->find("n1/s")->last_crash->reason, "exception: broken");
+}
+
+TEST(BlockingPool, run_blocking_retries_while_the_queue_is_full) {
+  ManualClock clock;
+  auto system = System::create({.clock = &clock, .deterministic = true});
+  int result = 0;
+  system->run({}, {starting_with([&](Context& context) {
+                while (context.blocking_pool().post({"files"}, [] {}).ok()) {
+                }
+                run_blocking(
+                    context, {"files"}, [] { return 7; }, [&](int value) { result = value; });
+              })});
+  run_for(*system, clock, blocking_retry / 2);
+  EXPECT_EQ(result, 0);
+  run_for(*system, clock, blocking_retry);
+  EXPECT_EQ(result, 7);
+}
+
+TEST(Service, an_exception_on_its_thread_builds_it_anew) {
+  struct Failing : Service {
+    Thread thread{"failing", [] { Thread("nested", throw_error); }};
+  };
+  Signal restarted(0);
+  auto system = run_with_threads(
+      {service("s", "Test", [&](Context& context) -> Result<std::unique_ptr<Service>> {
+        if (context.generation() == 1) return std::unique_ptr<Service>(new Failing);
+        restarted.release();
+        return std::make_unique<Service>();
+      })});
+  EXPECT_TRUE(restarted.try_acquire_for(patience));
+}
+
+TEST(Service, a_loop_is_reset_after_an_exception_and_continues) {
+  auto loop = std::make_shared<IoLoop>();
+  loop->run_in_thread("test");
+  Signal started(0), reset(0);
+  auto system = run_with_threads({loop_service("loop", "Test", loop, [&] { reset.release(); }),
+                                  starting_with([&](Context&) { started.release(); })});
+  ASSERT_TRUE(started.try_acquire_for(patience));
+  loop->post(throw_error);
+  EXPECT_TRUE(reset.try_acquire_for(patience));
+}
+
+TEST(Service, a_loop_that_runs_no_job_ends_its_actor) {
+  ManualClock clock;
+  auto system = System::create({.clock = &clock, .deterministic = true});
+  system->run({}, {loop_service("loop", "Test", std::make_shared<IoLoop>(), [] {})});
+  run_for(*system, clock, loop_stall_max - 1s);
+  EXPECT_EQ(system->find("n1/loop")->restarts, 0u);
+  run_for(*system, clock, 2s);
+  EXPECT_EQ(system->find("n1/loop")->restarts, 1u);
+}
+
+TEST(ThreadExecutor, killing_its_actor_replaces_the_thread_and_loses_no_job) {
+  auto executor = make_thread_executor("disk");
+  ManualClock clock;
+  auto system = System::create({.clock = &clock, .deterministic = true});
+  system->run({}, {executor->actor("disk")});
+  system->run_ready();
+  std::latch entered(1), release(1);
+  std::vector<pid_t> threads;
+  std::promise<void> done;
+  executor->post([&] { threads.push_back(gettid()), entered.count_down(), release.wait(); });
+  executor->post([&] { threads.push_back(gettid()), done.set_value(); });
+  entered.wait();
+  EXPECT_TRUE(system->kill("n1/disk").ok());
+  run_for(*system, clock, 1s);
+  release.count_down();
+  done.get_future().wait();
+  ASSERT_EQ(threads.size(), 2u);
+  EXPECT_NE(threads[0], threads[1]);
+}
+
+}  // namespace
+}  // namespace shoal

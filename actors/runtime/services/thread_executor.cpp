@@ -1,0 +1,148 @@
+#include "actors/runtime/services/thread_executor.hpp"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+#include <optional>
+
+#include "actors/runtime/services/service.hpp"
+#include "actors/runtime/services/thread.hpp"
+#include "schema/base/metrics/metrics.hpp"
+
+namespace shoal {
+namespace {
+
+struct ExecutorMeasures {
+  ExecutorMeasures(metrics::Registry& r, const std::string& name)
+      : waiting(r.gauges("shoal_executor_queue_depth", "Jobs in the queue of a background thread",
+                         {"executor"})
+                    .with({name})),
+        waited(r.histograms("shoal_executor_queue_duration_seconds",
+                            "Time that jobs waited for a background thread", {"executor"},
+                            metrics::queue_seconds)
+                   .with({name})),
+        run(r.histograms("shoal_executor_work_duration_seconds",
+                         "Time that jobs ran on a background thread", {"executor"},
+                         metrics::queue_seconds)
+                .with({name})) {}
+  void ran(MonoTime posted, MonoTime began, MonoTime ended) {
+    waiting.add(-1);
+    waited.observe(began - posted);
+    run.observe(ended - began);
+  }
+
+  metrics::Gauge& waiting;
+  metrics::Histogram& waited;
+  metrics::Histogram& run;
+};
+
+class OwnThreadExecutor final : public ThreadExecutor {
+ public:
+  OwnThreadExecutor(std::string name, ThreadOptions options)
+      : name_(std::move(name)), options_(options) {
+    if (options.metrics && options.clock) measures_.emplace(*options.metrics, name_);
+    std::lock_guard lock(mutex_);
+    thread_ = Thread(name_, [this] { run(); });
+  }
+  ~OwnThreadExecutor() override;
+  void post(std::function<void()> job) override;
+  ActorSpec actor(std::string id) override;
+
+ private:
+  struct Job {
+    std::function<void()> run;
+    MonoTime posted;
+    Reentry poster;
+  };
+  MonoTime now() const { return measures_ ? options_.clock->mono() : MonoTime(); }
+  void run();
+  void run_job(Job& job);
+  bool start_successor();
+
+  const std::string name_;
+  const ThreadOptions options_;
+  std::optional<ExecutorMeasures> measures_;
+  std::mutex mutex_;
+  std::condition_variable wake_;
+  std::deque<Job> jobs_;
+  std::optional<Reentry> next_owner_;  // set while the thread has to be replaced
+  bool stopping_ = false;
+  Thread thread_, predecessor_;
+};
+
+OwnThreadExecutor::~OwnThreadExecutor() {
+  {
+    std::lock_guard lock(mutex_);
+    stopping_ = true;
+    next_owner_.reset();
+  }
+  wake_.notify_one();
+  thread_.join();
+}
+
+void OwnThreadExecutor::post(std::function<void()> job) {
+  {
+    std::lock_guard lock(mutex_);
+    jobs_.push_back({std::move(job), now(), current_actor()});
+    if (measures_) measures_->waiting.add(1);
+  }
+  wake_.notify_one();
+}
+
+ActorSpec OwnThreadExecutor::actor(std::string id) {
+  return service(std::move(id), "ThreadExecutor",
+                 [this](Context& context) -> Result<std::unique_ptr<Service>> {
+                   std::lock_guard lock(mutex_);
+                   next_owner_ = context.reentry();
+                   wake_.notify_one();
+                   return std::make_unique<Service>();
+                 });
+}
+
+void OwnThreadExecutor::run() {
+  // On Linux, a thread id sets the nice level of this thread only. A failure is harmless.
+  if (options_.nice > 0)
+    (void)::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), options_.nice);
+  std::unique_lock lock(mutex_);
+  predecessor_.join();  // it has released the lock for the last time
+  while (true) {
+    wake_.wait(lock, [this] { return stopping_ || next_owner_ || !jobs_.empty(); });
+    if (next_owner_ && start_successor()) return;
+    if (jobs_.empty() && stopping_) return;
+    if (jobs_.empty()) continue;
+    auto job = std::move(jobs_.front());
+    jobs_.pop_front();
+    lock.unlock();
+    run_job(job);
+    lock.lock();
+  }
+}
+
+void OwnThreadExecutor::run_job(Job& job) {
+  const auto began = now();
+  if (!run_supervised(job.run)) {
+    if (options_.exceptions_are_fatal) std::abort();
+    job.poster.fail("a job has failed on the thread " + name_);
+  }
+  job.run = nullptr;
+  if (measures_) measures_->ran(job.posted, began, now());
+}
+
+// If no thread can be created, the actor fails, and this thread continues.
+bool OwnThreadExecutor::start_successor() {
+  const Reentry owner = *std::exchange(next_owner_, std::nullopt);
+  const ActorScope scope(owner);
+  return run_supervised(
+      [this] { predecessor_ = std::exchange(thread_, Thread(name_, [this] { run(); })); });
+}
+
+}  // namespace
+
+std::unique_ptr<ThreadExecutor> make_thread_executor(std::string name, ThreadOptions options) {
+  return std::make_unique<OwnThreadExecutor>(std::move(name), options);
+}
+
+}  // namespace shoal
