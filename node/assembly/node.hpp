@@ -13,6 +13,7 @@
 #include "actors/cluster/keys/keys_actor.hpp"
 #include "actors/net/client/proxy.hpp"
 #include "actors/net/http/server.hpp"
+#include "actors/runtime/services/io_loop.hpp"
 #include "actors/runtime/supervision/running_page.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "node/assembly/agents.hpp"
@@ -133,6 +134,7 @@ class Node {
   std::unique_ptr<State> state_;
   std::shared_ptr<const keys::NodeKeys> keys_;
   std::string oldest_authority_;  // the certificate, as of the last install_keys()
+  std::shared_ptr<IoLoop> webhook_loop_ = std::make_shared<IoLoop>();
   webhook::Webhooks webhooks_;
   std::unique_ptr<cluster::Cluster> cluster_;
   std::unique_ptr<ControlPlane> control_plane_;

@@ -38,6 +38,7 @@ std::vector<ActorSpec> Node::tree() {
       worker<replica::ProposerActor>("proposer", refs_.proposer, proposer_setup())
           .on(Scheduler::consensus),
       supervisor("cluster", {}, cluster_->actors()),
+      http::client_service("webhooks", webhook_loop_),
       api::api_tree(refs_.api, api_),
       control_plane_->bootstrap(),
       worker<CertificatesActor>("certificates", make_ref<CertificatesActor>(),
@@ -138,7 +139,7 @@ Status Node::make_control_plane() {
   setup.metrics = &metrics_;
   webhooks_.hooks = std::make_shared<webhook::HookTable>();
   webhooks_.webhook_dispatcher = std::make_shared<webhook::WebhookClient>(
-      [this] { return state_->view(); }, log_failed_webhook);
+      [this] { return state_->view(); }, log_failed_webhook, webhook_loop_);
   setup.warn = [](const std::string& line) { log_event(Severity::warning, line); };
   setup.extension_authentication = std::bind_front(&Node::extension_authentication, this);
   setup.webhooks = webhooks_;

@@ -81,6 +81,7 @@ Result<std::unique_ptr<TokenWebhook>> TokenWebhook::create(Setup setup) {
   http::ClientOptions options;
   options.host = to.host;
   options.port = to.port;
+  options.loop = setup.loop;
   options.server_name =
       setup.server.server_name.empty() ? to.server_name : setup.server.server_name;
   options.ca_pem = setup.server.ca_pem;

@@ -13,6 +13,9 @@
 #include "actors/apiserver/external_tokens/webhook_config.hpp"
 #include "schema/base/time.hpp"
 
+namespace shoal {
+class IoLoop;
+}
 namespace shoal::http {
 class Client;
 }
@@ -32,6 +35,7 @@ class TokenWebhook {
     shoal::Duration kept_for = std::chrono::minutes(2);
     const Clock* clock = nullptr;
     std::function<void(const std::string& why)> on_failed;  // if there is no answer
+    std::shared_ptr<IoLoop> loop;                           // see http::ClientOptions
   };
   // Code::invalid: the URL is malformed.
   static Result<std::unique_ptr<TokenWebhook>> create(Setup setup);

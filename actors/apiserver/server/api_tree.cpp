@@ -1,3 +1,4 @@
+#include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/server/api_tree.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
@@ -16,14 +17,17 @@ ApiActors make_api_actors() {
   return actors;
 }
 
-ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup) {
+ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup,
+                   std::vector<ActorSpec> listeners) {
   std::vector<ActorSpec> children;
+  if (setup->audit) children.push_back(setup->audit->actor("audit"));
   for (size_t i = 0; i < actors.requests.size(); ++i)
     children.push_back(worker<RequestActor>("requests-" + std::to_string(i), actors.requests[i],
                                             setup, actors.watches));
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
   if (const auto& gate = setup->flow_gate)
     children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));
+  for (auto& listener : listeners) children.push_back(std::move(listener));
   return supervisor("api", {}, std::move(children)).on(Scheduler::requests);
 }
 

@@ -14,6 +14,8 @@ inline constexpr size_t request_actors = 2;  // one for each core
 
 // Creates references to the actors before any of them runs, because the responder needs them.
 ApiActors make_api_actors();
-ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup);
+// `listeners` start last and stop first.
+ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup,
+                   std::vector<ActorSpec> listeners = {});
 
 }  // namespace shoal::api

@@ -4,11 +4,13 @@
 #include <boost/asio/steady_timer.hpp>
 #include <future>
 #include <list>
+#include <map>
 #include <set>
 
 #include "actors/net/client/client_connection.hpp"
 #include "actors/net/http/h1_parser.hpp"
 #include "actors/net/http/tls_channel.hpp"
+#include "actors/runtime/services/service.hpp"
 
 namespace shoal::http {
 namespace asio = boost::asio;
@@ -83,12 +85,26 @@ class LineEndRepair {
   bool done_ = false;
 };
 
+// The clients that may have connections on a loop, and how to close those. Used on that loop only.
+using LoopClients = std::map<const void*, std::function<void()>>;
+struct ClientRegistry final : asio::execution_context::service {
+  static inline asio::execution_context::id id;
+  explicit ClientRegistry(asio::execution_context& context) : service(context) {}
+  void shutdown() override {}
+  LoopClients clients;
+};
+
+LoopClients& clients_on(IoLoop& loop) {
+  return asio::use_service<ClientRegistry>(loop.context()).clients;
+}
+
 }  // namespace
 
 class Client::Impl : public std::enable_shared_from_this<Impl> {
  public:
   explicit Impl(ClientOptions options);
   std::shared_ptr<Call> stream(ClientRequest request, StreamEvents events);
+  void disconnect();
   void shut_down();
 
   class Exchanging;
@@ -185,6 +201,9 @@ class Client::Impl::Exchanging final : public Call,
 
 void Client::Impl::Exchanging::start() {
   client_->calls_.insert(shared_from_this());
+  clients_on(*loop_).try_emplace(client_.get(), [weak = std::weak_ptr(client_)] {
+    if (const auto client = weak.lock()) client->disconnect();
+  });
   if (!client_->tls_status_.ok()) return end(client_->tls_status_);
   if (!is_clean(request_)) return end(Status(Code::bad_request, "a line break in the request"));
   end_after(request_.timeout);
@@ -386,18 +405,29 @@ std::shared_ptr<Call> Client::Impl::stream(ClientRequest request, StreamEvents e
   return call;
 }
 
+void Client::Impl::disconnect() {
+  auto calls = calls_;
+  for (const auto& call : calls) call->end(Status(Code::unavailable, "the client was closed"));
+  for (const auto& connection : idle_) connection->close();
+  idle_.clear();
+}
+
 void Client::Impl::shut_down() {
-  std::promise<void> done;
-  const auto close = [this, &done] {
-    auto calls = calls_;
-    for (const auto& call : calls) call->end(Status(Code::unavailable, "the client was closed"));
-    for (const auto& connection : idle_) connection->close();
-    idle_.clear();
-    done.set_value();
+  const auto close = [this] {
+    clients_on(*loop_).erase(this);
+    disconnect();
   };
-  loop_->here() ? close() : loop_->post(close);
-  done.get_future().wait();
+  loop_->call(close);
   if (!options_.loop) loop_->stop();
+}
+
+ActorSpec client_service(std::string id, std::shared_ptr<IoLoop> loop) {
+  loop->run_in_thread(id);
+  return loop_service(std::move(id), "HttpClients", loop, [&loop = *loop] {
+    // A callback may destroy another client.
+    auto& clients = clients_on(loop);
+    while (!clients.empty()) clients.extract(clients.begin()).mapped()();
+  });
 }
 
 Client::Client(ClientOptions options) : impl_(std::make_shared<Impl>(std::move(options))) {}

@@ -16,8 +16,9 @@
 #include "schema/base/time.hpp"
 
 namespace shoal {
+struct ActorSpec;
 class IoLoop;
-}
+}  // namespace shoal
 
 namespace shoal::http {
 
@@ -104,6 +105,10 @@ class Client {
   class Impl;
   std::shared_ptr<Impl> impl_;
 };
+
+// Starts the thread of a loop that clients share, and returns the actor that supervises it. When
+// the actor dies, all calls of these clients fail, and their connections are closed.
+ActorSpec client_service(std::string id, std::shared_ptr<IoLoop> loop);
 
 // Splits a byte stream into lines, for watches.
 class LineSplitter {

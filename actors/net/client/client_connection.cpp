@@ -148,7 +148,9 @@ void SocketClient::wait_readable() {
     self->waiting_ = false;
     if (self->closed_) return;
     if (error) return self->fail("read", error);
-    if (!self->is_held()) self->on_readable();
+    if (self->is_held()) return;
+    const Status handled = run_contained([&] { self->on_readable(); });
+    if (!handled.ok()) self->end(handled);
   });
 }
 

@@ -1,9 +1,9 @@
 #include "actors/net/client/proxy.hpp"
 #include "actors/runtime/services/io_loop.hpp"
+#include "schema/actor/actor_spec.hpp"
 
 #include <algorithm>
 #include <atomic>
-#include <future>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -213,20 +213,21 @@ class Proxy::Impl {
     return {};
   }
 
+  ActorSpec actor(std::string id) {
+    std::lock_guard lock(mutex_);
+    started_ = true;
+    return client_service(std::move(id), loop);
+  }
+
   void close() {
     {
       std::lock_guard lock(mutex_);
       if (std::exchange(closed_, true) || !started_) return;
     }
-    std::promise<void> done;
-    // Posted twice, because the jobs that are still waiting post the start of their requests.
-    loop->post([&] {
-      loop->post([&] {
-        for (auto& [key, server] : servers_) server.client.reset();
-        done.set_value();
-      });
+    loop->call([] {});  // the jobs that are still waiting post the start of their requests
+    loop->call([this] {
+      for (auto& [key, server] : servers_) server.client.reset();
     });
-    done.get_future().wait();
     loop->stop();
   }
 
@@ -258,6 +259,10 @@ Proxy::Proxy() : impl_(std::make_unique<Impl>()) {}
 
 Proxy::~Proxy() {
   close();
+}
+
+ActorSpec Proxy::actor(std::string id) {
+  return impl_->actor(std::move(id));
 }
 
 void Proxy::close() {

@@ -4,7 +4,8 @@
 // directions. A side that does not read stops the other side, so a session uses bounded memory. A
 // response that breaks on the way ends in a failure, never in a complete body.
 //
-// Thread safe. Owns one I/O thread, which starts with the first request, and reuses connections.
+// Thread safe. Reuses connections. Owns one I/O thread, which starts with actor() or else with the
+// first request.
 
 #include <functional>
 #include <memory>
@@ -35,6 +36,8 @@ class Proxy {
  public:
   Proxy();
   ~Proxy();  // closes
+  // Returns the actor that supervises the thread (client_service()). Call it before any request.
+  ActorSpec actor(std::string id);
 
   // If the server gives no answer, `on_unreachable` is called and must answer the exchange. If the
   // client disconnects, the request is cancelled. The result expires after the request has ended.

@@ -33,13 +33,20 @@ class SocketConnection final : public Connection,
   }
 
   void start() override;
-  void tick(MonoTime now) override;
+  void tick(MonoTime now) override {
+    contain([this, now] { check_timeouts(now); });
+  }
   std::optional<MonoTime> idle_since(MonoTime now) const override;
   bool receiving() const override { return protocol_ && protocol_->receiving(); }
   void shut_down() override;
   void close() override;
 
  private:
+  // Runs a handler. If it throws an exception, only this connection is closed.
+  void contain(const std::function<void()>& handler) {
+    if (!run_contained(handler).ok()) close();
+  }
+  void check_timeouts(MonoTime now);
   void wait_readable();
   void on_readable();
   bool take(std::string_view bytes);
@@ -90,7 +97,7 @@ void SocketConnection::wait_readable() {
     self->waiting_ = false;
     if (error) return self->close();
     if (self->lingers_) return self->linger();
-    self->on_readable();
+    self->contain([&] { self->on_readable(); });
   });
 }
 
@@ -146,7 +153,7 @@ void SocketConnection::wake() {
   flush_due_ = true;
   context_->loop->post([self = shared_from_this()] {
     self->flush_due_ = false;
-    self->flush();
+    self->contain([&] { self->flush(); });
     self->wait_readable();
   });
 }
@@ -204,7 +211,7 @@ void SocketConnection::write_rest() {
   socket_.async_wait(tcp::socket::wait_write, [self = shared_from_this()](error_code error) {
     self->writing_ = false;
     if (error) return self->close();
-    if (self->write_some()) self->flush();
+    if (self->write_some()) self->contain([&] { self->flush(); });
   });
 }
 
@@ -242,7 +249,7 @@ void SocketConnection::linger() {
   });
 }
 
-void SocketConnection::tick(MonoTime now) {
+void SocketConnection::check_timeouts(MonoTime now) {
   const ServerLimits& limits = context_->limits;
   if (closed_) return;
   const bool upgraded = protocol_ && protocol_->upgraded();

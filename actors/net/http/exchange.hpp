@@ -25,6 +25,10 @@ class Exchange {
 
   virtual void respond(Response response) = 0;
 
+  // Call this before start() for a long body. If the client accepts gzip, write() then compresses
+  // on the caller's thread, and may hold output back until finish(). One thread at a time may
+  // write.
+  virtual void compress() {}
   virtual void start(int status, Headers headers) = 0;
   // Returns false if the client has disconnected or if the stream's buffer is over its limit. The
   // chunk was then not accepted.

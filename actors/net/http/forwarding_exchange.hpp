@@ -14,6 +14,7 @@ class ForwardingExchange : public Exchange {
   explicit ForwardingExchange(std::shared_ptr<Exchange> under) : under_(std::move(under)) {}
 
   void respond(Response response) override { under_->respond(std::move(response)); }
+  void compress() override { under_->compress(); }
   void start(int status, Headers headers) override { under_->start(status, std::move(headers)); }
   bool write(Bytes chunk) override { return under_->write(std::move(chunk)); }
   void finish() override { under_->finish(); }

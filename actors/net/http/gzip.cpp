@@ -22,43 +22,47 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-// Fills one buffer after the other with compressed text.
-class Deflation {
- public:
-  ~Deflation() { deflateEnd(&stream_); }
-  bool begin() {
-    return deflateInit2(&stream_, gzip_level, Z_DEFLATED, gzip_window, 8, Z_DEFAULT_STRATEGY) ==
-           Z_OK;
-  }
-  bool add(std::string_view plain, int flush) {
-    stream_.next_in = in_bytes(plain);
-    stream_.avail_in = static_cast<uInt>(plain.size());
-    int outcome = Z_OK;
-    do {
-      if (stream_.avail_out == 0) open_buffer();
-      outcome = deflate(&stream_, flush);
-    } while (outcome == Z_OK && stream_.avail_out == 0);
-    if (flush == Z_FINISH) return outcome == Z_STREAM_END;
-    return outcome == Z_OK || outcome == Z_BUF_ERROR;  // the latter: there was nothing to do
-  }
-  std::vector<Bytes> take() {
-    Bytes& last = full_.back();
-    last = last.slice(0, last.size() - stream_.avail_out);
-    return std::move(full_);
-  }
+}  // namespace
 
- private:
-  void open_buffer() {
-    auto buffer = Bytes::allocate(gzip_buffer_bytes);
-    stream_.next_out = reinterpret_cast<Bytef*>(buffer.data);
-    stream_.avail_out = gzip_buffer_bytes;
-    full_.push_back(std::move(buffer.bytes));
-  }
-  z_stream stream_{};
-  std::vector<Bytes> full_;
+struct Deflation::State {
+  z_stream stream{};
+  bool started = false;
+  Bytes buffer;  // the one that is being filled
 };
 
-}  // namespace
+Deflation::Deflation() : state_(std::make_unique<State>()) {
+  state_->started = deflateInit2(&state_->stream, gzip_level, Z_DEFLATED, gzip_window, 8,
+                                 Z_DEFAULT_STRATEGY) == Z_OK;
+}
+
+Deflation::~Deflation() {
+  deflateEnd(&state_->stream);
+}
+
+Result<std::vector<Bytes>> Deflation::add(std::string_view plain, bool last) {
+  if (!state_->started) return Status(Code::internal, "gzip does not start");
+  z_stream& stream = state_->stream;
+  Bytes& buffer = state_->buffer;
+  stream.next_in = in_bytes(plain);
+  stream.avail_in = static_cast<uInt>(plain.size());
+  std::vector<Bytes> full;
+  int outcome = Z_OK;
+  do {
+    if (stream.avail_out == 0) {
+      auto next = Bytes::allocate(gzip_buffer_bytes);
+      stream.next_out = reinterpret_cast<Bytef*>(next.data);
+      stream.avail_out = gzip_buffer_bytes;
+      if (!buffer.empty()) full.push_back(std::move(buffer));
+      buffer = std::move(next.bytes);
+    }
+    outcome = deflate(&stream, last ? Z_FINISH : Z_NO_FLUSH);
+  } while (outcome == Z_OK && stream.avail_out == 0);
+  // Z_BUF_ERROR: there was nothing to do.
+  if (last ? outcome != Z_STREAM_END : outcome != Z_OK && outcome != Z_BUF_ERROR)
+    return Status(Code::internal, "gzip failed");
+  if (last) full.push_back(buffer.slice(0, buffer.size() - stream.avail_out));
+  return full;
+}
 
 bool accepts_gzip(std::string_view accept_encoding) {
   while (!accept_encoding.empty()) {
@@ -76,11 +80,13 @@ bool accepts_gzip(std::string_view accept_encoding) {
 
 Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain) {
   Deflation deflation;
-  if (!deflation.begin()) return Status(Code::internal, "gzip does not start");
-  for (const Bytes& piece : plain)
-    if (!deflation.add(piece.view(), Z_NO_FLUSH)) return Status(Code::internal, "gzip failed");
-  if (!deflation.add({}, Z_FINISH)) return Status(Code::internal, "gzip failed");
-  return deflation.take();
+  std::vector<Bytes> packed;
+  for (size_t i = 0; i <= plain.size(); ++i) {
+    const bool last = i == plain.size();
+    SHOAL_ASSIGN(const auto buffers, deflation.add(last ? "" : plain[i].view(), last));
+    packed.insert(packed.end(), buffers.begin(), buffers.end());
+  }
+  return packed;
 }
 
 Result<Bytes> gunzip(std::string_view packed, size_t plain_bytes_max) {

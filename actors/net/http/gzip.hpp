@@ -2,6 +2,7 @@
 // Compresses and decompresses gzip in memory, with a limit on the size. Pure.
 
 #include <cstddef>
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -14,6 +15,20 @@ namespace shoal::http {
 constexpr size_t gzip_bytes_min = 128 * 1024;
 
 bool accepts_gzip(std::string_view accept_encoding);
+
+// Compresses a text piece by piece.
+class Deflation {
+ public:
+  Deflation();
+  ~Deflation();
+  // Returns the output that is complete, in buffers of 64 KiB. After the last piece, that is all.
+  Result<std::vector<Bytes>> add(std::string_view plain, bool last);
+
+ private:
+  struct State;
+  const std::unique_ptr<State> state_;
+};
+
 // Compresses a text that consists of several pieces. The result is in pieces too, so that a long
 // text needs no large buffer.
 Result<std::vector<Bytes>> gzip(const std::vector<Bytes>& plain);

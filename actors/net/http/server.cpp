@@ -6,7 +6,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <condition_variable>
-#include <future>
+#include <cstring>
 #include <map>
 #include <mutex>
 #include <vector>
@@ -20,6 +20,46 @@ using boost::system::error_code;
 
 namespace {
 constexpr Duration accept_retry = std::chrono::milliseconds(100);
+
+tcp::endpoint local_end(int socket) {
+  tcp::endpoint endpoint;
+  auto size = static_cast<socklen_t>(endpoint.capacity());
+  getsockname(socket, endpoint.data(), &size);
+  return endpoint;
+}
+
+// After an exception, the exchange is dropped, which answers with status 500.
+class ContainedResponder final : public Responder {
+ public:
+  explicit ContainedResponder(std::shared_ptr<Responder> inner) : inner_(std::move(inner)) {}
+  void handle(Request&& request, std::shared_ptr<Exchange> exchange) override {
+    const auto pass_on = [&] { inner_->handle(std::move(request), std::move(exchange)); };
+    (void)run_contained(std::ref(pass_on));
+  }
+
+ private:
+  const std::shared_ptr<Responder> inner_;
+};
+
+}  // namespace
+
+Status open_port(ServerOptions& options) {
+  if (options.listener < 0) {
+    error_code error;
+    const tcp::endpoint endpoint(asio::ip::make_address(options.address, error), options.port);
+    if (error) return Status(Code::bad_request, "not an IP address: " + options.address);
+    const int fd = socket(endpoint.protocol().family(), SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1;
+    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
+        bind(fd, endpoint.data(), endpoint.size()) != 0 || listen(fd, SOMAXCONN) != 0) {
+      const std::string why = std::strerror(errno);
+      if (fd >= 0) ::close(fd);
+      return Status(Code::unavailable, "listening on " + options.address + ":" +
+                                           std::to_string(options.port) + ": " + why);
+    }
+    options.listener = fd;
+  }
+  options.port = local_end(options.listener).port();
+  return Status();
 }
 
 // A loop with its connections. Used only on that loop once it is running.
@@ -33,14 +73,16 @@ struct Shard {
 class Server::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(ServerOptions options, std::shared_ptr<Responder> responder)
-      : options_(std::move(options)), responder_(std::move(responder)) {}
+      : options_(std::move(options)),
+        responder_(std::make_shared<ContainedResponder>(std::move(responder))) {}
 
   Status listen();
   void run();
-  uint16_t port() const { return port_; }
+  uint16_t port() const { return options_.port; }
   Status set_certificate(const tls::KeyPair& certificate, const std::string& client_ca_pem);
   void disconnect_clients(Duration drain);
   ServerCounters counters() const;
+  std::vector<std::shared_ptr<IoLoop>> loops() const;
   void stop(Duration drain);
 
  private:
@@ -59,10 +101,10 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   std::vector<std::unique_ptr<Shard>> shards_;
   std::unique_ptr<tcp::acceptor> acceptor_;
   std::unique_ptr<asio::steady_timer> accept_timer_;
-  uint16_t port_ = 0;
   size_t next_shard_ = 0;
   bool accepting_ = false;  // used on the first loop
 
+  std::mutex stop_mutex_;  // a second stop() waits for the first
   std::mutex mutex_;  // guards tls_ and the wait for open connections
   std::condition_variable all_closed_;
   std::shared_ptr<const TlsContext> tls_;
@@ -81,31 +123,16 @@ Status Server::Impl::set_certificate(const tls::KeyPair& certificate,
 
 Status Server::Impl::listen() {
   tls_ = options_.tls;
-  if (!options_.plain && !tls_)
-    SHOAL_TRY(set_certificate(options_.certificate, options_.client_ca_pem));
   for (size_t i = 0; i < std::max<size_t>(1, options_.io_threads); ++i) {
     shards_.push_back(std::make_unique<Shard>());
   }
-  error_code error;
-  auto address = asio::ip::make_address(options_.address, error);
-  if (error) return Status(Code::bad_request, "not an IP address: " + options_.address);
-  tcp::endpoint endpoint(address, options_.port);
   acceptor_ = std::make_unique<tcp::acceptor>(shards_[0]->loop->context());
   accept_timer_ = std::make_unique<asio::steady_timer>(shards_[0]->loop->context());
-  if (options_.listener >= 0) {
-    acceptor_->assign(tcp::v4(), options_.listener, error);
-  } else {
-    acceptor_->open(endpoint.protocol(), error);
-    if (!error) acceptor_->set_option(tcp::acceptor::reuse_address(true), error);
-    if (!error) acceptor_->bind(endpoint, error);
-    if (!error) acceptor_->listen(asio::socket_base::max_listen_connections, error);
-  }
-  if (error) {
-    return Status(Code::unavailable, "listening on " + options_.address + ":" +
-                                         std::to_string(options_.port) + ": " + error.message());
-  }
-  port_ = acceptor_->local_endpoint(error).port();
-  return Status();
+  error_code error;
+  acceptor_->assign(local_end(options_.listener).protocol(), options_.listener, error);
+  if (!error) return Status();
+  ::close(options_.listener);
+  return Status(Code::unavailable, "cannot accept connections: " + error.message());
 }
 
 void Server::Impl::run() {
@@ -244,18 +271,19 @@ ServerCounters Server::Impl::counters() const {
   return {accepted_.load(), open_.load(), requests_.load(), refused_.load()};
 }
 
+std::vector<std::shared_ptr<IoLoop>> Server::Impl::loops() const {
+  std::vector<std::shared_ptr<IoLoop>> all;
+  if (stopping_) return all;
+  for (const auto& shard : shards_) all.push_back(shard->loop);
+  return all;
+}
+
 void Server::Impl::on_each_loop(const std::function<void(Shard&)>& job) {
-  for (auto& shard : shards_) {
-    std::promise<void> done;
-    shard->loop->post([&] {
-      job(*shard);
-      done.set_value();
-    });
-    done.get_future().wait();
-  }
+  for (auto& shard : shards_) shard->loop->call([&] { job(*shard); });
 }
 
 void Server::Impl::stop(Duration drain) {
+  std::lock_guard stopping(stop_mutex_);
   if (stopping_.exchange(true)) return;
   on_each_loop([this](Shard& shard) {
     if (&shard == shards_[0].get()) {
@@ -280,6 +308,10 @@ void Server::Impl::stop(Duration drain) {
 
 Result<std::unique_ptr<Server>> Server::start(ServerOptions options,
                                               std::shared_ptr<Responder> responder) {
+  if (!options.plain && !options.tls) {
+    SHOAL_ASSIGN(options.tls, TlsContext::server(options.certificate, options.client_ca_pem));
+  }
+  SHOAL_TRY(open_port(options));
   auto impl = std::make_shared<Impl>(std::move(options), std::move(responder));
   SHOAL_TRY(impl->listen());
   impl->run();
@@ -298,6 +330,9 @@ void Server::disconnect_clients(Duration drain) {
 }
 ServerCounters Server::counters() const {
   return impl_->counters();
+}
+std::vector<std::shared_ptr<IoLoop>> Server::loops() const {
+  return impl_->loops();
 }
 void Server::stop(Duration drain) {
   impl_->stop(drain);

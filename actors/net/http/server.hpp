@@ -2,16 +2,24 @@
 // Server listens on one port for HTTP/2, HTTP/1.1 and WebSocket, with TLS by default. It owns its
 // I/O threads and connections. All functions are thread safe. stop() and the destructor wait for
 // the I/O threads, so they must not be called from one.
+//
+// An exception of the responder costs one request, and one in a connection's handler costs that
+// connection. Any other ends the actor that has started the server; see also Listener.
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/net/http/exchange.hpp"
 #include "actors/net/tls/certificate.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+
+namespace shoal {
+class IoLoop;
+}
 
 namespace shoal::http {
 
@@ -54,9 +62,13 @@ struct ServerOptions {
   std::string client_ca_pem;  // if set, clients may use a certificate of this CA
   ServerLimits limits;
   std::shared_ptr<const TlsContext> tls;  // if set, replaces `certificate` and `client_ca_pem`
-  // A listening IPv4 socket, which replaces `address` and `port`. The server closes it.
+  // A listening socket, which replaces `address` and `port`. The server closes it.
   int listener = -1;
 };
+
+// Sets `listener` to a new socket for `address` and `port`, unless it is set, and `port` to its
+// port.
+Status open_port(ServerOptions& options);
 
 struct ServerCounters {
   uint64_t connections_accepted = 0;
@@ -78,6 +90,7 @@ class Server {
   // Does not wait. New connections are not affected.
   void disconnect_clients(Duration drain);
   ServerCounters counters() const;
+  std::vector<std::shared_ptr<IoLoop>> loops() const;  // none after stop()
   // Accepts no new connections, sends GOAWAY, waits up to `drain` for open requests, then closes
   // all connections.
   void stop(Duration drain);

@@ -8,8 +8,11 @@
 #include <future>
 
 #include "actors/net/http/gzip.hpp"
+#include "actors/net/http/listener.hpp"
 #include "actors/net/http/websocket.hpp"
 #include "actors/net/testing/test_server.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "actors/runtime/supervision/system.hpp"
 
 namespace shoal::http {
 namespace {
@@ -57,6 +60,88 @@ Result<Response> get(Client& client, std::string target) {
   ClientRequest request;
   request.target = std::move(target);
   return client.send(std::move(request));
+}
+
+void throw_or_echo(Request&& request, std::shared_ptr<Exchange> exchange) {
+  if (request.path == "/throw") throw std::runtime_error("broken");
+  if (request.path != "/upgrade") return echo(std::move(request), std::move(exchange));
+  exchange->on_input([exchange](std::string_view) { throw std::runtime_error("broken"); });
+  exchange->on_close([] { throw std::runtime_error("broken"); });
+  exchange->start(101, {{"connection", "upgrade"}, {"upgrade", "test"}});
+}
+
+class ListenerTest : public ::testing::Test {
+ protected:
+  ListenerTest() { system_->run({}, {listener_->actor("listener")}); }
+  static bool answers(RawPeer& peer, const std::string& path = "/") {
+    peer.send("GET " + path + " HTTP/1.1\r\nhost: a\r\n\r\n");
+    return peer.read_until("anonymous 0").starts_with("HTTP/1.1 200");
+  }
+  const std::shared_ptr<Listener> listener_ =
+      *Listener::open({.plain = true}, std::make_shared<FunctionResponder>(throw_or_echo));
+  const std::unique_ptr<System> system_ = System::create({.clock = &system_clock()});
+};
+
+TEST_F(ListenerTest, an_exception_costs_one_request_or_one_connection) {
+  RawPeer bystander(listener_->port()), asker(listener_->port()), upgraded(listener_->port());
+  EXPECT_TRUE(answers(bystander));
+  asker.send("GET /throw HTTP/1.1\r\nhost: a\r\n\r\n");
+  EXPECT_TRUE(asker.read_until("dropped").starts_with("HTTP/1.1 500"));
+  upgraded.send("GET /upgrade HTTP/1.1\r\nhost: a\r\nconnection: upgrade\r\nupgrade: test\r\n\r\n");
+  EXPECT_TRUE(upgraded.read_until("\r\n\r\n").starts_with("HTTP/1.1 101"));
+  upgraded.send("input");
+  EXPECT_EQ(upgraded.read_to_close(), "<closed>");
+  EXPECT_TRUE(answers(bystander));
+  EXPECT_EQ(system_->find("n1/listener")->restarts, 0u);
+}
+
+TEST_F(ListenerTest, a_kill_closes_the_connections_but_not_the_port) {
+  RawPeer before(listener_->port());
+  EXPECT_TRUE(answers(before));
+  EXPECT_TRUE(system_->kill("n1/listener").ok());
+  EXPECT_EQ(before.read_to_close(), "<closed>");
+  RawPeer after(listener_->port());
+  EXPECT_TRUE(answers(after));
+  listener_->stop(Duration::zero());
+  Client client({.port = listener_->port(), .tls = false});
+  EXPECT_EQ(get(client, "/").status().code(), Code::unavailable);
+}
+
+TEST(Server, compresses_a_stream_for_clients_that_accept_it) {
+  std::string text;
+  for (int i = 0; i < 60'000; ++i) text += std::to_string(i * 7919);
+  TestServer test([&](Request&&, std::shared_ptr<Exchange> exchange) {
+    exchange->compress();
+    exchange->start(200, {});
+    for (size_t at = 0; at < text.size(); at += 10'000)
+      EXPECT_TRUE(exchange->write(Bytes::copy(text.substr(at, 10'000))));
+    exchange->finish();
+  });
+  Client client(test.client_options());
+  EXPECT_TRUE(get(client, "/")->body.view() == text);
+  const auto packed = client.send({.headers = {{"accept-encoding", "gzip"}}});
+  EXPECT_EQ(packed->headers.find("content-encoding"), "gzip");
+  EXPECT_TRUE(gunzip(packed->body.view(), text.size())->view() == text);
+}
+
+TEST(ClientService, a_kill_ends_the_calls_and_later_ones_work) {
+  std::promise<std::shared_ptr<Exchange>> held;
+  TestServer test([&](Request&& request, std::shared_ptr<Exchange> exchange) {
+    request.path == "/hold" ? held.set_value(exchange) : echo(std::move(request), exchange);
+  });
+  auto options = test.client_options();
+  options.loop = std::make_shared<IoLoop>();
+  ManualClock clock;
+  const auto system = System::create({.clock = &clock, .deterministic = true});
+  system->run({}, {client_service("clients", options.loop)});
+  system->run_ready();
+  Client client(options);
+  auto outcome = std::async([&] { return get(client, "/hold").status().code(); });
+  const auto exchange = held.get_future().get();
+  EXPECT_TRUE(system->kill("n1/clients").ok());
+  system->run_ready();
+  EXPECT_EQ(outcome.get(), Code::unavailable);
+  EXPECT_TRUE(get(client, "/").ok());
 }
 
 TEST(Server, answers_over_tls_and_knows_a_client_by_its_certificate) {

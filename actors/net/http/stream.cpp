@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/net/http/gzip.hpp"
 
 namespace shoal::http {
 namespace {
@@ -78,7 +77,31 @@ void Stream::respond(Response response) {
   wake();
 }
 
+void Stream::compress() {
+  if (gzip_ && !head_request_) deflation_ = std::make_unique<Deflation>();
+}
+
+bool Stream::write_compressed(std::string_view plain, bool last) {
+  auto packed = deflation_->add(plain, last);
+  if (!packed.ok()) return abort(), false;
+  if (packed->empty()) return true;
+  {
+    std::lock_guard lock(mutex_);
+    if (state_ != State::started || closed_) return false;
+    for (Bytes& buffer : *packed) {
+      buffered_ += buffer.size();
+      if (!buffer.empty()) chunks_.push_back(std::move(buffer));
+    }
+  }
+  wake();
+  return true;
+}
+
 void Stream::start(int status, Headers headers) {
+  if (deflation_) {
+    headers.add("content-encoding", "gzip");
+    headers.add("vary", "Accept-Encoding");
+  }
   const auto size = status == 101 ? std::nullopt : announced_size(headers);
   {
     std::lock_guard lock(mutex_);
@@ -101,14 +124,19 @@ bool Stream::write(Bytes chunk) {
       return false;
     }
     if (chunk.empty() || head_request_) return true;
-    buffered_ += chunk.size();
-    chunks_.push_back(std::move(chunk));
+    if (!deflation_) {
+      buffered_ += chunk.size();
+      chunks_.push_back(std::move(chunk));
+    }
   }
+  if (deflation_) return write_compressed(chunk.view(), false);
   wake();
   return true;
 }
 
 void Stream::finish() {
+  if (deflation_) write_compressed({}, true);
+  deflation_ = nullptr;
   {
     std::lock_guard lock(mutex_);
     if (state_ != State::started || closed_) return;
@@ -201,7 +229,10 @@ Bytes Stream::take(size_t bytes_max) {
     }
   }
   // Called later, because the protocol is still running this function.
-  if (drained) loop_->post(std::move(drained));
+  if (drained)
+    loop_->post([self = shared_from_this(), drained = std::move(drained)] {
+      if (!run_contained(drained).ok()) self->abort();
+    });
   return taken;
 }
 
@@ -238,7 +269,7 @@ void Stream::close() {
     drained.swap(on_drained_);
     input.swap(on_input_);
   }
-  for (auto& callback : callbacks) callback();
+  for (auto& callback : callbacks) (void)run_contained(callback);
 }
 
 }  // namespace shoal::http

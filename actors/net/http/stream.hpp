@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/net/http/exchange.hpp"
+#include "actors/net/http/gzip.hpp"
 #include "actors/runtime/services/io_loop.hpp"
 
 namespace shoal::http {
@@ -35,6 +36,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   std::shared_ptr<Exchange> caller_end();
 
   void respond(Response response) override;
+  void compress() override;
   void start(int status, Headers headers) override;
   bool write(Bytes chunk) override;
   void finish() override;
@@ -67,6 +69,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   void wake();
   void abandon();
   void pack(Response& response) const;
+  bool write_compressed(std::string_view plain, bool last);
 
   const std::shared_ptr<IoLoop> loop_;
   StreamHost* host_;  // used on the I/O thread only; null once closed
@@ -74,6 +77,7 @@ class Stream final : public Exchange, public std::enable_shared_from_this<Stream
   const bool gzip_;
   const bool head_request_;
   std::atomic<bool> input_held_ = false;
+  std::unique_ptr<Deflation> deflation_;  // used by the caller only
 
   mutable std::mutex mutex_;  // guards all members below
   State state_ = State::unanswered;

@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "actors/net/link/key_pin.hpp"
+#include "actors/runtime/services/thread.hpp"
 
 namespace shoal::link {
 namespace {
@@ -100,7 +101,8 @@ void Connection::read() {
         self->received_.resize(kept + size);
         if (error) return self->close(CloseReason::closed, text_of(error));
         self->heard_ = true;
-        self->parse();
+        if (const Status parsed = run_contained([&] { self->parse(); }); !parsed.ok())
+          return self->close(CloseReason::protocol, parsed.message());
         if (!self->closed_) self->read();
       });
 }

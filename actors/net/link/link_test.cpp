@@ -18,6 +18,7 @@
 
 #include "actors/net/link/hello.hpp"
 #include "actors/net/link/links.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "schema/base/metrics/metrics.hpp"
 #include "schema/base/random.hpp"
 
@@ -164,6 +165,40 @@ TEST(Link, idle_connections_do_not_keep_a_member_out) {
   p.b.links->remember(p.a.address());  // a does not know where b is, so only b can connect
   p.both_up("control");
   for (const int socket : idle) ::close(socket);
+}
+
+TEST(Link, killing_an_actor_of_the_links_reconnects_and_gives_no_evidence_of_death) {
+  Pair p;
+  p.open();
+  for (auto [node, other] : {std::pair(&p.a, &p.b), std::pair(&p.b, &p.a)}) {
+    const NodeName &name = node->options.name, &peer = other->options.name;
+    const auto system = System::create({.node = name, .clock = &system_clock()});
+    system->run({}, node->links->actors());
+    for (const std::string& path : {name + "/links/" + peer, name + "/peer-listener"}) {
+      while (system->find(path).value_or(ActorView()).state != ActorState::running) ::usleep(200);
+      ASSERT_TRUE(system->kill(path).ok());
+      EXPECT_TRUE(other->await("down " + name + " control")
+                      .starts_with("down " + name + " control closed"));
+      other->await("up " + name + " control");
+      p.both_up("control");
+    }
+    node->links->forget(peer);
+    while (system->find(name + "/links/" + peer)) ::usleep(200);
+    node->await("down " + peer + " control forgotten");
+    p.meet();
+    while (!system->find(name + "/links/" + peer)) ::usleep(200);
+    std::lock_guard lock(node->mutex);
+    node->notes.clear();
+  }
+}
+
+TEST(Link, an_exception_in_the_handler_of_a_frame_costs_one_connection) {
+  Pair p;
+  p.b.on_frame = [](const NodeName&, Frame) { throw std::runtime_error("broken"); };
+  p.open();
+  ASSERT_EQ(p.a.links->send("b", frame("x"), LinkClass::bulk), Sent::queued);
+  EXPECT_EQ(p.b.await("down "), "down a bulk protocol exception: broken");
+  p.b.await("up a bulk");
 }
 
 TEST(Link, frames_pass_both_ways_on_both_lanes) {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/net/link/node_key.hpp"
 #include "actors/net/link/suspicion.hpp"
@@ -17,6 +18,8 @@ class Registry;
 }
 
 namespace shoal {
+
+struct ActorSpec;
 
 struct LinkOptions {
   NodeName name;
@@ -50,6 +53,11 @@ struct LinkOptions {
 class RealLinks : public Links {
  public:
   virtual uint16_t port() const = 0;
+  // Returns the actors that supervise the links, which also work without them. Call it once.
+  //   peer-listener   owns the thread; its death closes all connections
+  //   links/PEER      its death closes the connections to that peer
+  // The port stays open, so that no peer takes this node for dead, and all reconnect at once.
+  virtual std::vector<ActorSpec> actors() = 0;
 };
 
 // Returns after the port was opened. The destructor closes all connections; no callbacks run after

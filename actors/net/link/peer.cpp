@@ -110,6 +110,16 @@ void Peer::forget() {
   }
 }
 
+void Peer::reconnect() {
+  for (auto lane : {LinkClass::control, LinkClass::bulk}) {
+    const auto connection = line(lane).lane.connection();
+    if (!connection) continue;
+    line(lane).lane.flush();  // the answer to the request that has asked for this
+    connection->close(Connection::CloseReason::closed, "its actor has restarted");
+  }
+  if (has_address()) connect_now();
+}
+
 void Peer::dial(LinkClass lane) {
   Line& l = line(lane);
   if (forgotten_ || l.lane.up() || !has_address()) return;

@@ -41,6 +41,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void set_address(const PeerAddress& address);
   void suggest(const PeerAddress& address);  // another place to try, besides the known address
   void forget();
+  void reconnect();  // closes both connections, as if they were lost
   // Whether a connection that this peer offers is to be adopted.
   bool accepts(LinkClass lane, const Connection& offered) const;
   // Uses a connection whose Hello was accepted.

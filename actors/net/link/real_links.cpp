@@ -1,21 +1,22 @@
 #include <algorithm>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl.hpp>
 #include <map>
 #include <mutex>
-#include <thread>
 
 #include "actors/net/link/handshake_slots.hpp"
 #include "actors/net/link/link_measures.hpp"
 #include "actors/net/link/peer.hpp"
+#include "actors/net/link/peer_actors.hpp"
 #include "actors/net/link/peer_discovery.hpp"
+#include "actors/runtime/services/service.hpp"
 
 namespace shoal {
 namespace link {
 namespace {
 
 constexpr size_t log_lines_per_second_max = 20;
+constexpr const char* client_prefix = "client/";  // no node has such a name
 
 // Allows at most `max` operations per second.
 class PerSecond {
@@ -33,24 +34,6 @@ class PerSecond {
   size_t max_;
   size_t used_ = 0;
   MonoTime begin_{};
-};
-
-// Lets a callback that may outlive the links post a job to their thread.
-class JobGate {
- public:
-  explicit JobGate(asio::io_context& io) : io_(&io) {}
-  void post(std::function<void()> job) {
-    std::lock_guard lock(mutex_);
-    if (io_) asio::post(*io_, std::move(job));
-  }
-  void close() {
-    std::lock_guard lock(mutex_);
-    io_ = nullptr;
-  }
-
- private:
-  std::mutex mutex_;
-  asio::io_context* io_;
 };
 
 void use_key(asio::ssl::context& tls, const NodeKey& key) {
@@ -79,6 +62,7 @@ class Impl final : public RealLinks {
   void open();
 
   uint16_t port() const override { return port_; }
+  std::vector<ActorSpec> actors() override;
   void remember(const PeerAddress& peer) override;
   void suggest(const PeerAddress& place) override;
   void forget(const NodeName& peer) override;
@@ -109,6 +93,8 @@ class Impl final : public RealLinks {
   }
   void found(const PeerAddress& at);
   std::shared_ptr<Peer> find(const NodeName& name) const;
+  std::map<NodeName, std::shared_ptr<Peer>> all_peers() const;
+  void close_connections();
   std::shared_ptr<Peer> obtain(const NodeName& name);
   LinkCallbacks client_callbacks();
   void welcome_client(const Guest& guest);
@@ -127,8 +113,10 @@ class Impl final : public RealLinks {
   const LinkCallbacks client_callbacks_{client_callbacks()};
   size_t clients_ = 0;
   uint64_t next_client_ = 1;
-  asio::io_context io_{1};
-  const std::shared_ptr<JobGate> gate_ = std::make_shared<JobGate>(io_);
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
+  asio::io_context& io_ = loop_->context();
+  const std::shared_ptr<JobGate> gate_ = std::make_shared<JobGate>(*loop_);
+  std::shared_ptr<PeerActors> peer_actors_;  // null until actors() is called
   asio::ssl::context server_tls_;
   asio::ssl::context client_tls_;
   Tcp::acceptor acceptor_;
@@ -142,18 +130,36 @@ class Impl final : public RealLinks {
   mutable std::mutex mutex_;
   std::map<NodeName, std::shared_ptr<Peer>> peers_;
   bool ending_ = false;
-  std::thread thread_;
+  bool accepting_ = false;
 };
 
 void Impl::open() {
   use_key(server_tls_, options_.key);
   use_key(client_tls_, options_.key);
   if (!options_.client) listen();
-  thread_ = std::thread([this] {
-    auto work = asio::make_work_guard(io_);
-    io_.run();
+  loop_->run_in_thread("links");
+}
+
+std::vector<ActorSpec> Impl::actors() {
+  const auto reset = [this, gate = gate_] { gate->post([this] { close_connections(); }); };
+  const auto reconnect = [this](const NodeName& name) {
+    if (const auto peer = find(name)) peer->reconnect();
+  };
+  auto peer_actors = std::make_shared<PeerActors>(gate_, reconnect);
+  loop_->post([this, peer_actors] {
+    peer_actors_ = peer_actors;
+    for (const auto& [name, peer] : all_peers())
+      if (!name.starts_with(client_prefix)) peer_actors_->add(name);
   });
-  pthread_setname_np(thread_.native_handle(), "links");
+  return {loop_service("peer-listener", "PeerListener", loop_, reset).on(Scheduler::consensus),
+          peer_actors->tree().on(Scheduler::consensus)};
+}
+
+void Impl::close_connections() {
+  for (const auto& [guest, slot] : strangers_)
+    guest->close(Connection::CloseReason::local, "the listener has restarted");
+  for (const auto& [name, peer] : all_peers()) peer->reconnect();
+  if (!options_.client) accept();
 }
 
 void Impl::listen() {
@@ -181,8 +187,7 @@ LinkCallbacks Impl::client_callbacks() {
 
 Impl::~Impl() {
   gate_->close();
-  if (!thread_.joinable()) return;
-  asio::post(io_, [this] {
+  loop_->call([this] {
     ending_ = true;
     boost::system::error_code ignored;
     acceptor_.close(ignored);
@@ -197,9 +202,8 @@ Impl::~Impl() {
       peers.swap(peers_);
     }
     for (auto& [name, peer] : peers) peer->forget();
-    asio::post(io_, [this] { io_.stop(); });
   });
-  thread_.join();
+  loop_->stop();
 }
 
 void Impl::log(const std::string& line) {
@@ -212,7 +216,13 @@ std::shared_ptr<Peer> Impl::find(const NodeName& name) const {
   return at == peers_.end() ? nullptr : at->second;
 }
 
+std::map<NodeName, std::shared_ptr<Peer>> Impl::all_peers() const {
+  std::lock_guard lock(mutex_);
+  return peers_;
+}
+
 std::shared_ptr<Peer> Impl::obtain(const NodeName& name) {
+  if (peer_actors_) peer_actors_->add(name);
   std::lock_guard lock(mutex_);
   auto& peer = peers_[name];
   if (!peer) peer = std::make_shared<Peer>(context(), name);
@@ -254,17 +264,13 @@ void Impl::forget(const NodeName& name) {
       peers_.erase(name);
     }
     peer->forget();
+    if (peer_actors_) peer_actors_->remove(name);
   });
 }
 
 void Impl::beats_began() {
   asio::post(io_, [this] {
-    std::map<NodeName, std::shared_ptr<Peer>> peers;
-    {
-      std::lock_guard lock(mutex_);
-      peers = peers_;
-    }
-    for (auto& [name, peer] : peers) peer->beats_began();
+    for (const auto& [name, peer] : all_peers()) peer->beats_began();
   });
 }
 
@@ -303,7 +309,9 @@ void Impl::respond(const NodeName& name, const Frame& request, Result<Bytes> ans
 }
 
 void Impl::accept() {
+  if (std::exchange(accepting_, true)) return;
   acceptor_.async_accept([this](boost::system::error_code error, Tcp::socket socket) {
+    accepting_ = false;
     if (ending_) return;
     if (!error) {
       receive(std::move(socket));
@@ -393,7 +401,7 @@ void Impl::welcome_client(const Guest& guest) {
   guest->write(Wire::answer, encode(Answer(Welcome{})));
   strangers_.erase(guest);
   ++clients_;
-  const NodeName name = "client/" + std::to_string(next_client_++);
+  const NodeName name = client_prefix + std::to_string(next_client_++);
   auto client = std::make_shared<Peer>(
       PeerContext{io_, client_tls_, options_, client_callbacks_, system_clock(), {}, {}}, name);
   {

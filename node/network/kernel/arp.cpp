@@ -2,12 +2,13 @@
 
 #include <netinet/if_ether.h>
 #include <netpacket/packet.h>
-#include <poll.h>
-#include <sys/eventfd.h>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <mutex>
-#include <thread>
 
+#include "actors/runtime/services/io_loop.hpp"
 #include "node/network/kernel/netlink.hpp"
 
 namespace shoal::network {
@@ -34,22 +35,23 @@ class PacketResponder final : public ArpResponder {
               .sll_protocol = htons(ETH_P_ARP),
               .sll_ifindex = int(interface.index),
               .sll_halen = ETH_ALEN} {}
-  ~PacketResponder() override { eventfd_write(stop_.fd, 1); }
+  ~PacketResponder() override {
+    loop_.call([this] {
+      ending_ = true;
+      timer_.cancel();
+      packets_.release();
+    });
+    loop_.stop();
+  }
 
   Status listen() {
-    if (stop_.fd < 0 || socket_.fd < 0 ||
+    if (socket_.fd < 0 ||
         bind(socket_.fd, reinterpret_cast<const sockaddr*>(&link_), sizeof link_) != 0)
       return outcome(errno, "listen for ARP requests");
-    thread_ = std::jthread([this] {
-      pollfd waits[] = {{stop_.fd, POLLIN}, {socket_.fd, POLLIN}};
-      auto due = std::chrono::steady_clock::now();
-      while (waits[0].revents == 0) {
-        for (int i = 0; i < packets_at_once_max && receive();) ++i;
-        const auto now = std::chrono::steady_clock::now();
-        if (now >= due) probe(), due = now + probe_every;
-        poll(waits, 2, int(std::chrono::ceil<std::chrono::milliseconds>(due - now).count()));
-      }
-    });
+    packets_.assign(socket_.fd);
+    loop_.post([this] { receive_all(); });
+    loop_.post([this] { probe_regularly(); });
+    loop_.run_in_thread("arp");
     return {};
   }
 
@@ -75,6 +77,21 @@ class PacketResponder final : public ArpResponder {
   }
 
  private:
+  void receive_all() {
+    if (ending_) return;
+    int received = 0;
+    while (received < packets_at_once_max && receive()) ++received;
+    if (received == packets_at_once_max) return loop_.post([this] { receive_all(); });
+    packets_.async_wait(packets_.wait_read, [this](auto) { receive_all(); });
+  }
+
+  void probe_regularly() {
+    if (ending_) return;
+    probe();
+    timer_.expires_after(probe_every);
+    timer_.async_wait([this](auto) { probe_regularly(); });
+  }
+
   static uint32_t read_ip(const uint8_t* bytes) {
     return Payload{{reinterpret_cast<const char*>(bytes), 4}}.big_endian();
   }
@@ -135,12 +152,14 @@ class PacketResponder final : public ArpResponder {
   const std::function<void()> on_change_;
   const std::string mac_;
   const sockaddr_ll link_;
-  const OwnedFd stop_{eventfd(0, EFD_CLOEXEC)};
   const OwnedFd socket_{socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   std::mutex mutex_;
   std::set<uint32_t> addresses_, yielded_;
   std::map<uint32_t, WatchedMachine> watched_;
-  std::jthread thread_;
+  bool ending_ = false;  // used on the loop
+  IoLoop loop_;
+  boost::asio::posix::stream_descriptor packets_{loop_.context()};  // socket_, without owning it
+  boost::asio::steady_timer timer_{loop_.context()};
 };
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include "actors/apiserver/audit/log/audit_log.hpp"
 
 #include "actors/net/http/exchange.hpp"
+#include "actors/runtime/services/service.hpp"
+#include "schema/actor/blocking.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::api {
@@ -27,45 +29,64 @@ AuditLog::AuditLog(Setup setup, RotatingFile file)
       dropped_(setup_.metrics
                    ->counters("apiserver_audit_error_total",
                               "Audit events that were lost, by the part that lost them", {"plugin"})
-                   .with({"log"})),
-      thread_([this] { run(); }) {}
+                   .with({"log"})) {}
 
 AuditLog::~AuditLog() {
-  {
-    std::lock_guard lock(mutex_);
-    stopping_ = true;
+  write(queue_);
+}
+
+class AuditLog::Writing final : public Service {
+ public:
+  Writing(std::shared_ptr<AuditLog> log, Context& context) : log_(std::move(log)) {
+    std::lock_guard lock(log_->mutex_);
+    log_->actor_ = context.reentry();
+    log_->pool_ = &context.blocking_pool();
+    log_->reopen_ = context.generation() > 1;
+    log_->write_soon();
   }
-  changed_.notify_one();
-  thread_.join();
+  ~Writing() override {
+    std::lock_guard lock(log_->mutex_);
+    log_->pool_ = nullptr;
+  }
+
+ private:
+  const std::shared_ptr<AuditLog> log_;
+};
+
+ActorSpec AuditLog::actor(std::string id) {
+  return service(std::move(id), "AuditLog",
+                 [self = shared_from_this()](Context& context) -> Result<std::unique_ptr<Service>> {
+                   return std::unique_ptr<Service>(std::make_unique<Writing>(self, context));
+                 });
 }
 
 void AuditLog::add(AuditEvent event) {
   const size_t bytes = bytes_of(event);
-  {
-    std::lock_guard lock(mutex_);
-    if (queue_.size() >= audit_events_max || queued_bytes_ + bytes > audit_bytes_max) {
-      dropped_.add();
-      return;
-    }
-    queued_bytes_ += bytes;
-    queue_.push_back(std::move(event));
-  }
-  changed_.notify_one();
+  std::lock_guard lock(mutex_);
+  if (queue_.size() >= audit_events_max || queued_bytes_ + bytes > audit_bytes_max)
+    return dropped_.add();
+  queued_bytes_ += bytes;
+  queue_.push_back(std::move(event));
+  write_soon();
 }
 
-void AuditLog::run() {
+// Needs the lock.
+void AuditLog::write_soon() {
+  if (!pool_ || write_posted_) return;
+  const ActorScope scope(actor_);
+  const auto job = [self = shared_from_this()] { self->write_queue(); };
+  write_posted_ = pool_->post({"audit-log", "audit-log"}, job).ok();
+}
+
+void AuditLog::write_queue() {
   std::unique_lock lock(mutex_);
-  while (true) {
-    changed_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
-    if (queue_.empty()) return;
-    std::deque<AuditEvent> events;
-    events.swap(queue_);
-    queued_bytes_ = 0;
-    lock.unlock();
-    write(events);
-    events.clear();
-    lock.lock();
-  }
+  const auto events = std::exchange(queue_, {});
+  queued_bytes_ = 0;
+  write_posted_ = false;
+  const bool reopen = std::exchange(reopen_, false);
+  lock.unlock();
+  if (reopen) file_.close();
+  write(events);
 }
 
 void AuditLog::report(const Status& failure) {

@@ -1,18 +1,17 @@
 #pragma once
-// AuditLog records requests in a file, as its policy says. Its own thread prints and writes the
-// events. Requests never wait for it: if the queue is full, events are dropped and counted. Thread
-// safe.
+// AuditLog records requests in a file, as its policy says. While its actor runs, the events are
+// printed and written in the blocking pool. Requests never wait for that: if the queue is full,
+// events are dropped and counted. Thread safe.
 
-#include <condition_variable>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 
 #include "actors/apiserver/audit/event.hpp"
 #include "actors/apiserver/audit/log/rotating_file.hpp"
+#include "schema/actor/actor_spec.hpp"
 
 namespace shoal::http {
 class Exchange;
@@ -45,6 +44,8 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   // Fails if the file cannot be written.
   static Result<std::shared_ptr<AuditLog>> open(Setup setup);
   ~AuditLog();  // writes what is in the queue
+  // Each incarnation opens the file anew. Events wait in the queue between two incarnations.
+  ActorSpec actor(std::string id);
 
   struct Facts {
     std::string id;       // the answer carries it as Audit-Id
@@ -58,21 +59,25 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
 
  private:
   AuditLog(Setup setup, RotatingFile file);
-  void run();
+  class Writing;
+  void write_soon();
+  void write_queue();
   void write(const std::deque<AuditEvent>& events);
   void report(const Status& failure);
 
   const Setup setup_;
-  RotatingFile file_;       // of the thread
-  MonoTime quiet_until_{};  // of the thread
+  // Only the jobs in the pool use these two, one job at a time.
+  RotatingFile file_;
+  MonoTime quiet_until_{};
   metrics::Counter& written_;
   metrics::Counter& dropped_;
   std::mutex mutex_;
-  std::condition_variable changed_;
   std::deque<AuditEvent> queue_;
   size_t queued_bytes_ = 0;
-  bool stopping_ = false;
-  std::thread thread_;
+  Reentry actor_;
+  BlockingPool* pool_ = nullptr;  // null between two incarnations
+  bool write_posted_ = false;
+  bool reopen_ = false;
 };
 
 }  // namespace shoal::api

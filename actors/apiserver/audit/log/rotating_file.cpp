@@ -51,7 +51,12 @@ RotatingFile::RotatingFile(RotatingFile&& other) noexcept
       size_(other.size_) {}
 
 RotatingFile::~RotatingFile() {
-  if (file_ > STDERR_FILENO) close(file_);
+  close();
+}
+
+void RotatingFile::close() {
+  if (file_ > STDERR_FILENO) ::close(file_);
+  file_ = -1;
 }
 
 Status RotatingFile::reopen() {
@@ -81,7 +86,7 @@ Status RotatingFile::append(std::string_view lines, WallTime now) {
 }
 
 Status RotatingFile::rotate(WallTime now) {
-  close(std::exchange(file_, -1));
+  close();
   const fs::path backup = backup_name(settings_.path, now);
   if (std::rename(settings_.path.c_str(), backup.c_str()) != 0) return file_error(backup);
   remove_old_backups(now);

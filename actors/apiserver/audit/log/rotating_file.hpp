@@ -26,6 +26,7 @@ class RotatingFile {
 
   // `lines` are complete lines; they stay together. Backups are named after the time.
   Status append(std::string_view lines, WallTime now);
+  void close();  // the next append() opens the file again
 
  private:
   explicit RotatingFile(Settings settings) : settings_(std::move(settings)) {}

@@ -3,7 +3,6 @@
 #include <atomic>
 
 #include "actors/net/client/client.hpp"
-#include "actors/runtime/services/io_loop.hpp"
 #include "actors/writes/webhook/client/response_text.hpp"
 
 namespace shoal::webhook {
@@ -57,13 +56,11 @@ struct WebhookClient::Server {
   uint64_t last_used = 0;
 };
 
-WebhookClient::WebhookClient(std::function<objects::View()> view, OnFailed on_failed)
-    : view_(std::move(view)), on_failed_(std::move(on_failed)), loop_(std::make_shared<IoLoop>()) {}
+WebhookClient::WebhookClient(std::function<objects::View()> view, OnFailed on_failed,
+                             std::shared_ptr<IoLoop> loop)
+    : view_(std::move(view)), on_failed_(std::move(on_failed)), loop_(std::move(loop)) {}
 
-WebhookClient::~WebhookClient() {
-  servers_.clear();
-  loop_->stop();
-}
+WebhookClient::~WebhookClient() = default;
 
 // Connections that are in use stay open, so there can be a few more than the limit.
 void WebhookClient::close_idle_server() {
@@ -82,7 +79,6 @@ WebhookClient::Server& WebhookClient::server(const Destination& destination,
                           destination.server_name + " " + ca_pem;
   auto found = servers_.find(key);
   if (found == servers_.end()) {
-    if (!std::exchange(started_, true)) loop_->run_in_thread("webhooks");
     close_idle_server();
     auto made = std::make_unique<Server>(options_for(destination, ca_pem, loop_));
     found = servers_.emplace(key, std::move(made)).first;

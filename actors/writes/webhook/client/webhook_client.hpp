@@ -26,8 +26,10 @@ class WebhookClient final : public WebhookDispatcher {
  public:
   // Gets the URL and the reason of each call that fails. Called on any thread.
   using OnFailed = std::function<void(const std::string& url, const std::string& why)>;
-  // `view` returns the newest state, which contains the endpoints of Services.
-  WebhookClient(std::function<objects::View()> view, OnFailed on_failed);
+  // `view` returns the newest state, which contains the endpoints of Services. `loop` is supervised
+  // by http::client_service().
+  WebhookClient(std::function<objects::View()> view, OnFailed on_failed,
+                std::shared_ptr<IoLoop> loop);
   ~WebhookClient() override;  // ends calls that have no answer yet
   void ask(Question question, std::function<void(Response)> done) override;
 
@@ -40,7 +42,6 @@ class WebhookClient final : public WebhookDispatcher {
   const OnFailed on_failed_;
   const std::shared_ptr<IoLoop> loop_;
   std::mutex mutex_;
-  bool started_ = false;  // the thread of the loop; clusters without webhooks do not need it
   std::map<std::string, std::unique_ptr<Server>> servers_;  // by address, name and CA
   uint64_t asked_ = 0;
   std::shared_ptr<std::atomic<size_t>> under_way_ = std::make_shared<std::atomic<size_t>>(0);

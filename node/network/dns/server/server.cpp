@@ -1,7 +1,5 @@
 #include "node/network/dns/server/server.hpp"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -14,8 +12,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 #include <mutex>
-#include <thread>
 
+#include "actors/runtime/services/io_loop.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::dns {
@@ -105,18 +103,21 @@ class AsioServer final : public Server {
  public:
   AsioServer(uint32_t ip, std::shared_ptr<network::KeptSockets> sockets)
       : address_(asio::ip::address_v4(ip)), sockets_(std::move(sockets)), zone_(ip) {}
-  ~AsioServer() override { io_.stop(); }
+  ~AsioServer() override {
+    loop_.call([this] { ending_ = true; });
+    loop_.stop();
+  }
 
   Status listen() override {
     std::lock_guard lock(mutex_);
-    if (thread_.joinable()) return {};
+    if (listening_) return {};
     SHOAL_TRY(open(datagrams_, udp::v4()));
     SHOAL_TRY(open(acceptor_, tcp::v4()));
     datagrams_.non_blocking(true);
-    spawn(receive_datagrams());
-    spawn(accept_connections());
-    thread_ = std::jthread([this] { io_.run(); });
-    pthread_setname_np(thread_.native_handle(), "shoal-dns-io");
+    spawn_essential(receive_datagrams());
+    spawn_essential(accept_connections());
+    loop_.run_in_thread("dns");
+    listening_ = true;
     return {};
   }
 
@@ -151,6 +152,13 @@ class AsioServer final : public Server {
 
   // An exception ends only this coroutine.
   void spawn(awaitable<void> work) { asio::co_spawn(io_, std::move(work), asio::detached); }
+
+  // An exception ends the actor that has started the server.
+  void spawn_essential(awaitable<void> work) {
+    asio::co_spawn(io_, std::move(work), [](const std::exception_ptr& error) {
+      if (error) std::rethrow_exception(error);
+    });
+  }
 
   // Returns null if a limit is reached.
   Slot reserve(const asio::ip::address& client) {
@@ -224,7 +232,7 @@ class AsioServer final : public Server {
 
   awaitable<void> receive_datagrams() {
     std::string buffer(datagram_bytes_max, '\0');
-    for (;;) {
+    while (!ending_) {
       udp::endpoint client;
       error_code error;
       const size_t size = co_await datagrams_.async_receive_from(
@@ -240,7 +248,7 @@ class AsioServer final : public Server {
 
   awaitable<void> serve_connection(tcp::socket socket, Slot slot) {
     socket.set_option(tcp::no_delay(true));
-    for (;;) {
+    while (!ending_) {
       const auto deadline = close_after(socket, client_timeout);
       std::string message = co_await read_message(socket);
       auto request = look_up(std::move(message), true);
@@ -251,7 +259,7 @@ class AsioServer final : public Server {
   }
 
   awaitable<void> accept_connections() {
-    for (;;) {
+    while (!ending_) {
       tcp::socket socket(io_);
       tcp::endpoint client;
       error_code error;
@@ -272,10 +280,12 @@ class AsioServer final : public Server {
   std::vector<asio::ip::address> upstreams_;
   Random random_{entropy()};
   std::multiset<asio::ip::address> pending_;  // outlives the coroutines in io_
-  asio::io_context io_{1};
+  bool listening_ = false;
+  bool ending_ = false;  // used on the loop
+  IoLoop loop_;
+  asio::io_context& io_ = loop_.context();
   udp::socket datagrams_{io_};
   tcp::acceptor acceptor_{io_};
-  std::jthread thread_;
 };
 
 }  // namespace
