@@ -18,17 +18,16 @@ Counts* run = nullptr;
 
 TEST(SlowWatch, reads_each_change_once_and_in_several_messages) {
   const auto& kind = objects::View::kind_of<core::ConfigMap>();
-  const ControllerRow row{
-      .name = "slow",
-      .primaries = {&kind},
-      .watches = {watch<core::ConfigMap>([](const auto&, const auto&, auto&) {
-        ++run->enqueues;
-        run->world->clock().advance(60ms);
-      })},
-      .reconciliation = [](const objects::View&, const ObjectName&, const Inputs&) {
-        run->enqueues_before_reconciles.push_back(run->enqueues);
-        return objects::Plan();
-      }};
+  const ControllerRow row{.name = "slow",
+                          .primaries = {&kind},
+                          .watches = {watch<core::ConfigMap>([](const auto&, const auto&, auto&) {
+                            ++run->enqueues;
+                            run->world->clock().advance(60ms);
+                          })},
+                          .reconcile = [](const objects::View&, const ObjectName&, const Inputs&) {
+                            run->enqueues_before_reconciles.push_back(run->enqueues);
+                            return objects::Plan();
+                          }};
   testing::World world({&row, 1});
   Counts own{&world};
   run = &own;
