@@ -28,7 +28,7 @@ from story_cluster import ROOT, SHOAL, Cluster, EdgeCluster, LeaderKills
 
 HERE = pathlib.Path(__file__).resolve().parent
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
-# Where the name of this run's cluster is kept between up, run and down: others may run beside it.
+# Keeps the name of this run's cluster between `up`, `run` and `down`, because other clusters may exist.
 CLUSTER_FILE = pathlib.Path(os.environ.get("CLUSTER_FILE", "/tmp/shoal-clients.name"))
 PROGRAMS = os.environ.get("PROGRAMS", "")  # a folder with clients that were built, such as client_go
 AGAIN_FOR_S = 60
@@ -42,7 +42,7 @@ MASKS = {
     "HASH": r"[a-z0-9]+",
     "ANY": r".*",
 }
-REWRITTEN = ("UID", "TIME", "IP")  # masks that can be told from the text alone
+REWRITTEN = ("UID", "TIME", "IP")  # masks that can be recognized from the text alone
 # client-go logs this when a program ends a watch in the moment in which an event arrives.
 CANCELLED_WATCH = re.compile(r"I\d{4} .* reflector\.go.*watch ended with error.*context canceled")
 
@@ -91,7 +91,7 @@ def fits(expected, printed):
 
 
 def printed_lines(output):
-    """The lines to compare. An empty line ends a block, so one that is printed is shown as a dot."""
+    """Returns the lines to compare. An empty line would end a block, so it is replaced by a dot."""
     lines = output.rstrip("\n").splitlines()
     if "error: timed out waiting" in output:  # kubectl may also log that its own deadline has ended the watch
         lines = [line for line in lines if "watch ended with error" not in line]
@@ -136,7 +136,7 @@ def render(steps):
 
 
 class Session:
-    """The environment of a story: programs, and a kubeconfig of its own that leads to one node."""
+    """The environment of a story: its programs, and its own kubeconfig for one node."""
 
     def __init__(self, cluster, folder, story):
         self.folder = folder
@@ -203,7 +203,7 @@ def tell_in_own_cluster(runtime, stories):
 
 
 def tell_while_leaders_die(stories):
-    """The clients must not notice, other than by a delay."""
+    """Runs the stories while the leader is killed repeatedly. Clients must notice nothing but a delay."""
     cluster = Cluster(f"kills-{secrets.token_hex(3)}")
     failed = cluster.up()
     kills = LeaderKills(cluster)
@@ -234,7 +234,7 @@ def start_cluster():
     if subprocess.call([ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL) != 0:
         print("The stories need kubectl, and tools/kubectl could not fetch it.")
         return 1
-    if CLUSTER_FILE.exists():  # of a run that was cut short
+    if CLUSTER_FILE.exists():  # left by an interrupted run
         stop_cluster()
     CLUSTER_FILE.write_text(f"clients-{secrets.token_hex(3)}")
     return shared_cluster().up()

@@ -1,4 +1,4 @@
-"""The notation of stories itself: what fits, what does not, and that a story survives being written again."""
+"""Tests the notation of stories: which output matches, and that parsing and rendering a story preserves it."""
 import unittest
 
 from client_story import fits, parse, printed_lines, render
@@ -17,7 +17,7 @@ exit 1
 
 
 class Stories(unittest.TestCase):
-    def test_a_story_survives_being_written_again(self):
+    def test_a_story_survives_a_round_trip(self):
         self.assertEqual(STORY, render(parse(STORY)))
 
     def test_blocks_and_patience(self):
@@ -26,13 +26,13 @@ class Stories(unittest.TestCase):
         self.assertEqual((False, True), (first.patient, second.patient))
         self.assertEqual(["exit 1"], second.expected)
 
-    def test_masks_stand_for_what_they_say(self):
+    def test_masks_match_only_their_kind_of_value(self):
         self.assertTrue(fits(["a      <AGE>"], ["a  5m3s"]))
         self.assertFalse(fits(["a <AGE>"], ["a five"]))
         self.assertTrue(fits(["web-<HASH>-<HASH> 1/1"], ["web-7f9c-x2x4z   1/1"]))
         self.assertFalse(fits(["a", "b"], ["a"]))
 
-    def test_letters_of_patterns_are_letters(self):
+    def test_expected_text_is_not_a_regular_expression(self):
         self.assertFalse(fits(["a.b"], ["axb"]))
 
     def test_a_cancelled_watch_in_the_log_of_a_client_is_left_out(self):

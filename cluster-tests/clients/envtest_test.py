@@ -99,7 +99,7 @@ class Environment(unittest.TestCase):
         return server
 
     def wait_for(self, process, condition):
-        """Until the condition holds. Fails at once if the process ends."""
+        """Waits until the condition holds. Fails at once if the process exits."""
         def holds():
             if process.poll() is not None:
                 log = "".join(file.read_text() for file in self.folder.glob("*.log"))
@@ -116,7 +116,8 @@ class Environment(unittest.TestCase):
         return time.monotonic() - began
 
     def status(self, url):
-        """Without credentials; any certificate will do, as for the health check of envtest."""
+        """Returns the HTTP status of a URL. Like envtest's health check, it sends no credentials and accepts any
+        certificate."""
         try:
             return urllib.request.urlopen(url, timeout=1,
                                           context=ssl._create_unverified_context()).status
@@ -126,7 +127,7 @@ class Environment(unittest.TestCase):
             return 0
 
     def ask(self, method, path, body=None):
-        """As the administrator. Returns the status and the object."""
+        """Sends a request as the administrator. Returns the status and the object."""
         context = ssl.create_default_context(cafile=self.folder / "apiserver.crt")
         context.load_cert_chain(self.folder / "admin.crt", self.folder / "admin.key")
         request = urllib.request.Request(self.url + path, method=method,
