@@ -1,107 +1,113 @@
-// shoald: one node of a shoal cluster. assembly/tree.cpp defines its parts.
+// shoald: one node of a shoal cluster. services/services.cpp lists its parts.
 
 #include <signal.h>
 #include <sys/stat.h>
 
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <string>
 #include <vector>
 
 #include "node/agent/eviction/shutdown.hpp"
-#include "node/assembly/fsync.hpp"
-#include "node/assembly/node.hpp"
-#include "node/assembly/witness.hpp"
+#include "node/daemon/fsync.hpp"
+#include "node/daemon/real_environment.hpp"
 #include "node/guard/decide.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/options/options.hpp"
+#include "node/services/node.hpp"
 #include "schema/base/log/logging.hpp"
 
+namespace shoal::node {
 namespace {
 
-int fail(const shoal::Status& status) {
+int fail(const Status& status) {
   std::fprintf(stderr, "shoald: %s\n", status.message().c_str());
   // With exit code 1, the guard starts shoald again. Used for errors that may disappear, such as a
   // full disk.
   switch (status.code()) {
-    case shoal::Code::internal:
-    case shoal::Code::unavailable:
-    case shoal::Code::too_many_requests:
-    case shoal::Code::timeout:
+    case Code::internal:
+    case Code::unavailable:
+    case Code::too_many_requests:
+    case Code::timeout:
       return 1;
     default:
-      return shoal::guard::do_not_restart;
+      return guard::do_not_restart;
   }
 }
 
-// Blocks until the process receives a signal to stop, and returns it.
-int wait_for_end(const sigset_t& signals) {
-  int signal = 0;
-  while (sigwait(&signals, &signal) != 0) {
-  }
-  return signal;
-}
-
-// Runs a node or a witness until the process receives a signal to stop.
-template <class T, class Say>
-int serve(const shoal::node::Options& options, const sigset_t& signals, Say say) {
-  auto served = T::start(options);
-  if (!served.ok()) return fail(served.status());
-  shoal::node::log_event(shoal::node::Severity::info, say(**served));
-  [[maybe_unused]] const int signal = wait_for_end(signals);
-  if constexpr (std::is_same_v<T, shoal::node::Node>)
-    if (signal == SIGPWR) (*served)->stop_pods();
-  (*served)->stop();
-  return 0;
-}
-
-int run(int argc, char** argv) {
-  auto invocation = shoal::node::parse(std::vector<std::string>(argv + 1, argv + argc));
-  if (!invocation.ok()) return fail(invocation.status());
-  if (invocation->act == shoal::node::Invocation::Act::print) {
-    std::fputs(invocation->text.c_str(), stdout);
-    return 0;
-  }
-  umask(077);
+// Call this before any thread is created, so that only wait_for_signal() receives them.
+sigset_t block_stop_signals() {
   signal(SIGPIPE, SIG_IGN);
-  // Signals are blocked before any thread is created, so that only wait_for_end() receives them.
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
   sigaddset(&signals, SIGPWR);  // the machine shuts down
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  return signals;
+}
 
-  auto& options = invocation->options;
-  if (const auto usable = shoal::node::settle_runtime(options); !usable.ok()) return fail(usable);
-  if (!options.no_guard && !shoal::node::under_guard())
-    return fail(shoal::node::exec_under_guard(options.data_dir, argc, argv));
-  shoal::node::replace_lost_guard(options.data_dir, argc, argv);
+int wait_for_signal(const sigset_t& signals) {
+  int signal = 0;
+  while (sigwait(&signals, &signal) != 0) {
+  }
+  return signal;
+}
 
-  using namespace shoal::node;
-  announce_shutdown_time(shoal::agent::shutdown_time_max(options.resources.shutdown_grace_max));
-  if (options.unsafe_no_fsync) {
+void prepare_machine(Options& options) {
+  announce_shutdown_time(agent::shutdown_time_max(options.resources.shutdown_grace_max));
+  if (options.unsafe_no_fsync)
     if (auto skipped = skip_fsync(); !skipped.ok())
-      log_event(Severity::warning,
-                "event=fsync_not_skipped reason=" + quoted_text(skipped.message()));
+      log_warning("fsync_not_skipped", {{"reason", skipped.message()}});
+  if (options.witness) return;
+  stop_pod_that_fills_disk(options);
+  give_up_taken_kubelet_port(options);
+}
+
+// Runs the node until the process receives one of the signals.
+Status serve(const Options& options, const sigset_t& signals) {
+  RealEnvironment environment(options);
+  SHOAL_ASSIGN(const auto node, Node::start(options, environment));
+  if (options.witness)
+    log_info("witnessing", {{"node", options.name}});
+  else
+    log_info("serving", {{"node", options.name},
+                         {"api", Endpoint{options.listen_api.host, node->api_port()}.to_string()}});
+  const int signal = wait_for_signal(signals);
+  log_info("stopping", {{"signal", std::string("SIG") + sigabbrev_np(signal)}});
+  if (signal == SIGPWR) node->stop_pods();
+  node->stop();
+  return {};
+}
+
+Status run(int argc, char** argv) {
+  SHOAL_ASSIGN(auto invocation, parse(std::vector<std::string>(argv + 1, argv + argc)));
+  if (invocation.act == Invocation::Act::print) {
+    std::fputs(invocation.text.c_str(), stdout);
+    return {};
   }
-  if (options.witness) {
-    return serve<Witness>(options, signals,
-                          [&](const Witness&) { return "event=witnessing node=" + options.name; });
-  }
-  return serve<Node>(options, signals, [&](const Node& node) {
-    return "event=serving node=" + options.name + " api=" + options.listen_api.host + ":" +
-           std::to_string(node.api_port());
-  });
+  Options& options = invocation.options;
+  umask(077);
+  const sigset_t signals = block_stop_signals();
+  SHOAL_TRY(settle_runtime(options));
+  if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
+  replace_lost_guard(options.data_dir, argc, argv);
+  log_to_stderr(options.log_level);
+  log_restarts(options.data_dir);
+  prepare_machine(options);
+  return serve(options, signals);
 }
 
 }  // namespace
+}  // namespace shoal::node
 
 // Static objects are not destroyed: RocksDB's wait for its background threads, which may never end
 // after the disk was full.
 int main(int argc, char** argv) {
-  const int code = run(argc, argv);
+  const shoal::Status status = shoal::node::run(argc, argv);
+  shoal::flush_log();
+  const int code = status.ok() ? 0 : shoal::node::fail(status);
   std::fflush(nullptr);
-  shoal::node::flush_log();
   std::_Exit(code);
 }

@@ -29,9 +29,8 @@ struct Joining : Three {
   }
   // Returns the member that the leader asked to send the snapshot.
   std::string delegate() {
-    for (auto* machine : {&m1, &m2, &m3})
-      for (const char* name : {"n1", "n2", "n3"})
-        if (machine->reported(std::string(name) + " is asked to send the state to n4")) return name;
+    for (const std::string name : {"n1", "n2", "n3"})
+      if (m1.reported("event=snapshot_delegated from=" + name + " to=n4")) return name;
     return "";
   }
 };
@@ -43,8 +42,7 @@ TEST(SnapshotSource, a_follower_sends_the_state_to_a_joining_member) {
   const auto delegate = group.delegate();
   ASSERT_NE(delegate, "");
   EXPECT_FALSE(group.nodes.at(delegate)->leads());
-  for (auto* machine : {&group.m1, &group.m2, &group.m3})
-    EXPECT_FALSE(machine->reported("does not send the state to n4"));
+  EXPECT_FALSE(group.m1.reported("event=snapshot_delegate_failed"));
 }
 
 TEST(SnapshotSource, a_delegate_that_dies_is_followed_by_another) {

@@ -17,6 +17,7 @@
 #include "actors/runtime/services/thread_executor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/engine/fault/fault_file.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/log/directory/version_file.hpp"
@@ -89,7 +90,7 @@ struct TestMachine {
     std::lock_guard lock(mutex);
     return rebuild;
   }
-  // Whether the log contains a line with this text.
+  // Whether any node has logged a line with this text since this machine was created.
   bool reported(const std::string& text) {
     std::lock_guard lock(mutex);
     return std::any_of(lines.begin(), lines.end(),
@@ -99,6 +100,11 @@ struct TestMachine {
   std::set<std::string> hosting;
   std::string rebuild;
   std::vector<std::string> lines;
+  LogListener listener{[this](std::string_view line) {
+    std::lock_guard lock(mutex);
+    lines.emplace_back(line);
+    if (name == "n1" && getenv("SHOW")) fprintf(stderr, "%s\n", lines.back().c_str());
+  }};
 };
 
 class TestNode {

@@ -3,6 +3,7 @@
 #include "actors/cluster/identity/entry_tags.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
@@ -106,9 +107,10 @@ void Transport::take_raft(const NodeName& from, const Frame& frame) {
 
 void Transport::refuse_entries(const NodeName& witness) {
   if (!forgery_logged_.exchange(true))
-    cluster_->setup.log("cluster: the witness " + witness +
-                        " sent log entries that no leader has authenticated; start the other node, "
-                        "and replace the witness");
+    log_error("witness_forged_entries", {{"witness", witness},
+                                         {"remedy",
+                                          "it sent log entries that no leader has authenticated; "
+                                          "start the other node, and replace the witness"}});
 }
 
 void Transport::take_submit(const Bytes& payload) {
@@ -136,8 +138,7 @@ Status Transport::stage(const NodeName& from, const Bytes& payload) {
   if (chunk.number == 0) SHOAL_TRY(may_begin(member->id, now));
   auto status = cluster_->setup.disk->stage(member->id, meta, chunk.number, chunk.bytes);
   if (snapshot_backoff_.note(status, chunk.last, now))
-    cluster_->setup.log("cluster: the snapshot from " + from +
-                        " finds no room: " + status.message());
+    log_error("snapshot_no_room", {{"from", from}, {"reason", status.message()}});
   return status;
 }
 

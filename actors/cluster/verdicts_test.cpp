@@ -22,7 +22,8 @@ TEST(Verdicts, a_leader_that_is_recorded_as_dead_corrects_that) {
   Member self = three["n1"].cluster->members().at("n1");
   self.dead = true;
   ASSERT_TRUE(three["n1"].put(member_key("n1"), std::string(encode(self).view())).ok());
-  EXPECT_TRUE(eventually([&] { return three.m1.reported("cluster: node n1 is back"); }));
+  EXPECT_TRUE(
+      eventually([&] { return three.m1.reported("event=node_back node=n1 actor=n1/cluster/"); }));
   EXPECT_FALSE(members_of(three["n1"].disk->store().snapshot()).at("n1").dead);
 }
 

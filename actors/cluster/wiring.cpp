@@ -17,6 +17,7 @@
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -68,7 +69,8 @@ class RealCluster final : public Cluster {
   bool submit(std::vector<Bytes> transactions) override {
     return transport_->submit(std::move(transactions));
   }
-  void leader_changed(const replica::LeaderChanged&) override {
+  void leader_changed(const replica::LeaderChanged& change) override {
+    log_leader(change);
     edges_->wake();
     cluster_->notify_actors();
   }
@@ -128,6 +130,7 @@ class RealCluster final : public Cluster {
 
  private:
   LinkCallbacks callbacks();
+  void log_leader(const replica::LeaderChanged& change);
   ClusterContextPtr cluster_;
   std::shared_ptr<Transport> transport_;
   std::shared_ptr<EdgeService> edges_;
@@ -137,6 +140,7 @@ class RealCluster final : public Cluster {
   Ref<DiskActor::Mail> disk_;
   Ref<RetentionActor::Mail> retention_;
   uint16_t port_ = 0;
+  MemberId logged_leader_;  // used only by the Raft actor
 };
 
 // Handles incoming frames. Payloads are decoded on the links' thread, because they are small. Only
@@ -241,7 +245,7 @@ struct Inbox {
   void down(const NodeName& peer, LinkClass lane, LinkDown why, const std::string& text) const {
     if (lane != LinkClass::control) return edges->forget(peer);
     if (why == LinkDown::forgotten) return;
-    cluster->setup.log("cluster: link to " + peer + ": " + text);
+    log_info("link_down", {{"peer", peer}, {"reason", text}});
     bool refused = why == LinkDown::peer_refused;
     if (refused)
       transport->peer_refused(peer);  // must be first, because an election may depend on it
@@ -297,7 +301,7 @@ Status RealCluster::open() {
   options.listen_host = setup.listen_host;
   options.listen_port = setup.listen_port;
   options.control_queue_bytes_max = control_queue_bytes;
-  options.log = setup.log;
+  options.log = [](const std::string& line) { log_info("link", {{"message", line}}); };
   options.metrics = setup.metrics;
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
@@ -305,10 +309,19 @@ Status RealCluster::open() {
   if (!setup.identity_dir.empty())
     if (auto kept = keep_address(setup.identity_dir, {cluster_->name(), setup.listen_host, port_});
         !kept.ok())
-      setup.log("cluster: the shoal command cannot find this node: " + kept.message());
+      log_error("address_not_saved", {{"reason", kept.message()}});
   cluster_->open(std::move(links));
   cluster_->refresh();
   return {};
+}
+
+void RealCluster::log_leader(const replica::LeaderChanged& change) {
+  if (std::exchange(logged_leader_, change.leader) == change.leader) return;
+  if (!change.leader) return log_info("leader_lost", {{"term", change.term}});
+  // A new member may not know the name yet.
+  const auto member = cluster_->directory.find(change.leader);
+  const NodeName name = change.self ? cluster_->name() : member ? member->name : "";
+  log_info("leader_changed", {{"leader", name}, {"member", change.leader}, {"term", change.term}});
 }
 
 void RealCluster::applied(const store::Applied& applied) {

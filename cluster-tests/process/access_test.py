@@ -104,7 +104,7 @@ class Tokens(Access):
         self.until("the witness answers", lambda: "w" in self.statuses())
         self.start("e", *self.through("w", for_edge)).ready()  # without --edge, and through a witness
         self.assertRegex(self.on("e", "status"), r"\ne .* Edge")
-        self.assertNotIn("refused a message", self.nodes["n1"].log.read_text())
+        self.assertNotIn("event=message_refused", self.nodes["n1"].log.read_text())
         witness.end()
         (witness.data / "identity/members").write_bytes(only_n1)  # an attacker makes the witness forget its role
         code, said = witness.refused("--edge")

@@ -3,6 +3,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::node {
 namespace {
@@ -82,8 +83,9 @@ void BootstrapActor::add_defaults(const objects::View& view, objects::Plan& plan
   has_defaults_ = missing.units.empty();
   if (has_defaults_) defaults_.reset();
   if (has_defaults_ && range != wanted)
-    setup_->warn("event=service_range_kept flag=--service-cluster-ip-range wanted=" +
-                 wanted.to_string() + " used=" + range.to_string());
+    log_warning("service_range_kept", {{"flag", "--service-cluster-ip-range"},
+                                       {"wanted", wanted.to_string()},
+                                       {"used", range.to_string()}});
   for (auto& unit : missing.units) plan.units.push_back(std::move(unit));
 }
 

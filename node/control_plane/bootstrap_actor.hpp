@@ -20,7 +20,6 @@ struct BootstrapSetup {
   std::function<objects::View()> view;
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   std::function<controllers::ApiServers()> servers;
-  std::function<void(const std::string& line)> warn;
   // Set when a new cluster has its objects, or another node is responsible for them.
   std::shared_ptr<std::atomic<bool>> done;
   const replica::Leadership* leadership = nullptr;

@@ -36,7 +36,6 @@ ActorSpec ControlPlane::bootstrap() const {
   setup->self = setup_.self;
   setup->storage_class = !setup_.api_only;
   setup->servers = [this] { return api_servers(); };
-  setup->warn = setup_.warn;
   return worker<BootstrapActor>("bootstrap", make_ref<BootstrapActor>(),
                                 std::shared_ptr<const BootstrapSetup>(std::move(setup)));
 }

@@ -55,7 +55,6 @@ struct ControlPlaneSetup {
   AskAdapter ask_adapter = [](const auto&, auto reply) { reply.answer(std::string()); };
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics
-  std::function<void(const std::string& line)> warn = [](const std::string&) {};
   // Run only the controllers that are a part of the API server in Kubernetes, and no scheduler.
   bool api_only = false;
 };

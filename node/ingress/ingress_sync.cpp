@@ -37,9 +37,7 @@ std::string acme_thumbprint(const objects::View& view) {
 Router::Certificate value_or_log(const std::string& host,
                                  const Result<Router::Certificate>& loaded) {
   if (loaded.ok()) return *loaded;
-  node::log_event(node::Severity::error,
-                  "event=ingress_certificate_failed host=" + node::quoted_text(host) +
-                      " error=" + node::quoted_text(loaded.status().message()));
+  log_error("ingress_certificate_failed", {{"host", host}, {"error", loaded.status().message()}});
   return nullptr;
 }
 

@@ -48,9 +48,7 @@ void HealthPorts::update(const std::map<std::string, HealthCheck>& by_service) {
     if (server.ok())
       port.server = std::move(*server);
     else if (!std::exchange(port.logged, true))
-      node::log_event(node::Severity::error,
-                      "event=health_port_failed service=" + service +
-                          " error=" + node::quoted_text(server.status().message()));
+      log_error("health_port_failed", {{"service", service}, {"error", server.status().message()}});
   }
 }
 

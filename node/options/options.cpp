@@ -334,9 +334,19 @@ Status check(const Options& o) {
   if (o.audit_policy_file.empty() != o.audit_log_path.empty())
     return wrong("audit-policy-file", "needs --audit-log-path, and the other way round");
   if (o.audit_log_max_size_mb == 0) return wrong("audit-log-maxsize", "must be at least 1");
-  if (o.log_level != "error" && o.log_level != "warn" && o.log_level != "info" &&
-      o.log_level != "debug")
-    return wrong("log-level", "'" + o.log_level + "' is not one of error, warn, info, debug");
+  return {};
+}
+
+Status set_log_level(const po::variables_map& given, LogLevel& level) {
+  using enum LogLevel;
+  static const std::map<std::string, LogLevel> levels{
+      {"debug", debug}, {"info", info}, {"warn", warning}, {"warning", warning}, {"error", error}};
+  std::string name = "info";
+  set_text(given, "log-level", name);
+  const auto found = levels.find(name);
+  if (found == levels.end())
+    return wrong("log-level", "'" + name + "' is not one of error, warn, info, debug");
+  level = found->second;
   return {};
 }
 
@@ -472,7 +482,7 @@ Result<Options> from_flags(const po::variables_map& given) {
   set_number(given, "audit-log-maxage", o.audit_log_max_age_days);
   set_number(given, "audit-log-maxbackup", o.audit_log_max_backups);
   set_number(given, "audit-log-maxsize", o.audit_log_max_size_mb);
-  set_text(given, "log-level", o.log_level);
+  SHOAL_TRY(set_log_level(given, o.log_level));
   set_texts(given, "enable-admission-plugins", true, o.enabled_plugins);
   set_texts(given, "disable-admission-plugins", true, o.disabled_plugins);
   SHOAL_TRY(set_endpoint(given, "listen-api", o.listen_api));

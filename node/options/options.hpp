@@ -12,6 +12,7 @@
 #include "node/agent/eviction/policy/policy.hpp"
 #include "node/runtime/cgroup_driver.hpp"
 #include "schema/base/ipv4.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
@@ -143,7 +144,7 @@ struct Options {
   uint32_t audit_log_max_backups = 0;   // 0: no limit
   uint32_t audit_log_max_size_mb = 100;
   bool unsafe_no_fsync = false;  // do not wait for the disk; a crash of the machine loses data
-  std::string log_level = "info";
+  LogLevel log_level = LogLevel::info;
 };
 
 // What main() should do: run shoald, or print a text and exit.

@@ -102,11 +102,10 @@ void SyncActor::run_if_due() {
 void SyncActor::finish(const Status& status, Duration took, bool again) {
   worker_.durations->observe(took);
   if (std::exchange(last_error_, status.message()) != status.message()) {
-    const std::string part = " part=" + worker_.spec.name;
     if (status.ok())
-      log_event(Severity::info, "event=sync_recovered" + part);
+      log_info("sync_recovered", {{"part", worker_.spec.name}});
     else
-      log_event(Severity::error, "event=sync_failed" + part + " error=" + quoted_text(last_error_));
+      log_error("sync_failed", {{"part", worker_.spec.name}, {"error", last_error_}});
   }
   backoff_ = status.ok() ? Duration() : std::clamp(2 * backoff_, backoff_min, verify_every);
   if (!status.ok()) {

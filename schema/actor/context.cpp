@@ -1,21 +1,28 @@
 #include "schema/actor/context.hpp"
 
 #include "schema/actor/trace.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal {
 namespace {
-thread_local TraceContext current;
 thread_local const Reentry* working_for = nullptr;
+thread_local uint64_t current_message;
+
+// The log keeps the request id, because it adds the id to each line.
+void set_trace(TraceContext context) {
+  log_context().request = context.trace;
+  current_message = context.message;
+}
 }  // namespace
 
 TraceContext current_trace() {
-  return current;
+  return {log_context().request, current_message};
 }
-TraceScope::TraceScope(TraceContext context) : before_(current) {
-  current = context;
+TraceScope::TraceScope(TraceContext context) : before_(current_trace()) {
+  set_trace(context);
 }
 TraceScope::~TraceScope() {
-  current = before_;
+  set_trace(before_);
 }
 
 void Reentry::post(std::function<void()> job, std::string_view name) const {

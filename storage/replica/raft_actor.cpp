@@ -2,10 +2,20 @@
 
 #include <algorithm>
 
+#include "schema/actor/trace.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/replica/measures.hpp"
 
 namespace shoal::replica {
+namespace {
+
+// The lines of an election carry the monotonic time, so that its steps can be measured.
+int64_t mono_ns(const Context& context) {
+  return context.now().time_since_epoch().count();
+}
+
+}  // namespace
 
 RaftActor::RaftActor(Context& context, std::shared_ptr<const RaftSetup> setup)
     : Actor(context), setup_(std::move(setup)) {
@@ -89,6 +99,7 @@ void RaftActor::wake_in_time() {
   const auto due = std::max(ticked_ + setup_->timing.tick * ticks, context().now());
   if (waking_ != MonoTime{} && waking_ <= due) return;
   waking_ = due;
+  const TraceScope no_request({});  // otherwise, all later ticks would inherit the current one
   context().later(
       due - context().now(),
       [this, waking = ++wakings_] {
@@ -211,7 +222,8 @@ void RaftActor::on(const GetStatus& m) {
 void RaftActor::on(const PeerRefused& m) {
   if (!awake()) return;
   if (m.peer == raft_->leader() && !std::exchange(refusal_logged_, true))
-    log_event("raft_peer_refused", "peer=" + std::to_string(m.peer.value));
+    log_info("raft_peer_refused",
+             {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}, {"peer", m.peer}});
   raft_->peer_link_refused(m.peer);
   drain();
 }
@@ -351,13 +363,6 @@ void RaftActor::announce(const raft::SoftState& state) {
   setup_->on_leader({state.leader, raft_->term(), state.role == raft::Role::leader});
 }
 
-void RaftActor::log_event(std::string_view event, const std::string& facts) {
-  if (!setup_->log) return;
-  const auto ns = context().now().time_since_epoch().count();
-  setup_->log("event=" + std::string(event) + " mono_ns=" + std::to_string(ns) +
-              " term=" + std::to_string(raft_->term().value) + (facts.empty() ? "" : " ") + facts);
-}
-
 void RaftActor::log_election(const raft::SoftState& state) {
   if (state.leader) {
     refusal_logged_ = campaign_logged_ = false;
@@ -365,15 +370,16 @@ void RaftActor::log_election(const raft::SoftState& state) {
   }
   if (state.role == raft::Role::leader) {
     opening_ = raft_->status().last;
-    log_event("elected", "");
+    log_info("elected", {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}});
   } else if (state.role != raft::Role::follower && !std::exchange(campaign_logged_, true)) {
-    log_event("campaign", "");
+    log_info("campaign", {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}});
   }
 }
 
 void RaftActor::log_first_commit() {
   if (!opening_ || raft_->committed() < opening_) return;
-  log_event("first_commit", "index=" + std::to_string(opening_.value));
+  log_info("first_commit",
+           {{"mono_ns", mono_ns(context())}, {"term", raft_->term()}, {"index", opening_}});
   opening_ = {};
 }
 

@@ -50,10 +50,6 @@ struct RaftSetup {
   std::function<void(const LeaderChanged&)> on_leader;  // must only pass the message on
   // Creates an entry's payload from encoded transactions, with the leader's timestamp.
   std::function<Bytes(const std::vector<Bytes>& transactions, WallTime now)> make_entry;
-  // Writes a line `event=...` with the monotonic time to the program's log. May be empty. Each
-  // election produces at most one line of each kind: raft_peer_refused, campaign, elected and
-  // first_commit.
-  std::function<void(const std::string& line)> log;
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
@@ -102,7 +98,6 @@ class RaftActor final
   void answer_reads(const std::vector<raft::ReadState>& states);
   void announce(const raft::SoftState& state);
   void update_sole_replica();
-  void log_event(std::string_view event, const std::string& facts);
   void log_election(const raft::SoftState& state);
   void log_first_commit();
   void measure();

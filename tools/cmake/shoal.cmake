@@ -60,7 +60,6 @@ shoal_external(yaml LIBS yaml-cpp)
 # With a file name, because the module "yaml" would be taken for the library.
 shoal_external(libyaml LIBS -l:libyaml.so)
 shoal_external(fmt LIBS fmt)
-shoal_external(spdlog LIBS spdlog fmt DEFINES SPDLOG_COMPILED_LIB SPDLOG_FMT_EXTERNAL)
 shoal_external(xxhash LIBS xxhash)
 shoal_external(re2 LIBS re2)
 shoal_external(cctz LIBS cctz)
@@ -98,7 +97,7 @@ set(SHOAL_OPTIMIZED_TESTS cluster_test controller_table_test raft_test recovery_
 
 # Code that serves no requests is compiled with -O1, which takes a fifth less time: helpers of tests, tools, and the
 # parts of a node that start it.
-set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(assembly|options|control_plane))(/|$)|/testing$")
+set(SHOAL_COLD_FOLDERS "^(tools|cluster-tests|schema/compiler|node/(api|control_plane|daemon|hosting|identity|options|services|state|streams))(/|$)|/testing$")
 function(shoal_optimize NAME)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(folder MATCHES "${SHOAL_COLD_FOLDERS}")

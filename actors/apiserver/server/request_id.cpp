@@ -4,6 +4,8 @@
 #include <cstdio>
 
 #include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/actor/trace.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::api {
@@ -11,10 +13,12 @@ namespace {
 
 class IdentifiedExchange final : public http::ForwardingExchange {
  public:
-  IdentifiedExchange(const Call& call, std::shared_ptr<http::Exchange> under, OnFailed on_failed)
+  IdentifiedExchange(const Call& call, std::shared_ptr<http::Exchange> under)
       : ForwardingExchange(std::move(under)),
-        request_{call.trace, call.method, call.target.path, 0},
-        on_failed_(std::move(on_failed)) {}
+        id_(call.trace),
+        method_(call.method),
+        path_(call.target.path),
+        resource_(call.target.resource) {}
 
   void respond(http::Response response) override {
     show(response.status, response.headers);
@@ -27,15 +31,18 @@ class IdentifiedExchange final : public http::ForwardingExchange {
 
  private:
   void show(int status, http::Headers& headers) {
-    headers.set("audit-id", print(request_.id));
-    if (status < 500 || !on_failed_) return;
-    auto failed = request_;
-    failed.status = status;
-    on_failed_(failed);
+    headers.set("audit-id", print(id_));
+    const TraceScope scope({id_, 0});
+    // Health checks fail by design. The query is not logged, because it may contain secrets.
+    if (status >= 500 && resource_)
+      log_warning("request_failed", {{"method", method_}, {"path", path_}, {"status", status}});
+    else
+      SHOAL_LOG_DEBUG("request", {{"method", method_}, {"path", path_}, {"status", status}});
   }
 
-  const FailedRequest request_;
-  const OnFailed on_failed_;
+  const TraceId id_;
+  const std::string method_, path_;
+  const bool resource_;
 };
 
 }  // namespace
@@ -51,11 +58,9 @@ TraceId RequestIds::next() {
   return {id ? id : 1};  // 0 means that there is no request
 }
 
-std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under,
-                                           const OnFailed& on_failed) {
-  // Health checks fail by design.
-  return std::make_shared<IdentifiedExchange>(call, std::move(under),
-                                              call.target.resource ? on_failed : nullptr);
+std::shared_ptr<http::Exchange> identified(const Call& call,
+                                           std::shared_ptr<http::Exchange> under) {
+  return std::make_shared<IdentifiedExchange>(call, std::move(under));
 }
 
 }  // namespace shoal::api

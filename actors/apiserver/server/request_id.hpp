@@ -4,7 +4,6 @@
 // have none: they report failed writes of controllers, which no request has caused.
 
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -26,17 +25,7 @@ class RequestIds {
 
 std::string print(TraceId id);  // 16 hexadecimal digits
 
-// A request for a resource that the server failed to answer (a status of 500 or above).
-struct FailedRequest {
-  TraceId id;
-  std::string method;
-  std::string path;
-  int status = 0;
-};
-using OnFailed = std::function<void(const FailedRequest&)>;  // any thread; must not wait
-
-// The same exchange, whose answer shows the call's id. `on_failed` may be empty.
-std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under,
-                                           const OnFailed& on_failed);
+// Returns the same exchange, whose answer carries the call's id and is logged.
+std::shared_ptr<http::Exchange> identified(const Call& call, std::shared_ptr<http::Exchange> under);
 
 }  // namespace shoal::api

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/apiserver/server/testing.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::api {
 namespace {
@@ -25,17 +26,16 @@ TEST(RequestId, an_answer_shows_it_and_a_failure_is_reported_with_it) {
   call.target.resource = true;
   call.target.path = "/api/v1/nodes/n1";
   call.trace = TraceId{0xab};
-  std::vector<FailedRequest> failed;
-  const OnFailed note = [&](const FailedRequest& request) { failed.push_back(request); };
+  std::vector<std::string> lines;
+  const LogListener listener([&](std::string_view line) { lines.emplace_back(line); });
   for (const int status : {200, 404, 503}) {
     auto under = std::make_shared<testing::Answered>();
-    identified(call, under, note)->respond(http::Response{status, {}, {}});
+    identified(call, under)->respond(http::Response{status, {}, {}});
     EXPECT_EQ(under->headers.find("audit-id"), "00000000000000ab");
   }
-  ASSERT_EQ(failed.size(), 1u);
-  EXPECT_EQ(failed[0].id, call.trace);
-  EXPECT_EQ(failed[0].method + " " + failed[0].path, "PUT /api/v1/nodes/n1");
-  EXPECT_EQ(failed[0].status, 503);
+  EXPECT_EQ(lines, std::vector<std::string>{"level=warning event=request_failed method=PUT "
+                                            "path=/api/v1/nodes/n1 status=503 "
+                                            "request=00000000000000ab"});
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ void ApiResponder::handle_from(Authentication who, const http::Request& request,
   Call call = call_of(request);
   call.trace = ids_.next();
   const TraceScope scope({call.trace, 0});
-  exchange = identified(call, pretty(call, std::move(exchange)), setup_->on_failed);
+  exchange = identified(call, pretty(call, std::move(exchange)));
   auto served = call.target.resource ? resolve(call, [this] { return setup_->view(); }) : Status();
   if (setup_->measures) exchange = setup_->measures->measured(call, std::move(exchange));
   call.caller = std::move(who.caller);

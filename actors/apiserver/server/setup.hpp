@@ -73,7 +73,6 @@ struct ApiSetup {
   std::string advertise;                            // host:port in discovery documents
   std::string version;                              // of shoal
   uint64_t id_seed = 1;                             // of the requests' ids; random, but for tests
-  OnFailed on_failed;                               // may be empty
   // Returns the current authorities. Not set: each verified client certificate names a user.
   std::function<std::shared_ptr<const ClientTrust>()> client_trust;
   DisabledPlugins disabled_plugins;

@@ -104,9 +104,6 @@ struct ClusterSetup {
   std::function<void()> kill_process;
   // Number of entries between two state hashes that are compared.
   uint64_t hash_every = state_hash_every;
-  // Logs problems that require an action. `log` receives all other messages.
-  std::function<void(const std::string& line)> alarm = [](const std::string&) {};
-  std::function<void(const std::string& line)> log = [](const std::string&) {};
   metrics::Registry* metrics = nullptr;  // may be null
   // Returns the free space on the disk with this member's log and state; null: always enough.
   std::function<disk_pressure::DiskSpace()> disk_space;

@@ -3,6 +3,7 @@
 #include "actors/cluster/rules/edge_messages.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/senders.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 
@@ -47,8 +48,9 @@ void ClusterContext::refresh() {
   // There is no replicated state yet, so keep the list received when joining.
   if (now.empty()) return;
   for (const auto& other : unreadable_members(state)) {
-    setup.log("cluster: the member record of " + other + " cannot be decoded, so the voters " +
-              "do not change; start that node, or run `shoal raft remove " + other + "`");
+    log_error(
+        "member_record_damaged",
+        {{"node", other}, {"remedy", "start that node, or run `shoal raft remove " + other + "`"}});
     if (auto last = directory.find(other)) now.emplace(other, std::move(*last));
   }
   {
@@ -255,7 +257,7 @@ void ClusterContext::refuse(const NodeName& from, const Frame& frame) {
   std::unique_lock lock(refused_mutex_);
   if (!refused_.emplace(from, frame.type).second) return;
   lock.unlock();
-  setup.log("cluster: refused a message: " + why.message());
+  log_warning("message_refused", {{"peer", from}, {"reason", why.message()}});
 }
 
 void ClusterContext::propose(log::Transaction transaction, Duration timeout,

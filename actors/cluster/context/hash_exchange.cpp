@@ -1,6 +1,7 @@
 #include "actors/cluster/context/hash_exchange.hpp"
 
 #include "actors/cluster/context/cluster_context.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 
@@ -83,10 +84,10 @@ void HashExchange::judge(const ClusterContext& cluster) {
   }
   const auto at = std::to_string(verdict.index.value);
   if (verdict.kind == HashComparison::Kind::disputed)
-    cluster.setup.alarm(
-        "event=states_differ index=" + at +
-        " what=\"replicas differ and no majority agrees: compare them before anything "
-        "is rebuilt\"");
+    log_error("states_differ",
+              {{"index", verdict.index},
+               {"remedy",
+                "no majority of the replicas agrees; compare them before anything is rebuilt"}});
   if (verdict.kind == HashComparison::Kind::wrong && cluster.setup.rebuild &&
       !wrong_.exchange(true))
     cluster.setup.rebuild("at entry " + at + " a majority has another state than this replica");

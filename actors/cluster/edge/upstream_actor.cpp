@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
@@ -51,14 +52,14 @@ void UpstreamActor::choose() {
   if (best_upstream().empty()) failed_.clear();
   const NodeName before = std::exchange(upstream_, best_upstream());
   if (upstream_.empty()) return leave("");
-  if (upstream_ != before) cluster_->setup.log("event=upstream node=" + upstream_);
+  if (upstream_ != before) log_info("upstream", {{"node", upstream_}});
   healthy_at_ = context().now();
   poll();
 }
 
 void UpstreamActor::leave(const std::string& why) {
   if (!upstream_.empty()) {
-    cluster_->setup.log("cluster: stopped following " + upstream_ + ": " + why);
+    log_info("upstream_left", {{"node", upstream_}, {"reason", why}});
     failed_.insert(upstream_);
   }
   ++poll_;

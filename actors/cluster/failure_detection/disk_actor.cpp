@@ -1,5 +1,7 @@
 #include "actors/cluster/failure_detection/disk_actor.hpp"
 
+#include "schema/base/log/logging.hpp"
+
 namespace shoal::cluster {
 namespace {
 
@@ -50,10 +52,9 @@ void DiskActor::check_own() {
   }
   const bool news = cluster_->disks.note(cluster_->name(), now);
   if (news) {
-    cluster_->setup.log(
-        "event=disk_room state=" + std::string(disk_pressure::to_string(now.state)) +
-        " free_bytes=" + std::to_string(now.space.free) +
-        " needed_bytes=" + std::to_string(now.needed));
+    log_info("disk_room", {{"state", disk_pressure::to_string(now.state)},
+                           {"free_bytes", now.space.free},
+                           {"needed_bytes", now.needed}});
   }
   // If a disk is almost full, changes of its free space are reported, too.
   if (!news && (now.state == DiskState::ok || now == before)) return;
@@ -74,8 +75,7 @@ void DiskActor::conclude(const DiskDecision& decision) {
   cluster_->disks.conclude(decision.full_disks);
   const auto before = std::exchange(yielded_leadership_, decision.yields_leadership);
   if (before.value_or(false) != decision.yields_leadership)
-    cluster_->setup.log(std::string("event=disk_gives_way is=") +
-                        (decision.yields_leadership ? "true" : "false"));
+    log_info("disk_gives_way", {{"is", decision.yields_leadership}});
   // Repeated while it is true, because RaftActor may have been restarted.
   if (decision.yields_leadership || before != false)
     cluster_->setup.raft.send_unbounded(replica::Stalled{decision.yields_leadership});

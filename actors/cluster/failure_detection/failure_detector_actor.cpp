@@ -1,5 +1,6 @@
 #include "actors/cluster/failure_detection/failure_detector_actor.hpp"
 
+#include "schema/base/log/logging.hpp"
 #include "storage/log/leader_shard.hpp"
 #include "storage/planted/planted.hpp"
 
@@ -27,14 +28,6 @@ struct StoredMembers {
   static StoredMembers derive(const objects::View& view) { return {members_of(view.snapshot())}; }
   Members all;
 };
-
-// Returns the line for the log. Every node logs stalls itself (placement_actor.hpp).
-std::string describe_write(const NodeName& host, const Member* stored, const Member* wanted) {
-  const std::string node = "cluster: node " + host;
-  if (!stored) return node + " is no longer a member, so it is not ready";
-  if (stored->dead == wanted->dead) return "";
-  return node + (wanted->dead ? " is declared dead" : " is back");
-}
 
 }  // namespace
 
@@ -148,7 +141,7 @@ void FailureDetectorActor::hand_over(const Members& members,
   });
   if (successor == keeping_up.end()) return;
   tenure_->handed_over = context().now();
-  cluster_->setup.log("event=leader_stalled successor=" + *successor);
+  log_warning("leader_stalled", {{"successor", *successor}});
   context().later(
       hand_over_delay,
       [this, to = members.at(*successor).id] {
@@ -206,18 +199,29 @@ void FailureDetectorActor::write(const objects::View& view, const NodeName& host
   if (verdict && lost && (outdated.nodes.empty() || outdated.nodes.front() != host))
     transaction.records.push_back(
         log::record::NodeEpochRaise{host, view.snapshot().node_epoch(host).next()});
-  propose(host, std::move(transaction), describe_write(host, stored, wanted));
+  // Every node logs stalls itself (placement_actor.hpp).
+  const Verdict logged = !stored                        ? Verdict::not_member
+                         : stored->dead == wanted->dead ? Verdict::none
+                         : wanted->dead                 ? Verdict::dead
+                                                        : Verdict::back;
+  propose(host, std::move(transaction), logged);
+}
+
+void FailureDetectorActor::log_verdict(const NodeName& host, Verdict verdict) {
+  if (verdict == Verdict::dead) log_warning("node_declared_dead", {{"node", host}});
+  if (verdict == Verdict::back) log_info("node_back", {{"node", host}});
+  if (verdict == Verdict::not_member) log_info("node_not_member", {{"node", host}});
 }
 
 void FailureDetectorActor::propose(const NodeName& host, log::Transaction transaction,
-                                   std::string line) {
+                                   Verdict verdict) {
   if (!planted::on(planted::Bug::verdict_after_own_pause))
     transaction.preconditions.push_back(log::in_term(tenure_->term));
   tenure_->writes[host].in_flight = true;
   auto reply = reply_here<store::Outcome>(
-      2 * write_timeout, [this, host, line = std::move(line)](Result<store::Outcome> outcome) {
+      2 * write_timeout, [this, host, verdict](Result<store::Outcome> outcome) {
         const bool committed = outcome.ok() && outcome->committed();
-        if (committed && !line.empty()) cluster_->setup.log(line);
+        if (committed) log_verdict(host, verdict);
         if (!tenure_) return;
         Writes& writes = tenure_->writes[host];
         writes = {false, !committed, context().now(), writes.backoff};

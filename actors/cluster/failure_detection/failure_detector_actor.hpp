@@ -26,6 +26,7 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, CheckLiven
   void on(const CheckLiveness& m);
 
  private:
+  enum class Verdict : uint8_t { none, dead, back, not_member };
   // The recent transactions about one member.
   struct Writes {
     bool in_flight = false;
@@ -53,7 +54,8 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, CheckLiven
   void reconcile(const objects::View& view, const Members& stored, const Members& wanted);
   void write(const objects::View& view, const NodeName& host, const Member* stored,
              const Member* wanted, OutdatedNodes outdated);
-  void propose(const NodeName& host, log::Transaction transaction, std::string line);
+  void propose(const NodeName& host, log::Transaction transaction, Verdict verdict);
+  static void log_verdict(const NodeName& host, Verdict verdict);
 
   ClusterContextPtr cluster_;
   std::shared_ptr<objects::Cache> cache_;

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "actors/cluster/identity/join_key.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -104,8 +105,8 @@ Result<JoinAnswer> ask_to_join(const JoinOptions& options, const NodeKey& key, c
     if (answer.ok()) return decode_join_answer(*answer);
     if (answer.status().code() != Code::unavailable) return answer.status();
     if (clock.mono() >= until) return answer.status();
-    if (options.log && std::exchange(last, answer.status().message()) != answer.status().message())
-      options.log("cluster: cannot join yet: " + answer.status().message());
+    if (std::exchange(last, answer.status().message()) != answer.status().message())
+      log_warning("join_waiting", {{"reason", last}});
     std::this_thread::sleep_for(pause);
   }
 }

@@ -22,7 +22,6 @@ struct JoinOptions {
   JoinToken token;  // without id and secret, the node identifies itself only with its key
   std::vector<MemberAddress> addresses;
   Duration timeout{};
-  std::function<void(const std::string& line)> log;  // told why it still waits; may be null
 };
 
 // Returns unavailable if nobody answered in time or if no member that answered has a leader.

@@ -151,8 +151,7 @@ Status enter_by_token(const EntryOptions& options, const Files& files, const Nod
                       const JoinToken& token, const Clock& clock) {
   SHOAL_ASSIGN(
       auto answer,
-      ask_to_join({options.self, token, {{options.join, {}}}, options.timeout, options.log}, key,
-                  clock));
+      ask_to_join({options.self, token, {{options.join, {}}}, options.timeout}, key, clock));
   return enter_by_answer(options, files, token, answer);
 }
 
@@ -170,8 +169,7 @@ Status rejoin(const EntryOptions& options, const Files& files, const NodeKey& ke
     pins.push_back(member.pin);
   }
   if (options.join.port) addresses.push_back({options.join, pins});
-  auto answer =
-      ask_to_join({options.self, no_token, addresses, options.timeout, options.log}, key, clock);
+  auto answer = ask_to_join({options.self, no_token, addresses, options.timeout}, key, clock);
   if (answer.ok()) return enter_by_answer(options, files, no_token, *answer);
   return {answer.status().code(),
           "the log of this node was lost, and no member lets it come back: " +

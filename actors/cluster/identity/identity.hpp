@@ -83,8 +83,7 @@ struct EntryOptions {
   // Why the token file could not be read. Only returned if a token is needed.
   Status token_problem;
   std::string identity_dir;  // "": DATA/identity, which else becomes a link to it
-  Duration timeout = std::chrono::seconds(30);       // for join; tries again while unavailable
-  std::function<void(const std::string& line)> log;  // may be null
+  Duration timeout = std::chrono::seconds(30);  // for join; tries again while unavailable
 };
 
 // Returns forbidden if the directory belongs to another cluster or was written by a newer version,

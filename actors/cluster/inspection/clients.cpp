@@ -4,6 +4,7 @@
 #include "actors/cluster/inspection/views.hpp"
 #include "actors/cluster/membership/removal.hpp"
 #include "actors/cluster/membership/tokens.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -39,7 +40,7 @@ Result<Bytes> answer_kill(const ClusterContext& cluster, const Bytes& node) {
   if (node.view() != cluster.name() || !cluster.setup.kill_process)
     return Status(Code::conflict, "the request has reached " + cluster.name() +
                                       ", which cannot kill the process of that node");
-  cluster.setup.log("event=process_killed_on_request");
+  log_warning("process_killed_on_request");
   cluster.setup.kill_process();
   return Bytes();
 }

@@ -1,6 +1,7 @@
 #include "actors/cluster/inspection/held_actor.hpp"
 
 #include "actors/cluster/inspection/skip.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -29,7 +30,7 @@ void HeldActor::reconcile() {
   const auto held = cluster_->setup.disk->held_at();
   if (!held) {
     cluster_->readable = false;
-    cluster_->setup.log("event=held_no_more");
+    log_info("held_no_more");
     return;
   }
   cluster_->setup.raft.send_unbounded(replica::GetStatus{

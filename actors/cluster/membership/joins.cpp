@@ -3,6 +3,7 @@
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -205,7 +206,7 @@ bool register_self(const ClusterContextPtr& cluster) {
   if (transaction.ok())
     cluster->propose(std::move(*transaction), write_timeout, [](auto) {});
   else
-    cluster->setup.log("cluster: cannot register this node: " + transaction.status().message());
+    log_error("node_not_registered", {{"reason", transaction.status().message()}});
   return false;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/cluster/membership/joins.hpp"
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/net/tls/pem_file.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -90,7 +91,7 @@ void MembersActor::judge(const raft::RaftStatus& status) {
       std::move(*change), reply_here<Done>(change_deadline, [this](Result<Done> done) {
         asking_ = false;
         if (!done.ok() && done.status().code() != Code::conflict)
-          cluster_->setup.log("cluster: cannot change the membership: " + done.status().message());
+          log_warning("membership_not_changed", {{"reason", done.status().message()}});
       })});
 }
 
@@ -106,14 +107,15 @@ void MembersActor::keep_members_file() {
   if (cluster_->setup.init)
     if (auto noted = keep_cluster_note(cluster_->setup.data_dir, cluster_->name(), *now);
         !noted.ok())
-      cluster_->setup.alarm(
-          "cluster: remove --init, because this machine would not notice the loss " +
-          ("of its data directory: " + noted.message()));
+      log_error("cluster_note_not_saved", {{"reason", noted.message()},
+                                           {"remedy",
+                                            "remove --init, because this machine would not notice "
+                                            "the loss of its data directory"}});
   auto status = keep_members(directory, *now);
   if (status.ok())
     kept_ = std::move(now);
   else
-    cluster_->setup.log("cluster: cannot save the list of members: " + status.message());
+    log_warning("members_not_saved", {{"reason", status.message()}});
 }
 
 // A node that has created or restored a cluster writes a first token for its administrator, but
@@ -134,7 +136,7 @@ void MembersActor::write_token_file() {
                    text.ok() ? tls::write_private_file(path, *text + "\n") : text.status();
                if (status.ok()) return;
                token_asked_ = false;
-               cluster_->setup.log("cluster: no join token was written: " + status.message());
+               log_warning("join_token_not_written", {{"reason", status.message()}});
              }));
 }
 

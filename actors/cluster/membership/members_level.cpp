@@ -1,6 +1,7 @@
 // The part of MembersActor that handles the feature level.
 #include "actors/cluster/membership/members_actor.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 
@@ -14,7 +15,7 @@ void MembersActor::raise_level(const raft::RaftStatus& status) {
         raising_ = false;
         if (!outcome.ok() || !outcome->committed()) return;  // the next check will try again
         const auto level = cluster_->snapshot().feature_level();
-        cluster_->setup.log("event=feature_level level=" + std::to_string(level));
+        log_info("feature_level", {{"level", level}});
         reconcile();
       });
   cluster_->propose(std::move(*transaction), write_timeout,

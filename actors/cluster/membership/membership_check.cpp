@@ -1,6 +1,7 @@
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
 #include "actors/cluster/membership/tokens.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -79,14 +80,18 @@ void MembershipCheck::take(const Member& asked, const Status& answer) {
   const auto [last, first] = alarmed_at_.try_emplace(event, now);
   if (!first && now - last->second < membership_alarm_gap) return;
   last->second = now;
-  const std::string remedy =
-      ended ? "the node there was restored or recovered without this one, so two clusters run; "
-              "stop that node, or all nodes of this cluster"
-            : "the node there is not " + asked.name +
-                  " and lacks the keys of this cluster; if a backup was restored there, stop this "
-                  "node; if it has created a new cluster by mistake, let it join this one";
-  cluster_->setup.alarm("event=" + event + " address=" + asked.host + ":" +
-                        std::to_string(asked.port) + " remedy=\"" + remedy + "\"");
+  const std::string address = asked.host + ":" + std::to_string(asked.port);
+  if (ended)
+    return log_error("second_cluster",
+                     {{"address", address},
+                      {"remedy",
+                       "the node there was restored or recovered without this one, so two clusters "
+                       "run; stop that node, or all nodes of this cluster"}});
+  const std::string remedy = "the node there is not " + asked.name +
+                             " and lacks the keys of this cluster; if a backup was restored there, "
+                             "stop this node; if it has created a new cluster by mistake, let it "
+                             "join this one";
+  log_error("stranger_at_member_address", {{"address", address}, {"remedy", remedy}});
 }
 
 }  // namespace shoal::cluster

@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/document_writer.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/model/values/time.hpp"
 
 namespace shoal::cluster {
@@ -28,15 +29,15 @@ Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, Joi
                   {tls::sha256_hex(token.secret), validity.now + lifetime, validity.issuer, role}};
 }
 
-// Answers with `value` when the transaction is committed, and then logs `event`.
+// Answers with `value` when the transaction is committed, after it has called `log_success`.
 template <class T>
-void commit_token(const ClusterContextPtr& cluster, log::Transaction transaction, std::string event,
-                  T value, Reply<T> reply) {
+void commit_token(const ClusterContextPtr& cluster, log::Transaction transaction,
+                  std::function<void()> log_success, T value, Reply<T> reply) {
   cluster->propose(std::move(transaction), write_timeout,
-                   [cluster, event, value, reply](Result<store::Outcome> outcome) {
+                   [log_success, value, reply](Result<store::Outcome> outcome) {
                      if (!outcome.ok()) return reply.answer(outcome.status());
                      if (!outcome->committed()) return reply.answer(store::to_status(*outcome));
-                     cluster->setup.log(event);
+                     log_success();
                      reply.answer(value);
                    });
 }
@@ -44,10 +45,11 @@ void commit_token(const ClusterContextPtr& cluster, log::Transaction transaction
 template <class T>
 void store_token(const ClusterContextPtr& cluster, const NewToken& token, T answer,
                  Reply<T> reply) {
-  commit_token(cluster, plan_token(token.secret.id, token.stored),
-               "event=join_token_created id=" + token.secret.id +
-                   " role=" + std::string(join_role_name(token.stored.role)),
-               std::move(answer), std::move(reply));
+  const auto log_success = [id = token.secret.id, role = token.stored.role] {
+    log_info("join_token_created", {{"id", id}, {"role", join_role_name(role)}});
+  };
+  commit_token(cluster, plan_token(token.secret.id, token.stored), log_success, std::move(answer),
+               std::move(reply));
 }
 
 void describe_token(json::Writer& out, const std::string& id, const StoredToken& token) {
@@ -99,8 +101,8 @@ Status start_token_request(const ClusterContextPtr& cluster, const std::string& 
   if (verb == "list") return list_tokens(*cluster, reply);
   if (verb != "revoke") return {Code::bad_request, "expected create, list or revoke"};
   SHOAL_ASSIGN(auto transaction, plan_revocation(cluster->snapshot(), subject));
-  commit_token(cluster, std::move(transaction), "event=join_token_revoked id=" + subject, Bytes(),
-               reply);
+  const auto log_success = [subject] { log_info("join_token_revoked", {{"id", subject}}); };
+  commit_token(cluster, std::move(transaction), log_success, Bytes(), reply);
   return {};
 }
 

@@ -1,6 +1,7 @@
 #include "actors/cluster/snapshots/snapshot_sender.hpp"
 
 #include "actors/cluster/rules/snapshot_source.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
@@ -37,8 +38,7 @@ void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftSt
   }
   sending->tried.insert(*source);
   sending->at_least = status->first.previous();
-  cluster_->setup.log("cluster: " + delegate->name + " is asked to send the state to " +
-                      sending->to);
+  log_info("snapshot_delegated", {{"from", delegate->name}, {"to", sending->to}});
   ask(sending, delegate->name, 0);
 }
 
@@ -59,8 +59,8 @@ void SnapshotSender::heard(const SendingPtr& sending, const NodeName& delegate,
                            const Result<FeedProgress>& news) {
   if (news.ok() && news->done) return arrived(sending, news->meta);
   if (news.ok()) return ask(sending, delegate, news->taken);
-  cluster_->setup.log("cluster: " + delegate + " does not send the state to " + sending->to + ": " +
-                      news.status().message());
+  log_warning("snapshot_delegate_failed",
+              {{"from", delegate}, {"to", sending->to}, {"reason", news.status().message()}});
   choose(sending);
 }
 

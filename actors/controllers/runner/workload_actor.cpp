@@ -2,6 +2,7 @@
 
 #include "actors/controllers/framework/checked_reconcile.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
+#include "schema/base/log/logging.hpp"
 #include "storage/objects/key.hpp"
 
 namespace shoal::controllers {
@@ -76,6 +77,9 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   if (planned->plan.units.size() < large_plan_units)
     rests_until_ = began + cost + std::min(rest_factor * std::min(cost, last_cost_), rest_max);
   last_cost_ = cost;
+  SHOAL_LOG_DEBUG(
+      "reconcile",
+      {{"revision", view.revision()}, {"writes", planned->plan.units.size()}, {"took_ms", cost}});
 
   api::WriteContext& write = planned->context;
   write.caller = caller_of(*row_);

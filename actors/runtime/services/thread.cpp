@@ -20,9 +20,7 @@ Status run_contained(const std::function<void()>& action) {
   }
   char name[16] = {};
   pthread_getname_np(pthread_self(), name, sizeof name);
-  node::log_event(node::Severity::warning,
-                  "event=exception_caught thread=" + node::quoted_text(name) +
-                      " reason=" + node::quoted_text(why));
+  log_warning("exception_caught", {{"thread", name}, {"reason", why}});
   return {Code::internal, std::move(why)};
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "actors/runtime/supervision/supervisor.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal {
 namespace {
@@ -121,6 +122,7 @@ caf::behavior Incarnation::make_behavior() {
 
 void Incarnation::on_wake() {
   const ActorScope scope(self_);
+  const LogScope log_scope(world_.path);
   if (ended_ || (!body_ && !start())) return;
   process();
 }
@@ -212,6 +214,12 @@ void Incarnation::report(const std::string& reason) {
   for (const auto& [name, trace, at] : last_) report.last.push_back({std::string(name), trace, at});
   report.quarantined = quarantined_;
   world_.record->crashed(report);
+  const LogScope scope(world_.path);
+  const TraceScope trace({last_.empty() ? TraceId{} : last_.back().trace, 0});
+  log_warning("actor_died", {{"kind", report.kind},
+                             {"reason", reason},
+                             {"message", last_.empty() ? "" : last_.back().name},
+                             {"quarantined", quarantined_}});
   if (*world_.on_crash) (*world_.on_crash)(report);
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/log/logging.hpp"
+
 namespace shoal {
 namespace {
 
@@ -157,6 +159,10 @@ void SupervisorActor::carry_out(const ForgetChild& action) {
 }
 
 void SupervisorActor::carry_out(const MarkDegraded& action) {
+  if (action.degraded)
+    log_error("actor_degraded", {{"child", path_of(action.id)}});
+  else
+    log_info("actor_recovered", {{"child", path_of(action.id)}});
   context().spawner().mark_degraded(path_of(action.id), action.degraded);
 }
 

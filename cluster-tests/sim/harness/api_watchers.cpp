@@ -103,7 +103,7 @@ void ApiWatchers::watch(Watcher& watcher, SimNode& node) {
   }
   auto exchange = std::make_shared<SimExchange>(client_of(watcher));
   watcher.exchange = exchange;
-  node.services().handle(std::move(request), std::move(exchange));
+  node.api().handle(std::move(request), std::move(exchange));
   const Duration lasts(static_cast<int64_t>(watcher.random.below(watch_lasts_max.count()) + 1));
   cluster_.loop().after(lasts, [this, &watcher, life = watcher.life] {
     if (watcher.life != life) return;

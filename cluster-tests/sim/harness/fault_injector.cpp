@@ -156,7 +156,7 @@ void FaultInjector::of_processes(const Fault& fault) {
   }
   size_t which = fault.dice % cluster_.size();
   if (fault.kind == FaultKind::crash_leader) which = leader_or(which);
-  // Half of them are back as fast as the precondition can do it.
+  // Half of them are back as fast as the guard can do it.
   Duration away = fault.dice / 8 % 2 ? 150ms : fault.lasting;
   cluster_.node(which).restart(away, fault.kind == FaultKind::power_loss);
 }

@@ -27,7 +27,7 @@ struct Operated {
   Operated(uint64_t seed, const RunOptions& options)
       : cluster(seed, nodes_of(options), 1, options.edges) {
     if (options.stop_at_first) cluster.stop_at_first();
-    show(cluster, options.show);
+    printed_log = show(cluster, options.show);
   }
   void start_users() {
     rollouts.start();
@@ -35,6 +35,7 @@ struct Operated {
     monitor.start();
   }
   SimCluster cluster;
+  std::unique_ptr<LogListener> printed_log;
   Administrator administrator{cluster};
   StandingWorkloads standing{cluster};
   FailoverMonitor monitor{cluster, administrator, standing};
@@ -206,6 +207,7 @@ void live_restored(Operated& scene, const Backup& backup, SimCluster& lost) {
 
 void restore_after(Scene& scene, const RunOptions& options) {
   auto& lost = scene.cluster;
+  scene.printed_log.reset();
   Operated restored(lost.random().next(), options);
   live_restored(restored, *scene.faults.backup(), lost);
   lost.loop().trace(restored.cluster.loop().trace_hash());

@@ -34,7 +34,7 @@ void send_request(SimCluster& cluster, SimNode& node, http::Request request,
     const Duration way(static_cast<int64_t>(cluster.random().below(way_back_max.count()) + 1));
     cluster.loop().after(way, [sent, response] { sent->end(response); });
   };
-  node.services().handle(std::move(request), std::make_shared<SimExchange>(std::move(client)));
+  node.api().handle(std::move(request), std::make_shared<SimExchange>(std::move(client)));
 }
 
 void send_until_done(SimCluster& cluster, const http::Request& request) {

@@ -30,11 +30,8 @@ std::string content_of(SimCluster& cluster, const store::ObjectPtr& object) {
 
 }  // namespace
 
-void show(SimCluster& cluster, std::vector<std::string> texts) {
-  if (texts.empty()) return;
-  cluster.on_logged([&cluster](const std::string& node, const std::string& line) {
-    print_line(cluster, node, line);
-  });
+std::unique_ptr<LogListener> show(SimCluster& cluster, std::vector<std::string> texts) {
+  if (texts.empty()) return nullptr;
   cluster.on_committed([&cluster, texts](const raft::Entry&, const store::Applied& applied) {
     for (const auto& change : applied.changes) {
       const std::string key(change.key());
@@ -43,6 +40,8 @@ void show(SimCluster& cluster, std::vector<std::string> texts) {
         print_line(cluster, key, content_of(cluster, change.after));
     }
   });
+  return std::make_unique<LogListener>(
+      [&cluster](std::string_view line) { print_line(cluster, "log", std::string(line)); });
 }
 
 }  // namespace shoal::sim

@@ -1,15 +1,17 @@
 #pragma once
 // Prints what happens in a run, for somebody who investigates a failing seed. One thread.
 
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "cluster-tests/sim/harness/sim_cluster.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
 
-// Prints the log of the cluster layer, and each committed change whose key contains one of the
-// texts, with the simulated time. Does nothing without texts, and never changes the run.
-void show(SimCluster& cluster, std::vector<std::string> texts);
+// Prints each committed change whose key contains one of the texts, with the simulated time. Also
+// prints the log while the result exists. Does nothing without texts, and never changes the run.
+std::unique_ptr<LogListener> show(SimCluster& cluster, std::vector<std::string> texts);
 
 }  // namespace shoal::sim

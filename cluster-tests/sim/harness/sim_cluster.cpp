@@ -54,10 +54,6 @@ NodeEvents SimCluster::events() {
   NodeEvents events;
   events.led = [this](const std::string& node, Term term) {
     replicas_.led(node, term);
-    on_logged_(node, "leads in term " + std::to_string(term.value));
-  };
-  events.logged = [this](const std::string& node, const std::string& line) {
-    on_logged_(node, line);
   };
   events.applied = [this](const std::string& node, const raft::Entry& entry,
                           const store::Applied& applied, uint64_t hash) {
@@ -66,10 +62,7 @@ NodeEvents SimCluster::events() {
     committed_ = applied.index;
     for (const auto& listener : on_committed_) listener(entry, applied);
   };
-  events.started = [this](const std::string& node) {
-    on_started_(node);
-    on_logged_(node, "has started");
-  };
+  events.started = [this](const std::string& node) { on_started_(node); };
   events.followed = [this](const std::string& node, const store::Applied& applied) {
     replicas_.installed(node, applied.index, applied.state_hash);
   };
@@ -81,10 +74,7 @@ NodeEvents SimCluster::events() {
                              const raft::SnapshotMeta& meta) {
     replicas_.membership(node, entries, meta);
   };
-  events.crashed = [this](const std::string& node, const CrashReport& report) {
-    ++deaths_;
-    on_logged_(node, report.path + " has died");
-  };
+  events.crashed = [this](const std::string&, const CrashReport&) { ++deaths_; };
   events.cannot_start = [this](const std::string& node, const std::string& why) {
     violations_.add("every_death_is_answered", node + " cannot start: " + why);
   };

@@ -65,8 +65,6 @@ class SimCluster {
   void on_committed(Committed listener) { on_committed_.push_back(std::move(listener)); }
   using Started = std::function<void(const std::string& node)>;
   void on_started(Started listener) { on_started_ = std::move(listener); }
-  using Logged = std::function<void(const std::string& node, const std::string& line)>;
-  void on_logged(Logged listener) { on_logged_ = std::move(listener); }
   // Every actor of every tree runs.
   void every_death_is_answered();
   // Judges what is still in doubt.
@@ -108,7 +106,6 @@ class SimCluster {
   std::deque<Doubt> doubts_;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>();
   std::vector<Committed> on_committed_;
-  Logged on_logged_ = [](const std::string&, const std::string&) {};
   Started on_started_ = [](const std::string&) {};
   LogIndex committed_;                      // told to on_committed_
   std::map<MemberId, LogIndex> lost_logs_;  // of those whose disks are gone: how far they reached

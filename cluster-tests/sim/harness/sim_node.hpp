@@ -1,7 +1,6 @@
 #pragma once
-// SimNode: one machine and the process on it. The machine (disks, clock, name) outlives its
-// processes. A process is what shoald is, on simulated seams: the same actors under the same
-// supervision, the same disk, log and store. One thread.
+// SimNode: one machine and the process on it (sim_process.hpp). The machine, with its disks, clock
+// and name, outlives its processes. One thread.
 
 #include <functional>
 #include <map>
@@ -10,10 +9,10 @@
 #include <vector>
 
 #include "actors/cluster/context/cluster.hpp"
+#include "actors/net/http/exchange.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "cluster-tests/sim/harness/machine.hpp"
 #include "cluster-tests/sim/harness/network.hpp"
-#include "cluster-tests/sim/harness/node_services.hpp"
 #include "storage/engine/memory_engine.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/leadership.hpp"
@@ -22,7 +21,7 @@
 
 namespace shoal::sim {
 
-class Process;
+class SimProcess;
 
 inline constexpr std::string_view cluster_data_key = "the data key of every simulation";
 
@@ -33,7 +32,6 @@ struct NodeEvents {
                      uint64_t state_hash)>
       applied;
   std::function<void(const std::string& node)> started;
-  std::function<void(const std::string& node, const std::string& line)> logged;
   // An edge node has applied an entry.
   std::function<void(const std::string& node, const store::Applied&)> followed;
   // A snapshot has replaced the state.
@@ -106,7 +104,7 @@ class SimNode {
   const log::LogStore& log() const;
   replica::Leadership& leadership();
   cluster::Cluster& cluster();
-  NodeServices& services();
+  http::Responder& api();
   const Ref<replica::RaftActor::Mail>& raft() const;
   const replica::ProposerRef& proposer() const;
   raft::RaftStatus status();  // asks the actor, and runs this node until it answers
@@ -123,7 +121,7 @@ class SimNode {
   void fire_timers();
 
  private:
-  friend class Process;
+  friend class SimProcess;
   void join();
   void applied(const store::Applied& applied);
   void applied_up_to(LogIndex index);
@@ -148,7 +146,7 @@ class SimNode {
   uint64_t life_ = 0;
   bool wanted_ = true;
   uint64_t failed_starts_ = 0;  // in a row
-  std::unique_ptr<Process> process_;
+  std::unique_ptr<SimProcess> process_;
   std::multimap<LogIndex, std::function<void()>> when_applied_;
   std::map<uint64_t, std::function<void()>> gone_;
   uint64_t next_gone_ = 1;

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster-tests/sim/harness/run.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -11,7 +12,11 @@ namespace {
 TEST(Simulator, the_same_seed_twice_is_the_same_run) {
   auto first = run_seed({.seed = 7});
   auto other = run_seed({.seed = 8});
+  // Logging must not change a run.
+  size_t lines = 0;
+  const LogListener listener([&](std::string_view) { ++lines; }, LogLevel::debug);
   auto again = run_seed({.seed = 7});
+  EXPECT_GT(lines, first.api_answers);
   EXPECT_EQ(first.trace_hash, again.trace_hash);
   EXPECT_EQ(first.operations, again.operations);
   EXPECT_EQ(first.api_answers, again.api_answers);

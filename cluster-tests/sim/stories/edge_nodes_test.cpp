@@ -4,6 +4,7 @@
 
 #include "cluster-tests/sim/harness/administrator.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
+#include "schema/base/log/logging.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -86,8 +87,8 @@ TEST(EdgeNodes, do_not_blame_their_upstream_for_their_own_pause) {
   EdgeStory story(0, 1);
   ASSERT_TRUE(story.settles()) << story.sim.describe();
   story.sim.run_for(2s);
-  story.sim.on_logged([&](const std::string&, const std::string& line) {
-    if (line.find("stopped following") != line.npos) blamed += line;
+  const LogListener listener([&](std::string_view line) {
+    if (line.find("event=upstream_left") != line.npos) blamed += line;
   });
   story.sim.node(3).pause(2s);
   story.sim.run_for(6s);

@@ -55,8 +55,7 @@ void DevicePlugins::start(MonoTime now) {
   if (auto ledger = decode_devices(bytes); ledger.ok())
     saved_ = ledger_ = std::move(*ledger);
   else if (!bytes.empty())
-    node::log_event(node::Severity::error,
-                    "event=driver_record_damaged file=" + node::quoted_text(record));
+    log_error("driver_record_damaged", {{"file", record}});
   for (const auto& [name, resource] : ledger_.resources) {
     links_[name].healthy_until = now + plugin_return_wait;
     resources_.insert(name);
@@ -78,8 +77,7 @@ void DevicePlugins::start(MonoTime now) {
   if (server.ok())
     server_ = std::move(*server);
   else
-    node::log_event(node::Severity::error, "event=device_plugins_unavailable error=" +
-                                               node::quoted_text(server.status().message()));
+    log_error("device_plugins_unavailable", {{"error", server.status().message()}});
 }
 
 // Runs on the thread of the server.
@@ -103,8 +101,7 @@ Status DevicePlugins::update(MonoTime now) {
   const auto registered = std::exchange(registered_, {});
   lock.unlock();
   for (const auto& [resource, socket] : registered) {
-    node::log_event(node::Severity::info, "event=device_plugin_registered resource=" + resource +
-                                              " socket=" + node::quoted_text(socket));
+    log_info("device_plugin_registered", {{"resource", resource}, {"socket", socket}});
     Link& link = links_[resource];
     link.watch = std::make_unique<DeviceWatch>(socket, wake_);
     link.listed = false;
@@ -125,8 +122,7 @@ void DevicePlugins::follow(const std::string& resource, Link& link, MonoTime now
     link.listed = state.devices && !state.ended;
     if (state.devices) known = {std::move(*state.devices), state.pre_start};
     if (!state.ended) return;
-    node::log_event(node::Severity::warning, "event=device_plugin_gone resource=" + resource +
-                                                 " reason=" + node::quoted_text(*state.ended));
+    log_warning("device_plugin_gone", {{"resource", resource}, {"reason", *state.ended}});
     link.watch.reset();
     link.healthy_until = now;
   }

@@ -62,8 +62,7 @@ Result<std::vector<Use>> open_folders(const Folders& folders) {
     if (auto use = decode_use(shim::read_file(file.path())); use.ok())
       uses.push_back(std::move(*use));
     else
-      node::log_event(node::Severity::error, "event=driver_record_damaged file=" +
-                                                 node::quoted_text(file.path().string()));
+      log_error("driver_record_damaged", {{"file", file.path().string()}});
   }
   if (error) return Status(Code::unavailable, folders.records() + ": " + error.message());
   return uses;

@@ -63,8 +63,7 @@ void Registry::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
   const auto found = find_sockets();
   for (const auto& [identity, socket] : sockets_) {
     if (found.contains(identity) || !socket.registered()) continue;
-    node::log_event(node::Severity::info,
-                    "event=driver_gone socket=" + node::quoted_text(identity.path));
+    log_info("driver_gone", {{"socket", identity.path}});
     changed_((*socket.result)->driver);
   }
   std::erase_if(sockets_, [&](const auto& each) { return !found.contains(each.first); });
@@ -88,15 +87,12 @@ void Registry::finish(const Identity& identity, const Result<Plugin>& result) {
   if (found == sockets_.end()) return;
   found->second.busy = false;
   const auto before = std::exchange(found->second.result, result);
-  const std::string where = " socket=" + node::quoted_text(identity.path);
   const std::string error = result.status().message();
   if (result.ok()) {
-    node::log_event(node::Severity::info,
-                    "event=driver_registered driver=" + result->driver.name + where);
+    log_info("driver_registered", {{"driver", result->driver.name}, {"socket", identity.path}});
     changed_(result->driver);
   } else if (!before || before->status().message() != error) {
-    node::log_event(node::Severity::error,
-                    "event=driver_refused" + where + " error=" + node::quoted_text(error));
+    log_error("driver_refused", {{"socket", identity.path}, {"error", error}});
   }
 }
 

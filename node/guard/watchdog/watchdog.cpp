@@ -9,10 +9,13 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <thread>
 
+#include "node/guard/crash_record.hpp"
 #include "node/guard/page.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
 
 namespace shoal::node {
@@ -48,6 +51,19 @@ void set_store_flags(int flags) {
   for (const int fd : {guard::store_read_fd, guard::store_write_fd}) fcntl(fd, F_SETFD, flags);
 }
 
+void log_restart(const guard::Death& death) {
+  std::string actors;
+  for (const auto& message : death.active_messages)
+    actors += (actors.empty() ? "" : ",") + message.actor;
+  const char* name = death.kind == "signal" ? sigabbrev_np(death.value) : nullptr;
+  log_warning("process_restarted",
+              {{"reason", death.kind},
+               {"signal", name ? std::string("SIG") + name : ""},
+               {"exit_code", death.kind == "exit" ? std::to_string(death.value) : ""},
+               {"lived_ms", death.lived_ms},
+               {"busy_actors", actors}});
+}
+
 }  // namespace
 
 Status make_private_directory(const std::string& path) {
@@ -76,6 +92,14 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
   arguments.push_back(nullptr);
   execv(program.c_str(), arguments.data());
   return {Code::internal, "cannot run " + program + ": " + std::strerror(errno)};
+}
+
+void log_restarts(const std::string& data_dir) {
+  const std::string path = data_dir + "/guard/" + guard::crashes_file;
+  std::string text;
+  std::getline(std::ifstream(path), text, '\0');
+  for (const auto& death : guard::parse_crashes(text)) log_restart(death);
+  unlink(path.c_str());
 }
 
 void announce_shutdown_time(Duration time) {

@@ -24,8 +24,11 @@ Status make_private_directory(const std::string& path);
 bool under_guard();
 
 // Replaces this process with a guard that runs the same program with the same arguments. Returns
-// only if this fails. The guard keeps its files in `data_dir`/run/guard.
+// only if this fails. The guard keeps its files in `data_dir`/guard.
 Status exec_under_guard(const std::string& data_dir, int argc, char** argv);
+
+// Logs how the previous processes ended, and removes the guard's record of that.
+void log_restarts(const std::string& data_dir);
 
 // Tells the guard how long stopping the pods may take when the machine shuts down.
 void announce_shutdown_time(Duration time);

@@ -196,9 +196,10 @@ class Issuer final : public node::Sync {
   }
 
   void report(const objects::View& view, const Wanted& wanted, const objects::Report& report) {
-    node::log_event(report.warning ? node::Severity::warning : node::Severity::info,
-                    "event=acme namespace=" + wanted.namespace_ +
-                        " message=" + node::quoted_text(report.message));
+    if (report.warning)
+      log_warning("acme_failed", {{"namespace", wanted.namespace_}, {"message", report.message}});
+    else
+      log_info("acme", {{"namespace", wanted.namespace_}, {"message", report.message}});
     writer_.report(view, wanted.object, report);
   }
 

@@ -1,2 +1,2 @@
-# Structured lines on standard error. The one place that knows spdlog.
-shoal_module(logging EXTERNAL spdlog)
+# Structured log lines. Not PURE, so decisions cannot log.
+shoal_module(logging LINKS base Threads::Threads)

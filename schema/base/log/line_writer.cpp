@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <utility>
 
-namespace shoal::node {
+namespace shoal {
 namespace {
 
 // After an error, such as a full disk, the rest is lost.
@@ -79,4 +79,4 @@ void LineWriter::run() {
   }
 }
 
-}  // namespace shoal::node
+}  // namespace shoal

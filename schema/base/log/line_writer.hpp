@@ -11,7 +11,7 @@
 #include <string_view>
 #include <thread>
 
-namespace shoal::node {
+namespace shoal {
 
 // Further lines are dropped, and a line `event=log_lines_dropped` says how many.
 inline constexpr size_t unwritten_bytes_max = 1u << 20;
@@ -40,4 +40,4 @@ class LineWriter {
   std::thread thread_;
 };
 
-}  // namespace shoal::node
+}  // namespace shoal

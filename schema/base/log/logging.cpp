@@ -1,76 +1,144 @@
 #include "schema/base/log/logging.hpp"
 
-#include <spdlog/sinks/base_sink.h>
-#include <spdlog/spdlog.h>
+#include <fmt/format.h>
 #include <unistd.h>
+
+#include <algorithm>
+#include <ctime>
+#include <mutex>
+#include <vector>
 
 #include "schema/base/log/line_writer.hpp"
 
-namespace shoal::node {
+namespace shoal {
 namespace {
 
 constexpr std::chrono::milliseconds line_patience(20), exit_patience(1000);
+constexpr std::string_view level_names[] = {"debug", "info", "warning", "error"};
 
-// Never destroyed, because actors may log until the process ends.
-LineWriter& error_lines() {
-  static auto* writer = new LineWriter(STDERR_FILENO);
-  return *writer;
-}
+struct LogOutputs {
+  std::mutex mutex;
+  LogLevel stderr_level = LogLevel::off;
+  LineWriter* stderr_lines = nullptr;  // null until log_to_stderr()
+  std::vector<const LogListener*> listeners;
 
-class LineSink final : public spdlog::sinks::base_sink<std::mutex> {
-  void sink_it_(const spdlog::details::log_msg& message) override {
-    spdlog::memory_buf_t line;
-    formatter_->format(message, line);
-    error_lines().add({line.data(), line.size()});
+  void update_lowest_level() const {
+    LogLevel lowest = stderr_level;
+    for (const auto* listener : listeners) lowest = std::min(lowest, listener->lowest);
+    log_detail::lowest_level = lowest;
   }
-  void flush_() override {}
 };
 
-spdlog::level::level_enum level_of(Severity severity) {
-  switch (severity) {
-    case Severity::info:
-      return spdlog::level::info;
-    case Severity::warning:
-      return spdlog::level::warn;
-    case Severity::error:
-      return spdlog::level::err;
-  }
-  return spdlog::level::err;
+// Never destroyed, because actors may log until the process ends.
+LogOutputs& log_outputs() {
+  static auto* outputs = new LogOutputs;
+  return *outputs;
 }
 
-spdlog::logger& standard_error() {
-  static auto* logger = [] {
-    auto sink = std::make_shared<LineSink>();
-    auto* made = new spdlog::logger("shoald", std::move(sink));
-    made->set_pattern("time=%Y-%m-%dT%H:%M:%S.%eZ level=%l %v", spdlog::pattern_time_type::utc);
-    return made;
-  }();
-  return *logger;
+bool is_control(char c) {
+  return static_cast<unsigned char>(c) < ' ' || c == 0x7f;
+}
+
+void append_field(std::string& line, std::string_view key, std::string_view value) {
+  if (value.empty()) return;
+  line.append(" ").append(key).append("=");
+  if (value.find_first_of(" \"\\=") == value.npos && std::ranges::none_of(value, is_control)) {
+    line += value;
+    return;
+  }
+  line += '"';
+  for (const char c : value) {
+    if (c == '"' || c == '\\') line += '\\';
+    line += is_control(c) ? ' ' : c;
+  }
+  line += '"';
+}
+
+std::string format_line(LogLevel level, std::string_view event, LogFields fields) {
+  std::string line = fmt::format("level={} event={}", level_names[size_t(level)], event);
+  for (const auto& field : fields) append_field(line, field.key, field.value);
+  const LogContext& context = log_context();
+  append_field(line, "actor", context.actor);
+  if (context.request) line += fmt::format(" request={:016x}", context.request.value);
+  return line;
+}
+
+std::string log_timestamp() {
+  timespec now{};
+  clock_gettime(CLOCK_REALTIME, &now);
+  tm utc{};
+  gmtime_r(&now.tv_sec, &utc);
+  char text[32];
+  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &utc);
+  return fmt::format("{}.{:03}Z", text, now.tv_nsec / 1'000'000);
+}
+
+void log_line(LogLevel level, std::string_view event, LogFields fields) {
+  if (level < log_detail::lowest_level.load(std::memory_order_relaxed)) return;
+  const std::string line = format_line(level, event, fields);
+  LogOutputs& outputs = log_outputs();
+  std::unique_lock lock(outputs.mutex);
+  for (const auto* listener : outputs.listeners)
+    if (level >= listener->lowest) listener->receive(line);
+  if (level < outputs.stderr_level) return;
+  lock.unlock();
+  outputs.stderr_lines->add(fmt::format("time={} {}\n", log_timestamp(), line));
+  if (level >= LogLevel::warning) outputs.stderr_lines->flush(line_patience);
 }
 
 }  // namespace
 
-void log_event(Severity severity, std::string_view line) {
-  standard_error().log(level_of(severity), "{}", line.substr(0, log_line_bytes_max));
-  error_lines().flush(line_patience);
+std::atomic<LogLevel> log_detail::lowest_level{LogLevel::off};
+
+void log_detail::log_debug(std::string_view event, LogFields fields) {
+  log_line(LogLevel::debug, event, fields);
 }
 
-void log_plain(std::string_view line) {
-  error_lines().add(std::string(line.substr(0, log_line_bytes_max)) + "\n");
-  error_lines().flush(line_patience);
+void log_info(std::string_view event, LogFields fields) {
+  log_line(LogLevel::info, event, fields);
+}
+
+void log_warning(std::string_view event, LogFields fields) {
+  log_line(LogLevel::warning, event, fields);
+}
+
+void log_error(std::string_view event, LogFields fields) {
+  log_line(LogLevel::error, event, fields);
+}
+
+LogContext& log_context() {
+  thread_local LogContext context;
+  return context;
+}
+
+void log_to_stderr(LogLevel lowest) {
+  LogOutputs& outputs = log_outputs();
+  std::lock_guard lock(outputs.mutex);
+  if (!outputs.stderr_lines) outputs.stderr_lines = new LineWriter(STDERR_FILENO);
+  outputs.stderr_level = lowest;
+  outputs.update_lowest_level();
 }
 
 void flush_log() {
-  error_lines().flush(exit_patience);
+  std::unique_lock lock(log_outputs().mutex);
+  LineWriter* lines = log_outputs().stderr_lines;
+  lock.unlock();
+  if (lines) lines->flush(exit_patience);
 }
 
-std::string quoted_text(std::string_view text) {
-  std::string out = "\"";
-  for (char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
-  }
-  return out + '"';
+LogListener::LogListener(Receive function, LogLevel lowest_level)
+    : receive(std::move(function)), lowest(lowest_level) {
+  LogOutputs& outputs = log_outputs();
+  std::lock_guard lock(outputs.mutex);
+  outputs.listeners.push_back(this);
+  outputs.update_lowest_level();
 }
 
-}  // namespace shoal::node
+LogListener::~LogListener() {
+  LogOutputs& outputs = log_outputs();
+  std::lock_guard lock(outputs.mutex);
+  std::erase(outputs.listeners, this);
+  outputs.update_lowest_level();
+}
+
+}  // namespace shoal

@@ -1,0 +1,52 @@
+#pragma once
+// SimProcess is one run of shoald on a simulated machine: the table of services of a real node, in
+// an environment whose clock, disks and links follow the seed. Its containers are simulated.
+
+#include <memory>
+
+#include "cluster-tests/sim/harness/sim_node.hpp"
+#include "node/services/node.hpp"
+
+namespace shoal::sim {
+
+class SimProcess final : public node::Environment {
+ public:
+  explicit SimProcess(SimNode& machine) : machine_(machine) {}
+  ~SimProcess() override;  // as SIGKILL
+
+  Status start();
+  node::Parts& parts() { return node_->parts(); }
+  SimExecutor& log_executor() { return *log_executor_; }
+
+ private:
+  node::Needs provides() const override { return node::needs_nothing; }
+  node::Tuning tuning() const override;
+  const Clock& clock() const override { return machine_.clock_; }
+  uint64_t random() override { return machine_.random_.next(); }
+  SystemOptions system_options() override;
+
+  Result<std::unique_ptr<node::State>> open_state(metrics::Registry& metrics) override;
+  replica::StateMachine& state_machine(replica::Disk& disk) override;
+  disk_pressure::DiskSpace disk_space() const override;
+  void set_links(cluster::ClusterSetup& setup) override;
+
+  agent::NodeFacts measure_machine() const override { return {}; }
+  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup&, const agent::AgentRef&) override {
+    return std::vector<ActorSpec>();
+  }
+
+  void report_damage(const Status& damage) override { machine_.fault(damage); }
+  void rebuild(const std::string& why) override { machine_.rebuild(why); }
+  void change_role(bool) override { machine_.change_role(); }
+
+  cluster::Identity identity() const;
+  std::unique_ptr<SimExecutor> make_executor() const;
+
+  SimNode& machine_;
+  bool dead_ = false;
+  SimExecutor* log_executor_ = nullptr;  // owned by the node
+  std::unique_ptr<replica::StateMachine> watched_machine_;
+  std::unique_ptr<node::Node> node_;
+};
+
+}  // namespace shoal::sim

@@ -1,0 +1,79 @@
+#include "node/api/administration.hpp"
+
+#include "actors/access/authorization/authorizer.hpp"
+#include "actors/access/request/errors.hpp"
+#include "actors/apiserver/server/answer.hpp"
+#include "actors/cluster/rules/admin_requests.hpp"
+
+namespace shoal::node {
+namespace {
+
+// The permission for the URL is not enough: roles for monitoring often allow all URLs, and each of
+// these requests gives control of the whole cluster.
+Status check_administrator(const objects::View& view, const api::Caller& caller) {
+  api::Attributes everything;
+  everything.verb = everything.group = everything.resource = "*";
+  if (caller.in_group(api::group_masters) || api::Authorizer(view).allows(caller, everything))
+    return {};
+  return {Code::forbidden,
+          "User \"" + caller.user +
+              "\" is not an administrator; this request "
+              "needs all permissions, as the ClusterRole cluster-admin grants them"};
+}
+
+Reply<Bytes> payload_to(std::shared_ptr<http::Exchange> exchange) {
+  return Reply<Bytes>([exchange](Result<Bytes> payload) {
+    if (!payload.ok()) return api::respond(*exchange, api::status_answer(payload.status(), {}));
+    api::Answer answer;
+    answer.content_type = "application/octet-stream";
+    answer.body = payload->view();
+    api::respond(*exchange, std::move(answer));
+  });
+}
+
+class AdminApi final : public api::Extensions {
+ public:
+  AdminApi(std::shared_ptr<api::Extensions> others, cluster::Cluster& cluster,
+           std::string cluster_id, std::function<objects::View()> view)
+      : others_(std::move(others)),
+        cluster_(cluster),
+        cluster_id_(std::move(cluster_id)),
+        view_(std::move(view)) {}
+
+  bool serve(const api::Call& call, const std::shared_ptr<http::Exchange>& exchange) override {
+    if (!call.target.path.starts_with(cluster::admin_path)) return others_->serve(call, exchange);
+    answer(call, payload_to(exchange));
+    return true;
+  }
+  void add_to_document(const api::Call& call, api::Answer& answer) const override {
+    others_->add_to_document(call, answer);
+  }
+
+ private:
+  void answer(const api::Call& call, const Reply<Bytes>& reply) {
+    if (auto allowed = check_administrator(view_(), call.caller); !allowed.ok())
+      return reply.answer(allowed);
+    if (call.method != "POST") return reply.answer(api::method_not_allowed());
+    const std::string name = call.target.path.substr(cluster::admin_path.size());
+    if (name == cluster::cluster_id_request) return reply.answer(Bytes::copy(cluster_id_));
+    for (const auto& request : cluster::admin_requests)
+      if (request.name == name)
+        return cluster_.administer(call.caller.user, request.frame, call.body, reply);
+    reply.answer(api::no_such_resource());
+  }
+
+  std::shared_ptr<api::Extensions> others_;
+  cluster::Cluster& cluster_;
+  std::string cluster_id_;
+  std::function<objects::View()> view_;
+};
+
+}  // namespace
+
+std::shared_ptr<api::Extensions> with_admin_api(std::shared_ptr<api::Extensions> others,
+                                                cluster::Cluster& cluster, const State& state) {
+  return std::make_shared<AdminApi>(std::move(others), cluster, state.identity().secrets.cluster,
+                                    [&state] { return state.view(); });
+}
+
+}  // namespace shoal::node

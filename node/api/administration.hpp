@@ -1,0 +1,17 @@
+#pragma once
+// Offers the requests of the shoal command to administrators through the API
+// (actors/cluster/rules/admin_requests.hpp).
+
+#include <memory>
+
+#include "actors/apiserver/server/extensions.hpp"
+#include "actors/cluster/context/cluster.hpp"
+#include "node/state/state.hpp"
+
+namespace shoal::node {
+
+// Passes all other requests on to `others`. The references must outlive the result.
+std::shared_ptr<api::Extensions> with_admin_api(std::shared_ptr<api::Extensions> others,
+                                                cluster::Cluster& cluster, const State& state);
+
+}  // namespace shoal::node

@@ -1,0 +1,43 @@
+#pragma once
+// ApiListeners owns the ports of the API and of the kubelet API. Each port opens when it gets its
+// first certificate.
+
+#include <atomic>
+#include <memory>
+
+#include "actors/net/http/server.hpp"
+#include "node/identity/node_certificates.hpp"
+#include "node/options/options.hpp"
+
+namespace shoal::node {
+
+class ApiListeners final : public TlsServers {
+ public:
+  // `options` must outlive this object.
+  ApiListeners(const Options& options, std::shared_ptr<http::Responder> api,
+               std::shared_ptr<http::Responder> kubelet)
+      : options_(options), api_(std::move(api)), kubelet_(std::move(kubelet)) {}
+
+  Status install(const tls::KeyPair& certificate, Renewed::Source source,
+                 const std::string& client_ca_pem) override;
+  uint16_t api_port() const override { return api_server_->port(); }
+  void disconnect_clients(Duration grace) override { api_server_->disconnect_clients(grace); }
+  // Closes the ports, and gives open requests to the API a moment to finish.
+  void stop();
+
+ private:
+  Status serve_kubelet_api(const tls::KeyPair& certificate, const std::string& client_ca_pem);
+
+  const Options& options_;
+  const std::shared_ptr<http::Responder> api_, kubelet_;
+  std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
+  std::unique_ptr<http::Server> api_server_;
+  std::unique_ptr<http::Server> kubelet_server_;  // may be null
+};
+
+// Sets the port of the kubelet API to 0 if it is in use. It may belong to a pod, which only a
+// running node can remove. The port is not published then, because clients would send their tokens
+// there.
+void give_up_taken_kubelet_port(Options& options);
+
+}  // namespace shoal::node

@@ -1,0 +1,157 @@
+#include "node/api/health.hpp"
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "node/daemon/testing/one_node.hpp"
+
+namespace shoal::node {
+namespace {
+
+// A node whose parts answer as the test requests, with a simulated clock.
+struct HealthFixture {
+  raft::RaftStatus status;
+  bool raft_answers = true, has_leader = true, bootstrapped = true, stopping = false;
+  LogIndex held_at;
+  disk_pressure::DiskSpace space{256u << 20, uint64_t{100} << 30};
+  std::vector<Reply<Done>> catching_up;
+  std::vector<Reply<raft::RaftStatus>> unanswered;
+  std::vector<std::function<void()>> timers;
+  std::vector<api::HealthCheck> checks = node_health(made());
+
+  HealthSetup made() {
+    HealthSetup health;
+    health.raft_status = [this](Reply<raft::RaftStatus> reply) {
+      raft_answers ? reply.answer(status) : unanswered.push_back(reply);
+    };
+    health.catch_up = [this](Reply<Done> reply) { catching_up.push_back(reply); };
+    health.has_leader = [this] { return has_leader; };
+    health.held_at = [this] { return held_at; };
+    health.disk_space = [this] { return space; };
+    health.disk_needed = disk_pressure::DiskLimits{}.critical;
+    health.bootstrapped = [this] { return bootstrapped; };
+    health.stopping = [this] { return stopping; };
+    health.later = [this](Duration, std::function<void()> job) { timers.push_back(job); };
+    return health;
+  }
+  // Returns the result of a check: "ok", the error, or "" if it has not answered.
+  std::string ask(const std::string& name) {
+    std::string reported;
+    for (const auto& check : checks) {
+      if (check.name != name) continue;
+      check.ask(Reply<Done>([&reported](Result<Done> result) {
+        reported = result.ok() ? "ok" : result.status().message();
+      }));
+      for (auto& reply : catching_up) reply.answer(Done{});
+      time_passes();
+    }
+    return reported;
+  }
+  void time_passes() {
+    for (auto& fire : std::exchange(timers, {})) fire();
+  }
+};
+
+TEST(NodeHealth, a_node_that_has_all_it_needs_is_ready) {
+  HealthFixture health;
+  for (const char* name : {"raft", "leader", "disk", "apply", "replica", "bootstrap", "shutdown"})
+    EXPECT_EQ(health.ask(name), "ok") << name;
+}
+
+TEST(NodeHealth, each_check_says_what_is_wrong) {
+  HealthFixture health;
+  health.has_leader = false;
+  EXPECT_EQ(health.ask("leader"), "no leader is known");
+  health.held_at = {57};
+  EXPECT_EQ(health.ask("apply"),
+            "applying entry 57 of the log killed this node again and again: it holds before it and "
+            "takes no writes until a node that could apply it is reached, or `shoal raft skip 57`");
+  health.stopping = true;
+  EXPECT_EQ(health.ask("shutdown"), "this node is shutting down");
+  health.space.free = 5u << 20;
+  EXPECT_EQ(health.ask("disk"), "5 MiB are free, 128 are needed");
+  health.space.size = 100u << 20;
+  EXPECT_EQ(health.ask("disk"), "ok") << "a small disk needs less";
+  health.status.stalled = true;
+  EXPECT_EQ(health.ask("disk"), "the log or the state makes no progress");
+  health.raft_answers = false;
+  EXPECT_EQ(health.ask("raft"), "the log's actor does not answer");
+  EXPECT_EQ(health.ask("disk"), "no answer within a second");
+}
+
+TEST(NodeHealth, a_replica_that_is_behind_is_not_ready_until_it_has_caught_up) {
+  HealthFixture health;
+  std::vector<std::string> reported;
+  auto ask = [&] {
+    health.checks[4].ask(Reply<Done>([&](Result<Done> result) {
+      reported.push_back(result.ok() ? "ok" : result.status().message());
+    }));
+  };
+  ask();
+  ask();
+  EXPECT_EQ(health.catching_up.size(), 1u) << "those who ask meanwhile share the answer";
+  EXPECT_TRUE(reported.empty());
+  health.time_passes();
+  const std::string late = "not caught up with the leader: no answer within a second";
+  EXPECT_EQ(reported, (std::vector<std::string>{late, late}));
+  health.catching_up[0].answer(Done{});
+  EXPECT_EQ(reported.size(), 2u) << "too late";
+  ask();
+  health.catching_up[1].answer(Done{});
+  EXPECT_EQ(reported.back(), "ok");
+}
+
+TEST(NodeHealth, the_answer_waits_for_the_default_objects_for_a_second) {
+  HealthFixture health;
+  health.bootstrapped = false;
+  std::string reported;
+  const auto ask = [&] {
+    reported = "";
+    health.checks[5].ask(Reply<Done>(
+        [&](Result<Done> result) { reported = result.ok() ? "ok" : result.status().message(); }));
+  };
+  ask();
+  health.time_passes();
+  EXPECT_EQ(reported, "");
+  health.bootstrapped = true;
+  health.time_passes();
+  EXPECT_EQ(reported, "ok");
+  health.bootstrapped = false;
+  ask();
+  for (int i = 0; i < 200; ++i) health.time_passes();
+  EXPECT_EQ(reported, "the default objects do not exist yet");
+}
+
+TEST(NodeHealth, is_served_and_a_disk_that_hangs_makes_a_node_unready_that_lives) {
+  std::string data;
+  OneNode node([&](Options& options) {
+    options.disk_faults = true;
+    data = options.data_dir;
+  });
+  ASSERT_TRUE(node.started().ok()) << node.started().message();
+  auto ready = [](const auto& response) { return response.status == 200; };
+  ASSERT_TRUE(node.until("/readyz", ready)) << node.last();
+  EXPECT_EQ(node.get("/readyz?verbose").body.view(),
+            "[+]ping ok\n[+]raft ok\n[+]leader ok\n[+]disk ok\n[+]apply ok\n[+]replica "
+            "ok\n[+]bootstrap ok\n[+]shutdown ok\n"
+            "readyz check passed\n");
+  EXPECT_EQ(node.get("/livez?verbose").body.view(), "[+]ping ok\n[+]raft ok\nlivez check passed\n");
+  EXPECT_EQ(node.get("/readyz/replica").body.view(), "ok");
+  std::ofstream(data + "/log-fault") << "hang";
+  // The fault has an effect when something is written. That request gets no answer.
+  EXPECT_TRUE(node.until("/readyz", [&](const auto& response) {
+    (void)node.post("/api/v1/namespaces",
+                    R"({"apiVersion":"v1","kind":"Namespace","metadata":{"name":"a"}})",
+                    std::chrono::milliseconds(100));
+    const auto body = response.body.view();
+    return response.status == 503 &&
+           body.find("[-]disk failed: the log or the state makes no progress") != body.npos;
+  })) << node.last();
+  EXPECT_EQ(node.get("/livez").status, 200);
+  std::ofstream(data + "/log-fault") << "";
+  EXPECT_TRUE(node.until("/readyz", ready)) << node.last();
+}
+
+}  // namespace
+}  // namespace shoal::node

@@ -1,0 +1,102 @@
+#include "node/daemon/real_environment.hpp"
+
+#include <unistd.h>
+#include <csignal>
+#include <cstdio>
+#include <thread>
+
+#include "node/daemon/data_directory.hpp"
+#include "node/guard/watchdog/watchdog.hpp"
+#include "node/hosting/agents.hpp"
+#include "node/services/exits.hpp"
+#include "schema/base/log/logging.hpp"
+#include "storage/log/directory/version_file.hpp"
+
+namespace shoal::node {
+namespace {
+
+constexpr Duration kill_after_answer = std::chrono::milliseconds(100);
+
+void kill_process_soon() {
+  std::thread([] {
+    std::this_thread::sleep_for(kill_after_answer);
+    std::raise(SIGKILL);
+  }).detach();
+}
+
+// A witness applies no entries, so the other members report the level to it.
+void follow_feature_level(const Options& options, uint32_t level) {
+  if (auto noted = log::note_level(options.data_dir, level); !noted.ok())
+    log_warning("level_not_noted", {{"reason", noted.message()}});
+  if (auto known = log::check_level(level, options.levels); !known.ok()) exit_unknown_level(known);
+}
+
+}  // namespace
+
+RealEnvironment::RealEnvironment(Options options)
+    : options_(std::move(options)), running_page_(open_running_page()) {}
+
+SystemOptions RealEnvironment::system_options() {
+  SystemOptions system;
+  system.threads = ThreadCounts::of_this_machine();
+  system.running_page = running_page_.get();
+  return system;
+}
+
+Result<std::unique_ptr<State>> RealEnvironment::open_state(metrics::Registry& metrics) {
+  SHOAL_TRY(make_private_directory(options_.data_dir));
+  return open_data_directory(options_, metrics);
+}
+
+disk_pressure::DiskSpace RealEnvironment::disk_space() const {
+  return disk_space_of(options_.data_dir);
+}
+
+void RealEnvironment::set_links(cluster::ClusterSetup& setup) {
+  setup.listen_host = options_.listen_peer.host;
+  setup.listen_port = options_.listen_peer.port;
+  setup.seed = {"", options_.join.host, options_.join.port};
+  setup.identity_dir = options_.data_dir + "/identity";
+  setup.end_membership = exit_former_member;
+  if (options_.witness) {
+    setup.on_feature_level = std::bind_front(follow_feature_level, std::cref(options_));
+    return;
+  }
+  setup.data_dir = options_.data_dir;
+  setup.init = options_.init;
+  setup.kill_process = kill_process_soon;
+}
+
+agent::NodeFacts RealEnvironment::measure_machine() const {
+  const bool containerd = options_.runtime == RuntimeChoice::cri;
+  return agent::measure_node(containerd ? options_.containers.kubelet_dir : options_.data_dir);
+}
+
+// Without root, pods share the host's loopback, on which every address of 127.0.0.0/8 can be used.
+// The node with 10.244.N.0/24 gets 127.(N + 1).0.0/16.
+std::string RealEnvironment::pod_range(const std::string& assigned) const {
+  if (geteuid() == 0) return assigned;
+  unsigned a = 0, b = 0, c = 0;
+  if (std::sscanf(assigned.c_str(), "%u.%u.%u.", &a, &b, &c) != 3) return "127.1.0.0/16";
+  return "127." + std::to_string(c % 254 + 1) + ".0.0/16";
+}
+
+Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& setup,
+                                                             const agent::AgentRef& agent) {
+  if (options_.runtime == RuntimeChoice::simulated) return std::vector<ActorSpec>();
+  return open_containers(options_, setup, agent);
+}
+
+void RealEnvironment::report_damage(const Status& damage) {
+  answer_damage(options_, damage);
+}
+
+void RealEnvironment::rebuild(const std::string& why) {
+  exit_to_rebuild(options_.data_dir, why);
+}
+
+void RealEnvironment::change_role(bool edge) {
+  exit_to_change_role(edge);
+}
+
+}  // namespace shoal::node

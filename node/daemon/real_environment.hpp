@@ -1,0 +1,39 @@
+#pragma once
+// RealEnvironment is the environment of shoald on a real machine.
+
+#include <memory>
+
+#include "actors/runtime/supervision/running_page.hpp"
+#include "node/options/options.hpp"
+#include "node/services/environment.hpp"
+
+namespace shoal::node {
+
+class RealEnvironment final : public Environment {
+ public:
+  explicit RealEnvironment(Options options);
+
+  Needs provides() const override { return needs_sockets | needs_host | needs_cryptography; }
+  const Clock& clock() const override { return system_clock(); }
+  uint64_t random() override { return entropy(); }
+  SystemOptions system_options() override;
+
+  Result<std::unique_ptr<State>> open_state(metrics::Registry& metrics) override;
+  disk_pressure::DiskSpace disk_space() const override;
+  void set_links(cluster::ClusterSetup& setup) override;
+
+  agent::NodeFacts measure_machine() const override;
+  std::string pod_range(const std::string& assigned) const override;
+  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup,
+                                              const agent::AgentRef& agent) override;
+
+  void report_damage(const Status& damage) override;
+  void rebuild(const std::string& why) override;
+  void change_role(bool edge) override;
+
+ private:
+  const Options options_;
+  const std::unique_ptr<RunningPage> running_page_;  // null without a guard
+};
+
+}  // namespace shoal::node

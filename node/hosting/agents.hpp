@@ -1,0 +1,87 @@
+#pragma once
+// Agents contains the agents of all nodes that this process represents: its own, with the selected
+// runtime, and any number of simulated ones. Owns their runtimes.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "node/agent/agent.hpp"
+#include "node/options/options.hpp"
+#include "schema/base/metrics/metrics.hpp"
+
+namespace shoal::node {
+
+// What all agents of a process share.
+struct AgentsSetup {
+  std::function<objects::View()> view;
+  std::function<void(Reply<Done>)> catch_up;
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  // Receives Events about pods of the real node. Simulated nodes report none.
+  std::function<void(const std::string&, const std::string&, const Uid&, objects::Report)>
+      record_event;
+  std::shared_ptr<const api::Tokens> tokens;
+  metrics::Registry* metrics = nullptr;
+  const Clock* clock = nullptr;
+  std::string pod_cidr;  // of the real node
+  agent::NodeFacts facts;  // of the machine
+  uint64_t seed = 1;
+  // See Environment::open_runtime.
+  std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&, const agent::AgentRef&)>
+      open_runtime;
+};
+
+// Without --runtime, a node keeps the runtime that it has used. Writes no files. The error says why
+// the runtime cannot be used, and what to do.
+Status settle_runtime(Options& options);
+
+// Call this before the replica is opened, which fails while a pod keeps the disk full.
+void stop_pod_that_fills_disk(const Options& options);
+
+// Opens the runtime that the options select, and adds it to `setup` with everything else that real
+// containers need. Returns the actors that belong to it. The error says what the runtime needs on
+// this machine, and what to do.
+Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup,
+                                               const agent::AgentRef& agent);
+
+class Agents {
+ public:
+  static Result<std::unique_ptr<Agents>> create(const Options& options, AgentsSetup common);
+  ~Agents();
+
+  // Returns the actors for the node's tree: agent, registrar and pods. Those of simulated nodes are
+  // below "simulated".
+  std::vector<ActorSpec> tree();
+  std::vector<std::shared_ptr<runtime::Runtime>> runtimes() const;
+  const agent::AgentSetup& own_setup() const { return *own_.setup; }
+  // Stops the pods of the real node for good, and blocks until then. The time is bounded.
+  void stop_pods(const Clock& clock) const;
+  // Call this when the local replica has applied changes of these kinds.
+  void changed(const store::Resources& of, Revision revision) const;
+  // These return null unless this process represents the node.
+  std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
+  std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
+  // Convert the uids of pods, which differ for a static pod and its mirror pod.
+  Uid runtime_uid(const Uid& in_api) const;
+  std::function<Uid(const Uid&)> api_uids() const;
+  // Notifies the simulated nodes whose pods or Node objects have changed. They write no volumes, so
+  // they need no other changes: a pod that lacks a ConfigMap or Secret retries every few seconds.
+  void notify_simulated(const std::vector<store::Change>& changes) const;
+  // Call this when a snapshot has replaced the state.
+  void notify_all_simulated(Revision revision) const;
+  // Returns the agent of a node that this process represents, or null.
+  const agent::AgentRef* find(const std::string& node) const;
+
+ private:
+  struct Hosted {
+    std::shared_ptr<const agent::AgentSetup> setup;
+    agent::AgentRef agent;
+  };
+  Hosted own_;
+  std::vector<ActorSpec> runtime_actors_;
+  std::vector<Hosted> simulated_;
+  std::map<NodeName, agent::AgentRef, std::less<>> simulated_by_name_;
+};
+
+}  // namespace shoal::node

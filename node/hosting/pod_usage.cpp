@@ -1,0 +1,87 @@
+#include "node/hosting/pod_usage.hpp"
+
+#include <fstream>
+#include <mutex>
+
+#include "actors/usage/machine.hpp"
+
+namespace shoal::node {
+namespace {
+
+// Shared by the callbacks of all runtimes. It answers when the last of them has been destroyed.
+struct Sampling {
+  usage::Namespaces namespaces;
+  Reply<Bytes> reply;
+  std::function<Uid(const Uid&)> api_uid;
+  std::mutex mutex;
+  usage::Samples samples;
+
+  ~Sampling() { reply.answer(usage::encode(samples)); }
+
+  bool wants(const runtime::SandboxStatus& pod) const {
+    return pod.ready && (namespaces.empty() || namespaces.contains(pod.pod_namespace));
+  }
+  // A container that was restarted can be listed once for each attempt.
+  void add(const Uid& uid, MonoTime now, const std::vector<runtime::ContainerStats>& containers) {
+    std::lock_guard lock(mutex);
+    auto& pod = samples[api_uid(uid)];
+    pod.read = now;
+    for (const auto& stats : containers) {
+      if (!stats.running) continue;
+      pod.containers[stats.name].cpu_ns += stats.cpu_usage_ns;
+      pod.containers[stats.name].memory_bytes += stats.memory_working_set_bytes;
+    }
+  }
+};
+
+// A runtime that calls back with a list still exists, so the callback does not have to own it.
+void sample_runtime(runtime::Runtime& runtime, const Clock& clock,
+                    const std::shared_ptr<Sampling>& sampling) {
+  runtime.list([&runtime, &clock, sampling](Result<std::vector<runtime::SandboxStatus>> pods) {
+    if (!pods.ok()) return;
+    for (const auto& pod : *pods) {
+      if (!sampling->wants(pod)) continue;
+      runtime.stats(pod.uid, [&clock, sampling, uid = pod.uid](const auto& containers) {
+        if (containers.ok()) sampling->add(uid, clock.mono(), *containers);
+      });
+    }
+  });
+}
+
+std::string proc_text(const char* path) {
+  std::string text;
+  std::getline(std::ifstream(path), text, '\0');
+  return text;
+}
+
+}  // namespace
+
+void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
+                  std::function<Uid(const Uid&)> api_uid, const std::string& machine,
+                  const Clock& clock, const Bytes& question, Reply<Bytes> reply) {
+  auto namespaces = usage::decode_namespaces(question);
+  if (!namespaces.ok()) return reply.answer(namespaces.status());
+  const auto sampling = std::make_shared<Sampling>();
+  sampling->namespaces = std::move(*namespaces);
+  sampling->api_uid = std::move(api_uid);
+  sampling->reply = std::move(reply);
+  if (!machine.empty() && sampling->namespaces.empty())
+    if (const auto counters =
+            usage::machine_counters(proc_text("/proc/stat"), proc_text("/proc/meminfo")))
+      sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
+  for (const auto& runtime : runtimes) sample_runtime(*runtime, clock, sampling);
+}
+
+void collect_samples(cluster::Cluster& cluster, const usage::Namespaces& namespaces,
+                     Reply<usage::Samples> reply) {
+  const auto merge = [reply](Result<std::vector<Bytes>> answers) {
+    if (!answers.ok()) return reply.answer(answers.status());
+    usage::Samples all;
+    for (const auto& answer : *answers)
+      if (auto samples = usage::decode_samples(answer); samples.ok()) all.merge(*samples);
+    reply.answer(std::move(all));
+  };
+  cluster.ask_usage(usage::encode(namespaces), Reply<std::vector<Bytes>>(merge));
+}
+
+}  // namespace shoal::node

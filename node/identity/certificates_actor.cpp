@@ -1,0 +1,28 @@
+#include "node/identity/certificates_actor.hpp"
+
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::node {
+namespace {
+
+// Validity is a matter of the wall clock, which somebody may set at any time.
+constexpr Duration check_every = std::chrono::seconds(10);
+
+}  // namespace
+
+CertificatesActor::CertificatesActor(Context& context, std::function<Status()> renew)
+    : Actor(context), renew_(std::move(renew)) {}
+
+Status CertificatesActor::start() {
+  send_later(pause_, Renew{});
+  return {};
+}
+
+void CertificatesActor::on(const Renew&) {
+  auto status = renew_();
+  if (!status.ok()) log_error("certificate_not_renewed", {{"reason", status.message()}});
+  pause_ = std::min(2 * pause_, check_every);
+  send_later(pause_, Renew{});
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,41 @@
+#pragma once
+// ClusterKeys gives a node the current keys of its cluster, and everything that is derived from
+// them. All results follow rotations of the keys. Thread safe.
+
+#include <memory>
+#include <string>
+
+#include "actors/access/auth/tokens.hpp"
+#include "actors/apiserver/aggregator/front_proxy.hpp"
+#include "actors/cluster/keys/node_keys.hpp"
+#include "actors/net/tls/authority.hpp"
+#include "node/options/options.hpp"
+#include "node/state/state.hpp"
+
+namespace shoal::node {
+
+class ClusterKeys {
+ public:
+  // Also lets the views of `state` decrypt Secrets. The arguments must outlive the result.
+  static Result<std::unique_ptr<ClusterKeys>> open(const Options& options, State& state);
+
+  const std::shared_ptr<const keys::NodeKeys>& node_keys() const { return keys_; }
+  // The certificate of the oldest authority that the node's files contained at its start.
+  const std::string& first_authority_pem() const { return first_authority_pem_; }
+  Result<tls::Authority> authority() const;  // the one that signs now
+  std::string trusted_pem() const { return keys_->current()->trusted_pem(); }
+  std::string data_key() const { return keys_->current()->data_keys.front(); }
+  std::string rotated_keys() const;  // see cluster::Secrets
+  const std::shared_ptr<const api::Tokens>& tokens() const { return tokens_; }
+  const std::shared_ptr<aggregator::FrontProxy>& front_proxy() const { return front_proxy_; }
+
+ private:
+  ClusterKeys() = default;
+
+  std::shared_ptr<const keys::NodeKeys> keys_;
+  std::string first_authority_pem_;
+  std::shared_ptr<const api::Tokens> tokens_;
+  std::shared_ptr<aggregator::FrontProxy> front_proxy_;
+};
+
+}  // namespace shoal::node

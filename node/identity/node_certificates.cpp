@@ -1,0 +1,101 @@
+#include "node/identity/node_certificates.hpp"
+
+#include "actors/writes/registry/service_ranges.hpp"
+#include "node/identity/credentials.hpp"
+
+namespace shoal::node {
+namespace {
+
+// The time that open requests get when an authority is retired. One of them may be the rotation.
+constexpr Duration retired_connections_grace = std::chrono::seconds(1);
+
+}  // namespace
+
+Status NodeCertificates::open(TlsServers& servers) {
+  std::lock_guard lock(mutex_);
+  std::vector<Renewed> certificates;
+  certificates.emplace_back(
+      "the client certificate of this node",
+      [this](WallTime now) -> Result<tls::KeyPair> {
+        SHOAL_ASSIGN(const auto signer, keys_.authority());
+        return node_certificate(signer, options_, now);
+      },
+      [this](const tls::KeyPair& pair) {
+        client_certificate_ = std::make_shared<const tls::KeyPair>(pair);
+        return Status();
+      });
+  certificates.push_back(api_certificate(servers, Renewed::Source::authority));
+  if (!options_.tls_cert_file.empty())
+    certificates.push_back(api_certificate(servers, Renewed::Source::file));
+  certificates.emplace_back(
+      "the administrator's kubeconfig",
+      [this](WallTime now) -> Result<tls::KeyPair> {
+        SHOAL_ASSIGN(const auto signer, keys_.authority());
+        return admin_certificate(signer, now);
+      },
+      [this, &servers](const tls::KeyPair& pair) {
+        return write_admin_kubeconfig(keys_.trusted_pem(), pair, options_, servers.api_port());
+      });
+  // Stops at the first error: the kubeconfig names the port of a server that has started.
+  for (auto& certificate : certificates) SHOAL_TRY(certificate.renew(clock_.wall()));
+  certificates_ = std::move(certificates);
+  servers_ = &servers;
+  return {};
+}
+
+void NodeCertificates::close() {
+  std::lock_guard lock(mutex_);
+  certificates_.clear();
+  servers_ = nullptr;
+}
+
+Renewed NodeCertificates::api_certificate(TlsServers& servers, Renewed::Source source) {
+  const auto make = [this, source](WallTime now) -> Result<tls::KeyPair> {
+    if (source == Renewed::Source::file)
+      return read_certificate(options_.tls_cert_file, options_.tls_private_key_file);
+    SHOAL_ASSIGN(const auto signer, keys_.authority());
+    Options named = options_;
+    named.service_range = certified_range_ = service_range();
+    return server_certificate(signer, named, now);
+  };
+  const auto install = [this, &servers, source](const tls::KeyPair& pair) -> Status {
+    SHOAL_ASSIGN(auto clients, trusted_clients(keys_.trusted_pem(), options_));
+    client_trust_ = std::make_shared<const api::ClientTrust>(std::move(clients.trust));
+    return servers.install(pair, source, clients.pem);
+  };
+  return {"the API server", make, install, source};
+}
+
+// A node that has just joined learns the range from its replica, not from its flags.
+Ipv4Range NodeCertificates::service_range() const {
+  return api::cluster_service_range(state_.view(),
+                                    options_.service_range.value_or(api::default_service_range));
+}
+
+Status NodeCertificates::renew() {
+  std::lock_guard lock(mutex_);
+  return renew_locked(certified_range_ != service_range());
+}
+
+Status NodeCertificates::renew_locked(bool all) {
+  Status failed;
+  for (auto& certificate : certificates_) {
+    if (all) certificate.expire();
+    Status status = certificate.renew(clock_.wall());
+    if (failed.ok()) failed = std::move(status);
+  }
+  return failed;
+}
+
+Status NodeCertificates::install_keys(const keys::KeySet& keys) {
+  std::lock_guard lock(mutex_);
+  const Status renewed = renew_locked(true);
+  // A watch or a stream is authenticated only when it begins, so it would outlive its credentials.
+  const auto& oldest = keys.authorities.front().certificate_pem;
+  if (std::exchange(oldest_authority_, oldest) != oldest && servers_)
+    servers_->disconnect_clients(retired_connections_grace);
+  SHOAL_TRY(cluster::keep_rotated_keys(options_.data_dir + "/identity", encode(keys)));
+  return renewed;
+}
+
+}  // namespace shoal::node

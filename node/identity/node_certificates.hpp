@@ -1,0 +1,66 @@
+#pragma once
+// NodeCertificates issues and renews the certificates that a node presents: those of its servers,
+// its client certificate, and the one in the administrator's kubeconfig. Thread safe.
+
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "actors/access/auth/client_trust.hpp"
+#include "node/identity/cluster_keys.hpp"
+#include "node/identity/renewed.hpp"
+
+namespace shoal::node {
+
+// The servers that present a node's certificates. NodeCertificates makes one call at a time.
+class TlsServers {
+ public:
+  virtual ~TlsServers() = default;
+  // Open connections keep the certificate that they began with.
+  virtual Status install(const tls::KeyPair& certificate, Renewed::Source source,
+                         const std::string& client_ca_pem) = 0;
+  virtual uint16_t api_port() const = 0;  // known once all certificates are installed
+  virtual void disconnect_clients(Duration grace) = 0;
+};
+
+class NodeCertificates {
+ public:
+  // The arguments must outlive this object.
+  NodeCertificates(const Options& options, const ClusterKeys& keys, const State& state,
+                   const Clock& clock)
+      : options_(options), keys_(keys), state_(state), clock_(clock) {}
+
+  // Installs the first certificates. `servers` are used until close().
+  Status open(TlsServers& servers);
+  void close();
+  // Replaces the certificates that are due.
+  Status renew();
+  // Saves rotated keys and replaces all certificates.
+  Status install_keys(const keys::KeySet& keys);
+
+  // These are set before a server accepts its first request.
+  std::shared_ptr<const api::ClientTrust> client_trust() const { return client_trust_.load(); }
+  // This node presents it to the API servers of other nodes.
+  tls::KeyPair client_certificate() const { return *client_certificate_.load(); }
+
+ private:
+  Renewed api_certificate(TlsServers& servers, Renewed::Source source);
+  Ipv4Range service_range() const;
+  Status renew_locked(bool all);
+
+  const Options& options_;
+  const ClusterKeys& keys_;
+  const State& state_;
+  const Clock& clock_;
+  std::atomic<std::shared_ptr<const api::ClientTrust>> client_trust_;
+  std::atomic<std::shared_ptr<const tls::KeyPair>> client_certificate_;
+  std::mutex mutex_;  // protects all members below
+  TlsServers* servers_ = nullptr;
+  std::vector<Renewed> certificates_;
+  Ipv4Range certified_range_;  // its first address is in the certificate of the API server
+  std::string oldest_authority_ = keys_.first_authority_pem();  // as of the last install_keys()
+};
+
+}  // namespace shoal::node

@@ -1,0 +1,200 @@
+// The services that make up a node's API server.
+
+#include "actors/apiserver/aggregator/availability_actor.hpp"
+#include "actors/apiserver/fairness/gate/flow_gate.hpp"
+#include "actors/apiserver/metrics_api/metrics_actor.hpp"
+#include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/server/kubelet_responder.hpp"
+#include "actors/apiserver/server/measures.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "actors/writes/admission/admission.hpp"
+#include "actors/writes/webhook/client/webhook_client.hpp"
+#include "actors/writes/webhook/hooks.hpp"
+#include "node/api/administration.hpp"
+#include "node/api/api_files.hpp"
+#include "node/api/health.hpp"
+#include "node/api/live_views.hpp"
+#include "node/hosting/pod_usage.hpp"
+#include "node/services/services.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::node {
+namespace {
+
+std::vector<api::HealthCheck> health_checks(Parts& node) {
+  HealthSetup setup;
+  setup.raft_status = [raft = node.raft](Reply<raft::RaftStatus> reply) {
+    (void)raft.send(replica::GetStatus{std::move(reply)});
+  };
+  setup.catch_up = node.catch_up();
+  setup.held_at = [&node] { return node.state->disk().held_at(); };
+  setup.has_leader = [&node] { return bool(node.state->leadership().leader()); };
+  setup.disk_space = std::bind_front(&Environment::disk_space, &node.environment);
+  setup.disk_needed = node.options.disk_limits.critical;
+  setup.bootstrapped = [&node] { return node.control_plane->bootstrapped(); };
+  setup.stopping = [&node] { return node.stopping.load(); };
+  // Timers still fire while the system is being destroyed, when node.system is already null.
+  setup.later = [&node, timers = &node.system->timers()](Duration delay,
+                                                         std::function<void()> job) {
+    timers->schedule(node.clock.mono() + delay, std::move(job));
+  };
+  return node_health(setup);
+}
+
+void set_admission(const Parts& node, api::ApiSetup& setup) {
+  setup.disabled_plugins = node.disabled_plugins;
+  setup.not_ready_toleration = node.options.not_ready_toleration;
+  setup.unreachable_toleration = node.options.unreachable_toleration;
+  if (node.options.runtime == RuntimeChoice::simulated) setup.pod_runtime = PodRuntime::none;
+  if (node.options.runtime == RuntimeChoice::cri) setup.pod_runtime = PodRuntime::cri;
+  setup.webhooks = node.webhooks;
+  setup.shortage = std::bind_front(&Parts::shortage, &node);
+  setup.held_state = [&node]() -> std::optional<api::HeldState> {
+    const auto held = node.cluster->held();
+    if (!held.at) return std::nullopt;
+    return api::HeldState{why_held(held.at), held.readable};
+  };
+}
+
+aggregator::BuiltInApi metrics_api(const std::string& version,
+                                   Ref<usage::MetricsActor::Mail> actor) {
+  const auto serve = [actor](const api::Call& call, std::shared_ptr<http::Exchange> exchange) {
+    const auto done = [exchange](api::Answer answer) {
+      api::respond(*exchange, std::move(answer));
+    };
+    if (actor.send(usage::ReadMetrics{call, done}) != Delivery::accepted)
+      done(api::status_answer({Code::too_many_requests, "the metrics API is busy; try again"}, {}));
+  };
+  return {usage::metrics_group, version, usage::metrics_resources(version), serve};
+}
+
+bool is_available(const auto& api_service) {
+  return std::ranges::any_of(api_service.status.conditions, [](const auto& condition) {
+    return condition.type == "Available" && condition.status == "True";
+  });
+}
+
+void measure_api_services(Parts& node) {
+  node.metrics.gauges_read("aggregator_unavailable_apiservice",
+                           "Whether the server of an APIService is unavailable", {"name"},
+                           [&node](const metrics::Registry::Emit& emit) {
+                             const auto all = node.state->view().derived<aggregator::ApiServices>();
+                             for (const auto& [key, service] : all->remote)
+                               emit({service->metadata.name}, is_available(*service) ? 0 : 1);
+                           });
+}
+
+}  // namespace
+
+Status choose_admission_plugins(Parts& node) {
+  const Options& options = node.options;
+  SHOAL_ASSIGN(node.disabled_plugins,
+               api::choose_plugins(options.enabled_plugins, options.disabled_plugins));
+  for (const auto& name : options.disabled_plugins)
+    if (!api::has_plugin(name)) log_warning("unknown_admission_plugin", {{"name", name}});
+  return {};
+}
+
+Status open_webhooks(Parts& node) {
+  const auto log_failure = [](const std::string& url, const std::string& why) {
+    log_warning("webhook_failed", {{"url", url}, {"reason", why}});
+  };
+  node.webhook_loop = std::make_shared<IoLoop>();
+  node.webhooks.hooks = std::make_shared<webhook::HookTable>();
+  node.webhooks.webhook_dispatcher =
+      std::make_shared<webhook::WebhookClient>(node.view(), log_failure, node.webhook_loop);
+  return {};
+}
+
+Status add_webhooks(Parts& node) {
+  node.add(http::client_service("webhooks", node.webhook_loop));
+  return {};
+}
+
+Status add_api(Parts& node) {
+  const Options& options = node.options;
+  State& state = *node.state;
+  const auto setup = node.api = std::make_shared<api::ApiSetup>();
+  setup->store = &state.store();
+  setup->cache = state.cache();
+  setup->encodings = std::make_shared<api::Encodings>(options.list_cache_bytes);
+  api::measure_encodings(node.metrics, setup->encodings);
+  setup->leadership = &state.leadership();
+  setup->raft = node.raft;
+  setup->proposer = node.proposer;
+  setup->applied = &state.gate();
+  setup->clock = &node.clock;
+  setup->advertise = options.advertise + ":" + std::to_string(options.listen_api.port);
+  setup->version = std::string(version);
+  setup->id_seed = node.environment.random();
+  setup->metrics = &node.metrics;
+  setup->measures = std::make_shared<api::Measures>(node.metrics, node.clock);
+  setup->flow_gate = fairness::FlowGate::create(
+      options.max_requests_inflight + options.max_mutating_requests_inflight, node.clock,
+      node.metrics);
+  setup->health = health_checks(node);
+  SHOAL_ASSIGN(setup->audit, open_audit_log(options, node.clock, node.metrics));
+  set_admission(node, *setup);
+  add_live_views(*setup, *node.cluster, options.name);
+  node.responder = std::make_shared<api::ApiResponder>(setup, node.api_actors);
+  node.add(api::api_tree(node.api_actors, setup));
+  state.on_changed([open = setup->watches, watches = node.api_actors.watches](
+                       const store::Resources&, Revision revision) {
+    if (open->load() > 0) (void)watches.send(api::Changed{revision});
+  });
+  return {};
+}
+
+Status add_streams(Parts& node) {
+  const auto kubelet = make_ref<kubelet::KubeletActor>();
+  node.proxy = std::make_shared<http::Proxy>();
+  node.streams = std::make_unique<PodStreams>(
+      StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, *node.keys,
+                   *node.certificates, node.metrics, node.clock, node.proxy, kubelet});
+  node.api->connect = std::bind_front(&PodStreams::connect, node.streams.get());
+  node.api->log = std::bind_front(&PodStreams::stream_log, node.streams.get());
+  if (!node.options.api_only) node.add(worker<kubelet::KubeletActor>("kubelet-api", kubelet));
+  return {};
+}
+
+// Aggregated APIs, the metrics API, and the requests of the shoal command.
+Status add_extensions(Parts& node) {
+  aggregator::AggregatorSetup setup{
+      node.view(), &node.clock, node.proxy, node.keys->front_proxy(), {}};
+  if (!node.options.api_only) {
+    const auto actor = make_ref<usage::MetricsActor>();
+    const auto collect = [&node](Reply<usage::Samples> reply) {
+      collect_samples(*node.cluster, {}, std::move(reply));
+    };
+    node.add(worker<usage::MetricsActor>("metrics-api", actor,
+                                         usage::MetricsSetup{setup.view, collect}));
+    for (const auto* served : usage::metrics_versions)
+      setup.built_in.push_back(metrics_api(served, actor));
+  }
+  const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
+  node.ask_adapter = [made](const std::string& path, Reply<std::string> reply) {
+    // The manifests of adapters grant access to this account.
+    const api::Caller autoscaler{"system:serviceaccount:kube-system:horizontal-pod-autoscaler",
+                                 "",
+                                 {"system:serviceaccounts", "system:serviceaccounts:kube-system",
+                                  std::string(api::group_authenticated)}};
+    made->read_as(autoscaler, path, [reply](auto body) { reply.answer(std::move(body)); });
+  };
+  measure_api_services(node);
+  using aggregator::AvailabilityActor;
+  const auto leads = std::bind_front(&State::leads, node.state.get());
+  node.add(worker<AvailabilityActor>("api-services", make_ref<AvailabilityActor>(),
+                                     aggregator::AvailabilitySetup{made, leads, node.propose()}));
+  node.api->extensions = with_admin_api(made, *node.cluster, *node.state);
+  return {};
+}
+
+Status open_api_ports(Parts& node) {
+  const auto kubelet = std::make_shared<api::KubeletResponder>(
+      node.api, node.api_actors, node.options.name,
+      std::bind_front(&PodStreams::answer_kubelet, node.streams.get()));
+  node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet);
+  return node.certificates->open(*node.listeners);
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,26 @@
+#pragma once
+// The ways in which shoald ends by itself. Each logs its reason. Pods keep running.
+
+#include <string>
+
+#include "schema/base/status.hpp"
+
+namespace shoal::node {
+
+// In the data directory. It contains the reason for exit_to_rebuild().
+inline constexpr const char* rebuild_file = "/rebuild";
+
+// After a failed write, it is unknown what is on the disk, so the next process reads it again.
+[[noreturn]] void exit_failed_disk(const Status& status);
+// The next process gets its log and state from the other members, even if a crash interrupts this.
+[[noreturn]] void exit_to_rebuild(const std::string& data_dir, const std::string& why);
+// The next process starts as an edge node or as a replica.
+[[noreturn]] void exit_to_change_role(bool edge);
+
+// The guard does not restart the process after these.
+// The node was removed, or the cluster was recovered without it.
+[[noreturn]] void exit_former_member(const Status& why);
+// This program does not support the cluster's feature level.
+[[noreturn]] void exit_unknown_level(const Status& why);
+
+}  // namespace shoal::node

@@ -1,0 +1,53 @@
+// The services that use the keys of the cluster.
+
+#include "node/api/api_files.hpp"
+#include "node/identity/certificates_actor.hpp"
+#include "node/services/services.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::node {
+
+Status open_keys(Parts& node) {
+  SHOAL_ASSIGN(node.keys, ClusterKeys::open(node.options, *node.state));
+  node.tokens = node.keys->tokens();
+  node.certificates =
+      std::make_unique<NodeCertificates>(node.options, *node.keys, *node.state, node.clock);
+  return {};
+}
+
+Status add_authentication(Parts& node) {
+  node.api->tokens = node.tokens;
+  node.api->client_trust =
+      std::bind_front(&NodeCertificates::client_trust, node.certificates.get());
+  SHOAL_ASSIGN(node.api->external_tokens,
+               open_external_tokens(node.options, *node.tokens, node.clock));
+  return {};
+}
+
+Status add_certificates(Parts& node) {
+  const std::function<Status()> renew =
+      std::bind_front(&NodeCertificates::renew, node.certificates.get());
+  node.add(worker<CertificatesActor>("certificates", make_ref<CertificatesActor>(), renew));
+  return {};
+}
+
+Status add_key_rotation(Parts& node) {
+  auto setup = std::make_shared<keys::KeysSetup>();
+  setup->node = node.options.name;
+  setup->keys = node.keys->node_keys();
+  setup->state = [&node] { return node.state->store().snapshot(); };
+  setup->leads = std::bind_front(&State::leads, node.state.get());
+  setup->propose = node.propose();
+  setup->install = [&node](const keys::KeySet& keys) {
+    const Status status = node.certificates->install_keys(keys);
+    if (status.ok())
+      log_info("keys_installed", {{"generation", keys.generation}});
+    else
+      log_error("keys_not_installed", {{"reason", status.message()}});
+    return status.ok();
+  };
+  node.add(worker<keys::KeysActor>("keys", node.keys_actor, setup));
+  return {};
+}
+
+}  // namespace shoal::node

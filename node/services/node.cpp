@@ -1,0 +1,59 @@
+#include "node/services/node.hpp"
+
+#include "actors/access/auth/external_tokens.hpp"
+#include "node/services/services.hpp"
+#include "node/state/hand_over.hpp"
+
+namespace shoal::node {
+namespace {
+
+constexpr Duration stop_grace = std::chrono::seconds(5);
+constexpr Duration hand_over_timeout = std::chrono::seconds(1);
+
+// The cluster decides which nodes are edge nodes, so that is known only when the state is open.
+Role role_of(const Parts& node) {
+  if (node.options.witness) return role_witness;
+  return node.state && node.state->self().edge ? role_edge : role_replica;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Node>> Node::start(const Options& options, Environment& environment) {
+  std::unique_ptr<Node> node(new Node(options, environment));
+  const Needs provided = environment.provides() | (options.api_only ? needs_nothing : needs_pods);
+  for (const Service& service : all_services())
+    if ((service.roles & role_of(node->parts_)) && !(service.needs & ~provided))
+      SHOAL_TRY(service.open(node->parts_));
+  return node;
+}
+
+void Node::stop_pods() {
+  if (parts_.runs_pods) parts_.agents->stop_pods(parts_.clock);
+}
+
+void Node::stop() {
+  parts_.stopping = true;
+  hand_over(parts_.raft, parts_.state->leadership(), parts_.state->member(), hand_over_timeout);
+  if (parts_.listeners) parts_.listeners->stop();
+  parts_.cluster->close();
+  parts_.system->stop(stop_grace);
+  (void)parts_.state->disk().flush();
+}
+
+// First stop what accepts requests, then what handles them, and finally the state they use. Any
+// part is missing if the start has failed.
+Node::~Node() {
+  if (parts_.certificates) parts_.certificates->close();
+  parts_.listeners.reset();
+  if (parts_.proxy) parts_.proxy->close();
+  if (parts_.api && parts_.api->external_tokens) parts_.api->external_tokens->close();
+  if (parts_.cluster) parts_.cluster->close();
+  parts_.system.reset();
+  if (parts_.syncs) parts_.syncs->stop();
+  if (parts_.state) parts_.state->close();  // until now, it notifies the agents and the cluster
+  parts_.tree.clear();
+  parts_.agents.reset();
+  parts_.cluster.reset();
+}
+
+}  // namespace shoal::node

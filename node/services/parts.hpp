@@ -1,0 +1,71 @@
+#pragma once
+// Parts contains everything that the services of a node have created. A service may use the parts
+// of the services above it in the table; closures may also use later ones, once the actors run. A
+// part stays null if its service does not run on this node.
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "actors/apiserver/server/api_tree.hpp"
+#include "actors/cluster/keys/keys_actor.hpp"
+#include "actors/runtime/services/io_loop.hpp"
+#include "node/api/api_listeners.hpp"
+#include "node/control_plane/control_plane.hpp"
+#include "node/services/environment.hpp"
+#include "node/streams/pod_streams.hpp"
+#include "node/sync/sync.hpp"
+
+namespace shoal::node {
+
+struct Parts {
+  Parts(Options node_options, Environment& node_environment)
+      : options(std::move(node_options)), environment(node_environment) {}
+
+  // Appends actors to the node's supervision tree.
+  void add(ActorSpec actor) { tree.push_back(std::move(actor)); }
+  void add(std::vector<ActorSpec> actors);
+  std::function<objects::View()> view() const;
+  // Replies when the replica has applied everything that was committed at the time of the call.
+  std::function<void(Reply<Done>)> catch_up() const;
+  // Refuses to create objects while a disk is low on space.
+  std::function<void(log::Transaction, Reply<store::Outcome>)> propose();
+  // Returns the node that is low on disk space, as disk_pressure::refusal takes it; empty: none.
+  std::string shortage() const;
+
+  const Options options;
+  Environment& environment;
+  const Clock& clock = environment.clock();
+  metrics::Registry metrics;
+  std::atomic<bool> stopping{false};
+  std::atomic<bool> runs_pods{false};  // other nodes can ask before the agents exist
+
+  // These exist before their actors, so that any service can send messages to them.
+  Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
+  replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
+  Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
+  api::ApiActors api_actors = api::make_api_actors();
+
+  api::DisabledPlugins disabled_plugins;
+  std::unique_ptr<State> state;
+  std::unique_ptr<ClusterKeys> keys;
+  std::shared_ptr<const api::Tokens> tokens;
+  std::unique_ptr<NodeCertificates> certificates;
+  std::shared_ptr<IoLoop> webhook_loop;
+  webhook::Webhooks webhooks;
+  std::unique_ptr<cluster::Cluster> cluster;
+  std::unique_ptr<ControlPlane> control_plane;
+  std::unique_ptr<Agents> agents;
+  std::unique_ptr<Syncs> syncs;
+  std::shared_ptr<http::Proxy> proxy;
+  std::unique_ptr<PodStreams> streams;
+  AskAdapter ask_adapter = ControlPlaneSetup().ask_adapter;
+  std::shared_ptr<api::ApiSetup> api;  // services may add to it until the actors run
+  std::shared_ptr<http::Responder> responder;
+  std::vector<ActorSpec> tree;  // until the actors run
+  std::unique_ptr<System> system;
+  std::unique_ptr<ApiListeners> listeners;
+};
+
+}  // namespace shoal::node

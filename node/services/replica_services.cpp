@@ -1,0 +1,174 @@
+// The services that keep a node's state and replicate it.
+
+#include <algorithm>
+
+#include "actors/cluster/identity/cluster_epoch.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "node/api/health.hpp"
+#include "node/hosting/pod_usage.hpp"
+#include "node/identity/credentials.hpp"
+#include "node/services/exits.hpp"
+#include "node/services/services.hpp"
+#include "node/state/cache_actor.hpp"
+#include "schema/base/log/logging.hpp"
+#include "storage/replica/outbox.hpp"
+#include "storage/replica/scrub_actor.hpp"
+
+namespace shoal::node {
+namespace {
+
+// Small, because a witness sends no entries to others.
+constexpr size_t witness_cache_bytes = 1u << 20;
+
+// A witness has none of these.
+void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
+  setup.shards = node.control_plane->shard_host();
+  setup.catch_up = node.catch_up();
+  setup.usage = [&node](const Bytes& question, Reply<Bytes> reply) {
+    if (!node.runs_pods) return reply.answer(Status(Code::unavailable, "this node is starting"));
+    const auto machine = node.options.runtime == RuntimeChoice::simulated ? "" : node.options.name;
+    answer_usage(node.agents->runtimes(), node.agents->api_uids(), machine, node.clock, question,
+                 std::move(reply));
+  };
+  setup.rebuild = std::bind_front(&Environment::rebuild, &node.environment);
+  setup.change_role = std::bind_front(&Environment::change_role, &node.environment);
+  setup.metrics = &node.metrics;
+  setup.retention.history = node.options.history;
+  setup.retention.events = node.options.event_ttl;
+}
+
+void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
+  setup.rotate = [actor = node.keys_actor](std::string step, Reply<Bytes> reply) {
+    // If this fails, the reply is destroyed and reports the error.
+    (void)actor.send(keys::Rotate{std::move(step), std::move(reply)});
+  };
+  setup.data_key = std::bind_front(&ClusterKeys::data_key, node.keys.get());
+  setup.rotated_keys = std::bind_front(&ClusterKeys::rotated_keys, node.keys.get());
+  setup.kubeconfig = [&node](std::string_view request) -> Result<std::string> {
+    SHOAL_ASSIGN(const auto signer, node.keys->authority());
+    return issue_kubeconfig(signer, node.keys->trusted_pem(), node.options, request,
+                            node.clock.wall());
+  };
+}
+
+}  // namespace
+
+Status open_state(Parts& node) {
+  SHOAL_ASSIGN(node.state, node.environment.open_state(node.metrics));
+  if (const auto held = node.state->disk().held_at())
+    log_error("replica_held",
+              {{"entry", held}, {"deaths", replica::apply_deaths_max}, {"reason", why_held(held)}});
+  return {};
+}
+
+Status check_cluster_epoch(Parts& node) {
+  State& state = *node.state;
+  return cluster::check_cluster_epoch(state.identity(), node.keys->data_key(), state.self(),
+                                      cluster::cluster_epoch_of(state.disk().log(), state.store()),
+                                      exit_former_member);
+}
+
+Status open_links(Parts& node) {
+  State& state = *node.state;
+  cluster::ClusterSetup setup;
+  setup.identity = state.identity();
+  setup.self = state.self();
+  setup.clock = &node.clock;
+  setup.disk = &state.disk();
+  setup.raft = node.raft;
+  setup.proposer = node.proposer;
+  setup.leadership = &state.leadership();
+  setup.tree = [&node] { return node.system->tree(); };
+  setup.kill = [&node](const std::string& path) { return node.system->kill(path); };
+  setup.disk_space = std::bind_front(&Environment::disk_space, &node.environment);
+  setup.disk_limits = node.options.disk_limits;
+  setup.hash_every = node.environment.tuning().hash_every;
+  setup.spread_after = node.environment.tuning().spread_after;
+  if (node.control_plane) connect_to_state(node, setup);
+  if (node.keys) connect_to_keys(node, setup);
+  node.environment.set_links(setup);
+  SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));
+  state.on_leader(std::bind_front(&cluster::Cluster::leader_changed, node.cluster.get()));
+  if (node.options.witness) return {};
+  // These listeners are early, so that whoever is notified later finds the current members.
+  state.on_applied(std::bind_front(&cluster::Cluster::applied, node.cluster.get()));
+  state.on_replaced(std::bind_front(&cluster::Cluster::replaced, node.cluster.get()));
+  return {};
+}
+
+Status add_raft(Parts& node) {
+  State& state = *node.state;
+  auto setup = std::make_shared<replica::RaftSetup>();
+  setup->id = state.member();
+  setup->cache_bytes_max =
+      node.options.witness ? witness_cache_bytes : node.environment.tuning().raft_cache_bytes;
+  setup->disk = &state.disk();
+  setup->machine = &node.environment.state_machine(state.disk());
+  setup->peers = &node.cluster->peers();
+  setup->metrics = &node.metrics;
+  setup->leadership = &state.leadership();
+  setup->on_leader = std::bind_front(&State::leader_changed, &state);
+  setup->make_entry = [&state](const std::vector<Bytes>& transactions, WallTime now) {
+    auto entry = log::encode_entry(state.store().snapshot().cluster_epoch(), now, transactions);
+    // The size of a batch is limited when its transactions are accepted.
+    return entry.ok() ? *entry : Bytes();
+  };
+  node.add(worker<replica::RaftActor>("raft", node.raft, setup).on(Scheduler::consensus));
+  return {};
+}
+
+Status add_upstream(Parts& node) {
+  node.add(node.cluster->upstream(node.raft));
+  return {};
+}
+
+Status add_proposer(Parts& node) {
+  State& state = *node.state;
+  const std::string origin = log::node_origin(node.options.name);
+  auto setup = std::make_shared<replica::ProposerSetup>();
+  setup->outbox = std::make_shared<replica::Outbox>(
+      log::Origin{origin, static_cast<uint64_t>(to_unix_ns(node.clock.wall()))});
+  setup->feature_level = [&state] { return state.store().snapshot().feature_level(); };
+  setup->metrics = &node.metrics;
+  setup->submit = [&node](std::vector<Bytes> transactions) {
+    // A held replica would never see an outcome, and would repeat its transactions forever.
+    return !node.state->disk().held_at() && node.cluster->submit(std::move(transactions));
+  };
+  node.add(
+      worker<replica::ProposerActor>("proposer", node.proposer, setup).on(Scheduler::consensus));
+  state.on_leader([proposer = node.proposer](const replica::LeaderChanged& change) {
+    proposer.send_unbounded(change);
+  });
+  state.on_applied([proposer = node.proposer, origin](const store::Applied& applied) {
+    std::vector<store::TransactionOutcome> own;
+    std::ranges::copy_if(applied.outcomes, std::back_inserter(own),
+                         [&](const auto& outcome) { return outcome.origin.name == origin; });
+    if (own.empty()) return;
+    proposer.send_unbounded(replica::Outcomes{
+        std::make_shared<const std::vector<store::TransactionOutcome>>(std::move(own))});
+  });
+  return {};
+}
+
+Status add_cluster(Parts& node) {
+  node.add(supervisor("cluster", {}, node.cluster->actors()));
+  return {};
+}
+
+Status add_cache(Parts& node) {
+  node.add(worker<CacheActor>("cache", make_ref<CacheActor>(), node.state->cache()));
+  return {};
+}
+
+Status add_scrub(Parts& node) {
+  auto setup = std::make_shared<replica::ScrubSetup>();
+  setup->disk = &node.state->disk();
+  setup->executor = &node.state->scrub_executor();
+  setup->interval = node.options.scrub_interval;
+  setup->on_damage = std::bind_front(&Environment::report_damage, &node.environment);
+  setup->metrics = &node.metrics;
+  node.add(worker<replica::ScrubActor>("scrub", make_ref<replica::ScrubActor>(), setup));
+  return {};
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,62 @@
+// The services of a node, in the order in which they open. shoald, its witness and the simulator
+// all run this table. A row applies if the node has one of its roles and its environment provides
+// all of its needs. Actors appear in the supervision tree in this order, and stop in the reverse
+// one.
+
+#include "node/services/services.hpp"
+
+namespace shoal::node {
+namespace {
+
+constexpr unsigned serving_roles = role_replica | role_edge;  // they have a state and an API
+constexpr unsigned raft_roles = role_replica | role_witness;  // they have a Raft log
+constexpr unsigned all_roles = role_replica | role_edge | role_witness;
+
+// clang-format off
+constexpr Service service_table[] = {
+    // The parts that actors work with.
+    {choose_admission_plugins, serving_roles},
+    {open_state,               all_roles},
+    {open_keys,                serving_roles, needs_cryptography},
+    {check_cluster_epoch,      serving_roles, needs_cryptography | needs_sockets | needs_host},
+    {open_actor_system,        all_roles},
+    {open_metrics,             serving_roles},
+    {open_webhooks,            serving_roles, needs_sockets},
+    {open_control_plane,       serving_roles},
+    {open_links,               all_roles},
+    {open_agents,              serving_roles},
+
+    // The supervision tree, and the changes of the state that each branch is notified of.
+    {add_raft,                 raft_roles},
+    {add_upstream,             role_edge},
+    {add_proposer,             serving_roles},
+    {add_cluster,              all_roles},
+    {add_webhooks,             serving_roles, needs_sockets},
+    {add_api,                  serving_roles},
+    {add_authentication,       serving_roles, needs_cryptography},
+    {add_bootstrap,            serving_roles},
+    {add_certificates,         serving_roles, needs_cryptography},
+    {add_key_rotation,         serving_roles, needs_cryptography | needs_host},
+    {add_cache,                serving_roles},
+    {add_guard,                all_roles,     needs_host},
+    {add_scrub,                all_roles},
+    {add_streams,              serving_roles, needs_cryptography | needs_sockets},
+    {add_extensions,           serving_roles, needs_cryptography | needs_sockets},
+    {add_controllers,          serving_roles},
+    {add_machine,              serving_roles, needs_pods | needs_host},
+    {add_agents,               serving_roles, needs_pods},
+
+    // The node begins to work.
+    {await_first_state,        role_edge,     needs_host},
+    {run_actors,               all_roles},
+    {open_api_ports,           serving_roles, needs_cryptography | needs_sockets},
+};
+// clang-format on
+
+}  // namespace
+
+std::span<const Service> all_services() {
+  return service_table;
+}
+
+}  // namespace shoal::node

@@ -1,0 +1,57 @@
+#pragma once
+// The table of a node's services (services.cpp), and the functions that its rows name.
+
+#include <span>
+
+#include "node/services/parts.hpp"
+
+namespace shoal::node {
+
+enum Role : unsigned { role_replica = 1 << 0, role_edge = 1 << 1, role_witness = 1 << 2 };
+
+struct Service {
+  Status (*open)(Parts& node);  // an error ends the start of the node
+  unsigned roles;
+  Needs needs = needs_nothing;
+};
+
+std::span<const Service> all_services();
+
+// replica_services.cpp
+Status open_state(Parts& node);
+Status check_cluster_epoch(Parts& node);
+Status open_links(Parts& node);
+Status add_raft(Parts& node);
+Status add_upstream(Parts& node);
+Status add_proposer(Parts& node);
+Status add_cluster(Parts& node);
+Status add_cache(Parts& node);
+Status add_scrub(Parts& node);
+// identity_services.cpp
+Status open_keys(Parts& node);
+Status add_authentication(Parts& node);
+Status add_certificates(Parts& node);
+Status add_key_rotation(Parts& node);
+// api_services.cpp
+Status choose_admission_plugins(Parts& node);
+Status open_webhooks(Parts& node);
+Status add_webhooks(Parts& node);
+Status add_api(Parts& node);
+Status add_streams(Parts& node);
+Status add_extensions(Parts& node);
+Status open_api_ports(Parts& node);
+// workload_services.cpp
+Status open_control_plane(Parts& node);
+Status open_agents(Parts& node);
+Status add_bootstrap(Parts& node);
+Status add_controllers(Parts& node);
+Status add_machine(Parts& node);
+Status add_agents(Parts& node);
+// process_services.cpp
+Status open_actor_system(Parts& node);
+Status open_metrics(Parts& node);
+Status add_guard(Parts& node);
+Status await_first_state(Parts& node);
+Status run_actors(Parts& node);
+
+}  // namespace shoal::node

@@ -1,0 +1,130 @@
+// The services that act on the objects of the API: controllers, the scheduler, and the agents.
+
+#include "actors/runtime/supervision/supervisor.hpp"
+#include "node/api/api_files.hpp"
+#include "node/hosting/pod_usage.hpp"
+#include "node/hosting/syncs.hpp"
+#include "node/identity/credentials.hpp"
+#include "node/services/services.hpp"
+
+namespace shoal::node {
+namespace {
+
+// Returns the range that the replicated state assigns to this node, or the requested one until that
+// is known. Loopback ranges are local, so nodes on different machines may use the same.
+std::string own_pod_cidr(const Parts& node) {
+  const std::string& requested = node.options.pod_cidr;
+  if (requested.starts_with("127.")) return requested;
+  for (const auto& members : {node.cluster->members(), node.state->identity().known}) {
+    const auto found = members.find(node.options.name);
+    if (found != members.end() && !found->second.pod_cidr.empty())
+      return node.environment.pod_range(found->second.pod_cidr);
+  }
+  // The first member has no record yet at its first start. It will get the first range.
+  return requested.empty() ? node.environment.pod_range("10.244.0.0/24") : requested;
+}
+
+// Lets the controllers publish the certificates that pods and aggregated API servers must trust.
+void publish_authorities(const Parts& node, ControlPlaneSetup& setup) {
+  setup.root_certificate = [&node] {
+    return node.keys ? node.keys->trusted_pem() : node.state->identity().secrets.ca_certificate_pem;
+  };
+  if (!node.keys) return;
+  using controllers::ConfigEntries;
+  setup.extension_authentication = [&node](ConfigEntries published) -> Result<ConfigEntries> {
+    SHOAL_ASSIGN(const auto client_ca, client_authorities(node.keys->trusted_pem(), node.options));
+    return node.keys->front_proxy()->publish(std::move(published), client_ca, node.clock.wall());
+  };
+}
+
+}  // namespace
+
+Status open_control_plane(Parts& node) {
+  const Options& options = node.options;
+  ControlPlaneSetup setup;
+  SHOAL_ASSIGN(setup.scheduler_profiles, open_profiles(options));
+  setup.api_only = options.api_only;
+  setup.node = options.name;
+  setup.self = node.state->member();
+  setup.view = node.view();
+  setup.cache = node.state->cache();
+  setup.store = &node.state->store();
+  setup.leadership = &node.state->leadership();
+  setup.propose = node.propose();
+  setup.members = [&node] { return node.cluster->members(); };
+  setup.ask_adapter = [&node](const auto& path, auto reply) { node.ask_adapter(path, reply); };
+  setup.collect_samples = [&node](const auto& namespaces, auto reply) {
+    collect_samples(*node.cluster, namespaces, std::move(reply));
+  };
+  setup.api_port = options.listen_api.port;
+  setup.serves_dns = options.manage_network;
+  setup.service_range = options.service_range;
+  setup.disabled_plugins = node.disabled_plugins;
+  setup.not_ready_toleration = options.not_ready_toleration;
+  setup.unreachable_toleration = options.unreachable_toleration;
+  setup.early_replacement = options.early_replacement;
+  setup.lease_bound_statefulsets = options.lease_bound_statefulsets;
+  setup.tokens = node.tokens;
+  setup.metrics = &node.metrics;
+  setup.webhooks = node.webhooks;
+  publish_authorities(node, setup);
+  node.control_plane = std::make_unique<ControlPlane>(std::move(setup));
+  return {};
+}
+
+Status open_agents(Parts& node) {
+  AgentsSetup setup;
+  setup.view = node.view();
+  setup.catch_up = node.catch_up();
+  setup.propose = node.propose();
+  setup.tokens = node.tokens;
+  setup.metrics = &node.metrics;
+  setup.record_event = [events = node.control_plane->pod_events()](
+                           const std::string& namespace_, const std::string& pod, const Uid& uid,
+                           objects::Report report) {
+    (void)events.send(PodReports{{{namespace_, pod, uid, std::move(report)}}});
+  };
+  setup.clock = &node.clock;
+  setup.pod_cidr = own_pod_cidr(node);
+  setup.facts = node.environment.measure_machine();
+  setup.seed = node.environment.random();
+  setup.open_runtime = std::bind_front(&Environment::open_runtime, &node.environment);
+  SHOAL_ASSIGN(node.agents, Agents::create(node.options, std::move(setup)));
+  return {};
+}
+
+Status add_bootstrap(Parts& node) {
+  node.add(node.control_plane->bootstrap());
+  return {};
+}
+
+Status add_controllers(Parts& node) {
+  node.add(node.control_plane->tree());
+  node.state->on_changed(
+      [&node](const store::Resources& changed, Revision) { node.control_plane->changed(changed); });
+  return {};
+}
+
+Status add_machine(Parts& node) {
+  const SyncSetup setup{node.view(), node.catch_up(), &node.metrics};
+  SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock));
+  node.add(supervisor("machine", {}, node.syncs->actors()));
+  node.state->on_changed(
+      [&node](const store::Resources& changed, Revision) { node.syncs->changed(changed); });
+  return {};
+}
+
+Status add_agents(Parts& node) {
+  State& state = *node.state;
+  Agents& agents = *node.agents;
+  node.add(agents.tree());
+  state.on_changed(std::bind_front(&Agents::changed, &agents));
+  state.on_applied(
+      [&agents](const store::Applied& applied) { agents.notify_simulated(applied.changes); });
+  state.on_replaced(
+      [&agents, &state] { agents.notify_all_simulated(state.store().snapshot().revision()); });
+  node.runs_pods = true;
+  return {};
+}
+
+}  // namespace shoal::node

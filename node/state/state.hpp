@@ -1,0 +1,84 @@
+#pragma once
+// State is the durable part of a node: its identity, its log, its state machine, and the views that
+// everything else reads. It outlives every actor.
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "actors/apiserver/server/applied_gate.hpp"
+#include "actors/cluster/identity/identity.hpp"
+#include "schema/base/executor.hpp"
+#include "storage/objects/view.hpp"
+#include "storage/replica/disk.hpp"
+#include "storage/replica/leadership.hpp"
+#include "storage/replica/messages.hpp"
+#include "storage/store/resources.hpp"
+
+namespace shoal::node {
+
+// The environment of a node opens these.
+struct StateParts {
+  cluster::Identity identity;
+  cluster::Member self;
+  replica::DiskParts disk;  // State sets the executors, on_applied and on_replaced
+  const engine::Engine* log_engine = nullptr;  // owned by `disk`
+  const engine::Engine* state_engine = nullptr;
+  std::unique_ptr<Executor> log_executor, apply_executor, flush_executor, scrub_executor;
+};
+
+class State {
+ public:
+  // Loads the state. Returns an error if it is damaged.
+  static Result<std::unique_ptr<State>> open(StateParts parts);
+  ~State();
+
+  // Ends the executors. Afterwards, nothing is written or applied.
+  void close();
+
+  const cluster::Identity& identity() const { return parts_.identity; }
+  const cluster::Member& self() const { return parts_.self; }
+  MemberId member() const { return parts_.self.id; }
+  replica::Disk& disk() { return *disk_; }
+  Executor& scrub_executor() { return *parts_.scrub_executor; }
+  const store::Store& store() const { return disk_->store(); }
+  replica::Leadership& leadership() { return leadership_; }
+  bool leads() const { return leadership_.leader() == member(); }
+  api::AppliedGate& gate() { return gate_; }
+  const std::shared_ptr<objects::Cache>& cache() const { return cache_; }
+  // Sizes of the files.
+  uint64_t log_bytes() const { return bytes_of(*parts_.log_engine); }
+  uint64_t state_bytes() const { return bytes_of(*parts_.state_engine); }
+  objects::View view() const { return {store().snapshot(), cache_}; }
+
+  // Add listeners before the actors run. They must return quickly. The first three kinds run on the
+  // executor that applies entries.
+  void on_applied(std::function<void(const store::Applied&)> listener);
+  // A snapshot has replaced the whole state.
+  void on_replaced(std::function<void()> listener);
+  // Objects of these resources have changed, by an entry or by a snapshot. Runs after the above.
+  void on_changed(std::function<void(const store::Resources&, Revision)> listener);
+  // Runs in the Raft actor, which calls leader_changed().
+  void on_leader(std::function<void(const replica::LeaderChanged&)> listener);
+  void leader_changed(const replica::LeaderChanged& change) const;
+
+ private:
+  explicit State(StateParts parts) : parts_(std::move(parts)) {}
+  static uint64_t bytes_of(const engine::Engine& engine);
+  void applied(const store::Applied& applied);
+  void replaced();
+
+  StateParts parts_;
+  std::vector<std::function<void(const store::Applied&)>> applied_listeners_;
+  std::vector<std::function<void()>> replaced_listeners_;
+  std::vector<std::function<void(const store::Resources&, Revision)>> changed_listeners_;
+  std::vector<std::function<void(const replica::LeaderChanged&)>> leader_listeners_;
+  replica::Leadership leadership_;
+  api::AppliedGate gate_;
+  // Must hold what one reconcile reads: for a DaemonSet, 5,000 nodes and as many pods.
+  static constexpr size_t cache_bytes_max = 192u << 20;
+  std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>(cache_bytes_max);
+  std::unique_ptr<replica::Disk> disk_;
+};
+
+}  // namespace shoal::node

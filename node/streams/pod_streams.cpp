@@ -1,0 +1,153 @@
+#include "node/streams/pod_streams.hpp"
+
+#include "actors/access/request/errors.hpp"
+#include "actors/apiserver/server/answer.hpp"
+#include "actors/apiserver/streams/sessions.hpp"
+#include "actors/cluster/rules/dead_node.hpp"
+#include "actors/net/client/proxy.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "node/agent/log_query.hpp"
+#include "node/agent/log_reader.hpp"
+#include "node/identity/credentials.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "schema/kinds/kinds.hpp"
+
+namespace shoal::node {
+namespace {
+
+constexpr Duration log_stream_max = std::chrono::hours(4);
+
+// The response starts with the first chunk, so that earlier errors can still be reported with a
+// status code.
+struct LogStream {
+  std::shared_ptr<http::Exchange> exchange;
+  bool started = false;
+  void start() {
+    if (!std::exchange(started, true)) exchange->start(200, {{"content-type", "text/plain"}});
+  }
+  bool write(std::string text) {
+    start();
+    return text.empty() ? !exchange->closed() : exchange->write(Bytes::copy(text));
+  }
+  void end(const Status& status) {
+    if (!status.ok() && !started) return api::respond(*exchange, api::status_answer(status, {}));
+    if (!status.ok()) return exchange->abort();  // so that the client does not take it for complete
+    start();
+    exchange->finish();
+  }
+};
+
+void read_here(const agent::AgentRef& agent, const api::Call& call, WallTime now,
+               std::shared_ptr<http::Exchange> exchange) {
+  auto options = agent::log_options(call.query, now);
+  if (!options.ok()) return api::respond(*exchange, api::status_answer(options.status(), {}));
+  auto stream = std::make_shared<LogStream>(LogStream{std::move(exchange)});
+  auto ask = std::make_shared<agent::ReadLog>();
+  ask->namespace_ = call.target.namespace_;
+  ask->pod = call.target.name;
+  ask->container = api::query_value(call.query, "container");
+  ask->options = std::move(*options);
+  ask->sink = [stream](std::string text) { return stream->write(std::move(text)); };
+  ask->ready = [stream] { return stream->exchange->buffered() < 256 * 1024; };
+  ask->done = Reply<Done>([stream](Result<Done> result) { stream->end(result.status()); });
+  if (agent.send(std::shared_ptr<const agent::ReadLog>(ask)) != Delivery::accepted)
+    ask->done.answer(Status(Code::too_many_requests, "this node's agent is busy; try again"));
+}
+
+runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {
+  using Type = api::PodSession::Type;
+  using Verb = runtime::StreamRequest::Verb;
+  return {.verb = session.type == Type::exec     ? Verb::exec
+                  : session.type == Type::attach ? Verb::attach
+                                                 : Verb::port_forward,
+          .container = {uid, session.container, session.attempt},
+          .command = session.command,
+          .in = session.input,
+          .out = session.output,
+          .err = session.errors,
+          .tty = session.terminal,
+          .ports = {session.ports.begin(), session.ports.end()}};
+}
+
+// Returns the member whose process runs the agent of a node. Simulated nodes have no process of
+// their own.
+NodeName host_of(const objects::View& view, const std::string& node) {
+  auto object = view.get<core::Node>("", node);
+  if (!object) return node;
+  const auto* host = object->metadata.annotations.get(std::string(cluster::hosted_by_annotation));
+  return host ? *host : node;
+}
+
+}  // namespace
+
+Status PodStreams::stream_log(const api::Call& call,
+                              std::shared_ptr<http::Exchange> exchange) const {
+  auto view = setup_.state.view();
+  auto pod = view.get<core::Pod>(call.target.namespace_, call.target.name);
+  if (!pod) return api::not_found({"", "pods", "Pod"}, call.target.name);
+  SHOAL_TRY(agent::check_log_query(*pod, call.query));
+  const auto& node = pod->spec.nodeName;
+  if (node.empty())  // there is no log yet
+    exchange->respond({204, {}, {}});
+  else if (const auto* agent = setup_.agents.find(node))
+    read_here(*agent, call, setup_.clock.wall(), std::move(exchange));
+  else
+    pass_on(node, {.target = call.url, .timeout = log_stream_max}, "the log cannot be read",
+            std::move(exchange));
+  return {};
+}
+
+void PodStreams::pass_on(const std::string& node, http::ClientRequest request,
+                         const std::string& failure,
+                         std::shared_ptr<http::Exchange> exchange) const {
+  const auto refuse = streams::report_unreachable(failure + ": node " + node, exchange);
+  auto members = setup_.cluster.members();
+  auto found = members.find(host_of(setup_.state.view(), node));
+  if (found == members.end()) return refuse({Code::not_found, "it is not a member of the cluster"});
+  // Otherwise, this node would send the request to itself again and again.
+  if (found->first == setup_.options.name)
+    return refuse({Code::not_found, "its agent does not run here"});
+  auto endpoint = parse_endpoint(found->second.api);
+  if (!endpoint.ok()) return refuse(endpoint.status());
+  http::ClientOptions options;
+  options.host = endpoint->host;
+  options.port = endpoint->port;
+  options.ca_pem = setup_.keys.trusted_pem();
+  options.server_name = internal_server_name;
+  options.certificate = setup_.certificates.client_certificate();
+  setup_.proxy->forward(std::move(options), std::move(request), std::move(exchange), refuse);
+}
+
+void PodStreams::answer_kubelet(const api::KubeletRequest& request,
+                                std::shared_ptr<http::Exchange> exchange) const {
+  const auto node = setup_.options.api_only ? nullptr : setup_.agents.setup_of(request.node);
+  if (!node)
+    return pass_on(request.node, {.target = request.forwarded_url(), .repeatable = true},
+                   "error trying to reach service", std::move(exchange));
+  const auto done = [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); };
+  if (setup_.kubelet.send(kubelet::ReadPage{request.page, node, &setup_.metrics, done}) !=
+      Delivery::accepted)
+    done(api::status_answer({Code::too_many_requests, "the kubelet API is busy; try again"}, {}));
+}
+
+void PodStreams::connect(const api::Call& call, const api::Connection& connection,
+                         std::shared_ptr<http::Exchange> exchange) const {
+  if (const auto* target = std::get_if<api::ProxyTarget>(&connection.to))
+    return streams::proxy_to_pod(*setup_.proxy, *target, *call.request, std::move(exchange));
+  if (const auto* request = std::get_if<api::KubeletRequest>(&connection.to))
+    return answer_kubelet(*request, std::move(exchange));
+  const auto& session = std::get<api::PodSession>(connection.to);
+  const auto runtime = setup_.agents.runtime_of(session.node);
+  if (!runtime)
+    return pass_on(session.node, streams::request_for_node(*call.request, session),
+                   "error dialing backend", std::move(exchange));
+  const auto stream = stream_request(session, setup_.agents.runtime_uid(session.pod_uid));
+  runtime->stream_url(stream, [proxy = setup_.proxy, request = call.request, session,
+                               exchange](const Result<std::string>& url) {
+    if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
+    streams::connect_to_runtime(*proxy, *url, *request, session, exchange);
+  });
+}
+
+}  // namespace shoal::node
