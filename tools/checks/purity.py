@@ -17,6 +17,7 @@ EFFECTS = [
      "Take what it would answer as an argument"),
     (r"\bstd::[io]?fstream\b|\bstd::c(out|err)\b", "reads or writes outside",
      "Return the text; the shell writes it"),
+    (r"\b(log_(info|warning|error)|SHOAL_LOG_DEBUG)\(", "logs", "Return the reason; the actor logs it"),
 ]
 # The seams themselves: the one place where the real thing is made.
 SEAMS = {"schema/base/system_clock.cpp": "the Clock the daemon is given",

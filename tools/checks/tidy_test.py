@@ -4,6 +4,7 @@ import unittest
 import batches
 import doc_names
 import includes
+import log_events
 import purity
 import sizes
 import stories
@@ -165,6 +166,16 @@ class Rules(unittest.TestCase):
             self.assertEqual([], faults(doc_names.links_in_pages, other, ("docs/a.md", text)), text)
         for text in ("[c](c.md)", "[b](b.md#what)", "[b](b.md#no-heading)", "[t](#top)"):
             self.assertEqual(1, len(faults(doc_names.links_in_pages, other, ("docs/a.md", text))), text)
+
+    def test_the_reference_lists_the_events_of_the_log(self):
+        rule = log_events.events_are_documented
+        code = ("node/a.cpp", 'log_info("up", {{"node", name(")")},\n {"port", 1}}); f({"other", 2});')
+        self.assertEqual([], faults(rule, code, (log_events.PAGE, "| `up` | info | `port`, `node` | It runs. |")))
+        for text, count in (("", 1), ("| `up` | info | `node` | |", 1), ("| `up` | error | `node`, `port` | |", 2),
+                            ("| `up` | info | `node`, `port` | |\n| `gone` | info | | |", 1)):
+            self.assertEqual(count, len(faults(rule, code, (log_events.PAGE, text))), text)
+        self.breaks(rule, "node/a.cpp", "log_error(name);")
+        self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", 'log_info("up");')
 
     def test_stories_have_no_gap(self):
         self.assertEqual(61, len(stories.missing([])))
