@@ -1,6 +1,7 @@
 # The simulator: whole clusters in one thread, replayed from one number.
 # With jemalloc, as in shoald, a seed takes a quarter less time.
 shoal_program(sim SOURCES sim_main.cpp LINKS sim_harness EXTERNAL options jemalloc)
+add_test(NAME sim_encoded_messages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_when_encoded $<TARGET_FILE:sim>)
 if(NOT SHOAL_PLANTED_BUGS)
   add_test(NAME no_planted_bug
            COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_planted_bug

@@ -4,12 +4,14 @@
 #include <boost/program_options.hpp>
 #include <chrono>
 #include <cstdio>
+#include <cstdlib>
 #include <iostream>
 #include <sstream>
 
 #include "cluster-tests/sim/harness/hunt.hpp"
 #include "cluster-tests/sim/harness/shrink.hpp"
 #include "cluster-tests/sim/harness/totals.hpp"
+#include "schema/actor/actor.hpp"
 
 namespace {
 
@@ -136,6 +138,7 @@ int idle(const po::variables_map& given) {
 }
 
 int run(const po::variables_map& given) {
+  if (given.count("encode-messages")) setenv(encode_messages_variable, "1", 1);
   if (given.count("idle")) return idle(given);
   const bool hunts = given.count("plant") > 0;
   uint64_t seeds = given.count("seeds") ? given["seeds"].as<uint64_t>()
@@ -168,6 +171,7 @@ po::options_description known_options() {
   add("show", po::value<std::vector<std::string>>(),
       "print the nodes' logs, and all changes of keys that contain this text; can be repeated");
   add("no-shrink", "do not look for a shorter list of faults");
+  add("encode-messages", "encode and decode every message between actors; the trace is the same");
   return known;
 }
 

@@ -2,9 +2,7 @@
 // Actor: the base class of everything that runs under a supervisor. Actors contain little logic:
 // they read data, call a pure function that decides what to do, and carry out its result.
 //
-//   struct Add { int amount; };
-//   struct Get { Reply<int> reply; };
-//   class CounterActor final : public Actor<CounterActor, Add, Get> {
+//   class CounterActor final : public Actor<CounterActor, CounterMail> {
 //    public:
 //     using Actor::Actor;
 //     void on(const Add& m) { sum_ += m.amount; }
@@ -16,6 +14,9 @@
 //   auto counter = make_ref<CounterActor>();                    // may be created before the actor
 //   ActorSpec spec = worker<CounterActor>("counter", counter);  // for a supervisor
 //   if (counter.send(Add{1}) != Delivery::accepted) ...         // from any thread
+//
+// The schema compiler generates CounterMail, Add and Get from a file in schema/messages; see
+// docs/how-to/adding-an-actor.md.
 //
 // Each message type needs an on() function; otherwise the code does not compile. Handlers run one
 // at a time. They must not block, use locks, or read any clock other than context().now(). If a
@@ -32,6 +33,40 @@
 
 namespace shoal {
 
+// A switch for tests. If this variable is 1 when the process handles its first message, actors get
+// each message and each answer only after it was encoded and decoded.
+inline constexpr const char* encode_messages_variable = "SHOAL_ENCODE_MESSAGES";
+bool encodes_messages();
+
+namespace detail {
+void encode_and_decode(const mail::Type& type, const void* message, void* copy);
+
+template <class... Arms>
+struct MailOf : std::type_identity<std::variant<Arms...>> {};
+template <mail::GeneratedMailbox Mail>
+struct MailOf<Mail> : std::type_identity<Mail> {};
+}  // namespace detail
+
+// Creates a reply whose result is passed to `then`, in the actor of `context`. `then` is called
+// exactly once, unless the incarnation ends: with the answer, or with `timeout` after `deadline`.
+template <class T>
+Reply<T> reply_here(Context& context, Duration deadline, std::function<void(Result<T>)> then) {
+  auto once = std::make_shared<std::function<void(Result<T>)>>(std::move(then));
+  auto call = [once](Result<T> result) {
+    if (auto run = std::exchange(*once, nullptr)) run(std::move(result));
+  };
+  TimerId timer = context.later(
+      deadline, [call] { call(Status(Code::timeout, "no answer in time")); }, "deadline");
+  return Reply<T>([back = context.reentry(), call, timer, &context](Result<T> result) {
+    back.post(
+        [call, timer, &context, result = std::move(result)]() mutable {
+          context.cancel(timer);
+          call(std::move(result));
+        },
+        "answer");
+  });
+}
+
 class ActorBase {
  public:
   virtual ~ActorBase() = default;
@@ -47,12 +82,11 @@ class ActorBase {
 template <class Self, class... Arms>
 class Actor : public ActorBase {
  public:
-  using Mail = std::variant<Arms...>;
+  using Mail = typename detail::MailOf<Arms...>::type;
   explicit Actor(Context& context) : context_(context) {}
 
   void receive(const Letter& letter) final {
-    std::visit([this](const auto& message) { static_cast<Self*>(this)->on(message); },
-               static_cast<const MailLetter<Mail>&>(letter).mail);
+    call_handler(static_cast<const MailLetter<Mail>&>(letter).mail);
   }
 
  protected:
@@ -65,32 +99,28 @@ class Actor : public ActorBase {
   TimerId send_later(Duration delay, Mail message) {
     auto name = detail::arm_name(message);
     auto kept = std::make_shared<const Mail>(std::move(message));
-    auto* me = static_cast<Self*>(this);
     return context_.later(
-        delay, [me, kept] { std::visit([me](const auto& m) { me->on(m); }, *kept); }, name);
+        delay, [this, kept] { call_handler(*kept); }, name);
   }
 
-  // Creates a reply whose result is passed to `then`, in this actor. `then` is called exactly once:
-  // with the answer, or with `timeout` after `deadline`.
   template <class T>
   Reply<T> reply_here(Duration deadline, std::function<void(Result<T>)> then) {
-    auto once = std::make_shared<std::function<void(Result<T>)>>(std::move(then));
-    auto call = [once](Result<T> result) {
-      if (auto run = std::exchange(*once, nullptr)) run(std::move(result));
-    };
-    TimerId timer = context_.later(
-        deadline, [call] { call(Status(Code::timeout, "no answer in time")); }, "deadline");
-    return Reply<T>([back = context_.reentry(), call, timer, this](Result<T> result) {
-      back.post(
-          [call, timer, this, result = std::move(result)]() mutable {
-            context_.cancel(timer);
-            call(std::move(result));
-          },
-          "answer");
-    });
+    return shoal::reply_here<T>(context_, deadline, std::move(then));
   }
 
  private:
+  void call_handler(const Mail& message) {
+    const auto on = [this](const auto& arm) { static_cast<Self*>(this)->on(arm); };
+    if constexpr (mail::GeneratedMailbox<Mail>) {
+      if (encodes_messages()) {
+        Mail copy;
+        detail::encode_and_decode(mail::Described<Mail>::type, &message, &copy);
+        return std::visit(on, std::as_const(copy));
+      }
+    }
+    std::visit(on, message);
+  }
+
   Context& context_;
 };
 

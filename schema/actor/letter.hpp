@@ -5,16 +5,20 @@
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
+#include "schema/codec/mail/described.hpp"
 
 namespace shoal {
 
 struct Letter {
   virtual ~Letter() = default;
+  // The message as text, without its secrets (mail::render). A job has only its name.
+  virtual std::string render() const { return std::string(name); }
   std::string_view name;  // the type of the message; static storage
   TraceId trace;
   uint64_t id = 0;      // counted per mailbox
@@ -23,9 +27,19 @@ struct Letter {
   MonoTime posted{};
 };
 
+namespace detail {
+std::string render(const mail::Type& type, const void* message);
+}
+
 template <class Mail>
 struct MailLetter final : Letter {
   explicit MailLetter(Mail m) : mail(std::move(m)) {}
+  std::string render() const override {
+    if constexpr (mail::GeneratedMailbox<Mail>)
+      return detail::render(mail::Described<Mail>::type, &mail);
+    else
+      return Letter::render();
+  }
   Mail mail;
 };
 

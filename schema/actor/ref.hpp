@@ -1,12 +1,10 @@
 #pragma once
 // Ref: sends messages to an actor, from any thread. It can be created before the actor, stays valid
 // when the actor is restarted, and is cheap to copy. Within a process, messages are C++ values that
-// are moved to the receiver; large data should be a shared_ptr to an immutable value. Between
-// nodes, messages are Frames.
+// are moved to the receiver; large data should be a shared_ptr to an immutable value. They are
+// encoded only when they leave the process.
 
-#include <functional>
 #include <memory>
-#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -16,14 +14,20 @@
 namespace shoal {
 
 namespace detail {
+template <class Arm>
+inline constexpr std::string_view name_of_arm = type_name<Arm>();
+template <class Arm>
+inline constexpr std::string_view name_of_arm<std::shared_ptr<const Arm>> = type_name<Arm>();
+
 template <class... Arms>
 std::string_view arm_name(const std::variant<Arms...>& mail) {
-  return std::visit([](const auto& arm) { return type_name<std::decay_t<decltype(arm)>>(); }, mail);
+  static constexpr std::string_view names[] = {name_of_arm<Arms>...};
+  return names[mail.index()];
 }
 }  // namespace detail
 
-// Mail is a std::variant of all messages that the actor handles. Each of these types converts to
-// it.
+// Mail is a mailbox of schema/messages: a std::variant of all messages that the actor handles. Each
+// of these types converts to it.
 template <class Mail>
 class Ref {
  public:
@@ -55,16 +59,6 @@ class Ref {
 template <class ActorClass>
 Ref<typename ActorClass::Mail> make_ref(size_t letters_max = mailbox_letters_max) {
   return Ref<typename ActorClass::Mail>(std::make_shared<Mailbox>(letters_max));
-}
-
-// Sends messages of one type to an actor whose class the sender does not know, for example
-// Port<Frame>.
-template <class Arm>
-using Port = std::function<Delivery(Arm)>;
-
-template <class Arm, class Mail>
-Port<Arm> port(Ref<Mail> ref) {
-  return [ref = std::move(ref)](Arm arm) { return ref.send(Mail(std::move(arm))); };
 }
 
 }  // namespace shoal

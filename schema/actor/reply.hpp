@@ -23,6 +23,13 @@ class Reply {
   using Callback = std::function<void(Result<T>)>;
   Reply() = default;  // the sender expects no answer
   explicit Reply(Callback callback) : state_(std::make_shared<State>(std::move(callback))) {}
+  // A reply that stands in for another one, which its callback holds. Without an answer it only
+  // releases the callback, because other copies of the original may still be answered.
+  static Reply forwarding(Callback callback) {
+    Reply reply(std::move(callback));
+    reply.state_->forwards = true;
+    return reply;
+  }
 
   void answer(Result<T> result) const {
     if (state_) state_->answer(std::move(result));
@@ -32,12 +39,16 @@ class Reply {
  private:
   struct State {
     explicit State(Callback c) : callback(std::move(c)) {}
-    ~State() { answer(Status(Code::unavailable, "the actor ended before it answered")); }
+    ~State() {
+      if (!forwards && !answered)
+        answer(Status(Code::unavailable, "the actor ended before it answered"));
+    }
     void answer(Result<T> result) {
       if (!answered.exchange(true)) callback(std::move(result));
     }
     Callback callback;
     std::atomic<bool> answered = false;
+    bool forwards = false;
   };
   std::shared_ptr<State> state_;
 };

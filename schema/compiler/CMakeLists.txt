@@ -1,4 +1,4 @@
-# The schema compiler: from schema/kinds/*.capnp to plain structs and constant tables.
+# The schema compiler: from schema/kinds and schema/messages to plain structs and constant tables.
 shoal_capnp(api_annotations ../api.capnp)
 shoal_module(schema_compiler PURE LINKS base descriptor api_annotations EXTERNAL capnp TEST_LINKS golden)
 shoal_program(capnpc-shoal SOURCES capnpc_shoal_main.cpp LINKS schema_compiler)

@@ -28,6 +28,7 @@ std::string Annotations::text(std::string_view name) const {
 int64_t Annotations::number(std::string_view name) const {
   auto value = find(name);
   if (value.isUint16()) return value.getUint16();
+  if (value.isUint32()) return value.getUint32();
   return value.isInt64() ? value.getInt64() : 0;
 }
 

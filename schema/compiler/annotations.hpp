@@ -1,5 +1,6 @@
 #pragma once
-// The annotations of a struct or field, by their names in schema/api.capnp.
+// The annotations of a struct or field, by their names in schema/api.capnp or
+// schema/messages/mail.capnp.
 
 #include <capnp/schema.capnp.h>
 

@@ -5,6 +5,8 @@
 //
 //   capnp compile -I. -o- schema/kinds/*.capnp |
 //       capnpc-shoal --out=build/generated --lock=schema/layout.lock
+//   capnp compile -I. -o- schema/messages/replica.capnp |
+//       capnpc-shoal --out=build/generated --messages=storage/replica
 
 #include <capnp/message.h>
 #include <capnp/serialize.h>
@@ -16,8 +18,10 @@
 #include <iterator>
 
 #include "schema/compiler/emit.hpp"
+#include "schema/compiler/emit_messages.hpp"
 #include "schema/compiler/lock.hpp"
 #include "schema/compiler/names.hpp"
+#include "schema/compiler/read_messages.hpp"
 #include "schema/compiler/read_request.hpp"
 
 namespace {
@@ -31,6 +35,7 @@ constexpr uint64_t request_words_max = uint64_t{1} << 26;
 struct Options {
   std::filesystem::path out;   // the directory of the generated files
   std::filesystem::path lock;  // empty: the layout is not checked
+  std::string messages;        // the folder of the module; empty: the files describe API kinds
 };
 
 std::string read_file(const std::filesystem::path& path) {
@@ -61,11 +66,28 @@ int check_layout(const std::filesystem::path& lock, const std::vector<FileModel>
   return 0;
 }
 
+int generate_messages(const Options& options, capnp::schema::CodeGeneratorRequest::Reader request) {
+  auto files = read_messages(request);
+  if (!files.ok()) return fail(files.status().message());
+  for (const MessageFile& file : *files) {
+    if (std::filesystem::path(file.output).parent_path() != options.messages)
+      return fail(file.path + ": change $Mail.folder to " + options.messages +
+                  ", whose CMakeLists.txt lists the file");
+    const std::string base = (options.out / file.output).string();
+    if (!write_if_changed(base + ".hpp", emit_message_header(file)) ||
+        !write_if_changed(base + ".cpp", emit_message_tables(file)))
+      return fail("cannot write below " + options.out.string());
+  }
+  return 0;
+}
+
 int generate(const Options& options) {
   capnp::ReaderOptions limits;
   limits.traversalLimitInWords = request_words_max;
   capnp::StreamFdMessageReader message(STDIN_FILENO, limits);
-  auto files = read_request(message.getRoot<capnp::schema::CodeGeneratorRequest>());
+  const auto request = message.getRoot<capnp::schema::CodeGeneratorRequest>();
+  if (!options.messages.empty()) return generate_messages(options, request);
+  auto files = read_request(request);
   if (!files.ok()) return fail(files.status().message());
   if (!options.lock.empty() && check_layout(options.lock, *files) != 0) return 1;
   for (const FileModel& file : *files) {
@@ -82,6 +104,7 @@ Options read_options(int argc, char** argv) {
   for (std::string_view flag : std::vector<std::string_view>(argv + 1, argv + argc)) {
     if (flag.starts_with("--out=")) options.out = flag.substr(6);
     if (flag.starts_with("--lock=")) options.lock = flag.substr(7);
+    if (flag.starts_with("--messages=")) options.messages = flag.substr(11);
   }
   return options;
 }
@@ -91,7 +114,9 @@ Options read_options(int argc, char** argv) {
 int main(int argc, char** argv) {
   Options options = read_options(argc, argv);
   if (options.out.empty())
-    return fail("usage: capnp compile -o- FILES | capnpc-shoal --out=FOLDER [--lock=FILE]");
+    return fail(
+        "usage: capnp compile -o- FILES | capnpc-shoal --out=FOLDER [--lock=FILE] "
+        "[--messages=MODULE_FOLDER]");
   try {
     return generate(options);
   } catch (const kj::Exception& error) {

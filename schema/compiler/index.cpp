@@ -2,6 +2,8 @@
 
 #include <set>
 
+#include "schema/api.capnp.h"
+
 namespace shoal::schema::compiler {
 namespace {
 
@@ -62,6 +64,24 @@ std::string Index::qualified(uint64_t node) const {
   auto package = packages.find(nodes.at(node).getScopeId());
   std::string namespace_ = package == packages.end() ? "" : package->second.namespace_ + "::";
   return namespace_ + short_name(nodes.at(node));
+}
+
+Index index_of(capnp::schema::CodeGeneratorRequest::Reader request) {
+  Index index;
+  for (auto node : request.getNodes()) {
+    index.nodes[node.getId()] = node;
+    if (node.isAnnotation()) index.names[node.getId()] = short_name(node);
+  }
+  for (auto info : request.getSourceInfo()) index.sources[info.getId()] = info;
+  // This needs a second pass, because packages are found by the names of annotations.
+  for (auto node : request.getNodes()) {
+    const Annotations annotations = index.annotations(node.getId());
+    if (!node.isFile() || !annotations.has("package")) continue;
+    auto package = annotations.structure<annotation::Package>("package");
+    index.packages[node.getId()] = {package.getNamespace().cStr(), package.getGroup().cStr(),
+                                    package.getVersion().cStr(), package.getOpenapi().cStr()};
+  }
+  return index;
 }
 
 std::string short_name(capnp::schema::Node::Reader node) {

@@ -22,6 +22,7 @@ struct Index {
   std::map<uint64_t, PackageModel> packages;  // by the id of the file
   AnnotationNames names;
 
+  Annotations annotations(uint64_t node) const { return {nodes.at(node).getAnnotations(), names}; }
   // Return comments as one line; empty if there is none.
   std::string doc(uint64_t node) const;
   std::string member_doc(uint64_t node, uint32_t member) const;
@@ -30,6 +31,8 @@ struct Index {
   // For example core::Container.
   std::string qualified(uint64_t node) const;
 };
+
+Index index_of(capnp::schema::CodeGeneratorRequest::Reader request);
 
 // Returns a node's name without the name of its file.
 std::string short_name(capnp::schema::Node::Reader node);

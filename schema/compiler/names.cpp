@@ -31,6 +31,17 @@ std::string member_name(std::string_view json_name) {
   return name;
 }
 
+std::string snake_case(std::string_view name) {
+  std::string out;
+  for (const char c : name) {
+    if (c >= 'A' && c <= 'Z')
+      out += {'_', static_cast<char>(c - 'A' + 'a')};
+    else
+      out += c;
+  }
+  return out;
+}
+
 std::string stem(std::string_view path) {
   return std::string(path.substr(0, path.rfind('.')));
 }

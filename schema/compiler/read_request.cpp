@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 
-#include "schema/api.capnp.h"
 #include "schema/compiler/names.hpp"
 #include "schema/compiler/read_field.hpp"
 #include "schema/compiler/read_kind.hpp"
@@ -12,14 +11,13 @@ namespace shoal::schema::compiler {
 namespace {
 
 using capnp::schema::CodeGeneratorRequest;
-using capnp::schema::Node;
 
 class Reader {
  public:
-  explicit Reader(CodeGeneratorRequest::Reader request) : request_(request) {}
+  explicit Reader(CodeGeneratorRequest::Reader request)
+      : request_(request), index_(index_of(request)) {}
 
   Result<std::vector<FileModel>> run() {
-    index();
     std::vector<FileModel> files;
     for (auto file : request_.getRequestedFiles()) {
       SHOAL_ASSIGN(FileModel model, read_file(file.getId(), file.getFilename().cStr()));
@@ -29,25 +27,6 @@ class Reader {
   }
 
  private:
-  void index() {
-    for (auto node : request_.getNodes()) {
-      index_.nodes[node.getId()] = node;
-      if (node.isAnnotation()) index_.names[node.getId()] = short_name(node);
-    }
-    for (auto info : request_.getSourceInfo()) index_.sources[info.getId()] = info;
-    // This needs a second pass, because packages are found by the names of annotations.
-    for (auto node : request_.getNodes())
-      if (node.isFile()) read_package(node);
-  }
-
-  void read_package(Node::Reader file) {
-    Annotations annotations(file.getAnnotations(), index_.names);
-    if (!annotations.has("package")) return;
-    auto package = annotations.structure<annotation::Package>("package");
-    index_.packages[file.getId()] = {package.getNamespace().cStr(), package.getGroup().cStr(),
-                                     package.getVersion().cStr(), package.getOpenapi().cStr()};
-  }
-
   Result<FileModel> read_file(uint64_t id, std::string path) {
     FileModel file;
     file.path = std::move(path);

@@ -105,6 +105,8 @@ function(shoal_optimize NAME)
   endif()
 endfunction()
 
+include(${CMAKE_CURRENT_LIST_DIR}/shoal_messages.cmake)
+
 set(SHOAL_LAYERS schema storage actors node cluster-tests tools)
 
 function(shoal_register NAME PURE)
@@ -149,6 +151,13 @@ function(shoal_batches VARIABLE NAME)
     file(RELATIVE_PATH rel ${PROJECT_SOURCE_DIR} ${source})
     string(APPEND text "#include \"${rel}\"\n")
   endforeach()
+  # The tables of messages are small, and need the same headers as their module.
+  foreach(source IN LISTS generated)
+    if(source MATCHES "/generated/(.*\\.capnp\\.cpp)$")
+      string(APPEND text "#include \"${CMAKE_MATCH_1}\"\n")
+      set_source_files_properties(${source} PROPERTIES HEADER_FILE_ONLY ON)
+    endif()
+  endforeach()
   if(text)
     shoal_write_batch(batches ${NAME} "${text}")
   endif()
@@ -166,8 +175,9 @@ endfunction()
 #   PURE         the library makes decisions only: it may link pure modules only, and no CAF, no sockets
 #   LINKS        modules this one uses       EXTERNAL  third-party libraries it uses (ext_ names)
 #   TEST_LINKS   what the tests use besides; TEST_EXTERNAL likewise
+#   MESSAGES     its files in schema/messages; TEST_MESSAGES: those of its tests
 function(shoal_module NAME)
-  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES" ${ARGN})
+  cmake_parse_arguments(M "PURE" "" "LINKS;EXTERNAL;TEST_LINKS;TEST_EXTERNAL;SOURCES;MESSAGES;TEST_MESSAGES" ${ARGN})
   file(GLOB all CONFIGURE_DEPENDS *.cpp */*.cpp)
   file(GLOB modules_below */CMakeLists.txt)
   foreach(list IN LISTS modules_below)
@@ -179,6 +189,8 @@ function(shoal_module NAME)
   list(FILTER core EXCLUDE REGEX "_(test|fuzz|main)\\.cpp$")
   set(tests ${all})
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
+  shoal_messages(core ${M_MESSAGES})
+  shoal_messages(tests ${M_TEST_MESSAGES})
   list(TRANSFORM M_EXTERNAL PREPEND ext_)
   list(TRANSFORM M_TEST_EXTERNAL PREPEND ext_)
 
