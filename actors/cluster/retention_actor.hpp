@@ -6,15 +6,13 @@
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/retention.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-// Something may have changed, such as the leader or the free space of a disk; check now.
-struct CheckRetention {};
-
-class RetentionActor final : public Actor<RetentionActor, CheckRetention> {
+class RetentionActor final : public Actor<RetentionActor, RetentionMail> {
  public:
   RetentionActor(Context& context, ClusterContextPtr cluster);
   Status start() override;

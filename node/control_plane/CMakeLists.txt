@@ -2,4 +2,5 @@
 # simulator build it from the same parts.
 shoal_module(control_plane
              LINKS base metrics actor objects replica store cluster bootstrap controllers usage controller_runner
-               controller_table scheduler_runner supervision)
+               controller_table scheduler_runner supervision
+             MESSAGES control_plane.capnp)

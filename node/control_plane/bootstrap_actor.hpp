@@ -9,6 +9,7 @@
 
 #include "actors/controllers/bootstrap/bootstrap.hpp"
 #include "actors/controllers/bootstrap/default_objects.hpp"
+#include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/replica/leadership.hpp"
@@ -27,9 +28,7 @@ struct BootstrapSetup {
   bool storage_class = false;  // whether to create the default StorageClass
 };
 
-struct Reconcile {};
-
-class BootstrapActor final : public Actor<BootstrapActor, Reconcile> {
+class BootstrapActor final : public Actor<BootstrapActor, BootstrapMail> {
  public:
   BootstrapActor(Context& context, std::shared_ptr<const BootstrapSetup> setup);
   Status start() override;

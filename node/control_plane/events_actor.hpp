@@ -7,6 +7,7 @@
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/scheduler/runner/scheduler_actor.hpp"
+#include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::node {
@@ -20,12 +21,7 @@ struct EventsSetup {
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
 };
 
-// About pods and, where the namespace is empty, nodes.
-struct PodReports {
-  std::vector<scheduler::PodReport> all;
-};
-
-class EventsActor final : public Actor<EventsActor, PodReports> {
+class EventsActor final : public Actor<EventsActor, EventsMail> {
  public:
   EventsActor(Context& context, std::shared_ptr<const EventsSetup> setup);
   void on(const PodReports& m);

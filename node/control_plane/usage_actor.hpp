@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/usage/usage.hpp"
+#include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/view.hpp"
 
@@ -28,9 +29,7 @@ struct UsageSetup {
   std::function<void(usage::Table)> publish;
 };
 
-struct MeasureUsage {};
-
-class UsageActor final : public Actor<UsageActor, MeasureUsage> {
+class UsageActor final : public Actor<UsageActor, UsageMail> {
  public:
   UsageActor(Context& context, std::shared_ptr<const UsageSetup> setup)
       : Actor(context), setup_(std::move(setup)) {}

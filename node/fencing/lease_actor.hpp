@@ -3,6 +3,7 @@
 // local state is confirmed as current by the leader, and then grants a lease from the noted time to
 // each pod that may have one. A node without such pods does not ask the leader.
 
+#include "node/fencing/fencing.capnp.hpp"
 #include "node/fencing/pod_leases.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/view.hpp"
@@ -16,9 +17,7 @@ struct LeaseSetup {
   std::shared_ptr<PodLeases> leases;
 };
 
-struct RenewLeases {};
-
-class LeaseActor final : public Actor<LeaseActor, RenewLeases> {
+class LeaseActor final : public Actor<LeaseActor, LeaseMail> {
  public:
   LeaseActor(Context& context, LeaseSetup setup) : Actor(context), setup_(std::move(setup)) {}
   Status start() override;

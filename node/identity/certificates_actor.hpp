@@ -4,13 +4,12 @@
 
 #include <functional>
 
+#include "node/identity/node_identity.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::node {
 
-struct Renew {};
-
-class CertificatesActor final : public Actor<CertificatesActor, Renew> {
+class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail> {
  public:
   // `renew` replaces the certificates that are due.
   CertificatesActor(Context& context, std::function<Status()> renew);

@@ -2,4 +2,5 @@
 shoal_module(kubelet_api
              LINKS base json kinds runtime shim_protocol agent_eviction actor supervision agent agent_machine
                node_volumes node_plugins metrics rest usage
-             EXTERNAL fmt)
+             EXTERNAL fmt
+             MESSAGES kubelet_api.capnp)

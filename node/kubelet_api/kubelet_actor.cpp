@@ -137,17 +137,19 @@ std::vector<VolumePlace> volume_places(const agent::AgentSetup& setup) {
 }  // namespace
 
 void KubeletActor::on(const ReadPage& m) {
-  if (m.page == Page::health) return m.done({.content_type = "text/plain", .body = "ok"});
-  if (m.page == Page::pods) return m.done(pods_answer(*m.node));
-  if (m.page == Page::probe_metrics) return m.done(probes_answer(*m.node));
+  if (m.page == Page::health)
+    return m.reply.answer(api::Answer{.content_type = "text/plain", .body = "ok"});
+  if (m.page == Page::pods) return m.reply.answer(pods_answer(*m.node));
+  if (m.page == Page::probe_metrics) return m.reply.answer(probes_answer(*m.node));
   auto& node = nodes_[m.node->node];
   if (m.page == Page::metrics)
     return measure_volumes(*m.node, node, [m, &node] {
-      m.done(metrics_answer(m.metrics->render() + pod_metrics(*m.node, node.volumes)));
+      m.reply.answer(metrics_answer(m.metrics->render() + pod_metrics(*m.node, node.volumes)));
     });
-  if (context().now() - node.last.read < reuse_for) return m.done(stats_answer(m.page, node.last));
+  if (context().now() - node.last.read < reuse_for)
+    return m.reply.answer(stats_answer(m.page, node.last));
   if (node.waiting.size() >= waiting_requests_max)
-    return m.done(api::status_answer(
+    return m.reply.answer(api::status_answer(
         {Code::too_many_requests, "too many requests wait for this node; try again"}, {}));
   node.waiting.push_back(m);
   if (node.waiting.size() > 1) return;
@@ -253,7 +255,7 @@ void KubeletActor::finish_part(Measurements& node) {
   node.next.volumes = node.volumes;
   node.last = std::exchange(node.next, {});
   for (const auto& each : std::exchange(node.waiting, {}))
-    each.done(stats_answer(each.page, node.last));
+    each.reply.answer(stats_answer(each.page, node.last));
 }
 
 }  // namespace shoal::kubelet

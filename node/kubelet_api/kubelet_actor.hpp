@@ -3,26 +3,13 @@
 // a client asks, and at most once a second.
 
 #include "actors/apiserver/rest/connect.hpp"
+#include "node/kubelet_api/kubelet_api.capnp.hpp"
 #include "node/kubelet_api/node_stats.hpp"
 #include "schema/actor/actor.hpp"
 
-namespace shoal::agent {
-struct AgentSetup;
-}
-namespace shoal::metrics {
-class Registry;
-}
-
 namespace shoal::kubelet {
 
-struct ReadPage {
-  api::KubeletRequest::Page page{};
-  std::shared_ptr<const agent::AgentSetup> node;
-  const metrics::Registry* metrics = nullptr;  // of this process; must outlive the actor
-  std::function<void(api::Answer)> done;
-};
-
-class KubeletActor final : public Actor<KubeletActor, ReadPage> {
+class KubeletActor final : public Actor<KubeletActor, KubeletMail> {
  public:
   explicit KubeletActor(Context& context) : Actor(context) {}
   void on(const ReadPage& m);

@@ -59,11 +59,9 @@ void set_admission(const Parts& node, api::ApiSetup& setup) {
 aggregator::BuiltInApi metrics_api(const std::string& version,
                                    Ref<usage::MetricsActor::Mail> actor) {
   const auto serve = [actor](const api::Call& call, std::shared_ptr<http::Exchange> exchange) {
-    const auto done = [exchange](api::Answer answer) {
-      api::respond(*exchange, std::move(answer));
-    };
-    if (actor.send(usage::ReadMetrics{call, done}) != Delivery::accepted)
-      done(api::status_answer({Code::too_many_requests, "the metrics API is busy; try again"}, {}));
+    const auto reply = api::reply_to(std::move(exchange));
+    if (actor.send(usage::ReadMetrics{call, reply}) != Delivery::accepted)
+      reply.answer(Status(Code::too_many_requests, "the metrics API is busy; try again"));
   };
   return {usage::metrics_group, version, usage::metrics_resources(version), serve};
 }

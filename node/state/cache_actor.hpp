@@ -4,14 +4,13 @@
 
 #include <memory>
 
+#include "node/state/node_state.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::node {
 
-struct DropUnused {};
-
-class CacheActor final : public Actor<CacheActor, DropUnused> {
+class CacheActor final : public Actor<CacheActor, CacheMail> {
  public:
   CacheActor(Context& context, std::shared_ptr<objects::Cache> cache);
   Status start() override;

@@ -12,7 +12,7 @@
 #include "storage/objects/view.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/leadership.hpp"
-#include "storage/replica/messages.hpp"
+#include "storage/replica/replica.capnp.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::node {

@@ -125,10 +125,10 @@ void PodStreams::answer_kubelet(const api::KubeletRequest& request,
   if (!node)
     return pass_on(request.node, {.target = request.forwarded_url(), .repeatable = true},
                    "error trying to reach service", std::move(exchange));
-  const auto done = [exchange](api::Answer answer) { api::respond(*exchange, std::move(answer)); };
-  if (setup_.kubelet.send(kubelet::ReadPage{request.page, node, &setup_.metrics, done}) !=
+  const auto reply = api::reply_to(std::move(exchange));
+  if (setup_.kubelet.send(kubelet::ReadPage{request.page, node, &setup_.metrics, reply}) !=
       Delivery::accepted)
-    done(api::status_answer({Code::too_many_requests, "the kubelet API is busy; try again"}, {}));
+    reply.answer(Status(Code::too_many_requests, "the kubelet API is busy; try again"));
 }
 
 void PodStreams::connect(const api::Call& call, const api::Connection& connection,

@@ -2,6 +2,7 @@
 #include <atomic>
 
 #include "actors/runtime/services/blocking_pool.hpp"
+#include "node/sync/sync.capnp.hpp"
 #include "node/sync/sync.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
@@ -9,9 +10,7 @@
 
 namespace shoal::node {
 
-struct SourcesChanged {};
-
-class SyncActor final : public Actor<SyncActor, SourcesChanged> {
+class SyncActor final : public Actor<SyncActor, SyncMail> {
  public:
   SyncActor(Context& context, SyncWorker* worker) : Actor(context), worker_(*worker) {}
   Status start() override;

@@ -2,6 +2,7 @@
 # The format of the log (docs/internals/formats.md). The payload of each Raft entry is one Entry. Ordinals
 # must not change; add new ones at the end.
 
+using Mail = import "mail.capnp";
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("shoal::log::wire");
 
@@ -16,7 +17,8 @@ struct Entry {
   # them.
 }
 
-struct Transaction {
+struct Transaction
+    $Mail.coded("log::Transaction") $Mail.includes(["storage/log/transaction_message.hpp"]) {
   formatLevel @0 :UInt32;
   # The feature level that introduced the newest part of the transaction. It is refused if the
   # cluster's level is lower.

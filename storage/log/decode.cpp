@@ -4,6 +4,7 @@
 #include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"
 #include "storage/log/transaction_bounds.hpp"
+#include "storage/log/transaction_message.hpp"
 
 namespace shoal::log {
 namespace {
@@ -142,8 +143,9 @@ bool is_of(const Part&, uint32_t) {
 }
 
 template <class List, class Out, class... Whole>
-Status decode_all(List list, uint32_t level, std::vector<Out>& out, const Whole&... whole) {
-  if (list.size() > transaction_parts_max) return too_large("transaction's parts", list.size());
+Status decode_all(List list, uint32_t level, size_t parts_max, std::vector<Out>& out,
+                  const Whole&... whole) {
+  if (list.size() > parts_max) return too_large("transaction's parts", list.size());
   out.reserve(list.size());
   for (const auto item : list) {
     auto decoded = decode(item, whole...);
@@ -160,7 +162,7 @@ Status check_written_level(uint32_t written, uint32_t level) {
 }
 
 Result<Transaction> read_transaction(wire::Transaction::Reader in, const Bytes& whole,
-                                     uint32_t level) {
+                                     uint32_t level, size_t parts_max) {
   const uint32_t written = in.getFormatLevel();
   SHOAL_TRY(check_written_level(written, level));
   Transaction out;
@@ -169,10 +171,9 @@ Result<Transaction> read_transaction(wire::Transaction::Reader in, const Bytes& 
   out.user = text(in.getUser());
   out.trace = {in.getTrace()};
   out.cause = in.getCause();
-  SHOAL_TRY(decode_all(in.getPreconditions(), written, out.preconditions));
-  SHOAL_TRY(decode_all(in.getWrites(), written, out.writes, whole));
-  SHOAL_TRY(decode_all(in.getRecords(), written, out.records));
-  SHOAL_TRY(check_bounds(out));
+  SHOAL_TRY(decode_all(in.getPreconditions(), written, parts_max, out.preconditions));
+  SHOAL_TRY(decode_all(in.getWrites(), written, parts_max, out.writes, whole));
+  SHOAL_TRY(decode_all(in.getRecords(), written, parts_max, out.records));
   return out;
 }
 
@@ -193,20 +194,32 @@ Result<Entry> read_entry(wire::Entry::Reader in, const Bytes& whole, uint32_t le
   return out;
 }
 
-}  // namespace
-
 // Cap'n Proto throws exceptions for messages that it cannot read; they are converted to a Status
 // here.
-Result<Transaction> decode_transaction(const Bytes& bytes, uint32_t level) {
-  if (bytes.size() > transaction_bytes_max) return too_large("transaction", bytes.size());
+Result<Transaction> read_transaction(const Bytes& bytes, uint32_t level, size_t parts_max) {
   if (bytes.empty() || bytes.size() % 8 != 0) return malformed("not a message of whole words");
   try {
     const auto whole = aligned(bytes);
     capnp::FlatArrayMessageReader reader(words(whole), reader_options(whole));
-    return read_transaction(reader.getRoot<wire::Transaction>(), whole, level);
+    return read_transaction(reader.getRoot<wire::Transaction>(), whole, level, parts_max);
   } catch (const kj::Exception& e) {
     return malformed(std::string_view(e.getDescription().cStr()));
   }
+}
+
+}  // namespace
+
+Result<Transaction> decode_transaction(const Bytes& bytes, uint32_t level) {
+  if (bytes.size() > transaction_bytes_max) return too_large("transaction", bytes.size());
+  auto transaction = read_transaction(bytes, level, transaction_parts_max);
+  if (transaction.ok()) SHOAL_TRY(check_bounds(*transaction));
+  return transaction;
+}
+
+// Each part takes at least two words, which bounds their number.
+Status from_message(const Bytes& message, Transaction& transaction) {
+  SHOAL_ASSIGN(transaction, read_transaction(message, UINT32_MAX, message.size() / 16));
+  return {};
 }
 
 Result<Entry> decode_entry(const Bytes& bytes, uint32_t level) {

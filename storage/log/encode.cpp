@@ -7,6 +7,7 @@
 #include "schema/messages/log.capnp.h"
 #include "storage/log/transaction.hpp"
 #include "storage/log/transaction_bounds.hpp"
+#include "storage/log/transaction_message.hpp"
 
 namespace shoal::log {
 namespace {
@@ -143,8 +144,19 @@ uint32_t level_of(const Transaction& transaction) {
   return level;
 }
 
-Result<Bytes> encode(const Transaction& transaction) {
-  SHOAL_TRY(check_bounds(transaction));
+std::string describe(const Transaction& transaction) {
+  constexpr size_t keys_max = 4;
+  std::string out = "by " + transaction.user + ": " +
+                    std::to_string(transaction.preconditions.size()) + " preconditions, " +
+                    std::to_string(transaction.records.size()) + " records, " +
+                    std::to_string(transaction.writes.size()) + " writes";
+  for (const Write& write :
+       std::span(transaction.writes).first(std::min(keys_max, transaction.writes.size())))
+    out += (write.body ? ", put " : ", delete ") + write.key;
+  return out;
+}
+
+Bytes to_message(const Transaction& transaction) {
   capnp::MallocMessageBuilder message(static_cast<unsigned>(words_hint(transaction)));
   auto out = message.initRoot<wire::Transaction>();
   out.setFormatLevel(level_of(transaction));
@@ -162,7 +174,12 @@ Result<Bytes> encode(const Transaction& transaction) {
   auto records = out.initRecords(transaction.records.size());
   for (uint32_t i = 0; i < records.size(); ++i)
     std::visit(RecordWriter{records[i]}, transaction.records[i]);
-  auto bytes = flatten(message);
+  return flatten(message);
+}
+
+Result<Bytes> encode(const Transaction& transaction) {
+  SHOAL_TRY(check_bounds(transaction));
+  auto bytes = to_message(transaction);
   if (bytes.size() > transaction_bytes_max) return too_large("transaction", bytes.size());
   return bytes;
 }

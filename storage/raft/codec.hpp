@@ -9,14 +9,14 @@
 
 namespace shoal::raft {
 
-constexpr size_t entries_per_message_max = 65536;
-constexpr size_t members_max = 1024;  // in each list of a Membership
-
 Bytes encode(const Message& message);
 [[nodiscard]] Result<Message> decode_message(Bytes bytes);
 
 // The metadata of a snapshot. It is stored next to the snapshot and sent before its chunks.
 Bytes encode(const SnapshotMeta& meta);
 [[nodiscard]] Result<SnapshotMeta> decode_snapshot_meta(Bytes bytes);
+
+// The decoder refuses a membership whose lists are not sorted, or contain an id twice or the id 0.
+Status check_order(const Membership& membership);
 
 }  // namespace shoal::raft

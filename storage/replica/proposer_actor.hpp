@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "schema/actor/actor.hpp"
-#include "storage/replica/messages.hpp"
 #include "storage/replica/outbox.hpp"
+#include "storage/replica/replica.capnp.hpp"
 
 namespace shoal::metrics {
 class Registry;
@@ -19,17 +19,6 @@ class Registry;
 namespace shoal::replica {
 
 struct ProposerMeasures;
-
-struct Propose {
-  log::Transaction transaction;  // origin and sequence are set by the proposer
-  Duration timeout = std::chrono::seconds(30);
-  Reply<store::Outcome> reply;
-};
-
-// Outcomes that this node's replica has just applied. Those of other origins are ignored.
-struct Outcomes {
-  std::shared_ptr<const std::vector<store::TransactionOutcome>> all;
-};
 
 struct ProposerSetup {
   std::shared_ptr<Outbox> outbox;
@@ -42,7 +31,7 @@ struct ProposerSetup {
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
-class ProposerActor final : public Actor<ProposerActor, Propose, Outcomes, LeaderChanged> {
+class ProposerActor final : public Actor<ProposerActor, ProposerMail> {
  public:
   ProposerActor(Context& context, std::shared_ptr<const ProposerSetup> setup);
   ~ProposerActor() override;

@@ -14,7 +14,7 @@
 #include "schema/actor/actor.hpp"
 #include "storage/replica/interfaces.hpp"
 #include "storage/replica/leadership.hpp"
-#include "storage/replica/messages.hpp"
+#include "storage/replica/replica.capnp.hpp"
 
 namespace shoal::metrics {
 class Registry;
@@ -59,9 +59,7 @@ inline constexpr size_t entry_bytes_max = 1u << 20;
 // entries would only become smaller.
 inline constexpr size_t writes_under_way_max = 1;
 
-class RaftActor final
-    : public Actor<RaftActor, PeerMessage, Submit, ReadIndex, ChangeMembers, TransferLeadership,
-                   GetStatus, PeerRefused, PeerReached, PeerUnreachable, SnapshotReport, Stalled> {
+class RaftActor final : public Actor<RaftActor, RaftMail> {
  public:
   RaftActor(Context& context, std::shared_ptr<const RaftSetup> setup);
   ~RaftActor() override;

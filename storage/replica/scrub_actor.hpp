@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "schema/actor/actor.hpp"
+#include "storage/replica/replica.capnp.hpp"
 #include "storage/replica/scrub_pass.hpp"
 
 namespace shoal::metrics {
@@ -30,10 +31,7 @@ struct ScrubSetup {
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
-// Begins a pass unless one is in progress.
-struct BeginScrub {};
-
-class ScrubActor final : public Actor<ScrubActor, BeginScrub> {
+class ScrubActor final : public Actor<ScrubActor, ScrubMail> {
  public:
   ScrubActor(Context& context, std::shared_ptr<const ScrubSetup> setup);
   Status start() override;

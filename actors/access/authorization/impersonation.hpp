@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/access/authorization/authorizer.hpp"
+#include "schema/base/result.hpp"
 
 namespace shoal::api {
 

@@ -3,6 +3,7 @@
 // node needs the result for its own discovery. Only the leader writes the condition Available, so
 // nodes that disagree do not make it flap.
 
+#include "actors/apiserver/aggregator/aggregator.capnp.hpp"
 #include "actors/apiserver/aggregator/aggregator.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/log/transaction.hpp"
@@ -16,9 +17,7 @@ struct AvailabilitySetup {
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
 };
 
-struct CheckServers {};
-
-class AvailabilityActor final : public Actor<AvailabilityActor, CheckServers> {
+class AvailabilityActor final : public Actor<AvailabilityActor, AvailabilityMail> {
  public:
   AvailabilityActor(Context& context, AvailabilitySetup setup)
       : Actor(context), setup_(std::move(setup)) {}

@@ -14,7 +14,7 @@ void MetricsActor::on(const ReadMetrics& m) {
   const Duration age = context().now() - sampled_;
   if (rounds_.size() == 2 && age < window_min) return answer(m);
   if (waiting_.size() >= waiting_requests_max)
-    return m.done(api::status_answer(
+    return m.reply.answer(api::status_answer(
         {Code::too_many_requests, "too many requests wait for metrics; try again"}, {}));
   waiting_.push_back(m);
   if (waiting_.size() > 1) return;
@@ -32,7 +32,7 @@ void MetricsActor::add_round(Result<Samples> samples) {
     const Status failed{Code::unavailable,
                         "the nodes cannot be measured: " + samples.status().message()};
     for (const auto& request : std::exchange(waiting_, {}))
-      request.done(api::status_answer(failed, {}));
+      request.reply.answer(api::status_answer(failed, {}));
     return;
   }
   if (rounds_.size() == 2) rounds_.erase(rounds_.begin());
@@ -48,8 +48,8 @@ void MetricsActor::add_round(Result<Samples> samples) {
 
 void MetricsActor::answer(const ReadMetrics& m) const {
   const auto document = read_metrics(m.call, setup_.view(), measured_);
-  m.done(document.ok() ? api::Answer{.body = json::print(*document)}
-                       : api::status_answer(document.status(), {}));
+  m.reply.answer(document.ok() ? api::Answer{.body = json::print(*document)}
+                               : api::status_answer(document.status(), {}));
 }
 
 }  // namespace shoal::usage

@@ -5,6 +5,7 @@
 
 #include <functional>
 
+#include "actors/apiserver/metrics_api/metrics_api.capnp.hpp"
 #include "actors/apiserver/metrics_api/metrics_api.hpp"
 #include "schema/actor/actor.hpp"
 
@@ -15,13 +16,7 @@ struct MetricsSetup {
   std::function<void(Reply<Samples>)> collect;  // of all namespaces, from all nodes
 };
 
-struct ReadMetrics {
-  api::Call call;
-  std::function<void(api::Answer)> done;
-};
-struct TakeSamples {};
-
-class MetricsActor final : public Actor<MetricsActor, ReadMetrics, TakeSamples> {
+class MetricsActor final : public Actor<MetricsActor, MetricsMail> {
  public:
   MetricsActor(Context& context, MetricsSetup setup) : Actor(context), setup_(std::move(setup)) {}
   void on(const ReadMetrics& m);

@@ -1,4 +1,5 @@
 # What a request does: bodies in, objects out, reads, writes and watches as steps without a socket. Pure.
 shoal_module(rest PURE
-             LINKS base descriptor kinds json walk protobuf yaml patch apply objects request auth authorization
-               registry webhook table store log_format planted disk_pressure)
+             LINKS mail base descriptor kinds json walk protobuf yaml patch apply objects request auth authorization
+               registry webhook table store log_format planted disk_pressure
+             MESSAGES call.capnp)

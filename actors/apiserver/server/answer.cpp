@@ -74,6 +74,12 @@ std::shared_ptr<http::Exchange> with_warnings(std::vector<std::string> warnings,
   return std::make_shared<WarningExchange>(std::move(warnings), std::move(under));
 }
 
+Reply<Answer> reply_to(std::shared_ptr<http::Exchange> exchange) {
+  return Reply<Answer>([exchange = std::move(exchange)](Result<Answer> answer) {
+    respond(*exchange, answer.ok() ? std::move(*answer) : status_answer(answer.status(), {}));
+  });
+}
+
 void respond(http::Exchange& exchange, Answer answer) {
   if (answer.content_type == "application/yaml") convert_to_yaml(answer);
   if (answer.content_type == content_type({Media::protobuf}, false) && answer.body.starts_with('{'))

@@ -56,13 +56,14 @@ void AuthenticatingResponder::handle(http::Request&& request,
   if (!who.from_state || setup_->leadership->sole_replica())
     return handle_known(std::move(who), std::move(request), std::move(exchange));
   // The service account of the token may be newer than this replica.
-  auto identify_again =
+  const Reply<Done> identify_again(
       [self = shared_from_this(), exchange,
-       waiting = std::make_shared<http::Request>(std::move(request))](const Status& current) {
-        auto known = current.ok() ? self->identify(*waiting) : Authentication{current, {}};
+       waiting = std::make_shared<http::Request>(std::move(request))](const Result<Done>& current) {
+        auto known = current.ok() ? self->identify(*waiting) : Authentication{current.status(), {}};
         self->handle_known(std::move(known), std::move(*waiting), exchange);
-      };
-  to_actor(AwaitCurrent{std::move(identify_again)}, {}, exchange);
+      });
+  if (Status sent = send_to_actor(AwaitCurrent{identify_again}); !sent.ok())
+    identify_again.answer(std::move(sent));
 }
 
 // A token that this cluster has not issued may be that of another issuer.
@@ -83,11 +84,14 @@ void AuthenticatingResponder::handle_known(Authentication who, http::Request&& r
 void AuthenticatingResponder::to_actor(RequestActor::Mail mail,
                                        const ResponseFormat& response_format,
                                        const std::shared_ptr<http::Exchange>& exchange) {
+  if (const Status sent = send_to_actor(std::move(mail)); !sent.ok())
+    respond(*exchange, status_answer(sent, response_format));
+}
+
+Status AuthenticatingResponder::send_to_actor(RequestActor::Mail mail) {
   auto& actor = actors_.requests[next_.fetch_add(1) % actors_.requests.size()];
-  if (actor.send(std::move(mail)) != Delivery::accepted)
-    respond(*exchange, status_answer({Code::too_many_requests,
-                                      "this node has too many requests under way; try again"},
-                                     response_format));
+  if (actor.send(std::move(mail)) == Delivery::accepted) return {};
+  return {Code::too_many_requests, "this node has too many requests under way; try again"};
 }
 
 }  // namespace shoal::api

@@ -29,6 +29,7 @@ class AuthenticatingResponder : public http::Responder,
   // Also called if authentication has failed. May run on any thread, and must not block.
   virtual void handle_from(Authentication who, const http::Request& request,
                            std::shared_ptr<http::Exchange> exchange) = 0;
+  Status send_to_actor(RequestActor::Mail mail);
   void to_actor(RequestActor::Mail mail, const ResponseFormat& response_format,
                 const std::shared_ptr<http::Exchange>& exchange);
 

@@ -198,7 +198,10 @@ void RequestActor::on(const DoUnresolved& m) {
 }
 
 void RequestActor::on(const AwaitCurrent& m) {
-  when_current({context().now() + request_timeout, m.then});
+  const auto answer = [reply = m.reply](const Status& status) {
+    reply.answer(status.ok() ? Result<Done>(Done{}) : status);
+  };
+  when_current({context().now() + request_timeout, answer});
 }
 
 void RequestActor::when_current(CurrentWait wait) {

@@ -7,46 +7,19 @@
 #include <memory>
 
 #include "actors/apiserver/rest/write_step.hpp"
+#include "actors/apiserver/server/apiserver.capnp.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_actor.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::api {
 
-struct DoWrite {
-  std::shared_ptr<WriteStep> step;
-  std::shared_ptr<http::Exchange> exchange;
-};
-// Reads, or opens a watch or a connection, when this node's replica is fresh enough for it.
-struct DoRead {
-  Call call;
-  std::shared_ptr<http::Exchange> exchange;
-};
-// A request for a kind that this node's replica does not know, or for which the user has no
-// permission. It is carried out if the newest state contains the definition and the permission.
-struct DoUnresolved {
-  Call call;
-  std::string accept;  // headers: Accept and If-None-Match
-  std::string known;
-  std::shared_ptr<http::Exchange> exchange;
-};
-
-// Calls `then` when this replica includes everything that was acknowledged before this message was
-// sent, or with an error if that takes longer than request_timeout.
-struct AwaitCurrent {
-  std::function<void(Status)> then;
-};
-
-// Checks for reads whose deadline has passed.
-struct ExpireReads {};
-
 inline constexpr shoal::Duration expire_reads_every = std::chrono::milliseconds(500);
 // How long a write or a linearizable read waits for a leader and for the log before it fails.
 inline constexpr shoal::Duration request_timeout = std::chrono::seconds(30);
 inline constexpr size_t leaderless_max = 10'000;  // for each actor: requests that wait for a leader
 
-class RequestActor final
-    : public Actor<RequestActor, DoWrite, DoRead, DoUnresolved, AwaitCurrent, ExpireReads> {
+class RequestActor final : public Actor<RequestActor, RequestMail> {
  public:
   RequestActor(Context& context, std::shared_ptr<const ApiSetup> setup, WatchRef watches);
   void on(const DoWrite& m);

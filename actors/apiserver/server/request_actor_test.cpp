@@ -36,11 +36,7 @@ struct Group {
   }
 };
 
-class GroupRaft final
-    : public Actor<GroupRaft, replica::PeerMessage, replica::Submit, replica::ReadIndex,
-                   replica::ChangeMembers, replica::TransferLeadership, replica::GetStatus,
-                   replica::PeerRefused, replica::PeerReached, replica::PeerUnreachable,
-                   replica::SnapshotReport, replica::Stalled> {
+class GroupRaft final : public Actor<GroupRaft, replica::RaftMail> {
  public:
   GroupRaft(Context& context, Group* group) : Actor(context), group_(group) {}
   void on(const replica::ReadIndex& m) {
@@ -57,8 +53,7 @@ class GroupRaft final
   Group* group_;
 };
 
-class GroupProposer final
-    : public Actor<GroupProposer, replica::Propose, replica::Outcomes, replica::LeaderChanged> {
+class GroupProposer final : public Actor<GroupProposer, replica::ProposerMail> {
  public:
   GroupProposer(Context& context, Group* group) : Actor(context), group_(group) {}
   void on(const replica::Propose& m) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 
+#include "actors/apiserver/server/apiserver.capnp.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_session.hpp"
 #include "schema/actor/actor.hpp"
@@ -18,18 +19,10 @@ class Counter;
 
 namespace shoal::api {
 
-struct OpenWatch {
-  Call call;
-  std::shared_ptr<http::Exchange> exchange;
-};
-struct Changed {
-  Revision revision;
-};
-
 inline constexpr size_t watches_max = 20'000;  // of one node
 inline constexpr size_t watch_chunk_bytes = 256u << 10;
 
-class WatchActor final : public Actor<WatchActor, OpenWatch, Changed> {
+class WatchActor final : public Actor<WatchActor, WatchMail> {
  public:
   WatchActor(Context& context, std::shared_ptr<const ApiSetup> setup);
   ~WatchActor() override;

@@ -20,11 +20,7 @@ inline constexpr Duration upstream_timeout = std::chrono::seconds(1);
 inline constexpr Duration upstream_timeout_max = std::chrono::seconds(8);
 inline constexpr size_t forwarded_reads_max = 65536;
 
-class UpstreamActor final
-    : public Actor<UpstreamActor, replica::PeerMessage, replica::Submit, replica::ReadIndex,
-                   replica::ChangeMembers, replica::TransferLeadership, replica::GetStatus,
-                   replica::PeerRefused, replica::PeerReached, replica::PeerUnreachable,
-                   replica::SnapshotReport, replica::Stalled> {
+class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
  public:
   UpstreamActor(Context& context, ClusterContextPtr cluster)
       : Actor(context), cluster_(std::move(cluster)) {}

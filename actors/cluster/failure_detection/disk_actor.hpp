@@ -8,14 +8,12 @@
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-// Something may have changed; check the disks now.
-struct CheckDisks {};
-
-class DiskActor final : public Actor<DiskActor, CheckDisks> {
+class DiskActor final : public Actor<DiskActor, DiskMail> {
  public:
   DiskActor(Context& context, ClusterContextPtr cluster);
   Status start() override;

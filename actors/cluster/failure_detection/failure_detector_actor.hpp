@@ -11,15 +11,14 @@
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/node_liveness.hpp"
 #include "actors/cluster/rules/stall.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-struct CheckLiveness {};
-
-class FailureDetectorActor final : public Actor<FailureDetectorActor, CheckLiveness> {
+class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDetectorMail> {
  public:
   FailureDetectorActor(Context& context, ClusterContextPtr cluster);
   Status start() override;

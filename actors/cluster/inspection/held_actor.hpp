@@ -5,14 +5,13 @@
 // never skips an entry by itself.
 
 #include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/replica_position.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-struct CheckPositions {};
-
-class HeldActor final : public Actor<HeldActor, CheckPositions> {
+class HeldActor final : public Actor<HeldActor, HeldMail> {
  public:
   HeldActor(Context& context, ClusterContextPtr cluster)
       : Actor(context), cluster_(std::move(cluster)) {}

@@ -2,4 +2,5 @@
 shoal_module(keys
              LINKS base actor cluster_rules json keys_message log sealing store tls
              EXTERNAL openssl
-             TEST_LINKS rest)
+             TEST_LINKS rest
+             MESSAGES key_rotation.capnp)

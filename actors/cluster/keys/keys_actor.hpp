@@ -3,6 +3,7 @@
 // puts new keys into use. On the leader, it also distributes them and encrypts Secrets again. All
 // progress is in the replicated state, so another incarnation or another leader continues the work.
 
+#include "actors/cluster/keys/key_rotation.capnp.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/log/transaction.hpp"
@@ -20,14 +21,7 @@ struct KeysSetup {
   std::function<bool(const KeySet&)> install;
 };
 
-// `step` is "status", or a step of plan_step(). The answer is status_json().
-struct Rotate {
-  std::string step;
-  Reply<Bytes> reply;
-};
-struct CheckKeys {};
-
-class KeysActor final : public Actor<KeysActor, Rotate, CheckKeys> {
+class KeysActor final : public Actor<KeysActor, KeysMail> {
  public:
   KeysActor(Context& context, std::shared_ptr<const KeysSetup> setup)
       : Actor(context), setup_(std::move(setup)) {}

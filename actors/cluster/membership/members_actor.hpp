@@ -7,16 +7,14 @@
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/membership/membership_check.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-// Something may have changed; check the members now.
-struct CheckMembers {};
-
-class MembersActor final : public Actor<MembersActor, CheckMembers> {
+class MembersActor final : public Actor<MembersActor, MembersMail> {
  public:
   MembersActor(Context& context, ClusterContextPtr cluster);
   Status start() override;

@@ -10,13 +10,12 @@
 #include <set>
 
 #include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::cluster {
 
-struct CheckPlacement {};
-
-class PlacementActor final : public Actor<PlacementActor, CheckPlacement> {
+class PlacementActor final : public Actor<PlacementActor, PlacementMail> {
  public:
   PlacementActor(Context& context, ClusterContextPtr cluster)
       : Actor(context), cluster_(std::move(cluster)) {}

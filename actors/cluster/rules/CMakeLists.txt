@@ -3,4 +3,5 @@
 shoal_module(cluster_rules PURE
              LINKS base raft raft_codec disk_pressure store log feature_level kinds objects json cluster_message
                planted
-             EXTERNAL fmt)
+             EXTERNAL fmt
+             MESSAGES cluster_actors.capnp)

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "schema/base/time.hpp"
+#include "schema/codec/mail/described.hpp"
 
 namespace shoal::controllers {
 
@@ -46,6 +47,7 @@ class FactTimes {
   std::vector<std::string> starting_with(const std::string& prefix) const;
 
  private:
+  friend struct mail::Fields<FactTimes>;
   WallTime time_of(const std::string& fact, Duration age_at_first_sight);
   Duration age_of(WallTime stamp) const;
 

@@ -33,7 +33,7 @@ class QueueMeasures;
 // incarnations of the controller, as the actors do.
 using Workloads = std::map<ObjectName, std::pair<WorkloadRef, MonoTime>>;
 
-class ControllerActor final : public Actor<ControllerActor, Changed> {
+class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
  public:
   struct World {
     std::shared_ptr<const ControllersSetup> setup;

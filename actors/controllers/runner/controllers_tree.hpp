@@ -13,7 +13,7 @@
 
 namespace shoal::controllers {
 
-using ControllerRef = Ref<std::variant<Changed>>;
+using ControllerRef = Ref<ControllerMail>;
 
 struct ControllersTree {
   ActorSpec spec;  // the supervisor "controllers", to be added to the node's tree

@@ -1,5 +1,6 @@
 #pragma once
-// The messages between the actors of a controller, and their configuration. Plain values.
+// The configuration of the actors of a controller, and their messages
+// (schema/messages/controllers.capnp). Plain values.
 
 #include <functional>
 #include <memory>
@@ -10,6 +11,7 @@
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "actors/controllers/framework/work_queue.hpp"
+#include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
 #include "schema/actor/reply.hpp"
 #include "storage/store/outcome.hpp"
@@ -32,8 +34,8 @@ struct ControllerBounds {
   // this delay.
   Duration poll = std::chrono::milliseconds(500);
   // Includes the time in which webhooks answer. Each of them can take 30 seconds, and is asked
-  // about a part of the plan at a time. A look that takes longer would never succeed. The end of
-  // the workload actor is noticed at once.
+  // about a part of the plan at a time. A reconciliation that takes longer would never succeed. The
+  // end of the workload actor is noticed at once.
   Duration reconcile_deadline = std::chrono::minutes(10);
   Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
   // A time without a leader, or a pause of this process, restarts the timers of evictions if it is
@@ -74,29 +76,6 @@ struct ControllersSetup {
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
-// The local replica or the placement of shards has changed. The message may be lost, merged or
-// repeated.
-struct Changed {};
-
-// The result of one look.
-struct Reconciliation {
-  About about;  // empty if the object no longer exists
-  std::vector<Proposal> proposals;
-  LastPlan settled;
-  std::vector<objects::Report> reports;
-  std::optional<Duration> requeue_after;
-  FactTimes times;
-};
 using ReconciliationPtr = std::shared_ptr<Reconciliation>;
-
-// Sent to a workload actor. The view it uses includes everything up to `at_least`.
-struct Reconcile {
-  Revision at_least;
-  LastPlan last;
-  FactTimes times;          // as the last look left them
-  bool first_reconcile = false;  // since this node hosts the shard
-  Reply<ReconciliationPtr> reply;
-  MonoTime leader_since = MonoTime::min();  // see Inputs
-};
 
 }  // namespace shoal::controllers

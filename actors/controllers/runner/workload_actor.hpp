@@ -12,7 +12,7 @@
 
 namespace shoal::controllers {
 
-class WorkloadActor final : public Actor<WorkloadActor, Reconcile> {
+class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
  public:
   WorkloadActor(Context& context, std::shared_ptr<const ControllersSetup> setup,
                 std::shared_ptr<const ControllerRow> row, ObjectName name);

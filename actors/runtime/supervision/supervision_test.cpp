@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/runtime/supervision/running_page.hpp"
+#include "actors/runtime/supervision/supervision_test.capnp.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
@@ -16,22 +17,6 @@ namespace {
 
 constexpr uint64_t seeds = 30;
 
-struct Add {
-  int amount;
-};
-struct Get {
-  Reply<int> reply;
-};
-struct Throw {};
-struct Finish {};
-struct AddLater {
-  Duration delay;
-};
-struct AskOther {
-  Ref<std::variant<Add, Get, Throw, Finish, AddLater, struct AskOther>> other;
-  Reply<int> reply;
-};
-
 // Events of all incarnations.
 struct Diary {
   std::vector<std::string> lines;
@@ -39,7 +24,7 @@ struct Diary {
   bool fail_to_start = false;
 };
 
-class CounterActor final : public Actor<CounterActor, Add, Get, Throw, Finish, AddLater, AskOther> {
+class CounterActor final : public Actor<CounterActor, CounterMail> {
  public:
   CounterActor(Context& context, std::string name, std::shared_ptr<Diary> diary)
       : Actor(context), name_(std::move(name)), diary_(std::move(diary)) {}

@@ -13,27 +13,13 @@
 //   pods.send(StartChild{worker<PodActor>("default/web-1", pod_ref, spec), reply});
 
 #include <string>
-#include <variant>
 #include <vector>
 
+#include "actors/runtime/supervision/supervision.capnp.hpp"
 #include "schema/actor/actor_spec.hpp"
 
 namespace shoal {
 
-// Adds a child and starts it. The reply comes when the child has started for the first time; it is
-// already_exists if the id is in use.
-struct StartChild {
-  ActorSpec spec;
-  Reply<Done> reply;
-};
-// Stops a child and removes it. The reply comes when the child has ended; it is not_found for an
-// unknown id.
-struct StopChild {
-  std::string id;
-  Reply<Done> reply;
-};
-struct ChildEvent;  // sent by a child's cell only
-using SupervisorMail = std::variant<StartChild, StopChild, std::shared_ptr<const ChildEvent>>;
 using SupervisorRef = Ref<SupervisorMail>;
 
 constexpr size_t supervisor_letters_max = 65536;

@@ -13,8 +13,7 @@
 
 namespace shoal {
 
-class SupervisorActor final
-    : public Actor<SupervisorActor, StartChild, StopChild, std::shared_ptr<const ChildEvent>> {
+class SupervisorActor final : public Actor<SupervisorActor, SupervisorMail> {
  public:
   // The specs of all children, with the order in which they were added. Only one incarnation uses
   // it at a time.

@@ -9,6 +9,7 @@
 #include <latch>
 #include <thread>
 
+#include "actors/runtime/supervision/supervision_test.capnp.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 
@@ -17,12 +18,7 @@ namespace {
 
 using Steady = std::chrono::steady_clock;
 
-struct Ping {
-  Reply<uint64_t> reply;
-};
-struct Tick {};
-
-class EchoActor final : public Actor<EchoActor, Ping, Tick> {
+class EchoActor final : public Actor<EchoActor, EchoMail> {
  public:
   using Actor::Actor;
   void on(const Ping& m) { m.reply.answer(context().generation()); }

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "actors/scheduler/model/explanation.hpp"
+#include "actors/scheduler/runner/scheduler.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/objects/plan.hpp"
@@ -34,17 +35,6 @@ namespace shoal::scheduler {
 
 struct Profiles;
 struct Proposal;
-
-// A message about a pod that becomes an Event. Writing it never delays a binding.
-struct PodReport {
-  std::string namespace_;
-  std::string name;
-  Uid uid;
-  objects::Report report;  // Scheduled, FailedScheduling, Preempted
-  // When it was decided. Reports are handed over later than that, and the node may have begun to
-  // run the pod by then. Zero: now.
-  WallTime at{};
-};
 
 struct SchedulerBounds {
   size_t round_pods_max = 500;  // pods tried in one round
@@ -86,18 +76,7 @@ struct SchedulerSetup {
   metrics::Registry* metrics = nullptr;  // may be null
 };
 
-// The local replica or the placement of shards has changed. The message may be lost, merged or
-// repeated.
-struct Changed {};
-
-// Asks why a pod has no node. The reply is not_found if the pod does not wait in this scheduler.
-struct Explain {
-  std::string namespace_;
-  std::string name;
-  Reply<Explanation> reply;
-};
-
-class SchedulerActor final : public Actor<SchedulerActor, Changed, Explain> {
+class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail> {
  public:
   SchedulerActor(Context& context, std::shared_ptr<const SchedulerSetup> setup);
   ~SchedulerActor() override;

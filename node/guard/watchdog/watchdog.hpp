@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/runtime/supervision/running_page.hpp"
+#include "node/guard/watchdog/watchdog.capnp.hpp"
 #include "schema/actor/actor.hpp"
 #include "schema/base/status.hpp"
 
@@ -41,11 +42,9 @@ std::unique_ptr<RunningPage> open_running_page();
 // Call this after all signals have been blocked.
 void replace_lost_guard(const std::string& data_dir, int argc, char** argv);
 
-struct Beat {};
-
 // The actor "guard" in the node's tree. It updates the heartbeat from the actors' own scheduler.
 // The guard therefore sees that messages are handled, and not only that a thread is alive.
-class GuardActor final : public Actor<GuardActor, Beat> {
+class GuardActor final : public Actor<GuardActor, GuardMail> {
  public:
   using Actor::Actor;
   Status start() override;

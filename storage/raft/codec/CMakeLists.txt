@@ -1,2 +1,2 @@
 # The only place where consensus meets Cap'n Proto.
-shoal_module(raft_codec PURE LINKS raft raft_messages base EXTERNAL capnp)
+shoal_module(raft_codec PURE LINKS raft mail base MESSAGES raft.capnp)

@@ -1,2 +1,2 @@
 # Applies API priority and fairness to the requests of a node.
-shoal_module(flow_gate LINKS fairness actor http_server metrics rest)
+shoal_module(flow_gate LINKS fairness actor http_server metrics rest MESSAGES fairness.capnp)

@@ -4,15 +4,14 @@
 
 #include <memory>
 
+#include "actors/apiserver/fairness/gate/fairness.capnp.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::fairness {
 
 class FlowGate;
 
-struct Dispatch {};
-
-class QueuesActor final : public Actor<QueuesActor, Dispatch> {
+class QueuesActor final : public Actor<QueuesActor, QueuesMail> {
  public:
   QueuesActor(Context& context, std::shared_ptr<FlowGate> gate)
       : Actor(context), gate_(std::move(gate)) {}

@@ -1,0 +1,10 @@
+@0xfb661370c9ae65e2;
+# The actor that keeps lease-bound pods alive.
+
+using Mail = import "mail.capnp";
+$Mail.folder("node/fencing");
+$Mail.namespace("node");
+
+struct LeaseMail $Mail.mailbox {
+  renewLeases @0 :Void;  # Renew the leases of the pods that this node still owns.
+}

@@ -1,0 +1,10 @@
+@0xe8ffb35a2ff85707;
+# The actor that keeps a node's certificates valid.
+
+using Mail = import "mail.capnp";
+$Mail.folder("node/identity");
+$Mail.namespace("node");
+
+struct CertificatesMail $Mail.mailbox {
+  renew @0 :Void;  # Renew the certificates that are due.
+}

@@ -1,0 +1,46 @@
+@0xa02ba163f3a02db2;
+# The scheduler.
+
+using Mail = import "mail.capnp";
+using Report = import "report.capnp";
+$Mail.folder("actors/scheduler/runner");
+$Mail.namespace("scheduler");
+$Mail.includes(["actors/scheduler/model/explanation.hpp"]);
+
+struct SchedulerMail $Mail.mailbox {
+  union {
+    changed @0 :Void;
+    # The local replica or the placement of shards has changed. The message may be lost, merged or
+    # repeated.
+    explain @1 :Explain;  # Say why a pod has no node.
+  }
+}
+
+struct Explain {
+  namespace @0 :Text;  # The namespace of the pod.
+  name @1 :Text;  # Its name.
+  reply @2 :Mail.Reply(Explanation);  # notFound if the pod does not wait in this scheduler.
+}
+
+struct Explanation $Mail.cpp("scheduler::Explanation") {
+  message @0 :Text;  # The message of the condition PodScheduled.
+  nodes @1 :List(NodeReasons);  # Some of the nodes that were refused, sorted by name.
+  attempts @2 :UInt32;  # How often the scheduler has tried.
+  nextAttempt @3 :Mail.WallTime;  # The earliest time of the next attempt.
+}
+
+struct NodeReasons $Mail.cpp("scheduler::NodeReasons") {
+  node @0 :Text;  # The name of the node.
+  reasons @1 :List(Text);  # Why it does not fit, such as "Insufficient cpu".
+  detail @2 :Text;  # More details than the message has, such as the taint.
+}
+
+struct PodReport {
+  # A report about a pod or, if the namespace is empty, about a node.
+  namespace @0 :Text;  # The namespace of the pod.
+  name @1 :Text;  # Its name.
+  uid @2 :Text;  # Its uid.
+  report @3 :Report.Report;  # What has happened, such as Scheduled, FailedScheduling or Preempted.
+  at @4 :Mail.WallTime;
+  # When it was decided. The node may run the pod before the report is written. Zero: now.
+}

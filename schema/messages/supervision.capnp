@@ -1,0 +1,49 @@
+@0xb5ba526190b93c32;
+# Supervisors (actors/runtime/supervision/supervisor.hpp).
+
+using Mail = import "mail.capnp";
+$Mail.folder("actors/runtime/supervision");
+$Mail.includes(["actors/runtime/supervision/spawner.hpp"]);
+
+struct SupervisorMail $Mail.mailbox {
+  union {
+    startChild @0 :StartChild;  # Add a child and start it.
+    stopChild @1 :StopChild;  # Stop a child and remove it.
+    childEvent @2 :ChildEvent $Mail.shared;  # Only the actor system sends this.
+  }
+}
+
+struct StartChild {
+  spec @0 :ActorSpec;  # The child.
+  reply @1 :Mail.Reply(Mail.Done);
+  # Answered when the child has started for the first time; alreadyExists if its id is in use.
+}
+
+struct StopChild {
+  id @0 :Text;  # The last part of the child's path.
+  reply @1 :Mail.Reply(Mail.Done);  # Answered when the child has ended; notFound for an unknown id.
+}
+
+struct ActorSpec $Mail.handle("ActorSpec") { id @0 :UInt64; }
+# Contains the child's mailbox and the function that constructs it.
+
+struct ChildEvent $Mail.cpp("ChildEvent") {
+  what @0 :Transition;  # A child has started or ended, or the supervisor itself must end.
+  id @1 :Text;  # The child.
+  parentGeneration @2 :UInt64;  # An event for an earlier incarnation of the supervisor is ignored.
+  run @3 :UInt64;  # The number that the supervisor has given to this start of the child.
+  exit @4 :Exit;  # How the child has ended.
+  reason @5 :Text;  # Why it has failed.
+}
+
+enum Transition $Mail.cpp("ChildEvent::What") {
+  started @0;
+  ended @1;
+  endYourself @2;
+}
+
+enum Exit $Mail.cpp("Exit") {
+  normal @0;
+  shutdown @1;
+  failure @2;
+}
