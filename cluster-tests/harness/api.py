@@ -19,8 +19,8 @@ class Unsure(Exception):
     """The server has not answered. The request may or may not have taken effect."""
 
 
-def tls_of(kubeconfig):
-    """Returns a TLS context with the client certificate and the CA bundle of a kubeconfig that shoal has written."""
+def tls_of(kubeconfig, as_admin=True):
+    """Returns a TLS context with the CA bundle of a kubeconfig that shoal has written, and its client certificate."""
     with open(kubeconfig) as file:
         text = file.read()
 
@@ -29,6 +29,8 @@ def tls_of(kubeconfig):
 
     context = ssl.create_default_context(cadata=field("certificate-authority-data").decode())
     context.check_hostname = False
+    if not as_admin:
+        return context
     with tempfile.NamedTemporaryFile() as pair:  # mode 0600; deleted after it is loaded
         pair.write(field("client-certificate-data") + b"\n" + field("client-key-data"))
         pair.flush()

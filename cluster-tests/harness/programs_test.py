@@ -13,6 +13,7 @@ SCRIPTS = {
     "addons/run": ([], "shoal"),
     "bench/api": ([], "shoal"),
     "bench/idle": ([], "shoal"),
+    "bench/isolation": ([], "shoal"),
     "bench/pods": ([], "shoal"),
     "bench/store": ([], "shoal-store-load"),
     "clients/replay": ([], "shoald"),

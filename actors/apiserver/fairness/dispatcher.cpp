@@ -16,6 +16,22 @@ int64_t granted_seats(const Level& level, int64_t wanted) {
   return std::max<int64_t>(1, std::min(wanted, percent_of(level.nominal, request_percent_max)));
 }
 
+bool takes_long(const Level& level) {
+  return level.limits.exempt || level.used_by_long == 0 ||
+         4 * level.used_by_long < 3 * level.nominal;
+}
+
+const Waiting* next_of(const Level& level) {
+  return level.queues.front(takes_long(level));
+}
+
+Seats occupy_seats(Level& level, int64_t wanted, MonoTime now, std::optional<uint32_t> queue) {
+  const Seats seats{&level, granted_seats(level, wanted), now, queue, wanted > 1};
+  level.used += seats.count;
+  if (seats.is_long) level.used_by_long += seats.count;
+  return seats;
+}
+
 bool is_less_loaded(const Level& a, const Level& b) {
   return a.used * (b.nominal + 1) < b.used * (a.nominal + 1);
 }
@@ -61,10 +77,10 @@ bool Dispatcher::has_room(const Level& level, int64_t seats) const {
 
 std::optional<Seats> Dispatcher::try_start(size_t index, int64_t seats, MonoTime now) {
   Level& level = *levels_.at(index);
-  seats = granted_seats(level, seats);
-  if (!level.queues.empty() || !has_room(level, seats)) return std::nullopt;
-  level.used += seats;
-  return Seats{&level, seats, now, std::nullopt};
+  if (next_of(level) || (seats > 1 && !takes_long(level)) ||
+      !has_room(level, granted_seats(level, seats)))
+    return std::nullopt;
+  return occupy_seats(level, seats, now, std::nullopt);
 }
 
 bool Dispatcher::enqueue(size_t index, uint64_t flow, const Waiting& request) {
@@ -74,6 +90,7 @@ bool Dispatcher::enqueue(size_t index, uint64_t flow, const Waiting& request) {
 
 void Dispatcher::finish(const Seats& seats, MonoTime now) {
   seats.level->used -= seats.count;
+  if (seats.is_long) seats.level->used_by_long -= seats.count;
   if (seats.queue) seats.level->queues.finish(*seats.queue, (now - seats.since) * seats.count);
 }
 
@@ -81,14 +98,13 @@ void Dispatcher::finish(const Seats& seats, MonoTime now) {
 std::optional<Dispatcher::Started> Dispatcher::start_next(MonoTime now) {
   Level* best = nullptr;
   for (const auto& level : levels_) {
-    if (level->queues.empty() || (best && !is_less_loaded(*level, *best))) continue;
-    if (has_room(*level, granted_seats(*level, level->queues.front().seats))) best = level.get();
+    const Waiting* next = next_of(*level);
+    if (!next || (best && !is_less_loaded(*level, *best))) continue;
+    if (has_room(*level, granted_seats(*level, next->seats))) best = level.get();
   }
   if (!best) return std::nullopt;
-  const Waiting request = best->queues.pop();
-  const int64_t seats = granted_seats(*best, request.seats);
-  best->used += seats;
-  return Started{request.id, {best, seats, now, request.queue}};
+  const Waiting request = best->queues.pop(next_of(*best)->queue);
+  return Started{request.id, occupy_seats(*best, request.seats, now, request.queue)};
 }
 
 std::vector<uint64_t> Dispatcher::expire(MonoTime now) {

@@ -5,6 +5,9 @@
 // A level can always use its nominal seats. Beyond those, it borrows lendable seats that other
 // levels do not use at the moment. A lender does not wait for its seats to come back, so the total
 // is exceeded until the requests on borrowed seats have ended.
+//
+// Long requests, which want several seats, start only while they hold less than three quarters of
+// the nominal seats. Short requests overtake them then, and never wait for the end of a long one.
 
 #include <memory>
 #include <optional>
@@ -19,7 +22,7 @@ inline constexpr Duration queue_wait_max = std::chrono::seconds(15);
 struct Level {
   LevelLimits limits;
   int64_t nominal = 0, lendable = 0, upper = 0;  // seats; `upper` includes borrowed ones
-  int64_t used = 0;
+  int64_t used = 0, used_by_long = 0;
   bool deleted = false;  // it only finishes the requests that it has
   FairQueues queues;
 };
@@ -30,6 +33,7 @@ struct Seats {
   int64_t count = 0;
   MonoTime since{};
   std::optional<uint32_t> queue;  // if the request has waited
+  bool is_long = false;
 };
 
 class Dispatcher {

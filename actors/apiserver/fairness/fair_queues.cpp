@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "schema/base/check.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::fairness {
@@ -46,15 +45,16 @@ bool FairQueues::push(const LevelLimits& limits, uint64_t flow, Waiting request)
   return true;
 }
 
-const Waiting& FairQueues::front() const {
+const Waiting* FairQueues::front(bool long_ones) const {
   const auto rank = [](const Queue& queue) {
     return std::pair(queue.served_s, queue.waiting.front().id);
   };
   const Queue* best = nullptr;
   for (const auto& [index, queue] : queues_)
-    if (!queue.waiting.empty() && (!best || rank(queue) < rank(*best))) best = &queue;
-  SHOAL_CHECK(best != nullptr, "a request is waiting");
-  return best->waiting.front();
+    if (!queue.waiting.empty() && (long_ones || queue.waiting.front().seats == 1) &&
+        (!best || rank(queue) < rank(*best)))
+      best = &queue;
+  return best ? &best->waiting.front() : nullptr;
 }
 
 Waiting FairQueues::take_first(Queue& queue) {
@@ -66,8 +66,8 @@ Waiting FairQueues::take_first(Queue& queue) {
   return request;
 }
 
-Waiting FairQueues::pop() {
-  Queue& queue = queues_.at(front().queue);
+Waiting FairQueues::pop(uint32_t index) {
+  Queue& queue = queues_.at(index);
   virtual_time_s_ = std::max(virtual_time_s_, queue.served_s);
   queue.served_s += estimated_s;
   ++queue.executing;

@@ -37,10 +37,11 @@ class FairQueues {
   bool empty() const { return waiting_ == 0; }
   // Returns false if all queues of the flow are full.
   bool push(const LevelLimits& limits, uint64_t flow, Waiting request);
-  // The request that must start next. There must be one.
-  const Waiting& front() const;
-  // Removes front(). Call finish() with its queue when it has ended.
-  Waiting pop();
+  // The request that must start next, or null. Without `long_ones`, it skips the queues that begin
+  // with a request for several seats.
+  const Waiting* front(bool long_ones) const;
+  // Removes the first request of a queue. Call finish() when it has ended.
+  Waiting pop(uint32_t queue);
   // `used` is the time that the request took, multiplied by its seats.
   void finish(uint32_t queue, Duration used);
   // Removes the requests that arrived at `time` or earlier, and appends their ids to `out`.

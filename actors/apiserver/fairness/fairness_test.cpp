@@ -2,8 +2,10 @@
 
 #include <set>
 
+#include "actors/apiserver/fairness/cost.hpp"
 #include "actors/apiserver/fairness/dispatcher.hpp"
 #include "actors/apiserver/fairness/flow_rules.hpp"
+#include "actors/apiserver/fairness/work_queue.hpp"
 #include "actors/apiserver/rest/testing.hpp"
 
 namespace shoal::fairness {
@@ -70,11 +72,48 @@ TEST_F(Classification, a_list_takes_seats_for_the_objects_that_it_reads) {
     log.write(api::testing::call("POST", path, R"({"metadata":{"generateName":"m-"}})"));
   const auto seats = [&](api::Query query) {
     const auto call = api::testing::call("GET", path, "", query);
-    return seats_for(log.view(), call.kind.get(), call.target, call.query);
+    return seats_for(log.view(), call);
   };
   EXPECT_EQ(seats({}), 3);
   EXPECT_EQ(seats({{"limit", "100"}}), 1);
   EXPECT_EQ(seats({{"limit", "100"}, {"labelSelector", "a"}}), 3);
+}
+
+TEST_F(Classification, a_request_takes_seats_for_its_bytes) {
+  const std::string path = "/api/v1/namespaces/default/configmaps";
+  const auto body = [](size_t bytes) {
+    return R"({"metadata":{"name":"large"},"data":{"k":")" + std::string(bytes, 'x') + "\"}}";
+  };
+  const auto seats = [&](const api::Call& call) { return seats_for(log.view(), call); };
+  auto create = api::testing::call("POST", path, body(100'000));
+  EXPECT_EQ(seats(create), 1);
+  create.content_type = "application/yaml";
+  EXPECT_EQ(seats(create), 2);
+  ASSERT_EQ(log.write(api::testing::call("POST", path, body(700'000))).status, 201);
+  EXPECT_EQ(seats(api::testing::call("GET", path)), 3);
+  EXPECT_EQ(seats(api::testing::call("PATCH", path + "/large", "{}")), 3);
+  EXPECT_EQ(seats(api::testing::call("PATCH", path + "/other", "{}")), 1);
+}
+
+TEST(WorkQueue, users_get_equal_shares_of_time_and_bytes_and_a_new_one_comes_first) {
+  struct : Clock {
+    MonoTime mono() const override { return now; }
+    WallTime wall() const override { return {}; }
+    MonoTime now{};
+  } clock;
+  WorkQueue queue;
+  std::map<std::string, int> runs;
+  for (int i = 0; i < 1000; ++i) {
+    queue.push("slow", [&] { return ++runs["slow"], clock.now += 10ms, 0; });
+    queue.push("quick", [&] { return ++runs["quick"], clock.now += 1ms, 0; });
+    queue.push("large", [&] { return ++runs["large"], 5ms / cost_per_byte; });
+  }
+  for (int i = 0; i < 130; ++i) queue.run_next(clock);
+  EXPECT_NEAR(runs["slow"], 10, 1);
+  EXPECT_NEAR(runs["large"], 20, 1);
+  queue.push("new", [&] { return ++runs["new"], 0; });
+  queue.run_next(clock);
+  EXPECT_EQ(runs["new"], 1);
 }
 
 LevelLimits queuing(std::string name, uint32_t hand_size = 2) {
@@ -166,6 +205,20 @@ TEST(Dispatcher, levels_borrow_only_lendable_seats_and_keep_their_own) {
   EXPECT_EQ(occupy(dispatcher, 2).size(), 10u);
   EXPECT_TRUE(dispatcher.try_start(3, 1, {}));
   EXPECT_FALSE(dispatcher.enqueue(0, 1, {})) << "the level has no queues";
+}
+
+TEST(Dispatcher, long_requests_leave_seats_for_short_ones) {
+  Dispatcher dispatcher(100);
+  dispatcher.configure({queuing("a")});
+  std::vector<Seats> running;
+  while (auto seats = dispatcher.try_start(0, 10, {})) running.push_back(*seats);
+  EXPECT_EQ(running.size(), 8u);
+  ASSERT_TRUE(dispatcher.enqueue(0, 1, {.id = 1, .seats = 10}));
+  EXPECT_FALSE(dispatcher.start_next({}));
+  EXPECT_EQ(occupy(dispatcher, 0).size(), 20u);
+  dispatcher.finish(running.back(), {});
+  EXPECT_FALSE(dispatcher.try_start(0, 1, {})) << "now it is the turn of the long request";
+  EXPECT_EQ(dispatcher.start_next({}).value().id, 1u);
 }
 
 TEST(Dispatcher, a_deleted_level_finishes_its_requests) {

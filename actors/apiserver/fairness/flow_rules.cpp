@@ -1,15 +1,12 @@
 #include "actors/apiserver/fairness/flow_rules.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "schema/kinds/flowcontrol/flowcontrol.hpp"
-#include "storage/objects/key.hpp"
 
 namespace shoal::fairness {
 namespace {
 
-constexpr int64_t objects_per_seat = 100;
 constexpr int64_t catch_all_shares = 5;
 
 bool consume(std::string_view& text, std::string_view prefix) {
@@ -153,22 +150,6 @@ Flow FlowRules::classify(const api::Caller& caller, std::string_view method,
 bool is_stream(const api::Target& target) {
   constexpr std::string_view streams[] = {"attach", "exec", "log", "portforward", "proxy"};
   return std::ranges::find(streams, target.subresource) != std::end(streams);
-}
-
-int64_t seats_for(const objects::View& view, const schema::Kind* kind, const api::Target& target,
-                  const api::Query& query) {
-  if (!kind || target.verb != api::Verb::list) return 1;
-  auto objects =
-      static_cast<int64_t>(view.snapshot().count(objects::prefix_of(*kind, target.namespace_)));
-  // With a selector, the server may have to read all objects to fill one page.
-  const bool selects = !api::query_value(query, "labelSelector").empty() ||
-                       !api::query_value(query, "fieldSelector").empty();
-  const std::string_view text = api::query_value(query, "limit");
-  int64_t limit = 0;
-  std::from_chars(text.data(), text.data() + text.size(), limit);
-  if (limit > 0 && !selects) objects = std::min(objects, limit);
-  return std::clamp<int64_t>((objects + objects_per_seat - 1) / objects_per_seat, 1,
-                             request_seats_max);
 }
 
 }  // namespace shoal::fairness

@@ -60,9 +60,4 @@ class FlowRules {
 // Whether the request opens a stream of unlimited duration, such as exec. These take no seats.
 bool is_stream(const api::Target& target);
 
-// Estimates the cost of a request: one seat, or for a list one seat for each 100 objects.
-inline constexpr int64_t request_seats_max = 10;
-int64_t seats_for(const objects::View& view, const schema::Kind* kind, const api::Target& target,
-                  const api::Query& query);
-
 }  // namespace shoal::fairness

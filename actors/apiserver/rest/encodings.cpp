@@ -124,7 +124,8 @@ Bytes Encodings::item(const schema::Kind& kind, const store::ObjectPtr& object, 
     if (Bytes text = shard.find(place, object.get()); !text.empty()) return text;
   const auto value = objects::decode(kind, *object, keys);
   if (!value.ok()) return {};
-  Bytes text = Bytes::copy(print_item(kind, *value, form == Form::protobuf));
+  const ResponseFormat format{form == Form::protobuf ? Media::protobuf : Media::json};
+  Bytes text = Bytes::copy(print_item(kind, *value, {format}));
   if (shared)
     shard.insert({place, object, object.get(), object->revision, &kind, text}, shard_bytes_max_);
   return text;

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "actors/apiserver/rest/list_writer.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/testing.hpp"
@@ -53,7 +54,7 @@ std::string encoded_at_once(const Listed& log, const ResponseFormat& format, boo
     return true;
   });
   const ListTail tail{std::to_string(log.view().revision().value), {}, 0};
-  return print_list(kind, items, tail, {format, {}, {}});
+  return print_list(kind, items, tail, {format});
 }
 
 TEST(List, of_cached_objects_equals_one_that_is_encoded_at_once) {
@@ -69,6 +70,51 @@ TEST(List, of_cached_objects_equals_one_that_is_encoded_at_once) {
     }
   }
   EXPECT_EQ(log.encodings.counters().missed, 2 * 20u);
+}
+
+TEST(List, is_written_in_short_steps_in_each_format) {
+  Listed log;
+  const std::string data(40'000, 'x');
+  for (int i = 0; i < 60; ++i)
+    log.write(testing::call("POST", config_maps,
+                            R"({"metadata":{"name":")" + numbered(i) + R"(","labels":{"even":")" +
+                                (i % 2 ? "no" : "yes") + R"("}},"data":{"k":")" + data + "\"}}"));
+  for (const ResponseFormat& format : {as_json, as_protobuf, ResponseFormat{Media::json, As::table},
+                                       ResponseFormat{Media::json, As::partial_metadata},
+                                       ResponseFormat{Media::protobuf, As::partial_metadata}}) {
+    for (const bool only_even : {false, true}) {
+      Call call =
+          testing::call("GET", config_maps, "", {{"labelSelector", only_even ? "even=yes" : ""}});
+      call.response_format = format;
+      ListWriter writer(call, {log.view(), log.store().window(), *log.cache(), log.encodings}, {});
+      std::string text;
+      int steps = 0;
+      for (; !writer.done(); ++steps) {
+        ASSERT_TRUE(writer.step().ok());
+        EXPECT_LT(writer.output_bytes(), format.media == Media::json ? 200'000u : 1'300'000u);
+        const Answer piece = writer.take();
+        text += piece.body;
+        for (const Bytes& item : piece.rest) text += item.view();
+      }
+      EXPECT_GE(steps, 15);
+      EXPECT_TRUE(text == encoded_at_once(log, format, only_even));
+    }
+  }
+}
+
+TEST(List, of_an_earlier_state_is_the_same_as_it_was_then) {
+  Listed log;
+  log.add_config_maps(6);
+  const std::string maps(config_maps), version = std::to_string(log.view().revision().value);
+  const auto whole = log.list(maps, as_json), page = log.list(maps, as_json, {{"limit", "3"}});
+  for (const char* name : {"/m100", "/m102", "/m105"})
+    log.write(testing::call("DELETE", maps + name));
+  log.write(testing::call("PATCH", maps + "/m103", R"({"data":{"k":"new"}})"));
+  log.write(testing::call("POST", maps, R"({"metadata":{"name":"m101a"}})"));
+  Query exact{{"resourceVersion", version}, {"resourceVersionMatch", "Exact"}};
+  EXPECT_EQ(log.list(maps, as_json, exact), whole);
+  exact.emplace_back("limit", "3");
+  EXPECT_EQ(log.list(maps, as_json, exact), page);
 }
 
 TEST(List, shows_the_present_version_of_each_object) {

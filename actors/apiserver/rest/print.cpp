@@ -93,19 +93,24 @@ std::string_view list_version(const schema::Kind& kind, const ResponseFormat& fo
   return format.as == As::partial_metadata ? format.version : kind.api_version;
 }
 
+std::string item_message(const schema::Kind& kind, const schema::Box& object,
+                         const ResponseFormat& format) {
+  if (format.as == As::partial_metadata) return partial_message(kind, object);
+  std::string message;
+  protobuf::print_item({}, *kind.structure, object.get(), message);
+  return message;
+}
+
+// Built-in objects in a list omit apiVersion and kind, because the list defines them.
+bool items_have_heads(const schema::Kind& kind, const ResponseFormat& format) {
+  return format.as == As::partial_metadata || custom::as_custom(kind);
+}
+
 std::string protobuf_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
                           const ListTail& tail, const ResponseFormat& format) {
   std::string list;
   protobuf::print_list_meta({tail.resource_version, tail.continue_token, tail.remaining}, list);
-  for (const auto& item : items) {
-    std::string body;
-    if (format.as == As::partial_metadata) {
-      body = partial_message(kind, *item);
-    } else {
-      protobuf::print_item({}, *kind.structure, item->get(), body);
-    }
-    protobuf::print_list_item(body, list);
-  }
+  for (const auto& item : items) protobuf::print_list_item(item_message(kind, *item, format), list);
   std::string out;
   protobuf::print_envelope(list_version(kind, format), list_kind(kind, format.as), list, out);
   return out;
@@ -136,8 +141,7 @@ std::string json_list(const schema::Kind& kind, std::span<const objects::BoxPtr>
                       const ListTail& tail, const PrintOptions& options) {
   json::Writer out(items.size() * 1024 + 512);
   begin_json_list(kind, tail, options.response_format, out);
-  // Built-in objects in a list omit apiVersion and kind, because the list defines them.
-  bool head = options.response_format.as == As::partial_metadata || custom::as_custom(kind);
+  const bool head = items_have_heads(kind, options.response_format);
   for (const auto& item : items) json_of(kind, *item, options, head, false, out);
   schema::end_json_list(out);
   std::string text = out.take();
@@ -201,6 +205,10 @@ std::string print_value(std::string_view api_version, std::string_view kind,
   return out.take();
 }
 
+bool is_protobuf_list(const ResponseFormat& format) {
+  return binary(format) && format.as != As::table;
+}
+
 std::string print_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
                        const ListTail& tail, const PrintOptions& options) {
   if (options.response_format.as == As::table) return table_list(kind, items, tail, options);
@@ -209,40 +217,46 @@ std::string print_list(const schema::Kind& kind, std::span<const objects::BoxPtr
   return json_list(kind, items, tail, options);
 }
 
-std::string print_item(const schema::Kind& kind, const schema::Box& object, bool protobuf) {
-  if (protobuf) {
-    std::string message, item;
-    protobuf::print_item({}, *kind.structure, object.get(), message);
-    protobuf::print_list_item(message, item);
+std::string print_item(const schema::Kind& kind, const schema::Box& object,
+                       const PrintOptions& options) {
+  const ResponseFormat& format = options.response_format;
+  if (is_protobuf_list(format)) {
+    std::string item;
+    protobuf::print_list_item(item_message(kind, object, format), item);
     return item;
   }
   json::Writer out(4096);
   out.put(',');
-  json_of(kind, object, {}, custom::as_custom(kind) != nullptr, false, out);
+  if (format.as == As::table)
+    write_row(kind, object, format.version, options.include, options.now, out);
+  else
+    json_of(kind, object, options, items_have_heads(kind, format), false, out);
   return out.take();
 }
 
-void join_list(const schema::Kind& kind, std::vector<Bytes> items, const ListTail& tail,
-               const ResponseFormat& format, Answer& answer) {
-  if (binary(format)) {
-    std::string head;
-    protobuf::print_list_meta({tail.resource_version, tail.continue_token, tail.remaining}, head);
-    size_t size = head.size();
-    for (const Bytes& item : items) size += item.size();
-    protobuf::begin_envelope(list_version(kind, format), list_kind(kind, format.as), size,
-                             answer.body);
-    answer.body += head;
-    std::string end;
-    protobuf::end_envelope(end);
-    items.push_back(Bytes::copy(end));
-  } else {
-    json::Writer out(512);
-    begin_json_list(kind, tail, format, out);
-    answer.body = out.take();
-    if (!items.empty()) items[0] = items[0].slice(1, items[0].size() - 1);  // without the comma
-    items.push_back(Bytes::copy("]}"));
+ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const PrintOptions& options,
+                     size_t items_bytes) {
+  const ResponseFormat& format = options.response_format;
+  ListFrame frame;
+  if (is_protobuf_list(format)) {
+    std::string meta;
+    protobuf::print_list_meta({tail.resource_version, tail.continue_token, tail.remaining}, meta);
+    protobuf::begin_envelope(list_version(kind, format), list_kind(kind, format.as),
+                             meta.size() + items_bytes, frame.head);
+    frame.head += meta;
+    protobuf::end_envelope(frame.end);
+    return frame;
   }
-  answer.rest = std::move(items);
+  frame.end = "]}";
+  if (format.as == As::table) {
+    frame.head = table_list(kind, {}, tail, options);
+    frame.head.resize(frame.head.size() - frame.end.size());
+    return frame;
+  }
+  json::Writer out(512);
+  begin_json_list(kind, tail, format, out);
+  frame.head = out.take();
+  return frame;
 }
 
 std::string print_event(std::string_view type, const schema::Kind& kind, const schema::Box& object,

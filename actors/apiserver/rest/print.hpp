@@ -38,12 +38,17 @@ struct ListTail {
 std::string print_list(const schema::Kind& kind, std::span<const objects::BoxPtr> items,
                        const ListTail& tail, const PrintOptions& options);
 
-// A list can also be put together from objects that were encoded before. print_item() encodes one,
-// together with the separator before it. join_list() sets the body of the answer, which then shares
-// memory with the items.
-std::string print_item(const schema::Kind& kind, const schema::Box& object, bool protobuf);
-void join_list(const schema::Kind& kind, std::vector<Bytes> items, const ListTail& tail,
-               const ResponseFormat& format, Answer& answer);
+// A list that is not empty can also be put together from pieces. print_item() encodes one object
+// together with the separator before it; in JSON, the first comma must be left out. list_frame()
+// returns the text around the items. Only protobuf needs their size.
+struct ListFrame {
+  std::string head, end;
+};
+bool is_protobuf_list(const ResponseFormat& format);
+std::string print_item(const schema::Kind& kind, const schema::Box& object,
+                       const PrintOptions& options);
+ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const PrintOptions& options,
+                     size_t items_bytes);
 
 // Prints a watch event with the framing of its format (a line of JSON or a frame of protobuf).
 // `type` is ADDED, MODIFIED, DELETED or BOOKMARK. The object of a bookmark contains only a

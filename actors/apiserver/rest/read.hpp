@@ -26,6 +26,7 @@ struct ListSources {
   objects::Cache& cache;
   Encodings& encodings;
 };
+// Answers in one go. See also ListWriter.
 Result<Answer> answer_list(const Call& call, const ListSources& sources, WallTime now);
 
 }  // namespace shoal::api

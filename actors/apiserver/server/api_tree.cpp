@@ -10,9 +10,12 @@ constexpr size_t watch_letters_max = 65536;
 
 }  // namespace
 
-ApiActors make_api_actors() {
+ApiActors make_api_actors(const ThreadCounts& threads) {
   ApiActors actors;
-  for (size_t i = 0; i < request_actors; ++i) actors.requests.push_back(make_ref<RequestActor>());
+  for (size_t i = 0; i < threads.short_requests; ++i)
+    actors.requests.push_back(make_ref<RequestActor>());
+  for (size_t i = 0; i < threads.long_requests; ++i)
+    actors.long_requests.push_back(make_ref<RequestActor>());
   actors.watches = make_ref<WatchActor>(watch_letters_max);
   return actors;
 }
@@ -21,9 +24,11 @@ ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup
                    std::vector<ActorSpec> listeners) {
   std::vector<ActorSpec> children;
   if (setup->audit) children.push_back(setup->audit->actor("audit"));
-  for (size_t i = 0; i < actors.requests.size(); ++i)
-    children.push_back(worker<RequestActor>("requests-" + std::to_string(i), actors.requests[i],
-                                            setup, actors.watches));
+  for (const auto& [name, group] : {std::pair("requests-", &actors.requests),
+                                    std::pair("long-requests-", &actors.long_requests)})
+    for (size_t i = 0; i < group->size(); ++i)
+      children.push_back(
+          worker<RequestActor>(name + std::to_string(i), (*group)[i], setup, actors.watches));
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
   if (const auto& gate = setup->flow_gate)
     children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));

@@ -83,13 +83,15 @@ void AuthenticatingResponder::handle_known(Authentication who, http::Request&& r
 
 void AuthenticatingResponder::to_actor(RequestActor::Mail mail,
                                        const ResponseFormat& response_format,
-                                       const std::shared_ptr<http::Exchange>& exchange) {
-  if (const Status sent = send_to_actor(std::move(mail)); !sent.ok())
+                                       const std::shared_ptr<http::Exchange>& exchange,
+                                       bool is_long) {
+  if (const Status sent = send_to_actor(std::move(mail), is_long); !sent.ok())
     respond(*exchange, status_answer(sent, response_format));
 }
 
-Status AuthenticatingResponder::send_to_actor(RequestActor::Mail mail) {
-  auto& actor = actors_.requests[next_.fetch_add(1) % actors_.requests.size()];
+Status AuthenticatingResponder::send_to_actor(RequestActor::Mail mail, bool is_long) {
+  const auto& group = is_long ? actors_.long_requests : actors_.requests;
+  auto& actor = group[next_.fetch_add(1) % group.size()];
   if (actor.send(std::move(mail)) == Delivery::accepted) return {};
   return {Code::too_many_requests, "this node has too many requests under way; try again"};
 }

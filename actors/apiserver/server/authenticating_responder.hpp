@@ -15,6 +15,7 @@ namespace shoal::api {
 
 struct ApiActors {
   std::vector<RequestRef> requests;
+  std::vector<RequestRef> long_requests;
   WatchRef watches;
 };
 
@@ -29,9 +30,9 @@ class AuthenticatingResponder : public http::Responder,
   // Also called if authentication has failed. May run on any thread, and must not block.
   virtual void handle_from(Authentication who, const http::Request& request,
                            std::shared_ptr<http::Exchange> exchange) = 0;
-  Status send_to_actor(RequestActor::Mail mail);
+  Status send_to_actor(RequestActor::Mail mail, bool is_long = false);
   void to_actor(RequestActor::Mail mail, const ResponseFormat& response_format,
-                const std::shared_ptr<http::Exchange>& exchange);
+                const std::shared_ptr<http::Exchange>& exchange, bool is_long = false);
 
   const std::shared_ptr<const ApiSetup> setup_;
 

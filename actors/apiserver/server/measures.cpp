@@ -103,7 +103,9 @@ class MeasuredExchange final : public http::ForwardingExchange {
         began_(series_->clock.mono()) {
     gauge().add(1);
   }
-  ~MeasuredExchange() override { end(status_ == 101 ? 101 : 500, 0); }  // 500: there was no answer
+  ~MeasuredExchange() override {
+    end(status_ ? status_.load() : 500, written_);
+  }  // 500: there was no answer
 
   void respond(http::Response response) override {
     end(response.status, response.body_size());
@@ -113,8 +115,14 @@ class MeasuredExchange final : public http::ForwardingExchange {
     status_ = status;
     ForwardingExchange::start(status, std::move(headers));
   }
+  bool write(Bytes chunk) override {
+    const size_t size = chunk.size();
+    const bool accepted = ForwardingExchange::write(std::move(chunk));
+    if (accepted) written_ += size;
+    return accepted;
+  }
   void finish() override {
-    end(status_, 0);
+    end(status_, written_);
     ForwardingExchange::finish();
   }
   void abort() override {
@@ -158,6 +166,7 @@ class MeasuredExchange final : public http::ForwardingExchange {
   Names names_;
   MonoTime began_;
   std::atomic<int> status_{0};
+  std::atomic<size_t> written_{0};
   std::atomic<bool> ended_{false};
 };
 

@@ -8,6 +8,7 @@
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/disk_space.hpp"
 #include "actors/apiserver/rest/foreign_token.hpp"
+#include "actors/apiserver/rest/list_writer.hpp"
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
@@ -39,6 +40,13 @@ constexpr shoal::Duration explain_timeout = std::chrono::seconds(1);
 bool timed_out(const std::vector<Result<store::Outcome>>& outcomes) {
   return std::any_of(outcomes.begin(), outcomes.end(),
                      [](const auto& outcome) { return outcome.status().code() == Code::timeout; });
+}
+
+size_t written_bytes(const std::vector<log::Transaction>& transactions) {
+  size_t bytes = 0;
+  for (const auto& transaction : transactions)
+    for (const auto& write : transaction.writes) bytes += write.body ? write.body->size() : 0;
+  return bytes;
 }
 
 void refuse(const Call& call, http::Exchange& exchange, const HeldState& still) {
@@ -73,6 +81,8 @@ WriteContext RequestActor::write_context(const Call& call) {
 }
 
 void RequestActor::on(const DoWrite& m) {
+  if (const Status room = work_.has_room(); !room.ok())
+    return respond(*m.exchange, status_answer(room, m.step->call().response_format));
   if (const auto still = held_state()) return refuse(m.step->call(), *m.exchange, *still);
   if (setup_->shortage) {
     const auto& call = m.step->call();
@@ -86,7 +96,7 @@ void RequestActor::on(const DoWrite& m) {
         custom::with_converter(*m.step->call().kind, write->context.webhook_calls->conversions()));
   write->deadline = context().now() + request_timeout;
   if (setup_->leadership->sole_replica()) m.step->views_are_current();
-  if (!setup_->external_tokens || !ask_issuers(write)) plan(write, setup_->view());
+  if (!setup_->external_tokens || !ask_issuers(write)) plan(write);
 }
 
 // Returns true if the write is a TokenReview that is planned when other issuers have answered.
@@ -95,26 +105,37 @@ bool RequestActor::ask_issuers(const WritePtr& write) {
   if (token.empty()) return false;
   const auto reply = reply_here<TokenAnswer>(request_timeout, [this, write](auto answer) {
     if (answer.ok()) write->context.external_token = std::make_shared<TokenAnswer>(*answer);
-    plan(write, setup_->view());
+    plan(write);
   });
   setup_->external_tokens->check(token, [reply](TokenAnswer known) { reply.answer(known); });
   return true;
 }
 
-void RequestActor::plan(const WritePtr& write, const objects::View& view) {
+void RequestActor::plan(const WritePtr& write, std::optional<objects::View> view) {
+  work_.run(write->step->call(), write->exchange, [this, write, view = std::move(view)] {
+    return plan_now(write, view ? *view : setup_->view());
+  });
+}
+
+// Returns the number of bytes that it has proposed.
+size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) {
   auto decision = write->step->plan(view, write->context);
   if (auto* answer = std::get_if<Answer>(&decision))
-    return respond(*write->exchange, std::move(*answer));
-  if (auto* transactions = std::get_if<std::vector<log::Transaction>>(&decision))
-    return propose(write, std::move(*transactions));
-  if (std::holds_alternative<NeedsAnswers>(decision)) return ask_webhooks(write, view);
+    return respond(*write->exchange, std::move(*answer)), 0;
+  if (auto* transactions = std::get_if<std::vector<log::Transaction>>(&decision)) {
+    const size_t bytes = written_bytes(*transactions);
+    propose(write, std::move(*transactions));
+    return bytes;
+  }
+  if (std::holds_alternative<NeedsAnswers>(decision)) return ask_webhooks(write, view), 0;
   when_current({write->deadline, [this, write](const Status& status) {
                   const auto& response_format = write->step->call().response_format;
                   if (!status.ok())
                     return respond(*write->exchange, status_answer(status, response_format));
                   write->step->views_are_current();
-                  plan(write, setup_->view());
+                  plan(write);
                 }});
+  return 0;
 }
 
 // Plans again with the same view, so that the questions stay the same although objects change. If
@@ -154,10 +175,13 @@ void RequestActor::outcome(const WritePtr& write, size_t i, Result<store::Outcom
     });
   auto answer = write->step->finish(write->outcomes);
   if (answer) return respond(*write->exchange, std::move(*answer));
-  plan(write, setup_->view());
+  plan(write);
 }
 
 void RequestActor::on(const DoRead& m) {
+  if (const Status room = work_.has_room(); !room.ok())
+    return respond(*m.exchange, status_answer(room, m.call.response_format));
+  if (!m.call.kind) return read_document(m);
   if (is_connect(m.call)) return connect(m);
   auto needed = freshness(m.call);
   if (!needed.ok())
@@ -298,24 +322,45 @@ void RequestActor::read(const Call& call, const std::shared_ptr<http::Exchange>&
     converted.kind = custom::with_converter(*call.kind, webhook_calls->conversions());
     return read_converted(converted, exchange, webhook_calls, setup_->view());
   }
+  if (call.target.verb == Verb::list) {
+    const objects::View view = setup_->view();
+    const ListSources sources{view, setup_->store->window(), *setup_->cache, *setup_->encodings};
+    return work_.list(std::make_shared<ListWriter>(call, sources, context().wall()), exchange);
+  }
   if (!call.subresource || call.subresource->name != "log")
-    return respond(*exchange, read_answer(*setup_, call, setup_->view()));
+    return work_.run(call, exchange, [this, call, exchange] {
+      Answer answer = read_answer(*setup_, call, setup_->view());
+      const size_t bytes = answer.body.size();
+      respond(*exchange, std::move(answer));
+      return bytes;
+    });
   const auto status = setup_->log(call, exchange);
   if (!status.ok()) respond(*exchange, status_answer(status, response_format));
+}
+
+void RequestActor::read_document(const DoRead& m) {
+  work_.run(m.call, m.exchange, [this, m] {
+    const http::Headers& headers = m.call.request->headers;
+    answer_unstored(*setup_, m.call, {headers.find("accept"), headers.find("if-none-match")},
+                    m.exchange);
+    return 0;
+  });
 }
 
 void RequestActor::read_converted(const Call& call, const std::shared_ptr<http::Exchange>& exchange,
                                   const std::shared_ptr<webhook::WebhookCalls>& webhook_calls,
                                   const objects::View& view) {
-  Answer answer = read_answer(*setup_, call, view);
-  if (webhook_calls->is_waiting())
-    return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
-                            [this, call, exchange, webhook_calls, view] {
-                              read_converted(call, exchange, webhook_calls, view);
-                            });
-  const Status& failure = webhook_calls->conversions()->failure();
-  respond(*exchange,
-          failure.ok() ? std::move(answer) : status_answer(failure, call.response_format));
+  work_.run(call, exchange, [=, this] {
+    Answer answer = read_answer(*setup_, call, view);
+    const Status& failure = webhook_calls->conversions()->failure();
+    if (webhook_calls->is_waiting())
+      webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
+                       [=, this] { read_converted(call, exchange, webhook_calls, view); });
+    else
+      respond(*exchange,
+              failure.ok() ? std::move(answer) : status_answer(failure, call.response_format));
+    return 0;
+  });
 }
 
 Answer read_answer(const ApiSetup& setup, const Call& call, const objects::View& view) {

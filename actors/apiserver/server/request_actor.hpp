@@ -1,6 +1,7 @@
 #pragma once
 // RequestActor handles requests that cannot be answered immediately: writes, and reads that have to
-// wait for the log. Each node has a few of these actors. If one is killed, clients get status 503
+// wait for the log. Each node has a few of these actors for short requests, and others for long
+// ones (fairness/cost.hpp). If one is killed, clients get status 503
 // for its requests. Transactions that it has already proposed may still be committed.
 
 #include <map>
@@ -8,6 +9,7 @@
 
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/apiserver/server/apiserver.capnp.hpp"
+#include "actors/apiserver/server/request_work.hpp"
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_actor.hpp"
 #include "schema/actor/actor.hpp"
@@ -39,12 +41,15 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
   WriteContext write_context(const Call& call);
   void connect(const DoRead& m);
   void admit_connection(const DoRead& m, const WriteContext& admission, const objects::View& view);
-  void plan(const WritePtr& write, const objects::View& view);
+  // Plans when it is the turn of the write's user: with `view`, or else with the newest one.
+  void plan(const WritePtr& write, std::optional<objects::View> view = {});
+  size_t plan_now(const WritePtr& write, const objects::View& view);
   bool ask_issuers(const WritePtr& write);
   void ask_webhooks(const WritePtr& write, const objects::View& view);
   void propose(const WritePtr& write, std::vector<log::Transaction> transactions);
   void outcome(const WritePtr& write, size_t i, Result<store::Outcome> outcome);
   void read(const Call& call, const std::shared_ptr<http::Exchange>& exchange);
+  void read_document(const DoRead& m);
   void read_converted(const Call& call, const std::shared_ptr<http::Exchange>& exchange,
                       const std::shared_ptr<webhook::WebhookCalls>& webhook_calls,
                       const objects::View& view);
@@ -61,6 +66,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
 
   std::shared_ptr<const ApiSetup> setup_;
   WatchRef watches_;
+  RequestWork work_{context()};
   bool expiry_due_ = false;
   std::vector<CurrentWait> leaderless_;
 };

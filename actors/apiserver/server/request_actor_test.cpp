@@ -10,6 +10,7 @@
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "actors/writes/webhook/hooks.hpp"
+#include "schema/base/json/parse.hpp"
 
 namespace shoal::api {
 namespace {
@@ -160,6 +161,67 @@ TEST_F(RequestActorTest, a_replica_that_is_behind_does_not_say_that_there_is_not
   EXPECT_EQ(removed->status, 200);
   EXPECT_EQ(group_.questions, 1u);
   EXPECT_FALSE(group_.log.view().get(*find_kind("", "v1", "configmaps"), "default", "v"));
+}
+
+class LongListTest : public RequestActorTest {
+ protected:
+  LongListTest() {
+    for (int i = 0; i < 40; ++i)
+      group_.log.write(call("POST", maps,
+                            R"({"metadata":{"generateName":"m"},"data":{"k":")" +
+                                std::string(100'000, 'x') + "\"}}"));
+    group_.catch_up();
+  }
+  std::shared_ptr<Answered> begin_list(size_t room = SIZE_MAX) {
+    auto list = std::make_shared<Answered>();
+    list->room = room;
+    (void)requests_.send(DoRead{call("GET", maps, "", {{"resourceVersion", "0"}}), list});
+    return list;
+  }
+};
+
+TEST_F(LongListTest, is_written_only_as_fast_as_its_client_reads) {
+  const auto list = begin_list(0);
+  system_->run_ready();
+  EXPECT_EQ(list->status, 200);
+  EXPECT_LT(list->body.size(), whole_list_bytes_max + 300'000);
+  list->room = SIZE_MAX;
+  list->tell_drained();
+  system_->run_ready();
+  EXPECT_TRUE(list->finished);
+  EXPECT_EQ(json::parse(list->body)->find("items")->elements().size(), 40u);
+}
+
+TEST_F(LongListTest, ends_when_its_client_has_left) {
+  const auto list = begin_list(0);
+  system_->run_ready();
+  const size_t sent = list->body.size();
+  list->room = SIZE_MAX;
+  list->left = true;
+  list->tell_drained();
+  list->tell_closed();
+  system_->run_ready();
+  EXPECT_LE(list->body.size(), sent);
+  EXPECT_EQ(list.use_count(), 1);
+}
+
+TEST_F(LongListTest, of_one_user_are_limited_while_nobody_reads_them) {
+  std::vector<std::shared_ptr<Answered>> lists;
+  for (size_t i = 0; i <= streamed_lists_of_user_max; ++i) lists.push_back(begin_list(0));
+  system_->run_ready();
+  EXPECT_EQ(lists.front()->status, 200);
+  EXPECT_EQ(lists.back()->status, 429);
+}
+
+TEST_F(LongListTest, does_not_delay_the_request_of_another_user) {
+  const auto list = begin_list(), other = std::make_shared<Answered>();
+  Call get = call("GET", one, "", {{"resourceVersion", "0"}});
+  get.caller.user = "other";
+  other->on_response = [&] { EXPECT_EQ(list->status, 0); };
+  (void)requests_.send(DoRead{get, other});
+  system_->run_ready();
+  EXPECT_EQ(other->status, 404);
+  EXPECT_TRUE(list->finished);
 }
 
 // The responder has authorized the request with an older state.

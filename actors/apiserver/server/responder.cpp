@@ -4,6 +4,7 @@
 #include "actors/access/authorization/impersonation.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/audit/log/audit_log.hpp"
+#include "actors/apiserver/fairness/cost.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "actors/apiserver/rest/print.hpp"
@@ -107,6 +108,9 @@ void ApiResponder::route(Call call, Status served, const Status& permission,
   // The permission may be newer than this replica.
   if (!permission.ok() && !setup_->leadership->sole_replica()) return later();
   if (!permission.ok()) return respond(*exchange, status_answer(permission, call.response_format));
+  // These documents have megabytes, which are compressed for each client.
+  if (!call.kind && !call.target.resource && call.target.path.starts_with("/openapi/"))
+    return to_actor(DoRead{std::move(call), exchange}, {}, exchange, true);
   if (answer_unstored(*setup_, call, {accept, known}, exchange)) return;
   // The definition of the kind may be newer than this replica.
   if (!call.kind && !setup_->leadership->sole_replica()) return later();
@@ -121,12 +125,13 @@ void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
   if (call.subresource && call.subresource->name == "log")
     return stream_log(std::move(call), exchange);
   if (is_connect(call)) return to_actor(DoRead{std::move(call), exchange}, {}, exchange);
+  const bool is_long = fairness::seats_for(setup_->view(), call) > 1;
   if (is_write(call.target.verb)) {
     auto response_format = call.response_format;
     auto step = std::make_shared<WriteStep>(std::move(call));
-    return to_actor(DoWrite{std::move(step), exchange}, response_format, exchange);
+    return to_actor(DoWrite{std::move(step), exchange}, response_format, exchange, is_long);
   }
-  read(std::move(call), std::move(exchange));
+  read(std::move(call), std::move(exchange), is_long);
 }
 
 // A pod that this replica does not know, or not on a node, may be newer than the replica.
@@ -139,16 +144,16 @@ void ApiResponder::stream_log(Call call, const std::shared_ptr<http::Exchange>& 
   to_actor(DoRead{std::move(call), exchange}, response_format, exchange);
 }
 
-void ApiResponder::read(Call call, std::shared_ptr<http::Exchange> exchange) {
+void ApiResponder::read(Call call, std::shared_ptr<http::Exchange> exchange, bool is_long) {
   // Answer directly if no other node has to be asked: sending the request to an actor costs several
   // times as much as the read.
   bool version_free = query_value(call.query, "resourceVersion").empty() ||
                       query_value(call.query, "resourceVersion") == "0";
-  if (call.target.verb == Verb::get && version_free && setup_->leadership->sole_replica() &&
-      !needs_conversion(*setup_, call))
+  if (call.target.verb == Verb::get && !is_long && version_free &&
+      setup_->leadership->sole_replica() && !needs_conversion(*setup_, call))
     return respond(*exchange, read_answer(*setup_, call, setup_->view()));
   auto response_format = call.response_format;
-  to_actor(DoRead{std::move(call), exchange}, response_format, exchange);
+  to_actor(DoRead{std::move(call), exchange}, response_format, exchange, is_long);
 }
 
 }  // namespace shoal::api

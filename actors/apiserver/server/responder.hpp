@@ -1,7 +1,7 @@
 #pragma once
 // ApiResponder receives all requests from the HTTP server, on an I/O thread. It directly answers
-// requests for discovery and health, and reads if this node is the only voter. All other requests
-// are sent to actors. It must be owned by a shared_ptr, because an actor may call it back.
+// requests for discovery and health, and short GETs if this node is the only voter. All other
+// requests are sent to actors. It must be owned by a shared_ptr, because an actor may call it back.
 
 #include "actors/apiserver/server/authenticating_responder.hpp"
 #include "actors/apiserver/server/request_id.hpp"
@@ -22,7 +22,7 @@ class ApiResponder final : public AuthenticatingResponder {
              std::shared_ptr<http::Exchange> exchange);
   void serve(Call call, std::shared_ptr<http::Exchange> exchange);
   void stream_log(Call call, const std::shared_ptr<http::Exchange>& exchange);
-  void read(Call call, std::shared_ptr<http::Exchange> exchange);
+  void read(Call call, std::shared_ptr<http::Exchange> exchange, bool is_long);
 
   RequestIds ids_;
 };

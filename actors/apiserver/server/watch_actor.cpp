@@ -82,16 +82,7 @@ void WatchActor::open(const OpenWatch& m, const objects::View& view,
       ->start(200, {{"content-type", std::string(content_type(m.call.response_format, true))}});
   auto back = context().reentry();
   m.exchange->on_close([back, this, id] { back.post([this, id] { close(id); }, "closed"); });
-  m.exchange->on_drained([back, this, id] {
-    back.post(
-        [this, id] {
-          auto found = watches_.find(id);
-          if (found == watches_.end()) return;
-          found->second.full = false;
-          pump(id, found->second);
-        },
-        "drained");
-  });
+  m.exchange->on_drained([back, this, id] { back.post([this, id] { resume(id); }, "drained"); });
   auto [place, fresh] = watches_.emplace(
       id, Watch{std::move(*session), m.exchange, now + lasts, now + bookmark_every});
   if (setup_->measures) place->second.events = &setup_->measures->watch_events(m.call);
@@ -148,16 +139,27 @@ Result<std::string> WatchActor::next_converted(uint64_t id, Watch& watch) {
 }
 
 void WatchActor::pump(uint64_t id, Watch& watch) {
-  while (!watch.full) {
+  for (size_t sent = 0; !watch.full;) {
+    if (sent >= watch_chunk_bytes) {  // other watches come first
+      watch.full = true;
+      return context().reentry().post([this, id] { resume(id); }, "resume");
+    }
     if (watch.unsent.empty() && !prepare_chunk(id, watch)) return;
     // A refused chunk is sent again when the client has read more.
     watch.full = !watch.exchange->write(watch.unsent);
     if (watch.full) return;
-    watch.unsent = {};
+    sent += std::exchange(watch.unsent, {}).size();
     if (!watch.failed) continue;
     watch.exchange->finish();
     return closed_.push_back(id);
   }
+}
+
+void WatchActor::resume(uint64_t id) {
+  const auto found = watches_.find(id);
+  if (found == watches_.end()) return;
+  found->second.full = false;
+  pump(id, found->second);
 }
 
 // Returns false if there is nothing to send.

@@ -37,7 +37,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
     MonoTime ends;
     MonoTime bookmark_due;
     metrics::Counter* events = nullptr;  // for this resource; null without a metrics registry
-    bool full = false;                   // waits until the client has read more
+    bool full = false;                   // waits until the client has read more, or for its turn
     Bytes unsent = {};    // events that the session has produced and the client has not accepted
     bool failed = false;  // `unsent` is the error that ends the watch
     // Set while a webhook converts the objects of the next events, see convert().
@@ -50,6 +50,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   Result<std::string> next_converted(uint64_t id, Watch& watch);
   bool prepare_chunk(uint64_t id, Watch& watch);
   void pump(uint64_t id, Watch& watch);
+  void resume(uint64_t id);
   bool pump_all();
   void close(uint64_t id);
   void look();

@@ -89,6 +89,18 @@ const meta::ObjectMeta& metadata_alone(const schema::Kind& kind, const schema::B
   return copy;
 }
 
+void write_row(const schema::Kind& kind, const schema::Box& row, std::string_view version,
+               IncludeObject include, WallTime now, json::Writer& out) {
+  out.begin_object();
+  out.plain_key("cells");
+  out.begin_array();
+  write_cells(kind, row, Ages{now}, out);
+  out.end_array();
+  write_conditions(row, out);
+  write_object(kind, row, include, version, out);
+  out.end_object();
+}
+
 void write_table(const schema::Kind& kind, std::span<const schema::Box* const> rows,
                  const TableHead& head, IncludeObject include, WallTime now, json::Writer& out) {
   out.begin_object();
@@ -96,16 +108,7 @@ void write_table(const schema::Kind& kind, std::span<const schema::Box* const> r
   write_columns(kind, head.columns, out);
   out.plain_key("rows");
   out.begin_array();
-  for (const schema::Box* row : rows) {
-    out.begin_object();
-    out.plain_key("cells");
-    out.begin_array();
-    write_cells(kind, *row, Ages{now}, out);
-    out.end_array();
-    write_conditions(*row, out);
-    write_object(kind, *row, include, head.version, out);
-    out.end_object();
-  }
+  for (const schema::Box* row : rows) write_row(kind, *row, head.version, include, now, out);
   out.end_array();
   out.end_object();
 }

@@ -1,5 +1,6 @@
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 
+#include "actors/apiserver/fairness/cost.hpp"
 #include "actors/apiserver/fairness/gate/flow_series.hpp"
 #include "actors/net/http/forwarding_exchange.hpp"
 
@@ -120,7 +121,7 @@ FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::
                                           const ExchangePtr& exchange) {
   if (is_stream(call.target)) return exchange;
   auto rules = view.derived<FlowRules>();
-  const int64_t wanted = seats_for(view, call.kind.get(), call.target, call.query);
+  const int64_t wanted = seats_for(view, call);
   std::lock_guard lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const auto seats =
@@ -133,7 +134,7 @@ FlowGate::ExchangePtr FlowGate::try_start(const objects::View& view, const api::
 void FlowGate::wait(const objects::View& view, const api::Call& call, ExchangePtr exchange,
                     size_t bytes, Resume resume) {
   auto rules = view.derived<FlowRules>();
-  const int64_t wanted = seats_for(view, call.kind.get(), call.target, call.query);
+  const int64_t wanted = seats_for(view, call);
   std::unique_lock lock(mutex_);
   const Flow flow = classify(std::move(rules), call);
   const size_t level = rules_->schemas()[flow.schema].level;

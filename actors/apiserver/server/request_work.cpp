@@ -1,0 +1,131 @@
+#include "actors/apiserver/server/request_work.hpp"
+
+#include "actors/apiserver/rest/list_writer.hpp"
+#include "actors/apiserver/rest/warnings.hpp"
+#include "actors/apiserver/server/answer.hpp"
+#include "actors/runtime/services/thread.hpp"
+#include "schema/actor/trace.hpp"
+
+namespace shoal::api {
+namespace {
+
+// The actor reads its mailbox again after this time, or after so many jobs.
+constexpr shoal::Duration turn_time_max = 1ms;
+constexpr int turn_jobs_max = 32;
+// Nobody receives this status. It shows cancelled requests in metrics and in the audit log.
+constexpr int client_closed_request = 499;
+
+Bytes joined_body(const Answer& answer, size_t size) {
+  auto buffer = Bytes::allocate(size);
+  char* end = std::ranges::copy(answer.body, reinterpret_cast<char*>(buffer.data)).out;
+  for (const Bytes& piece : answer.rest) end = std::ranges::copy(piece.view(), end).out;
+  return std::move(buffer.bytes);
+}
+
+}  // namespace
+
+struct RequestWork::List {
+  std::shared_ptr<ListWriter> writer;
+  ExchangePtr exchange;
+  bool streams = false;
+  bool waits = false;  // until the client has read more
+  Bytes unsent = {};
+};
+
+Status RequestWork::has_room() const {
+  if (queue_.size() < request_jobs_max) return {};
+  return {Code::too_many_requests, "this node has too many requests under way; try again"};
+}
+
+void RequestWork::run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job) {
+  queue_.push(call.caller.user,
+              [exchange = std::move(exchange), job = std::move(job), trace = call.trace] {
+                const TraceScope scope({trace, 0});
+                size_t bytes = 0;
+                if (exchange->closed())
+                  exchange->respond({client_closed_request});
+                else if (!run_contained([&] { bytes = job(); }).ok())
+                  exchange->abort();
+                return bytes;
+              });
+  work_soon();
+}
+
+void RequestWork::work_soon() {
+  if (queue_.size() == 0 || std::exchange(working_, true)) return;
+  context_.reentry().post([this] { work(); }, "work");
+}
+
+void RequestWork::work() {
+  const MonoTime until = context_.now() + turn_time_max;
+  for (int i = 0; i < turn_jobs_max && queue_.size() > 0 && context_.now() < until; ++i)
+    queue_.run_next(context_.clock());
+  working_ = false;
+  work_soon();
+}
+
+void RequestWork::list(std::shared_ptr<ListWriter> writer, ExchangePtr exchange) {
+  continue_list(std::make_shared<List>(List{std::move(writer), std::move(exchange)}));
+}
+
+void RequestWork::continue_list(const ListPtr& list) {
+  run(list->writer->call(), list->exchange, [this, list] { return step(list); });
+}
+
+size_t RequestWork::step(const ListPtr& list) {
+  ListWriter& writer = *list->writer;
+  http::Exchange& exchange = *list->exchange;
+  Status status = list->unsent.empty() ? writer.step() : Status();
+  const size_t size = writer.output_bytes();
+  if (!list->streams && status.ok() && !writer.done() && size < whole_list_bytes_max)
+    return continue_list(list), 0;
+  Answer output = writer.take();
+  if (!list->streams) {
+    if (status.ok() && !writer.done()) status = start_stream(list);
+    if (!status.ok()) output = status_answer(status, writer.call().response_format);
+    add_kind_warnings(writer.call(), output);
+    if (!list->streams) return respond(exchange, std::move(output)), size;
+    exchange.compress();
+    with_warnings(std::move(output.warnings), list->exchange)
+        ->start(200,
+                {{"content-type", output.content_type}, {"cache-control", output.cache_control}});
+  }
+  if (!status.ok()) return exchange.abort(), 0;
+  if (size > 0) list->unsent = joined_body(output, size);
+  list->waits = !exchange.write(list->unsent);
+  if (list->waits) return 0;
+  writer.done() ? exchange.finish() : continue_list(list);
+  return std::exchange(list->unsent, {}).size();
+}
+
+Status RequestWork::start_stream(const ListPtr& list) {
+  const std::string& user = list->writer->call().caller.user;
+  const auto own = streams_.find(user);
+  if (stream_count_ >= streamed_lists_max ||
+      (own != streams_.end() && own->second.size() >= streamed_lists_of_user_max))
+    return {Code::too_many_requests,
+            "this node is sending too many long lists; try again, or use ?limit="};
+  streams_[user].insert(list);
+  ++stream_count_;
+  list->streams = true;
+  const auto in_actor = [&](std::function<void(const ListPtr&)> job, std::string_view name) {
+    return [back = context_.reentry(), weak = std::weak_ptr(list), job, name] {
+      back.post([weak, job] { weak.expired() ? void() : job(weak.lock()); }, name);
+    };
+  };
+  list->exchange->on_close(in_actor([this](auto& closed) { close_stream(closed); }, "closed"));
+  const auto resume = [this](const ListPtr& drained) {
+    if (std::exchange(drained->waits, false)) continue_list(drained);
+  };
+  list->exchange->on_drained(in_actor(resume, "drained"));
+  return {};
+}
+
+void RequestWork::close_stream(const ListPtr& list) {
+  const auto own = streams_.find(list->writer->call().caller.user);
+  own->second.erase(list);
+  --stream_count_;
+  if (own->second.empty()) streams_.erase(own);
+}
+
+}  // namespace shoal::api

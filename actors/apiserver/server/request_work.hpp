@@ -1,0 +1,53 @@
+#pragma once
+// RequestWork runs the parts of requests that need CPU time, for one RequestActor. Users take turns
+// (fairness::WorkQueue), and the actor reads its mailbox in between. A request whose client has
+// left gets no more time, and an exception costs only its request.
+
+#include <map>
+#include <memory>
+#include <set>
+
+#include "actors/apiserver/fairness/work_queue.hpp"
+#include "actors/apiserver/rest/call.hpp"
+#include "actors/net/http/exchange.hpp"
+#include "schema/actor/context.hpp"
+
+namespace shoal::api {
+
+class ListWriter;
+
+inline constexpr size_t request_jobs_max = 4096;
+// A longer list is sent in pieces, as fast as its client reads.
+inline constexpr size_t whole_list_bytes_max = 1u << 20;
+// Lists that are being sent in pieces. Each one buffers about whole_list_bytes_max.
+inline constexpr size_t streamed_lists_max = 256;
+inline constexpr size_t streamed_lists_of_user_max = 64;
+
+class RequestWork {
+ public:
+  using ExchangePtr = std::shared_ptr<http::Exchange>;
+  explicit RequestWork(Context& context) : context_(context) {}
+
+  // Returns an error if no further request should be accepted.
+  Status has_room() const;
+  void run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
+  void list(std::shared_ptr<ListWriter> writer, ExchangePtr exchange);
+
+ private:
+  struct List;
+  using ListPtr = std::shared_ptr<List>;
+  void work_soon();
+  void work();
+  void continue_list(const ListPtr& list);
+  size_t step(const ListPtr& list);
+  Status start_stream(const ListPtr& list);
+  void close_stream(const ListPtr& list);
+
+  Context& context_;
+  fairness::WorkQueue queue_;
+  bool working_ = false;                              // work() will be called
+  std::map<std::string, std::set<ListPtr>> streams_;  // by user
+  size_t stream_count_ = 0;
+};
+
+}  // namespace shoal::api
