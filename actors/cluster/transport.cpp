@@ -20,8 +20,13 @@ Transport::Transport(ClusterContextPtr cluster)
     : cluster_(std::move(cluster)),
       feeds_(std::make_shared<SnapshotFeeds>(cluster_)),
       sender_(std::make_shared<SnapshotSender>(cluster_, feeds_)) {
-  const auto& make = cluster_->setup.make_snapshot_reader;
-  reader_ = make ? make() : make_thread_executor("shoal-snapshot", {.nice = background_nice});
+  if (const auto& make = cluster_->setup.make_snapshot_reader) {
+    reader_ = make();
+    return;
+  }
+  auto thread = make_thread_executor("shoal-snapshot", {.nice = background_nice});
+  reader_actor_ = thread->actor("snapshot-reader");
+  reader_ = std::move(thread);
 }
 
 void Transport::close() {

@@ -17,6 +17,8 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   explicit Transport(ClusterContextPtr cluster);
   // Ends the thread that reads snapshots. Must not be called from one of its jobs.
   void close();
+  // Supervises that thread. The simulator has none.
+  const std::optional<ActorSpec>& reader_actor() const { return reader_actor_; }
 
   void send(const raft::Message& message) override;
   void set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
@@ -56,7 +58,8 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   SnapshotBackoff snapshot_backoff_;  // for incoming snapshots; used on the snapshot thread only
   // Reads snapshots, so that neither links nor applying entries are delayed.
   std::unique_ptr<Executor> reader_;
-  std::mutex mutex_;  // preconditions reader_
+  std::mutex mutex_;  // guards reader_
+  std::optional<ActorSpec> reader_actor_;
   std::shared_ptr<SnapshotFeeds> feeds_;
   std::shared_ptr<SnapshotSender> sender_;
   std::atomic<bool> forgery_logged_{false};

@@ -85,6 +85,7 @@ class RealCluster final : public Cluster {
   std::vector<ActorSpec> actors() override {
     std::vector<ActorSpec> specs{worker<MembersActor>("members", members_, cluster_),
                                  worker<DiskActor>("disk", disk_, cluster_)};
+    if (const auto& reader = transport_->reader_actor()) specs.push_back(*reader);
     if (!cluster_->setup.self.has_replica()) return specs;
     specs.push_back(
         worker<FailureDetectorActor>("watch", watch_, cluster_).on(Scheduler::consensus));
@@ -94,6 +95,9 @@ class RealCluster final : public Cluster {
     if (cluster_->setup.disk->held_at())
       specs.push_back(worker<HeldActor>("held", make_ref<HeldActor>(), cluster_));
     return specs;
+  }
+  std::vector<ActorSpec> link_actors() override {
+    return real_links_ ? real_links_->actors() : std::vector<ActorSpec>();
   }
   ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) override {
     return worker<UpstreamActor>("upstream", std::move(mailbox), cluster_).on(Scheduler::consensus);
@@ -140,6 +144,7 @@ class RealCluster final : public Cluster {
   Ref<DiskActor::Mail> disk_;
   Ref<RetentionActor::Mail> retention_;
   uint16_t port_ = 0;
+  RealLinks* real_links_ = nullptr;  // owned by cluster_; null in the simulator
   MemberId logged_leader_;  // used only by the Raft actor
 };
 
@@ -305,6 +310,7 @@ Status RealCluster::open() {
   options.metrics = setup.metrics;
   SHOAL_ASSIGN(auto links, make_links(std::move(options), callbacks()));
   port_ = links->port();
+  real_links_ = links.get();
   if (!setup.self.port) cluster_->setup.self.port = port_;
   if (!setup.identity_dir.empty())
     if (auto kept = keep_address(setup.identity_dir, {cluster_->name(), setup.listen_host, port_});

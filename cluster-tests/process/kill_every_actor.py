@@ -19,6 +19,7 @@ MAPS = "/api/v1/namespaces/default/configmaps"
 PODS = "/api/v1/namespaces/default/pods"
 OBJECT_ACTOR = re.compile(r"[^/]+/controllers/[^/]+/(?!shard-)")
 DEPLOYMENT = "/apis/apps/v1/namespaces/default/deployments/kept"
+RAFT = "/apis/shoal.dev/v1alpha1/raftstatuses"
 ACTORS = "/apis/shoal.dev/v1alpha1/actors"
 REPLACED_S = 4  # longer than the delay before the pods of a dead node are replaced
 POLL_QUICKLY_EVERY_S = 0.002
@@ -178,7 +179,10 @@ class KillEveryActor(unittest.TestCase):
         self.assertEqual(6, len(pods))
         writer = Writer(self.client(self.asked))
         writer.start()
-        times = {path: self.kill_actor(path) for path in self.victims()}
+        victims = self.victims()
+        services = ["api/listener", f"links/{self.asked}", "peer-listener", "webhooks", "proxy", "disk/log", "disk/apply"]
+        self.assertLessEqual({f"{self.victim}/{service}" for service in services}, set(victims))
+        times = {path: self.kill_actor(path) for path in victims}
         until("a write after the last kill", lambda: writer.last > time.monotonic() - 1)
         writer.stop()
         slowest = max(times, key=times.get)
@@ -216,6 +220,22 @@ class KillEveryActor(unittest.TestCase):
         lines = self.api.get(f"{PODS}/talker/log").splitlines()
         self.assertGreater(len(lines), 100)
         self.assertEqual([f"line {i}" for i in range(len(lines))], lines)
+
+    def test_links_and_listeners_restart_without_an_election_or_a_verdict(self):
+        def ready():
+            return [(one["status"], one["lastTransitionTime"]) for node in self.api.get("/api/v1/nodes")["items"]
+                    for one in node["status"].get("conditions", []) if one["type"] == "Ready"]
+
+        def terms():
+            return [one["status"]["term"] for one in self.api.get(RAFT)["items"]]
+        until("all nodes are ready", lambda: [status for status, _ in ready()] == ["True"] * 3)
+        before = terms(), ready()
+        for node, peer in ((self.victim, self.asked), (self.asked, self.victim), (self.other, self.victim)):
+            client = self.client(node)
+            for service in (f"links/{peer}", "peer-listener", "api/listener"):
+                self.kill_actor(f"{node}/{service}")
+                until(f"{node} serves a write", lambda: client.call("POST", MAPS, {"metadata": {"generateName": "a-"}}))
+        self.assertEqual(before, (terms(), ready()))
 
     def tell_to_quit(self, word):
         for pid in pids_of(word):

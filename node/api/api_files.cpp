@@ -6,7 +6,7 @@
 #include "actors/apiserver/audit/log/audit_log.hpp"
 #include "actors/apiserver/external_tokens/token_providers.hpp"
 #include "actors/net/tls/pem_file.hpp"
-#include "actors/runtime/services/thread_executor.hpp"
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/scheduler/config/config.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -32,7 +32,8 @@ Result<std::string> read_setting(std::string_view flag, const std::string& path)
 // accept tokens that the cluster refuses, such as those of deleted pods.
 Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::string& path,
                                                                 const std::vector<std::string>& own,
-                                                                const Clock& clock) {
+                                                                const Clock& clock,
+                                                                BlockingPool& pool) {
   constexpr std::string_view flag = "authentication-config";
   std::vector<std::unique_ptr<OidcProvider>> issuers;
   if (path.empty()) return issuers;
@@ -47,7 +48,7 @@ Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::strin
         .settings = std::move(one),
         .clock = &clock,
         .fetch = api::fetch_keys,
-        .worker = make_thread_executor("oidc"),
+        .worker = make_serial_executor(pool, "oidc-keys"),
         .on_failed = [issuer](const std::string& why) {
           log_warning("oidc_keys_failed", {{"issuer", issuer}, {"reason", why}});
         }}));
@@ -57,7 +58,8 @@ Result<std::vector<std::unique_ptr<OidcProvider>>> open_issuers(const std::strin
 
 Result<std::unique_ptr<TokenWebhook>> open_webhook(const std::string& path,
                                                    const std::vector<std::string>& audiences,
-                                                   const Clock& clock) {
+                                                   const Clock& clock,
+                                                   std::shared_ptr<IoLoop> loop) {
   if (path.empty()) return std::unique_ptr<TokenWebhook>();
   constexpr std::string_view flag = "authentication-token-webhook-config-file";
   SHOAL_ASSIGN(const std::string text, read_setting(flag, path));
@@ -69,20 +71,23 @@ Result<std::unique_ptr<TokenWebhook>> open_webhook(const std::string& path,
   auto webhook = TokenWebhook::create({.server = std::move(*server),
                                        .audiences = audiences,
                                        .clock = &clock,
-                                       .on_failed = [](const std::string& why) {
-                                         log_warning("token_webhook_failed", {{"reason", why}});
-                                       }});
+                                       .on_failed =
+                                           [](const std::string& why) {
+                                             log_warning("token_webhook_failed", {{"reason", why}});
+                                           },
+                                       .loop = std::move(loop)});
   if (!webhook.ok()) return wrong_file(flag, path, webhook.status());
   return webhook;
 }
 
 }  // namespace
 
-Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(const Options& options,
-                                                                  const api::Tokens& own,
-                                                                  const Clock& clock) {
-  SHOAL_ASSIGN(auto issuers, open_issuers(options.authentication_config, own.issuers, clock));
-  SHOAL_ASSIGN(auto webhook, open_webhook(options.token_webhook_config_file, own.audiences, clock));
+Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(
+    const Options& options, const api::Tokens& own, const Clock& clock, BlockingPool& pool,
+    std::shared_ptr<IoLoop> webhook_loop) {
+  SHOAL_ASSIGN(auto issuers, open_issuers(options.authentication_config, own.issuers, clock, pool));
+  SHOAL_ASSIGN(auto webhook, open_webhook(options.token_webhook_config_file, own.audiences, clock,
+                                          std::move(webhook_loop)));
   if (issuers.empty() && !webhook) return std::shared_ptr<api::ExternalTokens>();
   return std::shared_ptr<api::ExternalTokens>(
       std::make_shared<api::TokenProviders>(std::move(issuers), std::move(webhook)));

@@ -19,12 +19,17 @@ namespace shoal::metrics {
 class Registry;
 }
 
+namespace shoal {
+class BlockingPool;
+class IoLoop;
+}  // namespace shoal
+
 namespace shoal::node {
 
 // Returns null if the options name no issuer. `own` are the tokens of this cluster.
-Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(const Options& options,
-                                                                  const api::Tokens& own,
-                                                                  const Clock& clock);
+Result<std::shared_ptr<api::ExternalTokens>> open_external_tokens(
+    const Options& options, const api::Tokens& own, const Clock& clock, BlockingPool& pool,
+    std::shared_ptr<IoLoop> webhook_loop);
 
 // Returns null if the options name no configuration of the scheduler.
 Result<std::shared_ptr<const scheduler::Profiles>> open_profiles(const Options& options);

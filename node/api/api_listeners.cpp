@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include "actors/net/http/tls_channel.hpp"
+#include "actors/runtime/services/thread_counts.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/runtime/host/files.hpp"
 #include "schema/base/log/logging.hpp"
@@ -49,7 +50,9 @@ Status ApiListeners::install(const tls::KeyPair& certificate, Renewed::Source so
   serve.port = options_.listen_api.port;
   serve.certificate = certificate;
   serve.client_ca_pem = client_ca_pem;
-  SHOAL_ASSIGN(api_server_, http::Server::start(serve, api_));
+  serve.io_threads = ThreadCounts::of_this_machine().api_loops;
+  SHOAL_ASSIGN(api_server_, http::Listener::open(serve, api_));
+  supervisor_.send_unbounded(StartChild{api_server_->actor("listener"), {}});
   return {};
 }
 
@@ -57,15 +60,16 @@ Status ApiListeners::serve_kubelet_api(const tls::KeyPair& certificate,
                                        const std::string& client_ca_pem) {
   if (options_.listen_kubelet.port == 0) return {};
   if (kubelet_server_) return kubelet_server_->set_certificate(certificate, client_ca_pem);
-  auto server = http::Server::start({.address = options_.listen_kubelet.host,
-                                     .port = options_.listen_kubelet.port,
-                                     .certificate = certificate,
-                                     .client_ca_pem = client_ca_pem,
-                                     .limits = kubelet_limits},
-                                    kubelet_);
+  auto server = http::Listener::open({.address = options_.listen_kubelet.host,
+                                      .port = options_.listen_kubelet.port,
+                                      .certificate = certificate,
+                                      .client_ca_pem = client_ca_pem,
+                                      .limits = kubelet_limits},
+                                     kubelet_);
   if (!server.ok())
     return {server.status().code(), server.status().message() + "; see --listen-kubelet"};
   kubelet_server_ = std::move(*server);
+  supervisor_.send_unbounded(StartChild{kubelet_server_->actor("kubelet-listener"), {}});
   return {};
 }
 

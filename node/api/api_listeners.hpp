@@ -1,11 +1,12 @@
 #pragma once
 // ApiListeners owns the ports of the API and of the kubelet API. Each port opens when it gets its
-// first certificate.
+// first certificate, and its actor then starts below `supervisor`.
 
 #include <atomic>
 #include <memory>
 
-#include "actors/net/http/server.hpp"
+#include "actors/net/http/listener.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 #include "node/identity/node_certificates.hpp"
 #include "node/options/options.hpp"
 
@@ -15,8 +16,12 @@ class ApiListeners final : public TlsServers {
  public:
   // `options` must outlive this object.
   ApiListeners(const Options& options, std::shared_ptr<http::Responder> api,
-               std::shared_ptr<http::Responder> kubelet)
-      : options_(options), api_(std::move(api)), kubelet_(std::move(kubelet)) {}
+               std::shared_ptr<http::Responder> kubelet, SupervisorRef supervisor)
+      : options_(options),
+        api_(std::move(api)),
+        kubelet_(std::move(kubelet)),
+        supervisor_(std::move(supervisor)) {}
+  ~ApiListeners() override { stop(); }
 
   Status install(const tls::KeyPair& certificate, Renewed::Source source,
                  const std::string& client_ca_pem) override;
@@ -30,9 +35,10 @@ class ApiListeners final : public TlsServers {
 
   const Options& options_;
   const std::shared_ptr<http::Responder> api_, kubelet_;
+  const SupervisorRef supervisor_;
   std::atomic<std::shared_ptr<const http::TlsContext>> issued_tls_, file_tls_;  // --tls-cert-file
-  std::unique_ptr<http::Server> api_server_;
-  std::unique_ptr<http::Server> kubelet_server_;  // may be null
+  std::shared_ptr<http::Listener> api_server_;
+  std::shared_ptr<http::Listener> kubelet_server_;  // may be null
 };
 
 // Sets the port of the kubelet API to 0 if it is in use. It may belong to a pod, which only a

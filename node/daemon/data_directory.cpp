@@ -184,15 +184,25 @@ Status open_databases(const Options& options, metrics::Registry& metrics, StateP
   return watch_apply(parts.disk, options);
 }
 
+void start_executors(metrics::Registry& metrics, StateParts& parts) {
+  const auto start = [&](const std::string& name, const ThreadOptions& options) {
+    auto executor = make_thread_executor("shoal-" + name, options);
+    parts.executor_actors.push_back(executor->actor(name));
+    return executor;
+  };
+  const ThreadOptions writing{
+      .metrics = &metrics, .clock = &system_clock(), .exceptions_are_fatal = true};
+  parts.flush_executor = start("flush", writing);
+  parts.apply_executor = start("apply", writing);
+  parts.log_executor = start("log", writing);
+  parts.scrub_executor = start("scrub", {});
+}
+
 Result<std::unique_ptr<State>> load_state(const Options& options, metrics::Registry& metrics) {
   SHOAL_TRY(log::check_directory(options.data_dir, options.levels));
   StateParts parts;
   SHOAL_TRY(open_databases(options, metrics, parts));
-  const ThreadOptions meter{&metrics, &system_clock(), 0, /*exceptions_are_fatal=*/true};
-  parts.flush_executor = make_thread_executor("shoal-flush", meter);
-  parts.apply_executor = make_thread_executor("shoal-apply", meter);
-  parts.log_executor = make_thread_executor("shoal-log", meter);
-  parts.scrub_executor = make_thread_executor("shoal-scrub");
+  start_executors(metrics, parts);
   replica::DiskParts& disk = parts.disk;
   disk.witness = options.witness;
   disk.log_kept =

@@ -97,7 +97,9 @@ Status open_webhooks(Parts& node) {
   const auto log_failure = [](const std::string& url, const std::string& why) {
     log_warning("webhook_failed", {{"url", url}, {"reason", why}});
   };
-  node.webhook_loop = std::make_shared<IoLoop>();
+  // Connections keep their loop alive, so the last reference could end on the loop's own thread.
+  const auto loop = node.webhook_loop = std::make_shared<IoLoop>();
+  node.webhook_loop_stopper = {loop.get(), [loop](void*) { loop->stop(); }};
   node.webhooks.hooks = std::make_shared<webhook::HookTable>();
   node.webhooks.webhook_dispatcher =
       std::make_shared<webhook::WebhookClient>(node.view(), log_failure, node.webhook_loop);
@@ -146,6 +148,7 @@ Status add_api(Parts& node) {
 Status add_streams(Parts& node) {
   const auto kubelet = make_ref<kubelet::KubeletActor>();
   node.proxy = std::make_shared<http::Proxy>();
+  node.add(node.proxy->actor("proxy"));
   node.streams = std::make_unique<PodStreams>(
       StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, *node.keys,
                    *node.certificates, node.metrics, node.clock, node.proxy, kubelet});
@@ -191,7 +194,8 @@ Status open_api_ports(Parts& node) {
   const auto kubelet = std::make_shared<api::KubeletResponder>(
       node.api, node.api_actors, node.options.name,
       std::bind_front(&PodStreams::answer_kubelet, node.streams.get()));
-  node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet);
+  node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet,
+                                                  node.api_actors.supervisor);
   return node.certificates->open(*node.listeners);
 }
 

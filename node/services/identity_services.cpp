@@ -20,7 +20,8 @@ Status add_authentication(Parts& node) {
   node.api->client_trust =
       std::bind_front(&NodeCertificates::client_trust, node.certificates.get());
   SHOAL_ASSIGN(node.api->external_tokens,
-               open_external_tokens(node.options, *node.tokens, node.clock));
+               open_external_tokens(node.options, *node.tokens, node.clock,
+                                    node.system->blocking_pool(), node.webhook_loop));
   return {};
 }
 

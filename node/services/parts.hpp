@@ -45,7 +45,7 @@ struct Parts {
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
   Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
-  api::ApiActors api_actors = api::make_api_actors();
+  api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
 
   api::DisabledPlugins disabled_plugins;
   std::unique_ptr<State> state;
@@ -53,6 +53,7 @@ struct Parts {
   std::shared_ptr<const api::Tokens> tokens;
   std::unique_ptr<NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
+  std::shared_ptr<void> webhook_loop_stopper;  // ends after the clients below
   webhook::Webhooks webhooks;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;

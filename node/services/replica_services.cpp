@@ -96,6 +96,16 @@ Status open_links(Parts& node) {
   return {};
 }
 
+Status add_disk(Parts& node) {
+  node.add(supervisor("disk", {}, node.state->executor_actors()).on(Scheduler::consensus));
+  return {};
+}
+
+Status add_links(Parts& node) {
+  node.add(node.cluster->link_actors());
+  return {};
+}
+
 Status add_raft(Parts& node) {
   State& state = *node.state;
   auto setup = std::make_shared<replica::RaftSetup>();

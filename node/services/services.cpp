@@ -27,6 +27,8 @@ constexpr Service service_table[] = {
     {open_agents,              serving_roles},
 
     // The supervision tree, and the changes of the state that each branch is notified of.
+    {add_disk,                 all_roles,     needs_host},
+    {add_links,                all_roles,     needs_sockets},
     {add_raft,                 raft_roles},
     {add_upstream,             role_edge},
     {add_proposer,             serving_roles},

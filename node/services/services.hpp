@@ -21,6 +21,8 @@ std::span<const Service> all_services();
 Status open_state(Parts& node);
 Status check_cluster_epoch(Parts& node);
 Status open_links(Parts& node);
+Status add_disk(Parts& node);
+Status add_links(Parts& node);
 Status add_raft(Parts& node);
 Status add_upstream(Parts& node);
 Status add_proposer(Parts& node);

@@ -8,6 +8,7 @@
 
 #include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/cluster/identity/identity.hpp"
+#include "schema/actor/actor_spec.hpp"
 #include "schema/base/executor.hpp"
 #include "storage/objects/view.hpp"
 #include "storage/replica/disk.hpp"
@@ -25,6 +26,7 @@ struct StateParts {
   const engine::Engine* log_engine = nullptr;  // owned by `disk`
   const engine::Engine* state_engine = nullptr;
   std::unique_ptr<Executor> log_executor, apply_executor, flush_executor, scrub_executor;
+  std::vector<ActorSpec> executor_actors;  // supervise their threads, if they have any
 };
 
 class State {
@@ -41,6 +43,7 @@ class State {
   MemberId member() const { return parts_.self.id; }
   replica::Disk& disk() { return *disk_; }
   Executor& scrub_executor() { return *parts_.scrub_executor; }
+  const std::vector<ActorSpec>& executor_actors() const { return parts_.executor_actors; }
   const store::Store& store() const { return disk_->store(); }
   replica::Leadership& leadership() { return leadership_; }
   bool leads() const { return leadership_.leader() == member(); }

@@ -20,8 +20,7 @@ ApiActors make_api_actors(const ThreadCounts& threads) {
   return actors;
 }
 
-ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup,
-                   std::vector<ActorSpec> listeners) {
+ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup) {
   std::vector<ActorSpec> children;
   if (setup->audit) children.push_back(setup->audit->actor("audit"));
   for (const auto& [name, group] : {std::pair("requests-", &actors.requests),
@@ -32,8 +31,7 @@ ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
   if (const auto& gate = setup->flow_gate)
     children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));
-  for (auto& listener : listeners) children.push_back(std::move(listener));
-  return supervisor("api", {}, std::move(children)).on(Scheduler::requests);
+  return supervisor("api", {}, std::move(children), actors.supervisor).on(Scheduler::requests);
 }
 
 }  // namespace shoal::api

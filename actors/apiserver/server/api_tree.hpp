@@ -14,8 +14,6 @@ namespace shoal::api {
 
 // Creates references to the actors before any of them runs, because the responder needs them.
 ApiActors make_api_actors(const ThreadCounts& threads = {});
-// `listeners` start last and stop first.
-ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup,
-                   std::vector<ActorSpec> listeners = {});
+ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup);
 
 }  // namespace shoal::api

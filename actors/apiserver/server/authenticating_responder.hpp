@@ -10,6 +10,7 @@
 #include "actors/apiserver/server/setup.hpp"
 #include "actors/apiserver/server/watch_actor.hpp"
 #include "actors/net/http/exchange.hpp"
+#include "actors/runtime/supervision/supervisor.hpp"
 
 namespace shoal::api {
 
@@ -17,6 +18,7 @@ struct ApiActors {
   std::vector<RequestRef> requests;
   std::vector<RequestRef> long_requests;
   WatchRef watches;
+  SupervisorRef supervisor = make_supervisor_ref();  // of these; listeners are added to it
 };
 
 class AuthenticatingResponder : public http::Responder,

@@ -139,6 +139,8 @@ class Cluster {
   // nodes dead or stalled), "placement" (starts controller shards) and "disk" (reports free space).
   // A witness and an edge node have only the first and the last.
   virtual std::vector<ActorSpec> actors() = 0;
+  // Returns the actors of real links (RealLinks::actors()). Call it once, before close().
+  virtual std::vector<ActorSpec> link_actors() = 0;
   // Returns the actor that an edge node runs instead of RaftActor.
   virtual ActorSpec upstream(Ref<replica::RaftActor::Mail> mailbox) = 0;
 

@@ -57,6 +57,12 @@ class OwnThreadExecutor final : public ThreadExecutor {
     MonoTime posted;
     Reentry poster;
   };
+  // For the actor, which may be restarted after the executor has ended.
+  struct Handle {
+    OwnThreadExecutor* executor;
+    std::mutex mutex = {};
+  };
+  void hand_over(Reentry owner);
   MonoTime now() const { return measures_ ? options_.clock->mono() : MonoTime(); }
   void run();
   void run_job(Job& job);
@@ -64,6 +70,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
 
   const std::string name_;
   const ThreadOptions options_;
+  const std::shared_ptr<Handle> handle_{new Handle{this}};
   std::optional<ExecutorMeasures> measures_;
   std::mutex mutex_;
   std::condition_variable wake_;
@@ -75,7 +82,8 @@ class OwnThreadExecutor final : public ThreadExecutor {
 
 OwnThreadExecutor::~OwnThreadExecutor() {
   {
-    std::lock_guard lock(mutex_);
+    std::scoped_lock lock(handle_->mutex, mutex_);
+    handle_->executor = nullptr;
     stopping_ = true;
     next_owner_.reset();
   }
@@ -93,13 +101,18 @@ void OwnThreadExecutor::post(std::function<void()> job) {
 }
 
 ActorSpec OwnThreadExecutor::actor(std::string id) {
-  return service(std::move(id), "ThreadExecutor",
-                 [this](Context& context) -> Result<std::unique_ptr<Service>> {
-                   std::lock_guard lock(mutex_);
-                   next_owner_ = context.reentry();
-                   wake_.notify_one();
-                   return std::make_unique<Service>();
-                 });
+  const auto open = [handle = handle_](Context& context) -> Result<std::unique_ptr<Service>> {
+    std::lock_guard lock(handle->mutex);
+    if (handle->executor) handle->executor->hand_over(context.reentry());
+    return std::make_unique<Service>();
+  };
+  return service(std::move(id), "ThreadExecutor", open);
+}
+
+void OwnThreadExecutor::hand_over(Reentry owner) {
+  std::lock_guard lock(mutex_);
+  next_owner_ = std::move(owner);
+  wake_.notify_one();
 }
 
 void OwnThreadExecutor::run() {

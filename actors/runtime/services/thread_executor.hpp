@@ -33,8 +33,7 @@ struct ThreadOptions {
 
 class ThreadExecutor : public Executor {
  public:
-  // Each incarnation of this actor replaces the thread between two jobs. No job is lost. The
-  // executor must outlive the actor.
+  // Each incarnation of this actor replaces the thread between two jobs. No job is lost.
   virtual ActorSpec actor(std::string id) = 0;
 };
 
