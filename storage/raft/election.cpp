@@ -188,6 +188,7 @@ void become_leader(RaftState& core) {
 
 void campaign(RaftState& core, Election kind) {
   if (core.is_leader() || !promotable(core)) return;
+  if (core.term.value == UINT64_MAX) return;  // a faulty peer has sent it; the next term would be 0
   if (kind == Election::ordinary && core.config.pre_vote) {
     become_pre_candidate(core);
   } else {

@@ -75,6 +75,17 @@ TEST(Raft, a_reply_cannot_use_up_the_terms) {
   }
 }
 
+TEST(Raft, the_term_does_not_wrap_around) {
+  MemoryDisk disk;
+  Raft raft = member(disk);
+  const uint64_t last = std::numeric_limits<uint64_t>::max();
+  raft.step(from_peer(MessageType::heartbeat, last));
+  turn(raft, disk);
+  raft.step(from_peer(MessageType::timeout_now, last));
+  turn(raft, disk);
+  EXPECT_EQ(raft.term().value, last);
+}
+
 TEST(Raft, a_held_member_keeps_what_it_cannot_apply_and_goes_on_when_released) {
   MemoryDisk disk;
   Raft raft = held_member(disk, 3);
