@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/check.hpp"
 #include "storage/log/stored_entry.hpp"
 #include "storage/raft/codec.hpp"
 
@@ -83,6 +84,7 @@ void LogStore::remember(const std::vector<raft::Entry>& entries) {
   if (entries.empty()) return;
   forget_from(entries.front().index);
   for (const auto& entry : entries) {
+    SHOAL_CHECK(entry.index == state_.last.next(), "the saved log has no gaps");
     if (term_locked(entry.index.previous()) != entry.term || terms_.empty())
       terms_.emplace(entry.index.value, entry.term);
     tail_.emplace(entry.index.value, entry);
@@ -99,11 +101,13 @@ void LogStore::forget_from(LogIndex index) {
   terms_.erase(terms_.lower_bound(index.value), terms_.end());
   for (auto it = tail_.lower_bound(index.value); it != tail_.end(); it = tail_.erase(it))
     tail_bytes_ -= raft::entry_size(it->second);
+  SHOAL_CHECK(!tail_.empty() || tail_bytes_ == 0, "an empty cache has no bytes");
   state_.last = std::min(state_.last, index.previous());
 }
 
 // Removes the entries below `first` from the cache and from the list of terms.
 void LogStore::forget_below(LogIndex first) {
+  SHOAL_CHECK(first > state_.first, "the beginning of the log only moves forward");
   const auto run = terms_.upper_bound(first.value);
   if (run != terms_.begin() && first <= state_.last) {
     const auto term = std::prev(run)->second;

@@ -62,6 +62,7 @@ void ask_for_votes(RaftState& core, MessageType type, Term term, std::vector<Mes
 // its term and the entries that were only in memory, and still collect votes that were given for
 // the longer log.
 void become_candidate(RaftState& core, Election kind) {
+  SHOAL_CHECK(!core.is_leader(), "a leader does not campaign");
   reset(core);
   core.held.clear();
   core.role = Role::candidate;
@@ -101,6 +102,7 @@ void count_votes(RaftState& core) {
 // A pre-candidate forgets its leader at once. If it went on defending the leader, the group could
 // stay without a leader forever.
 void become_pre_candidate(RaftState& core) {
+  SHOAL_CHECK(!core.is_leader(), "a leader does not campaign");
   fail_reads(core);
   reset(core);
   core.held.clear();
@@ -200,6 +202,7 @@ void campaign(RaftState& core, Election kind) {
 void count_own_vote(RaftState& core) {
   if (!core.own_vote_pending || core.own_vote_token == 0) return;
   if (core.saved_token < core.own_vote_token) return;
+  SHOAL_CHECK(core.role == Role::candidate, "only a candidate waits for its own vote");
   core.own_vote_pending = false;
   core.votes[core.config.id] = true;
   count_votes(core);

@@ -79,6 +79,7 @@ LogIndex Log::agreement(LogIndex from, Term bound) const {
 }
 
 size_t Log::bytes_between(LogIndex after, LogIndex last) const {
+  SHOAL_CHECK(last <= last_index(), "only entries of the log are measured");
   size_t bytes = 0;
   for (LogIndex i = std::max(after.next(), tail_first_); i <= last; i = i.next())
     bytes += entry_size(at(i));
@@ -89,15 +90,18 @@ void Log::append(Entry entry) {
   SHOAL_CHECK(entry.index > committed_, "a committed entry is never replaced");
   SHOAL_CHECK(entry.index <= last_index().next(), "a log has no gaps");
   if (entry.index <= last_index()) truncate_from(entry.index);
+  SHOAL_CHECK(entry.index == last_index().next(), "an entry is appended at its own index");
   tail_bytes_ += entry_size(entry);
   tail_.push_back(std::move(entry));
 }
 
 void Log::truncate_from(LogIndex index) {
+  SHOAL_CHECK(index > applying_, "an entry that was passed to the state machine is never removed");
   while (!tail_.empty() && tail_.back().index >= index) {
     tail_bytes_ -= entry_size(tail_.back());
     tail_.pop_back();
   }
+  SHOAL_CHECK(!tail_.empty() || tail_bytes_ == 0, "an empty tail has no bytes");
   if (tail_.empty()) tail_first_ = std::min(tail_first_, index);
   const LogIndex kept = index.previous();
   saving_ = std::min(saving_, kept);
@@ -131,11 +135,14 @@ void Log::adopt(const SnapshotMeta& snapshot) {
 }
 
 void Log::take_unsaved(Save& save) {
+  SHOAL_CHECK(saving_.next() >= tail_first_, "entries stay in memory until they are saved");
+  SHOAL_CHECK(!snapshot_unsaved_ || restoring_ || adopting_, "an unsaved snapshot is kept");
   if (snapshot_unsaved_) save.snapshot = restoring_ ? restoring_ : adopting_;
   for (LogIndex i = saving_.next(); i <= last_index(); i = i.next()) save.entries.push_back(at(i));
 }
 
 void Log::mark_saving(SaveToken token) {
+  SHOAL_CHECK(writes_.empty() || token > writes_.back().token, "the tokens of saves increase");
   saving_ = last_index();
   LogIndex snapshot;
   if (snapshot_unsaved_) snapshot = restoring_ ? restoring_->index : adopting_->index;
@@ -148,6 +155,7 @@ void Log::saved(SaveToken token) {
     const Write write = writes_.front();
     writes_.pop_front();
     if (write.snapshot) {
+      SHOAL_CHECK(write.snapshot <= committed_, "an installed snapshot is committed");
       applying_ = applied_ = write.snapshot;
       batches_.clear();
       batch_bytes_ = 0;
@@ -158,6 +166,8 @@ void Log::saved(SaveToken token) {
     }
     stable_ = std::max(stable_, write.last);
   }
+  SHOAL_CHECK(stable_ <= saving_ || planted::on(planted::Bug::stale_append_ack),
+              "only entries that were written count as durable");
   evict();
 }
 
@@ -165,6 +175,7 @@ void Log::saved(SaveToken token) {
 void Log::evict() {
   const LogIndex limit = std::min(stable_, committed_);
   while (tail_bytes_ > bounds_.cache_bytes_max && !tail_.empty() && tail_first_ <= limit) {
+    SHOAL_CHECK(tail_.front().index == tail_first_, "the tail begins at its first index");
     tail_bytes_ -= entry_size(tail_.front());
     tail_.pop_front();
     tail_first_ = tail_first_.next();
@@ -188,6 +199,9 @@ std::vector<Entry> Log::take_apply() {
       entries(applying_.next(), end, bounds_.apply_bytes_max - batch_bytes_);
   unreadable_ = !read || read->empty();
   if (unreadable_) return {};
+  SHOAL_CHECK(read->front().index == applying_.next(), "entries are applied without gaps");
+  SHOAL_CHECK(read->back().index <= std::min(committed_, stable_),
+              "only entries that are committed and durable are applied");
   size_t bytes = 0;
   for (const Entry& entry : *read) bytes += entry_size(entry);
   applying_ = read->back().index;
@@ -202,6 +216,8 @@ void Log::applied(LogIndex index) {
     batch_bytes_ -= batches_.front().bytes;
     batches_.pop_front();
   }
+  SHOAL_CHECK(applied_ <= applying_ && applying_ <= committed_, "applied <= applying <= committed");
+  SHOAL_CHECK(!batches_.empty() || batch_bytes_ == 0, "no bytes are counted without a batch");
   evict();
 }
 

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 
+#include "schema/base/check.hpp"
+
 namespace shoal::raft {
 
 void Inflights::add(LogIndex last, size_t bytes) {
+  SHOAL_CHECK(sent_.empty() || last > sent_.back().last,
+              "appends are sent in the order of the log");
   sent_.push_back({last, bytes});
   bytes_ += bytes;
 }
@@ -14,6 +18,7 @@ void Inflights::free_up_to(LogIndex index) {
     bytes_ -= sent_.front().bytes;
     sent_.pop_front();
   }
+  SHOAL_CHECK(!sent_.empty() || bytes_ == 0, "no bytes are in flight without an append");
 }
 
 void Inflights::clear() {

@@ -95,6 +95,11 @@ void dispatch(RaftState& core, const Message& message) {
 
 void fill_save(RaftState& core, Save& save) {
   const HardState now{core.term, core.vote, core.log.committed()};
+  SHOAL_CHECK(now.term >= core.handed_out.term, "a saved term never goes back");
+  SHOAL_CHECK(
+      now.term > core.handed_out.term || !core.handed_out.vote || now.vote == core.handed_out.vote,
+      "a member votes once in a term");
+  SHOAL_CHECK(now.commit >= core.handed_out.commit, "the commit index never goes back");
   const bool promised = now.term != core.handed_out.term || now.vote != core.handed_out.vote;
   // A changed commit index alone is not worth a write.
   if (!promised && !core.log.has_unsaved()) return;
@@ -305,9 +310,11 @@ Ready Raft::take_ready() {
   announce_repeated_heartbeats(core, ready);
   if (core.append_wanted) broadcast_append(core);
   start_read_round(core, false);
+  SHOAL_CHECK(!core.is_leader() || core.vote == core.config.id, "a leader has voted for itself");
   const SoftState soft{core.leader, core.role};
   if (soft != core.announced) ready.soft_state = core.announced = soft;
   fill_save(core, ready.save);
+  SHOAL_CHECK(!core.log.has_unsaved(), "a Ready saves everything that its messages rely on");
   ready.send_now = std::exchange(core.send_now, {});
   ready.send_after_save = std::exchange(core.send_after_save, {});
   const bool waits = !ready.save.empty() || core.saved_token != core.last_token;

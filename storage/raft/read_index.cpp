@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/raft/raft_state.hpp"
 
@@ -107,6 +108,7 @@ void start_read_round(RaftState& core, bool again) {
 void confirm_reads(RaftState& core) {
   Reads& reads = core.reads;
   if (reads.pending.empty()) return;
+  SHOAL_CHECK(core.is_leader(), "only a leader confirms reads");
   const uint64_t echoed = quorum_value(core.membership(), [&](MemberId id) {
     if (id == core.config.id) return core.reads.round;
     auto it = core.peers.find(id);
@@ -121,6 +123,7 @@ void confirm_reads(RaftState& core) {
 }
 
 void release_postponed_reads(RaftState& core) {
+  SHOAL_CHECK(committed_in_term(core), "a leader serves reads only after its first commit");
   for (Reads::Pending& read : core.reads.postponed) {
     read.index = core.log.committed();
     core.reads.pending.push_back(read);

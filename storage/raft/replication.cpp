@@ -2,6 +2,7 @@
 // majority has them.
 #include <algorithm>
 
+#include "schema/base/check.hpp"
 #include "storage/raft/raft_state.hpp"
 
 namespace shoal::raft {
@@ -84,6 +85,7 @@ bool send_append(RaftState& core, MemberId to, Empty empty) {
   auto it = core.peers.find(to);
   if (it == core.peers.end()) return false;
   Progress& peer = it->second;
+  SHOAL_CHECK(peer.match <= core.log.last_index(), "a leader counts only entries that it has");
   const bool full = peer.state == ReplicaState::replicate && peer.inflights.full();
   if (peer.paused() && !(full && empty == Empty::even_when_full)) return false;
 
@@ -131,6 +133,7 @@ void broadcast_heartbeat(RaftState& core) {
 }
 
 LogIndex append_as_leader(RaftState& core, EntryKind kind, Bytes data) {
+  SHOAL_CHECK(core.is_leader(), "only a leader creates entries");
   Entry entry{core.term, core.log.last_index().next(), kind, std::move(data)};
   core.uncommitted_bytes += entry_size(entry);
   core.append_wanted = true;
@@ -139,6 +142,7 @@ LogIndex append_as_leader(RaftState& core, EntryKind kind, Bytes data) {
 }
 
 void maybe_commit(RaftState& core) {
+  SHOAL_CHECK(core.is_leader(), "only a leader counts acknowledgements");
   const LogIndex before = core.log.committed();
   const LogIndex reached{quorum_value(core.membership(), [&](MemberId id) {
     if (id == core.config.id) return core.log.stable().value;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/check.hpp"
+
 namespace shoal::replica {
 namespace {
 
@@ -35,6 +37,7 @@ void Outbox::begin(uint64_t instance) {
 // Gives waiting transactions to the new instance, in the same order. Encoding does not fail here,
 // because the origin's name has not changed.
 void Outbox::renumber() {
+  SHOAL_CHECK(!open_, "only transactions that were never sent move to another instance");
   for (auto& [sequence, pending] : pending_) {
     auto transaction = log::decode_transaction(pending.bytes);
     if (!transaction.ok()) continue;
@@ -59,12 +62,15 @@ Result<Bytes> Outbox::add(log::Transaction transaction, MonoTime deadline,
   // A transaction whose deadline has already passed is still sent once. `submitted` is set when it
   // is sent.
   pending_.emplace(next_++, Pending{*bytes, MonoTime{}, deadline, std::move(reply)});
+  SHOAL_CHECK(pending_.size() <= proposals_in_flight_max,
+              "the store remembers all that may be repeated");
   return bytes;
 }
 
 // Answers all transactions without knowing their outcomes. This node may have missed them, because
 // it installed a snapshot instead of applying the entries.
 void Outbox::give_up() {
+  SHOAL_CHECK(open_, "only transactions that were sent have an unknown outcome");
   auto unknown = std::exchange(pending_, {});
   for (auto& [sequence, pending] : unknown) pending.reply.answer(unconfirmed());
 }
@@ -96,6 +102,7 @@ bool Outbox::outcome(OriginSequence sequence, const store::Outcome& outcome) {
 }
 
 std::vector<Bytes> Outbox::waiting() const {
+  SHOAL_CHECK(!open_ || !pending_.contains(opening), "an origin is opened once");
   std::vector<Bytes> all;
   all.reserve(pending_.size());
   for (const auto& [sequence, pending] : pending_)
@@ -128,6 +135,7 @@ void Outbox::expire(MonoTime now) {
       ++it;
       continue;
     }
+    SHOAL_CHECK(it->first != opening, "the opening of an origin never expires");
     auto reply = std::move(it->second.reply);
     it = pending_.erase(it);
     reply.answer(unconfirmed());

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/binary.hpp"
 #include "storage/store/held_body.hpp"
@@ -96,6 +97,8 @@ void Store::Machine::commit(const log::Transaction& transaction, Trial& trial, O
   }
   outcome.first = registers.revision.next();
   outcome.last = revision;
+  SHOAL_CHECK(applied.changes.size() - first_change == revision.value - registers.revision.value,
+              "each change has a revision of its own");
   for (auto i = first_change; i < applied.changes.size(); ++i)
     applied.recorded.push_back({applied.changes[i], outcome.first, outcome.last, registers.time});
   registers.revision = revision;
@@ -181,6 +184,8 @@ void Store::Machine::apply_entry(const Bytes& bytes, Applied& applied) {
 }
 
 void Store::Machine::finish(Applied& applied, Visibility visibility) {
+  SHOAL_CHECK(state.revision == registers.revision, "readers and the disk get the same revision");
+  SHOAL_CHECK(applied.recorded.size() == applied.changes.size(), "each change enters the history");
   applied.revision = registers.revision;
   registers.state_hash = applied.state_hash = chain_hash(registers.state_hash, applied);
   applied.records.push_back({std::string(record_key::state), print_registers(registers)});

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "schema/base/check.hpp"
 #include "storage/planted/planted.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -189,6 +190,7 @@ std::vector<HistoryEntry> WatchWindow::compact(Revision horizon) {
     if (chunk.dropped < chunk.filled) break;
     chunks_.pop_front();
   }
+  SHOAL_CHECK(!chunks_.empty() || (count_ == 0 && bytes_ == 0), "an empty history has no size");
   return out;
 }
 
