@@ -1,11 +1,10 @@
 // A member with a valid key sends invalid frames. The receiver must drop them and continue to work.
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/cluster/three_nodes.hpp"
 #include "actors/net/link/links.hpp"
-#include "schema/base/peer_frame.hpp"
+#include "schema/actor/remote.hpp"
 #include "schema/base/random.hpp"
 #include "storage/log/directory/version_file.hpp"
-#include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -44,21 +43,27 @@ std::string noise(Random& random, size_t size_max) {
   return bytes;
 }
 
-// Returns a damaged message of this type, or random bytes.
-Bytes spoiled(Random& random, PeerFrame type, const Member& self, MemberId victim) {
+// Returns a damaged message or random bytes.
+Bytes spoiled(Random& random, const Member& self, MemberId victim) {
   raft::Message message;
   message.type = static_cast<raft::MessageType>(random.below(8));
   message.from = self.id;
   message.to = victim;
   message.entries.push_back({{1}, {1}, raft::EntryKind::normal, Bytes::copy("x")});
+  const auto data = [&] { return Bytes::copy(noise(random, 300)); };
+  const Reply<Done> done([](const auto&) {});
+  const PeerMail valid[] = {message,
+                            Transactions{{data()}},
+                            Chunk{{}, random.below(3), true, data(), done},
+                            FeedRequest{self.id},
+                            Observation{self.name},
+                            ReportedHashes{},
+                            ChangesRequest{},
+                            ForwardedRead{},
+                            Inspection(KillActor{"nobody", done}),
+                            Relay{self.name, ListActors{}}};
   std::string bytes = noise(random, 400);
-  if (random.below(2) && type == PeerFrame::raft) bytes = raft::encode(message).view();
-  if (random.below(2) && type == PeerFrame::submit)
-    bytes = encode_submits({Bytes::copy(noise(random, 300))})[0].view();
-  if (random.below(2) && type == PeerFrame::snapshot_chunk)
-    bytes = encode(Chunk{Bytes::copy(noise(random, 60)), random.below(3), true,
-                         Bytes::copy(noise(random, 300))})
-                .view();
+  if (random.below(4)) bytes = to_remote(valid[random.below(std::size(valid))]).bytes.view();
   if (!bytes.empty() && random.below(2)) bytes[random.below(bytes.size())] ^= 0x55;
   return Bytes::copy(bytes);
 }
@@ -75,11 +80,10 @@ TEST(Garbage, malformed_messages_of_a_member_do_no_harm) {
   Random random(11);
   for (int i = 0; i < frames_sent; ++i) {
     Frame frame;
-    frame.type = static_cast<uint32_t>(random.below(26));  // including types that do not exist
+    frame.target = random.below(20) ? std::string(peers_target) : noise(random, 20);
     frame.kind = random.below(2) ? FrameKind::message : FrameKind::request;
     frame.correlation = random.next();
-    const auto type = peer_frame(frame.type);
-    frame.payload = spoiled(random, type.value_or(PeerFrame::raft), self, victim.id);
+    frame.payload = spoiled(random, self, victim.id);
     n2.send("n1", std::move(frame), random.below(2) ? LinkClass::control : LinkClass::bulk);
   }
   EXPECT_TRUE(n1.put("demo/k/after", "v").ok());

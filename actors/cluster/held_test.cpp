@@ -3,7 +3,7 @@
 // test does this.
 #include <gtest/gtest.h>
 
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/three_nodes.hpp"
 #include "actors/net/link/client_link.hpp"
 #include "storage/log/level/feature_level.hpp"
@@ -45,14 +45,14 @@ struct HeldNode : testing::Test {
       if (replica::writes_under(entry, key)) found = entry.index;
     return found;
   }
-  Result<Bytes> skip(const NodeName& at, LogIndex index) {
+  Result<bool> skip(const NodeName& at, LogIndex index) {
     auto options = client_of(machine(at).data_dir);
     if (!options.ok()) return options.status();
     options->node = at;
     options->host = "127.0.0.1";
     options->port = machine(at).port;
     SHOAL_ASSIGN(auto link, ClientLink::open(*options, link_timeout));
-    return link->ask(PeerFrame::skip, encode_skip(index), link_timeout);
+    return ask_node(*link, SkipEntry{index}, link_timeout);
   }
   bool has_hash_of_n1(const NodeName& name) {
     return eventually([&] {
@@ -117,7 +117,7 @@ TEST_F(HeldNode, all_before_the_same_entry_can_be_read_and_go_on_when_it_is_skip
   EXPECT_EQ(three["n2"].cluster->held().at, index) << "nothing has changed";
   EXPECT_TRUE(eventually([&] {
     auto reported = skip("n1", index);
-    return reported.ok() && reported->empty();
+    return reported.ok() && *reported;
   })) << "it may be asked for as often as one likes";
   EXPECT_TRUE(three["n2"].put("demo/k/after", "v").ok());
   EXPECT_TRUE(eventually([&] { return identical(); }));
@@ -144,7 +144,7 @@ TEST_F(HeldNode, a_replica_that_applied_a_skipped_entry_is_rebuilt) {
   ASSERT_EQ(three["n1"].cluster->held().at, index);
   EXPECT_TRUE(eventually([&] {
     auto reported = skip("n1", index);
-    return reported.ok() && reported->empty();
+    return reported.ok() && *reported;
   }));
   EXPECT_TRUE(three["n2"].put("demo/k/after", "v").ok());
   EXPECT_EQ(three["n2"].value("demo/k/poison"), "");

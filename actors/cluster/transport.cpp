@@ -1,10 +1,8 @@
 #include "actors/cluster/transport.hpp"
 
 #include "actors/cluster/identity/entry_tags.hpp"
-#include "actors/cluster/rules/senders.hpp"
 #include "actors/runtime/services/thread_executor.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -44,9 +42,9 @@ void Transport::send(const raft::Message& message) {
   if (!to) return;
   if (message.type == raft::MessageType::snapshot) return send_snapshot(message, *to);
   const bool entries = message.type == raft::MessageType::append && !message.entries.empty();
-  Bytes payload = entries && to->witness ? raft::encode(entry_tags(*cluster_).add(message))
-                                         : raft::encode(message);
-  Sent sent = cluster_->send(to->name, PeerFrame::raft, std::move(payload), LinkClass::control);
+  const Sent sent =
+      cluster_->send(to->name, entries && to->witness ? PeerMail(entry_tags(*cluster_).add(message))
+                                                      : PeerMail(message));
   if (sent != Sent::queued && entries) {
     (void)cluster_->setup.raft.send(replica::PeerUnreachable{message.to});
   }
@@ -65,10 +63,7 @@ std::optional<Frame> Transport::beat(const NodeName& peer) const {
   auto message =
       to ? repeated_heartbeats_.due(to->id, cluster_->setup.clock->mono()) : std::nullopt;
   if (!message) return std::nullopt;
-  Frame frame;
-  frame.type = static_cast<uint32_t>(PeerFrame::raft);
-  frame.payload = raft::encode(*message);
-  return frame;
+  return frame_for(std::move(*message));
 }
 
 bool Transport::submit(std::vector<Bytes> transactions) {
@@ -79,35 +74,27 @@ bool Transport::submit(std::vector<Bytes> transactions) {
            Delivery::accepted;
   auto to = cluster_->directory.find(leader);
   if (!to) return false;
-  for (Bytes& frame : encode_submits(transactions)) {
-    if (cluster_->send(to->name, PeerFrame::submit, std::move(frame), LinkClass::control) !=
-        Sent::queued)
-      return false;
-  }
+  for (Transactions& part : split_transactions(std::move(transactions)))
+    if (cluster_->send(to->name, std::move(part)) != Sent::queued) return false;
   return true;
 }
 
-void Transport::take_raft(const NodeName& from, const Frame& frame) {
-  auto message = raft::decode_message(frame.payload);
-  auto sender = cluster_->directory.find(from);
-  if (!message.ok() || !sender || message->from != sender->id ||
-      message->to != cluster_->setup.self.id)
-    return;
-  if (!role_allows(*sender, message->type)) return cluster_->refuse(from, frame);
-  if (sender->witness && !message->entries.empty()) {
-    auto genuine = entry_tags(*cluster_).remove(std::move(*message));
-    if (!genuine) return refuse_entries(from);
-    *message = std::move(*genuine);
+void Transport::take_raft(const Member& sender, raft::Message message) {
+  if (message.from != sender.id || message.to != cluster_->setup.self.id) return;
+  if (sender.witness && !message.entries.empty()) {
+    auto genuine = entry_tags(*cluster_).remove(std::move(message));
+    if (!genuine) return refuse_entries(sender.name);
+    message = std::move(*genuine);
   }
-  const auto beat = repeated_heartbeats_.take(*message, cluster_->setup.clock->mono());
+  const auto beat = repeated_heartbeats_.take(message, cluster_->setup.clock->mono());
   if (beat.answer) send(*beat.answer);
   if (beat.taken) return;
   // Without its parts, a snapshot cannot be installed. The sender tries again.
-  if (message->type == raft::MessageType::snapshot &&
-      (!message->snapshot || !cluster_->setup.disk->staged(*message->snapshot)))
+  if (message.type == raft::MessageType::snapshot &&
+      (!message.snapshot || !cluster_->setup.disk->staged(*message.snapshot)))
     return;
   // If the mailbox is full, Raft sends the message again.
-  (void)cluster_->setup.raft.send(replica::PeerMessage{std::move(*message)});
+  (void)cluster_->setup.raft.send(replica::PeerMessage{std::move(message)});
 }
 
 void Transport::refuse_entries(const NodeName& witness) {
@@ -118,30 +105,21 @@ void Transport::refuse_entries(const NodeName& witness) {
                                           "start the other node, and replace the witness"}});
 }
 
-void Transport::take_submit(const Bytes& payload) {
-  auto transactions = decode_submit(payload);
-  if (!transactions.ok()) return;
-  (void)cluster_->setup.raft.send(replica::Submit{std::move(*transactions)});
-}
-
-void Transport::take_chunk(const NodeName& from, const Frame& frame) {
-  on_reader([weak = weak_from_this(), from, frame] {
+void Transport::take_chunk(const NodeName& from, Chunk chunk) {
+  on_reader([weak = weak_from_this(), from, chunk = std::move(chunk)] {
     auto self = weak.lock();
     if (!self) return;
-    const auto staged = self->stage(from, frame.payload);
-    self->cluster_->respond(from, frame, staged.ok() ? Result<Bytes>(Bytes()) : staged,
-                            LinkClass::bulk);
+    const Status staged = self->stage(from, chunk);
+    chunk.reply.answer(staged.ok() ? Result<Done>(Done{}) : staged);
   });
 }
 
-Status Transport::stage(const NodeName& from, const Bytes& payload) {
+Status Transport::stage(const NodeName& from, const Chunk& chunk) {
   const auto member = cluster_->directory.find(from);
   if (!member) return {Code::forbidden, "only members send snapshots"};
-  SHOAL_ASSIGN(auto chunk, decode_chunk(payload));
-  SHOAL_ASSIGN(auto meta, raft::decode_snapshot_meta(chunk.meta));
   const auto now = cluster_->setup.clock->mono();
   if (chunk.number == 0) SHOAL_TRY(may_begin(member->id, now));
-  auto status = cluster_->setup.disk->stage(member->id, meta, chunk.number, chunk.bytes);
+  auto status = cluster_->setup.disk->stage(member->id, chunk.meta, chunk.number, chunk.bytes);
   if (snapshot_backoff_.note(status, chunk.last, now))
     log_error("snapshot_no_room", {{"from", from}, {"reason", status.message()}});
   return status;
@@ -176,8 +154,7 @@ void Transport::peer_lost(const NodeName& peer) {
 void Transport::send_snapshot(raft::Message message, const Member& to) {
   if (!to.witness) return sender_->send(std::move(message), to);
   // A witness only needs to know where the log begins, so it gets no state.
-  const auto sent =
-      cluster_->send(to.name, PeerFrame::raft, raft::encode(message), LinkClass::control);
+  const auto sent = cluster_->send(to.name, message);
   cluster_->setup.raft.send_unbounded(replica::SnapshotReport{message.to, sent == Sent::queued});
 }
 

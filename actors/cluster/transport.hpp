@@ -28,16 +28,12 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   // Returns the frame to send to this peer instead of the link's own heartbeat.
   std::optional<Frame> beat(const NodeName& peer) const;
   bool submit(std::vector<Bytes> transactions);
-  // Handle frames with Raft messages and with transactions for the leader.
-  void take_raft(const NodeName& from, const Frame& frame);
-  void take_submit(const Bytes& payload);
+  void take_raft(const Member& sender, raft::Message message);
   // Saves a part of a snapshot on the thread that reads snapshots. The answer is sent when it is on
   // disk.
-  void take_chunk(const NodeName& from, const Frame& frame);
+  void take_chunk(const NodeName& from, Chunk chunk);
   // Handles a leader's request to send this node's state to another member.
-  void take_feed_request(const NodeName& from, const Frame& frame) {
-    feeds_->take_ask(from, frame);
-  }
+  void take_feed_request(const FeedRequest& request) { feeds_->take_ask(request); }
   void link_up(const NodeName& peer) { feeds_->reached(peer); }
   // Runs a job on the thread that reads snapshots, after those already waiting. Jobs are dropped
   // when this node stops.
@@ -50,7 +46,7 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
  private:
   void send_snapshot(raft::Message message, const Member& to);
   void refuse_entries(const NodeName& witness);
-  Status stage(const NodeName& from, const Bytes& payload);
+  Status stage(const NodeName& from, const Chunk& chunk);
   Status may_begin(MemberId source, MonoTime now);
 
   ClusterContextPtr cluster_;

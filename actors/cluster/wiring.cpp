@@ -17,6 +17,7 @@
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
+#include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -115,16 +116,16 @@ class RealCluster final : public Cluster {
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
     make_token(cluster_, lifetime, JoinRole::node, std::move(reply));
   }
-  void administer(const std::string& user, PeerFrame type, Bytes payload,
+  void administer(const std::string& user, std::string_view name, Bytes payload,
                   Reply<Bytes> reply) override {
-    serve_request(cluster_, "api/" + user, type, payload, std::move(reply));
+    serve_request(cluster_, "api/" + user, name, payload, reply);
   }
   void leave(const NodeName& node, Reply<Done> reply) override;
   Held held() const override { return {cluster_->setup.disk->held_at(), cluster_->readable}; }
   void list_peers(Reply<std::string> reply) override { cluster::list_peers(cluster_, reply); }
   void list_actors(Reply<std::string> reply) override { cluster::list_actors(cluster_, reply); }
-  void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) override {
-    cluster::ask_usage(cluster_, question, reply);
+  void ask_usage(const usage::Namespaces& namespaces, Reply<usage::Samples> reply) override {
+    cluster::ask_usage(cluster_, namespaces, reply);
   }
   void list_raft(Reply<std::string> reply) override { cluster::list_raft(cluster_, reply); }
   void raft_status(Reply<std::string> reply) override { cluster::raft_status(cluster_, reply); }
@@ -148,83 +149,67 @@ class RealCluster final : public Cluster {
   MemberId logged_leader_;  // used only by the Raft actor
 };
 
-// Handles incoming frames. Payloads are decoded on the links' thread, because they are small. Only
-// the parts of snapshots are large and are passed on.
+// Handles incoming frames. They are decoded on the links' thread, which does not copy their Data.
 struct Inbox {
   ClusterContextPtr cluster;
   std::shared_ptr<Transport> transport;
   std::shared_ptr<EdgeService> edges;
 
-  void take(const NodeName& from, const Frame& frame) const {
-    auto type = peer_frame(frame.type);
-    if (!type) return;
-    if (const auto sender = cluster->directory.find(from); !sender || !role_allows(*sender, *type))
-      return cluster->refuse(from, frame);
-    switch (*type) {
-      case PeerFrame::raft:
-        return transport->take_raft(from, frame);
-      case PeerFrame::submit:
-        return transport->take_submit(frame.payload);
-      case PeerFrame::observation:
-        return observe(from, frame.payload);
-      case PeerFrame::snapshot_chunk:
-        return transport->take_chunk(from, frame);
-      case PeerFrame::snapshot_feed:
-        return transport->take_feed_request(from, frame);
-      case PeerFrame::status:
-        return cluster->respond(from, frame, local_status(*cluster), LinkClass::control);
-      case PeerFrame::actor_tree:
-        return cluster->respond(from, frame, local_tree(*cluster), LinkClass::bulk);
-      case PeerFrame::pod_usage:
-        return answer_usage(cluster, from, frame);
-      case PeerFrame::actor_kill: {
-        const auto& kill = cluster->setup.kill;
-        auto status = kill ? kill(std::string(frame.payload.view()))
-                           : Status(Code::unavailable, "no actor can be killed here");
-        return answer(from, frame, LinkClass::control, status);
-      }
-      case PeerFrame::raft_status:
-        return answer_raft_status(cluster, from, frame);
-      case PeerFrame::disk:
-        return cluster->receive_disk_report(from, frame.payload);
-      case PeerFrame::members:
-        return cluster->receive_members(frame.payload);
-      case PeerFrame::addresses:
-        return cluster->receive_addresses(from, frame.payload);
-      case PeerFrame::state_hashes:
-        if (const auto member = cluster->directory.find(from); member && !member->witness)
-          cluster->hashes.hear(*cluster, member->id, frame.payload);
-        return;
-      case PeerFrame::program:
-        return note_program(cluster, from, frame.payload);
-      case PeerFrame::changes:
-      case PeerFrame::read_index:
-      case PeerFrame::relay:
-        return edges->take(from, frame);
-      case PeerFrame::propose:
-      case PeerFrame::snapshot_read:
-      case PeerFrame::skip:
-      case PeerFrame::rotate:
-      case PeerFrame::join_tokens:
-      case PeerFrame::kubeconfig:
-      case PeerFrame::kill_process:
-      case PeerFrame::remove_member:
-        return;  // role_allows() has refused them
+  // Where the answer to a request goes. The frame keeps its credit until then.
+  struct ReturnPath {
+    Frame request;
+    LinkClass lane = LinkClass::control;
+  };
+
+  void take(const NodeName& from, Frame frame) const {
+    RemoteMessage remote{std::move(frame.payload)};
+    const bool for_peers = frame.target == peers_target;
+    std::shared_ptr<ReturnPath> path;
+    if (frame.kind == FrameKind::request) {
+      frame.payload = {};
+      path = std::make_shared<ReturnPath>(ReturnPath{std::move(frame)});
+      remote.reply = Reply<Bytes>([cluster = cluster, from, path](Result<Bytes> answer) {
+        cluster->respond(from, path->request, std::move(answer), path->lane);
+      });
     }
+    const Reply<Bytes> reply = remote.reply;
+    const auto sender = cluster->directory.find(from);
+    if (!sender || !for_peers) return reply.answer(cluster->refuse(from, "for this receiver"));
+    auto message = from_remote<PeerMail>(std::move(remote));
+    if (!message.ok()) return reply.answer(message.status());
+    if (!role_allows(*sender, *message))
+      return reply.answer(cluster->refuse(from, mail::member_name(*message)));
+    if (path) path->lane = lane_of(*message);
+    if (path && waits_long(*message)) path->request.credit = {};
+    std::visit([&](auto& m) { on(*sender, m); }, *message);
   }
-  void answer(const NodeName& from, const Frame& frame, LinkClass lane, Status status) const {
-    if (status.ok())
-      cluster->respond(from, frame, Bytes(), lane);
-    else
-      cluster->respond(from, frame, status, lane);
+
+  // These may move from the message.
+  void on(const Member& from, raft::Message& m) const { transport->take_raft(from, std::move(m)); }
+  void on(const Member&, Transactions& m) const {
+    (void)cluster->setup.raft.send(replica::Submit{std::move(m.all)});
   }
-  void observe(const NodeName& from, const Bytes& payload) const {
-    auto observation = decode_observation(payload);
-    if (!observation.ok() || !cluster->directory.find(observation->peer)) return;
-    if (cluster->peer_observations.note(from, observation->peer, observation->health,
-                                        cluster->setup.clock->mono()))
+  void on(const Member& from, Chunk& m) const { transport->take_chunk(from.name, std::move(m)); }
+  void on(const Member&, FeedRequest& m) const { transport->take_feed_request(m); }
+  void on(const Member&, MemberList& m) const { cluster->receive_members(std::move(m)); }
+  void on(const Member& from, Addresses& m) const {
+    cluster->receive_addresses(from.name, m.members);
+  }
+  void on(const Member& from, Program& m) const { note_program(cluster, from.name, m.member); }
+  void on(const Member& from, DiskReport& m) const { cluster->receive_disk_report(from.name, m); }
+  void on(const Member& from, ReportedHashes& m) const {
+    cluster->hashes.hear(*cluster, from.id, m);
+  }
+  void on(const Member& from, ChangesRequest& m) const { edges->take(from.name, std::move(m)); }
+  void on(const Member&, ForwardedRead& m) const { edges->take(m); }
+  void on(const Member&, Relay& m) const { edges->take(std::move(m)); }
+  void on(const Member&, Inspection& m) const { answer_inspection(cluster, m); }
+  void on(const Member& from, Observation& m) const {
+    if (cluster->directory.find(m.peer) &&
+        cluster->peer_observations.note(from.name, m.peer, m.health, cluster->setup.clock->mono()))
       cluster->notify_actors();
   }
+
   void up(const NodeName& peer, LinkClass lane) const {
     const auto member = cluster->directory.find(peer);
     // Sent when either lane comes up, because both are needed.
@@ -240,9 +225,7 @@ struct Inbox {
     if (member && member->edge) return;
     for (const auto& [of, observers] : cluster->peer_observations.seen()) {
       auto mine = observers.find(cluster->name());
-      if (mine != observers.end())
-        (void)cluster->send(peer, PeerFrame::observation,
-                            encode(Observation{of, mine->second.health}), LinkClass::control);
+      if (mine != observers.end()) (void)cluster->send(peer, Observation{of, mine->second.health});
     }
     // Parts of a snapshot that were sent over the broken link are lost.
     if (member) cluster->setup.raft.send_unbounded(replica::SnapshotReport{member->id, false});
@@ -265,8 +248,8 @@ LinkCallbacks RealCluster::callbacks() {
   auto inbox = std::make_shared<const Inbox>(Inbox{cluster_, transport_, edges_});
   auto cluster = cluster_;
   LinkCallbacks callbacks;
-  callbacks.on_frame = [inbox](const NodeName& from, const Frame& frame) {
-    inbox->take(from, frame);
+  callbacks.on_frame = [inbox](const NodeName& from, Frame frame) {
+    inbox->take(from, std::move(frame));
   };
   callbacks.on_client = [cluster](const NodeName& client, Frame frame) {
     serve_client(cluster, client, std::move(frame));

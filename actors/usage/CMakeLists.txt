@@ -1,2 +1,2 @@
 # The CPU and memory that pods use: samples, their wire format, and the rates between them. Pure.
-shoal_module(usage PURE LINKS base usage_message)
+shoal_module(usage PURE LINKS base mail MESSAGES usage.capnp)

@@ -4,13 +4,8 @@
 #include <cmath>
 #include <optional>
 
-#include "actors/cluster/rules/message_io.hpp"
-#include "schema/messages/usage.capnp.h"
-
 namespace shoal::usage {
 namespace {
-
-namespace io = cluster::io;
 
 // No container uses this much. The limit keeps the counters of a faulty node from overflowing.
 constexpr double amount_max = 1e15;
@@ -49,54 +44,9 @@ std::map<Uid, PodUsage> rates(std::span<const Samples> rounds) {
   return pods;
 }
 
-Bytes encode(const Namespaces& namespaces) {
-  capnp::MallocMessageBuilder message;
-  auto list = message.initRoot<wire::Question>().initNamespaces(namespaces.size());
-  unsigned i = 0;
-  for (const auto& name : namespaces) list.set(i++, name);
-  return io::flat(message);
-}
-
-Bytes encode(const Samples& samples) {
-  capnp::MallocMessageBuilder message;
-  auto pods = message.initRoot<wire::Samples>().initPods(samples.size());
-  unsigned i = 0;
-  for (const auto& [uid, sample] : samples) {
-    auto pod = pods[i++];
-    pod.setUid(uid);
-    pod.setReadNs(sample.read.time_since_epoch().count());
-    auto containers = pod.initContainers(sample.containers.size());
-    unsigned k = 0;
-    for (const auto& [name, counters] : sample.containers) {
-      auto container = containers[k++];
-      container.setName(name);
-      container.setCpuNs(counters.cpu_ns);
-      container.setMemoryBytes(counters.memory_bytes);
-    }
-  }
-  return io::flat(message);
-}
-
-Result<Namespaces> decode_namespaces(const Bytes& bytes) {
-  return io::read<wire::Question>(bytes.view(), [](auto in) -> Result<Namespaces> {
-    Namespaces namespaces;
-    for (auto name : in.getNamespaces()) namespaces.insert(io::text(name));
-    return namespaces;
-  });
-}
-
-Result<Samples> decode_samples(const Bytes& bytes) {
-  return io::read<wire::Samples>(bytes.view(), [](auto in) -> Result<Samples> {
-    Samples samples;
-    for (auto pod : in.getPods()) {
-      if (pod.getReadNs() < 0) return Status(Code::bad_request, "a sample has a negative time");
-      auto& sample = samples[io::text(pod.getUid())];
-      sample.read = MonoTime(Duration(pod.getReadNs()));
-      for (auto one : pod.getContainers())
-        sample.containers[io::text(one.getName())] = {one.getCpuNs(), one.getMemoryBytes()};
-    }
-    return samples;
-  });
+Status check_time(const PodSample& sample) {
+  if (sample.read < MonoTime()) return {Code::bad_request, "a sample has a negative time"};
+  return {};
 }
 
 }  // namespace shoal::usage

@@ -52,10 +52,7 @@ struct Table {
 // without such a sample are omitted.
 std::map<Uid, PodUsage> rates(std::span<const Samples> rounds);
 
-// The messages of schema/messages/usage.capnp. Decoding accepts any bytes; errors are bad_request.
-Bytes encode(const Namespaces& namespaces);
-Bytes encode(const Samples& samples);
-Result<Namespaces> decode_namespaces(const Bytes& bytes);
-Result<Samples> decode_samples(const Bytes& bytes);
+// For a sample from another node: rates() needs a time that is not negative.
+Status check_time(const PodSample& sample);
 
 }  // namespace shoal::usage

@@ -1,4 +1,6 @@
+#include "actors/usage/usage.capnp.hpp"
 #include "actors/usage/usage.hpp"
+#include "schema/codec/mail/mail.hpp"
 
 #include <gtest/gtest.h>
 
@@ -26,17 +28,16 @@ TEST(Usage, needs_two_samples_since_the_last_restart) {
 }
 
 TEST(Usage, decodes_what_was_encoded_and_survives_damage) {
-  const Bytes message = encode(round_at(5, 10));
-  EXPECT_EQ(*decode_samples(message), round_at(5, 10));
-  EXPECT_EQ(*decode_namespaces(encode(Namespaces{"a", "b"})), (Namespaces{"a", "b"}));
-  EXPECT_FALSE(decode_samples(Bytes::copy(message.view().substr(0, 16))).ok());
+  const auto [uid, sample] = *round_at(5, 10).begin();
+  const Bytes message = mail::encode(sample).bytes;
+  EXPECT_EQ(*mail::decode<PodSample>(message), sample);
+  EXPECT_FALSE(mail::decode<PodSample>(mail::encode(PodSample{MonoTime(-1s)})).ok());
   for (size_t bit = 0; bit < message.size() * 8; ++bit) {
     std::string damaged(message.view());
     damaged[bit / 8] ^= char(1 << bit % 8);
-    (void)decode_namespaces(Bytes::copy(damaged));
-    const auto samples = decode_samples(Bytes::copy(damaged));
-    if (!samples.ok()) continue;
-    for (auto& [uid, pod] : rates(std::vector{round_at(1, 0), *samples}))
+    const auto read = mail::decode<PodSample>(Bytes::copy(damaged));
+    if (!read.ok()) continue;
+    for (auto& [name, pod] : rates(std::vector{round_at(1, 0), Samples{{uid, *read}}}))
       EXPECT_GE(pod.containers["app"].cpu_milli, 0);
   }
 }

@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/net/link/client_link.hpp"
 #include "cluster-tests/bench/load.hpp"
 #include "storage/log/transaction.hpp"
@@ -24,18 +24,13 @@ class ShoalTarget final : public Target {
     put.uid = put.key;
     put.body = value_;
     log::Transaction transaction;
-    transaction.origin = {"client/bench", 1};  // the node's proposer sets its own
-    transaction.sequence = {1};
     transaction.user = "bench";
     transaction.writes.push_back(std::move(put));
-    auto bytes = log::encode(transaction);
-    if (!bytes.ok()) return done(false);
-    link_->request(PeerFrame::propose, std::move(*bytes), deadline,
-                   [done = std::move(done)](Result<Bytes> answer) {
-                     auto outcome = answer.ok() ? cluster::decode_outcome(*answer)
-                                                : Result<store::Outcome>(answer.status());
-                     done(outcome.ok() && outcome->committed());
-                   });
+    replica::Propose request{std::move(transaction)};
+    request.reply = Reply<store::Outcome>([done = std::move(done)](Result<store::Outcome> outcome) {
+      done(outcome.ok() && outcome->committed());
+    });
+    cluster::send_request(*link_, std::move(request), deadline);
   }
   void run_for(Duration time) override { std::this_thread::sleep_for(time); }
 

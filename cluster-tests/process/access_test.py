@@ -157,7 +157,7 @@ class Commands(Access):
         self.assertEqual(-signal.SIGKILL, self.nodes["n2"].process.wait(PATIENCE_S))
         audit = pathlib.Path(self.folder, "n1.audit")
         until("the request is recorded", lambda: "/shoal/admin/kill-process" in audit.with_name("n2.audit").read_text())
-        self.assertIn("/shoal/admin/join-tokens", audit.read_text())
+        self.assertIn("/shoal/admin/create-token", audit.read_text())
         self.assertNotRegex(audit.read_text(), "shoal-join-1|client-key-data")
 
     def test_other_users_are_refused(self):

@@ -3,7 +3,7 @@
 #include "actors/access/authorization/authorizer.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
-#include "actors/cluster/rules/admin_requests.hpp"
+#include "actors/cluster/admin/requests.hpp"
 
 namespace shoal::node {
 namespace {
@@ -56,10 +56,7 @@ class AdminApi final : public api::Extensions {
     if (call.method != "POST") return reply.answer(api::method_not_allowed());
     const std::string name = call.target.path.substr(cluster::admin_path.size());
     if (name == cluster::cluster_id_request) return reply.answer(Bytes::copy(cluster_id_));
-    for (const auto& request : cluster::admin_requests)
-      if (request.name == name)
-        return cluster_.administer(call.caller.user, request.frame, call.body, reply);
-    reply.answer(api::no_such_resource());
+    cluster_.administer(call.caller.user, name, call.body, reply);
   }
 
   std::shared_ptr<api::Extensions> others_;

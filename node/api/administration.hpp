@@ -1,6 +1,6 @@
 #pragma once
 // Offers the requests of the shoal command to administrators through the API
-// (actors/cluster/rules/admin_requests.hpp).
+// (actors/cluster/admin/requests.hpp).
 
 #include <memory>
 

@@ -11,12 +11,12 @@ namespace {
 // Shared by the callbacks of all runtimes. It answers when the last of them has been destroyed.
 struct Sampling {
   usage::Namespaces namespaces;
-  Reply<Bytes> reply;
+  Reply<usage::Samples> reply;
   std::function<Uid(const Uid&)> api_uid;
   std::mutex mutex;
   usage::Samples samples;
 
-  ~Sampling() { reply.answer(usage::encode(samples)); }
+  ~Sampling() { reply.answer(std::move(samples)); }
 
   bool wants(const runtime::SandboxStatus& pod) const {
     return pod.ready && (namespaces.empty() || namespaces.contains(pod.pod_namespace));
@@ -58,11 +58,10 @@ std::string proc_text(const char* path) {
 
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
                   std::function<Uid(const Uid&)> api_uid, const std::string& machine,
-                  const Clock& clock, const Bytes& question, Reply<Bytes> reply) {
-  auto namespaces = usage::decode_namespaces(question);
-  if (!namespaces.ok()) return reply.answer(namespaces.status());
+                  const Clock& clock, const usage::Namespaces& namespaces,
+                  Reply<usage::Samples> reply) {
   const auto sampling = std::make_shared<Sampling>();
-  sampling->namespaces = std::move(*namespaces);
+  sampling->namespaces = namespaces;
   sampling->api_uid = std::move(api_uid);
   sampling->reply = std::move(reply);
   if (!machine.empty() && sampling->namespaces.empty())
@@ -70,18 +69,6 @@ void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes
             usage::machine_counters(proc_text("/proc/stat"), proc_text("/proc/meminfo")))
       sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
   for (const auto& runtime : runtimes) sample_runtime(*runtime, clock, sampling);
-}
-
-void collect_samples(cluster::Cluster& cluster, const usage::Namespaces& namespaces,
-                     Reply<usage::Samples> reply) {
-  const auto merge = [reply](Result<std::vector<Bytes>> answers) {
-    if (!answers.ok()) return reply.answer(answers.status());
-    usage::Samples all;
-    for (const auto& answer : *answers)
-      if (auto samples = usage::decode_samples(answer); samples.ok()) all.merge(*samples);
-    reply.answer(std::move(all));
-  };
-  cluster.ask_usage(usage::encode(namespaces), Reply<std::vector<Bytes>>(merge));
 }
 
 }  // namespace shoal::node

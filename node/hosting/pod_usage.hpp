@@ -1,26 +1,23 @@
 #pragma once
-// Reads samples of the CPU and memory that pods use, from the runtimes of this process or from all
-// nodes. An empty set of namespaces means all. Thread safe; nothing blocks. Replies run on any
+// Reads samples of the CPU and memory that pods use, from the runtimes of this process.
+// An empty set of namespaces means all. Thread safe; nothing blocks. Replies run on any
 // thread.
 
 #include <memory>
 #include <vector>
 
-#include "actors/cluster/context/cluster.hpp"
 #include "actors/usage/usage.hpp"
 #include "node/runtime/runtime.hpp"
+#include "schema/actor/reply.hpp"
 
 namespace shoal::node {
 
-// Answers an encoded question with encoded samples. Pods that a runtime cannot measure are omitted.
-// The clock must outlive the runtimes. Unless `machine` is empty, a question about all namespaces
-// also gets a sample of this machine, under that node name.
+// Answers with samples of the pods in these namespaces. Pods that a runtime cannot measure are
+// omitted. The clock must outlive the runtimes. Unless `machine` is empty, a question about all
+// namespaces also gets a sample of this machine, under that node name.
 void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
                   std::function<Uid(const Uid&)> api_uid, const std::string& machine,
-                  const Clock& clock, const Bytes& question, Reply<Bytes> reply);
-
-// Asks all nodes. The pods of nodes that do not answer in time are omitted.
-void collect_samples(cluster::Cluster& cluster, const usage::Namespaces& namespaces,
-                     Reply<usage::Samples> reply);
+                  const Clock& clock, const usage::Namespaces& namespaces,
+                  Reply<usage::Samples> reply);
 
 }  // namespace shoal::node

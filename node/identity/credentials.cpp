@@ -143,12 +143,7 @@ Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair
 
 Result<std::string> issue_kubeconfig(const tls::Authority& authority,
                                      const std::string& trusted_pem, const Options& options,
-                                     std::string_view request, WallTime now) {
-  std::istringstream words{std::string(request)};
-  int64_t seconds = 0;
-  std::string server;
-  words >> seconds >> std::ws;
-  std::getline(words, server, '\0');
+                                     int64_t seconds, const std::string& server, WallTime now) {
   if (seconds < 1 || seconds > admin_life_max / std::chrono::seconds(1))
     return Status(Code::bad_request, "the lifetime of a kubeconfig must be between 1s and 365d");
   const size_t colon = server.find(':');

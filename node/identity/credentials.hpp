@@ -52,10 +52,10 @@ Result<tls::KeyPair> admin_certificate(const tls::Authority& authority, WallTime
 Status write_admin_kubeconfig(const std::string& trusted_pem, const tls::KeyPair& admin,
                               const Options& options, uint16_t api_port);
 
-// Answers PeerFrame::kubeconfig with a new certificate. A malformed request is a bad_request.
+// Returns a kubeconfig with a new certificate. `server` is HOST, HOST:PORT or empty.
 Result<std::string> issue_kubeconfig(const tls::Authority& authority,
                                      const std::string& trusted_pem, const Options& options,
-                                     std::string_view request, WallTime now);
+                                     int64_t seconds, const std::string& server, WallTime now);
 
 // Returns a function that finds the user of a static token. Each line of `token_file` contains
 // token,user,uid,"group,group" as in the static token file of kube-apiserver. An empty path: there

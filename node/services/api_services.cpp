@@ -165,7 +165,7 @@ Status add_extensions(Parts& node) {
   if (!node.options.api_only) {
     const auto actor = make_ref<usage::MetricsActor>();
     const auto collect = [&node](Reply<usage::Samples> reply) {
-      collect_samples(*node.cluster, {}, std::move(reply));
+      node.cluster->ask_usage({}, std::move(reply));
     };
     node.add(worker<usage::MetricsActor>("metrics-api", actor,
                                          usage::MetricsSetup{setup.view, collect}));

@@ -24,10 +24,10 @@ constexpr size_t witness_cache_bytes = 1u << 20;
 void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
   setup.shards = node.control_plane->shard_host();
   setup.catch_up = node.catch_up();
-  setup.usage = [&node](const Bytes& question, Reply<Bytes> reply) {
+  setup.usage = [&node](const usage::Namespaces& namespaces, Reply<usage::Samples> reply) {
     if (!node.runs_pods) return reply.answer(Status(Code::unavailable, "this node is starting"));
     const auto machine = node.options.runtime == RuntimeChoice::simulated ? "" : node.options.name;
-    answer_usage(node.agents->runtimes(), node.agents->api_uids(), machine, node.clock, question,
+    answer_usage(node.agents->runtimes(), node.agents->api_uids(), machine, node.clock, namespaces,
                  std::move(reply));
   };
   setup.rebuild = std::bind_front(&Environment::rebuild, &node.environment);
@@ -44,9 +44,9 @@ void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
   };
   setup.data_key = std::bind_front(&ClusterKeys::data_key, node.keys.get());
   setup.rotated_keys = std::bind_front(&ClusterKeys::rotated_keys, node.keys.get());
-  setup.kubeconfig = [&node](std::string_view request) -> Result<std::string> {
+  setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {
     SHOAL_ASSIGN(const auto signer, node.keys->authority());
-    return issue_kubeconfig(signer, node.keys->trusted_pem(), node.options, request,
+    return issue_kubeconfig(signer, node.keys->trusted_pem(), node.options, seconds, server,
                             node.clock.wall());
   };
 }

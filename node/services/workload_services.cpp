@@ -54,7 +54,7 @@ Status open_control_plane(Parts& node) {
   setup.members = [&node] { return node.cluster->members(); };
   setup.ask_adapter = [&node](const auto& path, auto reply) { node.ask_adapter(path, reply); };
   setup.collect_samples = [&node](const auto& namespaces, auto reply) {
-    collect_samples(*node.cluster, namespaces, std::move(reply));
+    node.cluster->ask_usage(namespaces, std::move(reply));
   };
   setup.api_port = options.listen_api.port;
   setup.serves_dns = options.manage_network;

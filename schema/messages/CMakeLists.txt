@@ -1,7 +1,5 @@
 # The files that the stock Cap'n Proto compiler reads: one library a file. Each of the others is listed in the MESSAGES
 # of the module that its $Mail.folder names.
 shoal_capnp(log_format log.capnp)
-shoal_capnp(usage_message usage.capnp)
 shoal_capnp(keys_message keys.capnp)
 shoal_capnp(link_message link.capnp)
-shoal_capnp(cluster_message cluster.capnp)

@@ -1,30 +1,17 @@
-@0xd47a91c35be08f26;
-# The resources that pods use, as nodes report them to each other. These messages are never stored.
-# Nodes of different versions exchange them: add fields only at the end and never renumber them.
+@0x8a4e4c29432ecb01;
+# The resources that pods use, as nodes report them to each other.
 
-using Cxx = import "/capnp/c++.capnp";
-$Cxx.namespace("shoal::usage::wire");
+using Mail = import "mail.capnp";
+$Mail.folder("actors/usage");
+$Mail.namespace("usage");
+$Mail.includes(["actors/usage/usage.hpp"]);
 
-struct Question {
-  namespaces @0 :List(Text);
-  # An empty list asks for the pods of all namespaces.
+struct PodSample $Mail.cpp("usage::PodSample") $Mail.check("usage::check_time") {
+  read @0 :Int64;  # When the counters were read, on the monotonic clock of the pod's node.
+  containers @1 :List(Mail.Entry(Text, Counters));  # The running containers, by name.
 }
 
-struct Samples {
-  pods @0 :List(Pod);
-}
-
-struct Pod {
-  uid @0 :Text;
-  readNs @1 :Int64;
-  # When the counters were read, on the monotonic clock of the pod's node.
-  containers @2 :List(Container);
-}
-
-struct Container {
-  name @0 :Text;
-  cpuNs @1 :UInt64;
-  # CPU time since the container started.
-  memoryBytes @2 :UInt64;
-  # The working set.
+struct Counters $Mail.cpp("usage::Counters") {
+  cpuNs @0 :UInt64;  # The CPU time since the container has started.
+  memoryBytes @1 :UInt64;  # The working set.
 }

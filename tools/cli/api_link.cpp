@@ -1,8 +1,6 @@
 #include "tools/cli/api_link.hpp"
 
-#include <algorithm>
-
-#include "actors/cluster/rules/admin_requests.hpp"
+#include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/parse.hpp"
 #include "tools/local_cluster/api.hpp"
 
@@ -52,12 +50,9 @@ class ApiLink final : public ClientLink {
 
   const std::string& cluster() const override { return cluster_; }
 
-  void request(PeerFrame type, Bytes payload, Duration deadline,
+  void request(std::string_view name, Bytes payload, Duration deadline,
                std::function<void(Result<Bytes>)> done) override {
-    const auto* known =
-        std::ranges::find(cluster::admin_requests, type, &cluster::AdminRequest::frame);
-    SHOAL_CHECK(known != std::end(cluster::admin_requests), "the API lacks this request");
-    client_.send(admin_request(known->name, std::move(payload), deadline),
+    client_.send(admin_request(name, std::move(payload), deadline),
                  [done = std::move(done)](Result<http::Response> response) {
                    done(payload_of(std::move(response)));
                  });

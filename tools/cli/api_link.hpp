@@ -1,6 +1,6 @@
 #pragma once
 // A ClientLink that sends its requests through the API, as the user of a kubeconfig
-// (actors/cluster/rules/admin_requests.hpp).
+// (actors/cluster/admin/requests.hpp).
 
 #include "actors/net/link/client_link.hpp"
 #include "tools/local_cluster/kubeconfig.hpp"

@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/addresses.hpp"
@@ -22,7 +23,7 @@ namespace {
 constexpr const char* machine_config = "/etc/shoal/shoald.conf";
 constexpr const char* machine_data_dir = "/var/lib/shoal";
 constexpr Duration connect_timeout = std::chrono::seconds(3);
-constexpr std::string_view command_credentials_s = "86400";  // a rebalance can take hours
+constexpr int64_t command_credentials_s = 86400;  // a rebalance can take hours
 
 Status check_cluster_flags(const Arguments& arguments) {
   if (arguments.has("output") && !arguments.json())
@@ -153,9 +154,10 @@ Result<local::ApiCall> ClusterAccess::api() const {
   local::ApiCall call = api_;
   if (!data_dir_.empty()) {
     SHOAL_ASSIGN(auto link, link_to_own());
-    SHOAL_ASSIGN(const auto text, link->ask(PeerFrame::kubeconfig,
-                                            Bytes::copy(command_credentials_s), connect_timeout));
-    call.kubeconfig = text.view();
+    SHOAL_ASSIGN(
+        const auto issued,
+        cluster::ask_node(*link, cluster::IssueKubeconfig{command_credentials_s}, connect_timeout));
+    call.kubeconfig = issued.yaml;
   }
   SHOAL_ASSIGN(const auto access, local::access_of(call.kubeconfig, call.context));
   SHOAL_TRY(local::reach(access.host));

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "schema/base/actor_path.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -34,7 +35,7 @@ Status kill_node(local::ClusterRecord& record, const Arguments& arguments) {
 Status kill_shoald(ClusterAccess& cluster, const std::string& node) {
   if (const auto& record = cluster.local_record()) return local::kill_process(*record, node);
   SHOAL_ASSIGN(auto link, cluster.link(node));
-  return link->ask(PeerFrame::kill_process, Bytes::copy(node), kill_timeout).status();
+  return cluster::ask_node(*link, cluster::KillProcess{node}, kill_timeout).status();
 }
 
 Status run_kill(const Arguments& arguments) {

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "tools/cli/cluster_access.hpp"
@@ -40,11 +41,11 @@ Status run_kubeconfig(const Arguments& arguments) {
   SHOAL_ASSIGN(auto cluster, ClusterAccess::find(arguments));
   SHOAL_ASSIGN(const auto server, server_to_write(cluster, arguments));
   SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
-  SHOAL_ASSIGN(const auto text,
-               link->ask(PeerFrame::kubeconfig, Bytes::copy(fmt::format("{} {}", seconds, server)),
-                         kubeconfig_timeout));
-  SHOAL_ASSIGN(const auto tree, yaml::parse(text.view()));
-  print_secret(arguments.json() ? json::print(tree) + "\n" : std::string(text.view()));
+  SHOAL_ASSIGN(
+      const auto issued,
+      cluster::ask_node(*link, cluster::IssueKubeconfig{seconds, server}, kubeconfig_timeout));
+  SHOAL_ASSIGN(const auto tree, yaml::parse(issued.yaml));
+  print_secret(arguments.json() ? json::print(tree) + "\n" : issued.yaml);
   return {};
 }
 

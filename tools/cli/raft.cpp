@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
@@ -43,11 +44,11 @@ Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& re
 // On the node's own machine, this works without the API.
 std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::string& node) {
   auto link = cluster.link(node);
-  auto item = link.ok() ? (*link)->ask(PeerFrame::raft_status, {},
-                                       std::chrono::milliseconds(answer_timeout_ms))
-                        : Result<Bytes>(link.status());
+  auto item = link.ok() ? cluster::ask_node(**link, cluster::GetRaftDocument{},
+                                            std::chrono::milliseconds(answer_timeout_ms))
+                        : Result<std::string>(link.status());
   if (!item.ok()) return {{node, "", item.status().message()}};
-  return {{node, std::string(item->view()), ""}};
+  return {{node, *item, ""}};
 }
 
 const json::Value& child_of(const json::Value& parent, std::string_view key) {
@@ -97,7 +98,7 @@ Status run_raft_remove(const Arguments& arguments) {
   const auto& name = arguments.words()[1];
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
   SHOAL_TRY(
-      link->ask(PeerFrame::remove_member, Bytes::copy(name), membership_write_timeout).status());
+      cluster::ask_node(*link, cluster::RemoveMember{name}, membership_write_timeout).status());
   print(name + " is no longer a member; `kubectl delete node " + name + "` ends its pods\n");
   return {};
 }

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <thread>
 
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/admin/requests.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/cli/raft_skip.hpp"
@@ -34,9 +34,9 @@ Status run_raft_skip(const Arguments& arguments) {
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
   const auto until = std::chrono::steady_clock::now() + timeout;
   while (true) {
-    auto answer = link->ask(PeerFrame::skip, cluster::encode_skip(index), skip_link_timeout);
+    auto answer = cluster::ask_node(*link, cluster::SkipEntry{index}, skip_link_timeout);
     const bool again = answer.ok() || answer.status().code() == Code::unavailable;
-    if (answer.ok() && answer->empty()) break;
+    if (answer.ok() && *answer) break;
     if (!again) return answer.status();
     if (std::chrono::steady_clock::now() > until)
       return answer.ok() ? Status(Code::unavailable, "the entry is not skipped yet: ask again")

@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
@@ -47,7 +48,7 @@ std::string rotation_text(const json::Value& status) {
 }
 
 Result<json::Value> ask_rotation(ClientLink& link, const std::string& step) {
-  const auto answer = link.ask(PeerFrame::rotate, Bytes::copy(step), rotate_step_timeout);
+  const auto answer = cluster::ask_node(link, cluster::RotateKeys{step}, rotate_step_timeout);
   if (answer.ok()) return json::parse(answer->view());
   const Code code = answer.status().code();
   if (code != Code::timeout && code != Code::unavailable) return answer.status();

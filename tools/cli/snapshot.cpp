@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
 #include "actors/net/tls/pem_file.hpp"
@@ -148,8 +149,8 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
     return summary;
   }
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
-  const auto status = link->ask(PeerFrame::raft_status, {}, leader_question_timeout);
-  if (status.ok() && !view_raft({{"", std::string(status->view()), ""}}).led)
+  const auto status = cluster::ask_node(*link, cluster::GetRaftDocument{}, leader_question_timeout);
+  if (status.ok() && !view_raft({{"", *status, ""}}).led)
     say("warning: the node reaches no leader, so the backup may lack the newest writes");
   return cluster::save_live_snapshot(*link, now, file);
 }

@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/join_token.hpp"
-#include "schema/base/json/parse.hpp"
+#include "schema/model/values/time.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
 
@@ -12,52 +13,56 @@ namespace {
 
 constexpr Duration token_timeout = std::chrono::seconds(15);
 
-Result<std::string> ask_tokens(const Arguments& arguments, const std::string& request) {
+template <class Request>
+Result<AnswerTo<Request>> ask_tokens(const Arguments& arguments, Request request) {
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
-  SHOAL_ASSIGN(const auto answer,
-               link->ask(PeerFrame::join_tokens, Bytes::copy(request), token_timeout));
-  return std::string(answer.view());
+  return cluster::ask_node(*link, std::move(request), token_timeout);
 }
 
-std::string_view token_field(const json::Value& token, std::string_view name) {
-  const json::Value* value = token.find(name);
-  return value ? value->text_or_empty() : "";
+std::string expiry_of(const cluster::ListedToken& token) {
+  return api::Time::from_unix_ns(to_unix_ns(token.expires)).to_string();
+}
+
+std::string token_members(const cluster::ListedToken& token) {
+  return fmt::format(R"("id":{},"role":"{}","expires":"{}")", local::json_quoted(token.id),
+                     cluster::join_role_name(token.role), expiry_of(token));
 }
 
 Status run_token_create(const Arguments& arguments) {
   const std::string role = arguments.get("role");
-  if (!cluster::parse_join_role(role))
-    return {Code::bad_request, "--role is node, edge or witness, not '" + role + "'"};
+  const auto parsed = cluster::parse_join_role(role);
+  if (!parsed) return {Code::bad_request, "--role is node, edge or witness, not '" + role + "'"};
   SHOAL_ASSIGN(const int64_t seconds, arguments.seconds("ttl"));
-  SHOAL_ASSIGN(const auto answer,
-               ask_tokens(arguments, fmt::format("create {} {}", role, seconds)));
-  SHOAL_ASSIGN(const auto token, json::parse(answer));
-  print_secret(fmt::format("{}\n", arguments.json() ? answer : token_field(token, "token")));
-  if (!arguments.json())
-    say(fmt::format(
-        "token {} is valid until {}. On the new machine, save it in a private FILE and run:\n"
-        "  shoald{} --join {} --token-file FILE --advertise ITS-ADDRESS",
-        token_field(token, "id"), token_field(token, "expires"), role == "node" ? "" : " --" + role,
-        token_field(token, "join")));
+  SHOAL_ASSIGN(const auto made, ask_tokens(arguments, cluster::CreateToken{*parsed, seconds}));
+  if (arguments.json()) {
+    print_secret(fmt::format("{{\"token\":{},{},\"join\":{}}}\n", local::json_quoted(made.token),
+                             token_members(made.listed), local::json_quoted(made.join)));
+    return {};
+  }
+  print_secret(made.token + "\n");
+  say(fmt::format(
+      "token {} is valid until {}. On the new machine, save it in a private FILE and run:\n"
+      "  shoald{} --join {} --token-file FILE --advertise ITS-ADDRESS",
+      made.listed.id, expiry_of(made.listed), role == "node" ? "" : " --" + role, made.join));
   return {};
 }
 
 Status run_token_list(const Arguments& arguments) {
-  SHOAL_ASSIGN(const auto answer, ask_tokens(arguments, "list"));
-  SHOAL_ASSIGN(const auto tokens, json::parse(answer));
-  if (!tokens.is_array()) return {Code::internal, "the answer is not a list of tokens"};
-  std::string table = fmt::format("{:<10} {:<8} {}\n", "ID", "ROLE", "EXPIRES");
-  for (const auto& token : tokens.elements())
-    table += fmt::format("{:<10} {:<8} {}\n", token_field(token, "id"), token_field(token, "role"),
-                         token_field(token, "expires"));
-  print(arguments.json() ? answer + "\n" : table);
+  SHOAL_ASSIGN(const auto tokens, ask_tokens(arguments, cluster::ListTokens{}));
+  std::string table = fmt::format("{:<10} {:<8} {}\n", "ID", "ROLE", "EXPIRES"), objects;
+  for (const auto& token : tokens) {
+    table += fmt::format("{:<10} {:<8} {}\n", token.id, cluster::join_role_name(token.role),
+                         expiry_of(token));
+    objects += (objects.empty() ? "{" : ",{") + token_members(token) + "}";
+  }
+  print(arguments.json() ? "[" + objects + "]\n" : table);
   return {};
 }
 
 Status run_token_revoke(const Arguments& arguments, const std::string& id_or_token) {
   const auto token = cluster::parse_token(id_or_token);
   const std::string id = token.ok() ? token->id : id_or_token;
-  SHOAL_TRY(ask_tokens(arguments, "revoke " + id));
+  SHOAL_TRY(ask_tokens(arguments, cluster::RevokeToken{id}));
   print(arguments.json() ? fmt::format("{{\"revoked\":{}}}\n", local::json_quoted(id))
                          : fmt::format("token {} is revoked\n", id));
   return {};

@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -19,17 +19,13 @@ constexpr int reconciles_max = 50;  // polls while the level rises
 // Proposes a transaction through the proposer of the connected node.
 Result<store::Outcome> propose(ClientLink& link, log::Transaction transaction) {
   transaction.user = "system:admin";
-  transaction.origin = {"client/upgrade", 1};  // a placeholder; the node's proposer sets its own
-  transaction.sequence = {1};
-  SHOAL_ASSIGN(auto bytes, log::encode(transaction));
-  SHOAL_ASSIGN(const auto answer,
-               link.ask(PeerFrame::propose, std::move(bytes), level_write_timeout));
-  return cluster::decode_outcome(answer);
+  return cluster::ask_node(link, replica::Propose{std::move(transaction)}, level_write_timeout);
 }
 
 Result<UpgradeView> ask_node(ClientLink& link) {
-  SHOAL_ASSIGN(const auto item, link.ask(PeerFrame::raft_status, {}, upgrade_link_timeout));
-  return view_upgrade({{"this node", std::string(item.view()), ""}});
+  SHOAL_ASSIGN(const auto item,
+               cluster::ask_node(link, cluster::GetRaftDocument{}, upgrade_link_timeout));
+  return view_upgrade({{"this node", item, ""}});
 }
 
 Status show(const Arguments& arguments, const UpgradeView& view) {

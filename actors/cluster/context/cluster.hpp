@@ -31,10 +31,10 @@
 #include "actors/cluster/rules/roles.hpp"
 #include "actors/cluster/rules/state_hashes.hpp"
 #include "actors/runtime/supervision/tree.hpp"
+#include "actors/usage/usage.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/base/link.hpp"
-#include "schema/base/peer_frame.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/proposer_actor.hpp"
@@ -78,8 +78,8 @@ struct ClusterSetup {
   std::function<std::vector<ActorView>()> tree;
   std::function<Status(const std::string& path)> kill;
   // Answers a question about the resources that this node's pods use (actors/usage/usage.hpp).
-  std::function<void(const Bytes& question, Reply<Bytes>)> usage = [](const Bytes&,
-                                                                      Reply<Bytes> reply) {
+  std::function<void(const usage::Namespaces&, Reply<usage::Samples>)> usage = [](const auto&,
+                                                                                  auto reply) {
     reply.answer(Status(Code::unavailable, "this node runs no pods"));
   };
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
@@ -98,8 +98,8 @@ struct ClusterSetup {
   std::function<std::string()> data_key;
   // Replies when this node has applied everything that was committed at the time of the call.
   std::function<void(Reply<Done>)> catch_up = [](Reply<Done> reply) { reply.answer(Done{}); };
-  // Answers PeerFrame::kubeconfig. Not set on a witness.
-  std::function<Result<std::string>(std::string_view request)> kubeconfig;
+  // Answers IssueKubeconfig (schema/messages/admin.capnp). Not set on a witness.
+  std::function<Result<std::string>(int64_t seconds, const std::string& server)> kubeconfig;
   // Kills this process soon, so that an answer can still be sent. Not set on a witness.
   std::function<void()> kill_process;
   // Number of entries between two state hashes that are compared.
@@ -158,9 +158,9 @@ class Cluster {
 
   // Creates a join token that is valid for `life`. The text is a secret.
   virtual void make_join_token(Duration life, Reply<std::string> reply) = 0;
-  // Answers a request of the shoal command that came through the API (rules/admin_requests.hpp).
+  // Answers a request of the shoal command that came through the API (admin/requests.hpp).
   // The caller must have checked that `user` is an administrator.
-  virtual void administer(const std::string& user, PeerFrame type, Bytes payload,
+  virtual void administer(const std::string& user, std::string_view name, Bytes payload,
                           Reply<Bytes> reply) = 0;
   // Removes a member permanently: first its record, then its place in the Raft group. The others
   // remove a voter with a joint configuration change.
@@ -173,8 +173,8 @@ class Cluster {
   // list of peers.
   virtual void list_peers(Reply<std::string> reply) = 0;
   virtual void list_actors(Reply<std::string> reply) = 0;
-  // Returns the answers of ClusterSetup::usage on this node and on all that answer within a second.
-  virtual void ask_usage(const Bytes& question, Reply<std::vector<Bytes>> reply) = 0;
+  // Merges the answers of ClusterSetup::usage on this node and on all that answer within a second.
+  virtual void ask_usage(const usage::Namespaces& namespaces, Reply<usage::Samples> reply) = 0;
   // The state of Raft on every node that answers, and on this node alone.
   virtual void list_raft(Reply<std::string> reply) = 0;
   virtual void raft_status(Reply<std::string> reply) = 0;

@@ -1,8 +1,9 @@
 #include "actors/cluster/context/cluster_context.hpp"
 
-#include "actors/cluster/rules/edge_messages.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/cluster/rules/senders.hpp"
+#include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
 
 namespace shoal::cluster {
@@ -65,25 +66,22 @@ void ClusterContext::refresh() {
 }
 
 void ClusterContext::send_members(const Member& to) const {
-  if (!role_allows(setup.self, PeerFrame::members) || to.name == name() || !is_up(to.name)) return;
+  if (!role_allows(setup.self, MemberList{}) || to.name == name() || !is_up(to.name)) return;
   const auto state = snapshot();
   if (!unreadable_members(state).empty()) return;  // the receiver would forget them
-  (void)send(to.name, PeerFrame::members,
-             encode(MemberList{members_of(state), state.revision(), state.feature_level()}),
-             // If this fails, it is sent again after a reconnect or the next change.
-             LinkClass::bulk);
+  // If this fails, it is sent again after a reconnect or the next change.
+  (void)send(to.name, MemberList{members_of(state), state.revision(), state.feature_level()});
 }
 
-void ClusterContext::receive_members(const Bytes& payload) {
-  auto reported = decode_member_list(payload);
-  if (!reported.ok() || !reported->all.contains(name())) return;
-  if (witness() && setup.on_feature_level && reported->feature_level)
-    setup.on_feature_level(reported->feature_level);
-  if (!witness() && reported->as_of <= snapshot().revision()) return;
+void ClusterContext::receive_members(MemberList reported) {
+  if (!reported.all.contains(name())) return;
+  if (witness() && setup.on_feature_level && reported.feature_level)
+    setup.on_feature_level(reported.feature_level);
+  if (!witness() && reported.as_of <= snapshot().revision()) return;
   std::lock_guard lock(heard_mutex_);
-  if (reported->as_of <= heard_) return;
-  heard_ = reported->as_of;
-  follow(std::move(reported->all));
+  if (reported.as_of <= heard_) return;
+  heard_ = reported.as_of;
+  follow(std::move(reported.all));
 }
 
 void ClusterContext::send_addresses(const NodeName& to) const {
@@ -101,15 +99,12 @@ void ClusterContext::send_addresses(const NodeName& to) const {
       if (of != to) add(of, at);
   }
   add(name(), setup.self.address());
-  (void)send(to, PeerFrame::addresses, encode(reported),
-             LinkClass::control);  // again when it is up
+  (void)send(to, Addresses{std::move(reported)});  // again when it is up
 }
 
-void ClusterContext::receive_addresses(const NodeName& from, const Bytes& payload) {
-  const auto reported = decode_members(payload);
-  if (!reported.ok()) return;
+void ClusterContext::receive_addresses(const NodeName& from, const Members& reported) {
   bool news = false;
-  for (const auto& [of, place] : *reported) {
+  for (const auto& [of, place] : reported) {
     const auto member = directory.find(of);
     if (!member || of == name() || place.port == 0 || !has_link_to(*member)) continue;
     const bool moved = place.address() != member->address();
@@ -135,13 +130,11 @@ void ClusterContext::send_disk_report(const NodeName& to) const {
   const auto own = reported.find(name());
   if (to == name() || own == reported.end()) return;
   // If this fails, it is sent again after a reconnect.
-  (void)send(to, PeerFrame::disk, encode(own->second), LinkClass::control);
+  (void)send(to, own->second);
 }
 
-void ClusterContext::receive_disk_report(const NodeName& from, const Bytes& payload) {
-  auto report = decode_disk_report(payload);
-  if (report.ok() && directory.find(from) && disks.note(from, *report) && notify_actors)
-    notify_actors();
+void ClusterContext::receive_disk_report(const NodeName& from, const DiskReport& report) {
+  if (disks.note(from, report) && notify_actors) notify_actors();
 }
 
 void ClusterContext::follow(Members now) {
@@ -166,12 +159,11 @@ void ClusterContext::follow(Members now) {
 
 void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
   if (edge() || !peer_observations.note(name(), peer, health, since)) return;
-  const Bytes observation = encode(Observation{peer, health});
+  const PeerMail observation = Observation{peer, health};
   const auto members = directory.members();
   // The peer is told too. If it becomes leader, it must know since when this node hears a majority.
   for (const auto& [other, member] : *members)
-    if (other != name() && !member.edge)
-      (void)send(other, PeerFrame::observation, observation, LinkClass::control);
+    if (other != name() && !member.edge) (void)send(other, observation);
   if (notify_actors) notify_actors();
 }
 
@@ -207,31 +199,37 @@ std::set<NodeName> ClusterContext::linked_replicas() const {
   return linked;
 }
 
-Sent ClusterContext::send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const {
-  Frame frame;
-  frame.type = static_cast<uint32_t>(type);
-  frame.payload = std::move(payload);
-  std::shared_lock lock(links_mutex_);
-  return links_ ? links_->send(to, std::move(frame), lane) : Sent::refused_down;
+Frame frame_for(const PeerMail& message) {
+  return {.target = std::string(peers_target), .payload = to_remote(message).bytes};
 }
 
-void ClusterContext::request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane,
-                             Duration deadline, std::function<void(Result<Frame>)> done) const {
-  const auto members = directory.members();
-  NodeName next = to;
-  if (auto found = members->find(to); found != members->end() && !has_link_to(found->second)) {
-    next = choose_upstream(*members, setup.self, linked_replicas());
-    if (next.empty()) return done(Status(Code::unavailable, "this node reaches no replica"));
-    payload = encode(Relayed{to, std::exchange(type, PeerFrame::relay), lane, payload});
-  }
-  Frame frame;
-  frame.type = static_cast<uint32_t>(type);
-  frame.payload = std::move(payload);
+Sent ClusterContext::send(const NodeName& to, const PeerMail& message) const {
+  Frame frame = frame_for(message);
+  std::shared_lock lock(links_mutex_);
+  return links_ ? links_->send(to, std::move(frame), lane_of(message)) : Sent::refused_down;
+}
+
+void ClusterContext::request(const NodeName& to, const PeerMail& message, Duration deadline) const {
+  RemoteMessage remote = to_remote(message);
+  const auto done = [reply = remote.reply](Result<Frame> answer) {
+    reply.answer(answer.ok() ? Result<Bytes>(std::move(answer->payload)) : answer.status());
+  };
+  Frame frame{.target = std::string(peers_target), .payload = std::move(remote.bytes)};
   {
     std::shared_lock lock(links_mutex_);
-    if (links_) return links_->request(next, std::move(frame), lane, deadline, std::move(done));
+    if (links_) return links_->request(to, std::move(frame), lane_of(message), deadline, done);
   }
   done(Status(Code::unavailable, "this node is stopping"));
+}
+
+void ClusterContext::inspect(const NodeName& to, Inspection inspection, Duration deadline) const {
+  const auto members = directory.members();
+  if (auto found = members->find(to); found == members->end() || has_link_to(found->second))
+    return request(to, std::move(inspection), deadline);
+  const NodeName next = choose_upstream(*members, setup.self, linked_replicas());
+  if (!next.empty()) return request(next, Relay{to, std::move(inspection)}, deadline);
+  const Status alone(Code::unavailable, "this node reaches no replica");
+  std::visit([&](const auto& asked) { asked.reply.answer(alone); }, inspection);
 }
 
 void ClusterContext::ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request,
@@ -250,14 +248,14 @@ void ClusterContext::respond(const NodeName& to, const Frame& request, Result<By
   if (links_) links_->respond(to, request, std::move(answer), lane);
 }
 
-void ClusterContext::refuse(const NodeName& from, const Frame& frame) {
-  const Status why(Code::forbidden, "the role of " + from + " does not allow messages of type " +
-                                        std::to_string(frame.type));
-  if (frame.kind == FrameKind::request) respond(from, frame, why, LinkClass::control);
+Status ClusterContext::refuse(const NodeName& from, std::string_view message) {
+  const Status why(Code::forbidden,
+                   "the role of " + from + " does not allow the message " + std::string(message));
   std::unique_lock lock(refused_mutex_);
-  if (!refused_.emplace(from, frame.type).second) return;
+  const bool first = refused_.emplace(from, message).second;
   lock.unlock();
-  log_warning("message_refused", {{"peer", from}, {"reason", why.message()}});
+  if (first) log_warning("message_refused", {{"peer", from}, {"reason", why.message()}});
+  return why;
 }
 
 void ClusterContext::propose(log::Transaction transaction, Duration timeout,

@@ -14,9 +14,8 @@
 #include "actors/cluster/context/hash_exchange.hpp"
 #include "actors/cluster/context/live_snapshot.hpp"
 #include "actors/cluster/context/peer_observations.hpp"
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/net/link/links.hpp"
-#include "schema/base/peer_frame.hpp"
 
 namespace shoal::cluster {
 
@@ -55,13 +54,13 @@ struct ClusterContext {
   void open(std::unique_ptr<Links> links);
   std::unique_ptr<Links> close();
   bool is_up(const NodeName& node, LinkClass lane = LinkClass::control) const;
-  // Edge nodes have no links to each other. request() reaches them through a replica.
+  // Edge nodes have no links to each other. inspect() reaches them through a replica.
   bool has_link_to(const Member& member) const { return !edge() || !member.edge; }
   std::set<NodeName> linked_replicas() const;  // those whose connections are both up
   void respond(const NodeName& to, const Frame& request, Result<Bytes> answer,
                LinkClass lane) const;
-  // Drops a frame that its sender may not send, and answers it with `forbidden` if it is a request.
-  void refuse(const NodeName& from, const Frame& frame);
+  // Logs a message that its sender may not send, and returns the error for the sender.
+  Status refuse(const NodeName& from, std::string_view message);
   void beats_began() const;  // call this when LinkCallbacks::beat has something to send
   // Records what this node observes about a peer, and informs all others if it has changed.
   void see(const NodeName& peer, PeerHealth health, MonoTime since);
@@ -74,17 +73,20 @@ struct ClusterContext {
   // a witness has no state, and a replica that was disconnected may not know the current leader. A
   // node uses the newest list it has received until its own state is as new.
   void send_members(const Member& to) const;
-  void receive_members(const Bytes& payload);
+  void receive_members(MemberList reported);
   // Members that have moved are found again without a leader: each tells its neighbours where it
   // listens, and which of its other neighbours have moved.
   void send_addresses(const NodeName& to) const;
-  void receive_addresses(const NodeName& from, const Bytes& payload);
+  void receive_addresses(const NodeName& from, const Members& reported);
   // Send and receive reports about free disk space.
   void send_disk_report(const NodeName& to) const;
-  void receive_disk_report(const NodeName& from, const Bytes& payload);
-  Sent send(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane) const;
-  void request(const NodeName& to, PeerFrame type, Bytes payload, LinkClass lane, Duration deadline,
-               std::function<void(Result<Frame>)> done) const;
+  void receive_disk_report(const NodeName& from, const DiskReport& report);
+  // Sends a message without a reply.
+  Sent send(const NodeName& to, const PeerMail& message) const;
+  // Sends a message whose reply gets the answer, on any thread. It gets `unavailable` as soon as
+  // the link is lost, and `timeout` after `deadline`.
+  void request(const NodeName& to, const PeerMail& message, Duration deadline) const;
+  void inspect(const NodeName& to, Inspection inspection, Duration deadline) const;
   // Like Links::join(): for a node that may not know this one.
   void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
                     std::function<void(Result<Bytes>)> done) const;
@@ -105,7 +107,7 @@ struct ClusterContext {
   // Members that say that they listen elsewhere than replicated state has it.
   std::map<NodeName, PeerAddress> moved_;
   std::mutex refused_mutex_;
-  std::set<std::pair<NodeName, uint32_t>> refused_;  // senders and frame types that were logged
+  std::set<std::pair<NodeName, std::string>> refused_;  // senders and messages that were logged
   mutable std::shared_mutex links_mutex_;
   std::unique_ptr<Links> links_;
 };
@@ -114,6 +116,8 @@ using ClusterContextPtr = std::shared_ptr<ClusterContext>;
 inline constexpr Duration write_timeout = std::chrono::seconds(5);
 inline constexpr Duration status_deadline =
     std::chrono::seconds(1);  // for an answer of the local RaftActor
+
+Frame frame_for(const PeerMail& message);  // for a message without a reply
 
 inline Status no_replica_here() {
   return {Code::unavailable, "this is an edge node; ask a node with a replica"};

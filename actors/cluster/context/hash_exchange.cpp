@@ -2,6 +2,7 @@
 
 #include "actors/cluster/context/cluster_context.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/store/effect_hash.hpp"
 
 namespace shoal::cluster {
 
@@ -29,27 +30,25 @@ void HashExchange::applied(const ClusterContext& cluster, StateHash hash) {
     for (const auto& [member, hashes] : reported_)
       if (member != cluster.setup.self.id) count(hashes, hash);
   }
-  const Bytes reported = encode(std::deque<StateHash>{hash});
+  const PeerMail reported = ReportedHashes{store::state_hash_form, {hash}};
   const auto members = cluster.directory.members();
   for (const auto& [name, member] : *members)
-    if (name != cluster.name() && !member.witness)
-      (void)cluster.send(name, PeerFrame::state_hashes, reported, LinkClass::control);
+    if (name != cluster.name() && !member.witness) (void)cluster.send(name, reported);
   judge(cluster);
 }
 
 void HashExchange::send_own(const ClusterContext& cluster, const NodeName& to) const {
   const auto hashes = own(cluster);
-  if (!hashes.empty())
-    (void)cluster.send(to, PeerFrame::state_hashes, encode(hashes), LinkClass::control);
+  if (!hashes.empty()) (void)cluster.send(to, ReportedHashes{store::state_hash_form, hashes});
 }
 
-void HashExchange::hear(const ClusterContext& cluster, MemberId from, const Bytes& payload) {
-  const auto hashes = decode_state_hashes(payload);
-  if (!hashes.ok()) return;
+void HashExchange::hear(const ClusterContext& cluster, MemberId from,
+                        const ReportedHashes& hashes) {
+  if (hashes.form != store::state_hash_form) return;
   {
     std::lock_guard lock(mutex_);
     const auto& own = reported_[cluster.setup.self.id];
-    for (const auto& hash : *hashes) {
+    for (const auto& hash : hashes.all) {
       remember(reported_, from, hash);
       count(own, hash);
     }

@@ -5,8 +5,7 @@
 #include <atomic>
 #include <mutex>
 
-#include "actors/cluster/rules/state_hashes.hpp"
-#include "schema/base/bytes.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::cluster {
@@ -19,7 +18,7 @@ class HashExchange {
 
   // Called after each applied entry, on the executor that applies entries.
   void applied(const ClusterContext& cluster, StateHash hash);
-  void hear(const ClusterContext& cluster, MemberId from, const Bytes& payload);
+  void hear(const ClusterContext& cluster, MemberId from, const ReportedHashes& hashes);
   // Sends this replica's hashes to a node that has just connected and may have missed them.
   void send_own(const ClusterContext& cluster, const NodeName& to) const;
 

@@ -1,5 +1,6 @@
 #include "actors/cluster/context/live_snapshot.hpp"
 
+#include "actors/cluster/admin/admin.capnp.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 
 namespace shoal::cluster {
@@ -13,8 +14,8 @@ Bytes current_secrets(const ClusterContext& cluster) {
 }
 
 // Runs on the thread that reads snapshots.
-Result<Bytes> read_part(ClusterContext& cluster, const NodeName& client, uint64_t id,
-                        uint64_t number) {
+Result<SnapshotPart> read_part(ClusterContext& cluster, const NodeName& client, uint64_t id,
+                               uint64_t number) {
   auto source = cluster.exports.find(id, client, cluster.setup.clock->mono());
   if (!source)
     return Status(Code::gone, "the snapshot was closed because it was not read in time; try again");
@@ -23,10 +24,11 @@ Result<Bytes> read_part(ClusterContext& cluster, const NodeName& client, uint64_
   if (!part.ok()) return part.status();
   const auto& head = source->head();
   const Bytes secrets = part->empty() ? current_secrets(cluster) : Bytes();
-  return encode(SnapshotPart{id, head.applied, head.term, std::move(*part), secrets});
+  return SnapshotPart{id, head.applied, head.term, std::move(*part), secrets};
 }
 
-void begin(const ClusterContextPtr& cluster, const NodeName& client, const Reply<Bytes>& reply) {
+void begin(const ClusterContextPtr& cluster, const NodeName& client,
+           const Reply<SnapshotPart>& reply) {
   auto id = cluster->exports.reserve(client, cluster->setup.clock->mono());
   if (!id.ok()) return reply.answer(id.status());
   cluster->setup.disk->export_snapshot(
@@ -44,7 +46,7 @@ void begin(const ClusterContextPtr& cluster, const NodeName& client, const Reply
 // A backup contains the writes that other nodes have acknowledged. If the node cannot catch up, its
 // state may still be the newest that is left.
 void begin_when_current(const ClusterContextPtr& cluster, const NodeName& client,
-                        const Reply<Bytes>& reply) {
+                        const Reply<SnapshotPart>& reply) {
   if (cluster->setup.leadership->leader() == MemberId{} || cluster->setup.disk->held_at())
     return begin(cluster, client, reply);
   cluster->setup.catch_up(Reply<Done>([=](const Result<Done>&) { begin(cluster, client, reply); }));
@@ -94,16 +96,15 @@ void LiveExports::expire(MonoTime now) {
   count_ = open_.size();
 }
 
-void read_snapshot(const ClusterContextPtr& cluster, const NodeName& client, const Bytes& request,
-                   Reply<Bytes> reply) {
+void read_snapshot(const ClusterContextPtr& cluster, const NodeName& client,
+                   const ReadSnapshot& request) {
+  const auto& reply = request.reply;
   if (cluster->witness())
     return reply.answer(Status(Code::conflict, "a witness has no state; ask another node"));
   if (cluster->edge()) return reply.answer(no_replica_here());
-  auto ask = decode_snapshot_request(request);
-  if (!ask.ok()) return reply.answer(ask.status());
-  if (!ask->export_id) return begin_when_current(cluster, client, reply);
-  cluster->read_later([cluster, client, reply, ask = *ask] {
-    reply.answer(read_part(*cluster, client, ask.export_id, ask.number));
+  if (!request.export_id) return begin_when_current(cluster, client, reply);
+  cluster->read_later([cluster, client, request] {
+    request.reply.answer(read_part(*cluster, client, request.export_id, request.number));
   });
 }
 

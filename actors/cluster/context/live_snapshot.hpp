@@ -19,6 +19,7 @@
 namespace shoal::cluster {
 
 struct ClusterContext;
+struct ReadSnapshot;
 
 inline constexpr size_t live_exports_max = 4;
 inline constexpr Duration live_export_idle_max = std::chrono::minutes(1);
@@ -50,8 +51,8 @@ class LiveExports {
   uint64_t last_ = 0;
 };
 
-// Answers PeerFrame::snapshot_read. Does not block; the parts are read on another thread.
+// Does not block; the parts are read on another thread.
 void read_snapshot(const std::shared_ptr<ClusterContext>& cluster, const NodeName& client,
-                   const Bytes& request, Reply<Bytes> reply);
+                   const ReadSnapshot& request);
 
 }  // namespace shoal::cluster

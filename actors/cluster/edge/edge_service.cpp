@@ -32,6 +32,10 @@ ChangesAnswer changes_after(const ClusterContext& cluster, LogIndex applied,
   return answer;
 }
 
+Status no_replica() {
+  return {Code::unavailable, "this node has no replica"};
+}
+
 }  // namespace
 
 EdgeService::EdgeService(ClusterContextPtr cluster) : cluster_(std::move(cluster)) {
@@ -39,26 +43,13 @@ EdgeService::EdgeService(ClusterContextPtr cluster) : cluster_(std::move(cluster
   position_.term = cluster_->setup.disk->log().term(position_.applied).value_or(Term{});
 }
 
-void EdgeService::take(const NodeName& from, Frame frame) {
-  if (frame.kind != FrameKind::request || !cluster_->directory.find(from)) return;
-  frame.credit = {};  // the answer may take long
-  const auto type = peer_frame(frame.type);
-  if (!cluster_->setup.self.has_replica())
-    return cluster_->respond(from, frame, Status(Code::unavailable, "this node has no replica"),
-                             type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control);
-  if (type == PeerFrame::changes) take_changes(from, frame);
-  if (type == PeerFrame::read_index) take_read_index(from, frame);
-  if (type == PeerFrame::relay) take_relay(from, frame);
-}
-
-void EdgeService::take_changes(const NodeName& from, const Frame& frame) {
-  const auto request = decode_changes_request(frame.payload);
-  if (!request.ok()) return cluster_->respond(from, frame, request.status(), LinkClass::bulk);
-  {
-    std::lock_guard lock(mutex_);
-    if (!has_news(*request)) return void(waiting_[from] = {frame, *request});
-  }
-  answer(from, {frame, *request});
+void EdgeService::take(const NodeName& from, ChangesRequest request) {
+  if (!cluster_->setup.self.has_replica()) return request.reply.answer(no_replica());
+  std::unique_lock lock(mutex_);
+  // The swap keeps an earlier request until the lock is released, because its reply then sends.
+  if (!has_news(request)) return std::swap(waiting_[from], request);
+  lock.unlock();
+  answer(request);
 }
 
 bool EdgeService::has_news(const ChangesRequest& request) const {
@@ -77,51 +68,43 @@ void EdgeService::advance(store::SnapshotHead position) {
 }
 
 void EdgeService::wake() {
-  std::vector<std::pair<NodeName, Waiting>> due;
+  std::vector<std::pair<NodeName, ChangesRequest>> due;
   {
     std::lock_guard lock(mutex_);
     for (const auto& each : waiting_)
-      if (has_news(each.second.request)) due.emplace_back(each);
+      if (has_news(each.second)) due.emplace_back(each);
     for (const auto& each : due) waiting_.erase(each.first);
   }
-  for (const auto& [to, waiting] : due) answer(to, waiting);
+  for (const auto& [to, request] : due) answer(request);
 }
 
 void EdgeService::forget(const NodeName& member) {
-  std::lock_guard lock(mutex_);
-  waiting_.erase(member);
+  std::unique_lock lock(mutex_);
+  const auto dropped = waiting_.extract(member);
+  lock.unlock();  // before the reply is destroyed
 }
 
-void EdgeService::answer(const NodeName& to, const Waiting& waiting) {
+void EdgeService::answer(const ChangesRequest& request) {
   std::unique_lock lock(mutex_);
   const auto position = position_;
   lock.unlock();
-  auto send = [cluster = cluster_, to, waiting, position] {
-    const auto changes = changes_after(*cluster, waiting.request.applied, position);
-    cluster->respond(to, waiting.frame, encode(changes), LinkClass::bulk);
+  auto send = [cluster = cluster_, request, position] {
+    request.reply.answer(changes_after(*cluster, request.applied, position));
   };
-  if (position.applied.value <= waiting.request.applied.value + entries_in_memory) return send();
+  if (position.applied.value <= request.applied.value + entries_in_memory) return send();
   cluster_->read_later(send);
 }
 
-void EdgeService::take_read_index(const NodeName& from, const Frame& frame) {
-  auto send = [cluster = cluster_, from, frame](const Result<LogIndex>& index) {
-    auto answer = index.ok() ? Result<Bytes>(encode_read_index(*index)) : index.status();
-    cluster->respond(from, frame, std::move(answer), LinkClass::control);
-  };
+void EdgeService::take(const ForwardedRead& read) {
+  if (!cluster_->setup.self.has_replica()) return read.reply.answer(no_replica());
   // If this fails, the reply is destroyed and reports the error.
-  (void)cluster_->setup.raft.send(replica::ReadIndex{Reply<LogIndex>(send)});
+  (void)cluster_->setup.raft.send(replica::ReadIndex{read.reply});
 }
 
-void EdgeService::take_relay(const NodeName& from, const Frame& frame) {
-  const auto relayed = decode_relayed(frame.payload);
-  if (!relayed.ok()) return cluster_->respond(from, frame, relayed.status(), LinkClass::control);
-  cluster_->request(
-      relayed->to, relayed->type, relayed->payload, relayed->lane, view_deadline,
-      [cluster = cluster_, from, frame, lane = relayed->lane](const Result<Frame>& answer) {
-        auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
-        cluster->respond(from, frame, std::move(bytes), lane);
-      });
+void EdgeService::take(Relay relay) {
+  if (cluster_->setup.self.has_replica())
+    return cluster_->inspect(relay.to, std::move(relay.inspection), view_deadline);
+  std::visit([](const auto& asked) { asked.reply.answer(no_replica()); }, relay.inspection);
 }
 
 }  // namespace shoal::cluster

@@ -4,7 +4,7 @@
 // keeps at most one waiting request for each member. Thread safe. For this folder only.
 
 #include "actors/cluster/context/cluster_context.hpp"
-#include "actors/cluster/rules/edge_messages.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 
 namespace shoal::cluster {
 
@@ -15,8 +15,9 @@ class EdgeService {
  public:
   explicit EdgeService(ClusterContextPtr cluster);
 
-  // Handles PeerFrame::changes, read_index and relay.
-  void take(const NodeName& from, Frame frame);
+  void take(const NodeName& from, ChangesRequest request);
+  void take(const ForwardedRead& read);
+  void take(Relay relay);
   // Call this after an entry was applied or a snapshot was installed.
   void advance(store::SnapshotHead position);
   // Answers waiting requests. Call this when the leader has changed.
@@ -25,20 +26,13 @@ class EdgeService {
   void forget(const NodeName& member);
 
  private:
-  struct Waiting {
-    Frame frame;
-    ChangesRequest request;
-  };
-  void take_changes(const NodeName& from, const Frame& frame);
-  void take_read_index(const NodeName& from, const Frame& frame);
-  void take_relay(const NodeName& from, const Frame& frame);
   bool has_news(const ChangesRequest& request) const;  // requires mutex_
-  void answer(const NodeName& to, const Waiting& waiting);
+  void answer(const ChangesRequest& request);
 
   ClusterContextPtr cluster_;
   std::mutex mutex_;
   store::SnapshotHead position_;  // the last applied entry
-  std::map<NodeName, Waiting> waiting_;
+  std::map<NodeName, ChangesRequest> waiting_;
 };
 
 }  // namespace shoal::cluster

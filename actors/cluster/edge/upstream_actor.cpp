@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "schema/actor/remote.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -31,15 +31,13 @@ Status UpstreamActor::start() {
 }
 
 // `then` runs in this incarnation of the actor.
-void UpstreamActor::ask(const NodeName& to, PeerFrame type, Bytes payload, Duration deadline,
-                        std::function<void(Result<Bytes>)> then) {
-  const auto lane = type == PeerFrame::changes ? LinkClass::bulk : LinkClass::control;
-  cluster_->request(
-      to, type, std::move(payload), lane, deadline,
-      [back = context().reentry(), then = std::move(then)](const Result<Frame>& answer) {
-        auto bytes = answer.ok() ? Result<Bytes>(answer->payload) : answer.status();
-        back.post([then, bytes = std::move(bytes)] { then(bytes); }, "answer");
-      });
+template <class Request, class Then>
+void UpstreamActor::ask(const NodeName& to, Request request, Duration deadline, Then then) {
+  using Value = AnswerTo<Request>;
+  request.reply = Reply<Value>([back = context().reentry(), then](Result<Value> answer) {
+    back.post([then, answer = std::move(answer)]() mutable { then(std::move(answer)); }, "answer");
+  });
+  cluster_->request(to, std::move(request), deadline);
 }
 
 NodeName UpstreamActor::best_upstream() const {
@@ -72,14 +70,15 @@ void UpstreamActor::leave(const std::string& why) {
 void UpstreamActor::poll() {
   polling_ = true;
   const ChangesRequest request{applied(), leader_, term_};
-  ask(upstream_, PeerFrame::changes, encode(request), upstream_deadline,
-      [this, request, number = ++poll_](const Result<Bytes>& bytes) {
+  ask(upstream_, request, upstream_deadline,
+      [this, request, number = ++poll_](Result<ChangesAnswer> answer) {
         if (number != poll_) return;
         polling_ = false;
         // The cluster is idle. check() detects an upstream that hangs.
-        if (bytes.status().code() == Code::timeout) return poll();
-        auto answer = bytes.ok() ? decode_changes_answer(*bytes, request.applied) : bytes.status();
-        answer.ok() ? take(std::move(*answer)) : leave(answer.status().message());
+        if (answer.status().code() == Code::timeout) return poll();
+        const Status valid =
+            answer.ok() ? check_continues(*answer, request.applied) : answer.status();
+        valid.ok() ? take(std::move(*answer)) : leave(valid.message());
       });
 }
 
@@ -99,22 +98,19 @@ void UpstreamActor::take(ChangesAnswer answer) {
 // The upstream sends the parts as it does to a new replica, and Transport receives them.
 void UpstreamActor::fetch_snapshot(uint64_t parts_seen) {
   const FeedRequest request{cluster_->setup.self.id, applied().next(), parts_seen};
-  ask(upstream_, PeerFrame::snapshot_feed, encode(request), upstream_deadline,
-      [this](const Result<Bytes>& bytes) {
-        const auto progress = bytes.ok() ? decode_feed_progress(*bytes) : bytes.status();
-        if (!progress.ok()) return leave(progress.status().message());
-        progress->done ? install(progress->meta) : fetch_snapshot(progress->taken);
-      });
+  ask(upstream_, request, upstream_deadline, [this](const Result<FeedProgress>& progress) {
+    if (!progress.ok()) return leave(progress.status().message());
+    progress->done ? install(progress->meta) : fetch_snapshot(progress->taken);
+  });
 }
 
-void UpstreamActor::install(const Bytes& meta) {
+void UpstreamActor::install(const raft::SnapshotMeta& meta) {
   auto& disk = *cluster_->setup.disk;
-  const auto snapshot = raft::decode_snapshot_meta(meta);
-  if (!snapshot.ok() || snapshot->index <= applied() || !disk.staged(*snapshot))
+  if (meta.index <= applied() || !disk.staged(meta))
     return leave("its snapshot is incomplete or too old");
   raft::Save save;
   save.token = 1;
-  save.snapshot = *snapshot;
+  save.snapshot = meta;
   // After an error, the disk ends the process.
   disk.write(context().generation(), std::move(save),
              [back = context().reentry(), this](const Status& status) {
@@ -181,9 +177,9 @@ void UpstreamActor::on(const replica::ReadIndex& m) {
 // that was already sent.
 void UpstreamActor::forward_reads() {
   if (reading_ || reads_.empty()) return;
-  auto finish = [this, reads = std::exchange(reads_, {})](const Result<Bytes>& bytes) {
+  auto finish = [this, reads = std::exchange(reads_, {})](Result<LogIndex> index) {
     reading_ = false;
-    auto index = bytes.ok() ? decode_read_index(*bytes) : bytes.status();
+    if (index.ok() && !*index) index = Status(Code::bad_request, "the read index is missing");
     if (!index.ok()) index = Status(Code::unavailable, index.status().message());
     if (index.ok() && *index <= applied()) note_healthy();
     for (const auto& read : reads) read.answer(index);
@@ -192,7 +188,7 @@ void UpstreamActor::forward_reads() {
   const auto leader = cluster_->directory.find(cluster_->setup.leadership->leader());
   if (!leader) return finish(Status(Code::unavailable, "no leader is known"));
   reading_ = true;
-  ask(leader->name, PeerFrame::read_index, {}, forwarded_read_deadline, std::move(finish));
+  ask(leader->name, ForwardedRead{}, forwarded_read_deadline, std::move(finish));
 }
 
 void UpstreamActor::on(const replica::GetStatus& m) {

@@ -11,7 +11,7 @@
 #include <set>
 
 #include "actors/cluster/context/cluster_context.hpp"
-#include "actors/cluster/rules/edge_messages.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 
 namespace shoal::cluster {
 
@@ -40,15 +40,15 @@ class UpstreamActor final : public Actor<UpstreamActor, replica::RaftMail> {
 
  private:
   LogIndex applied() const { return cluster_->snapshot().applied(); }
-  void ask(const NodeName& to, PeerFrame type, Bytes payload, Duration deadline,
-           std::function<void(Result<Bytes>)> then);
+  template <class Request, class Then>
+  void ask(const NodeName& to, Request request, Duration deadline, Then then);
   NodeName best_upstream() const;
   void choose();
   void leave(const std::string& why);
   void poll();
   void take(ChangesAnswer answer);
   void fetch_snapshot(uint64_t parts_seen);
-  void install(const Bytes& meta);
+  void install(const raft::SnapshotMeta& meta);
   void advanced();
   void note_healthy();
   void check();

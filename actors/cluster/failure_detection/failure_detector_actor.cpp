@@ -109,11 +109,8 @@ void FailureDetectorActor::judge() {
 // Asks a member for its position in the log, and for the members that it does not hear.
 void FailureDetectorActor::ask(const NodeName& name) {
   if (name == cluster_->name() || !tenure_->asked.try_emplace(name, context().now()).second) return;
-  cluster_->request(
-      name, PeerFrame::status, {}, LinkClass::control, member_ask_deadline,
-      [back = context().reentry(), cluster = cluster_, this, name](Result<Frame> answer) {
-        if (!answer.ok()) return;
-        const auto status = decode_node_status(answer->payload);
+  const Reply<NodeStatus> reply(
+      [back = context().reentry(), cluster = cluster_, this, name](Result<NodeStatus> status) {
         if (!status.ok()) return;
         cluster->receive_unheard(name, status->unheard);
         back.post(
@@ -122,6 +119,7 @@ void FailureDetectorActor::ask(const NodeName& name) {
             },
             "position");
       });
+  cluster_->inspect(name, GetNodeStatus{reply}, member_ask_deadline);
 }
 
 // In an idle cluster, a disk may hang unnoticed. An empty transaction reveals that during the grace

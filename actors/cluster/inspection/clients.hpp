@@ -12,9 +12,10 @@ namespace shoal::cluster {
 inline constexpr Duration client_timeout = std::chrono::seconds(30);
 
 // `client` identifies the sender, so that nobody else can read the snapshots that it has opened.
-void serve_request(const ClusterContextPtr& cluster, const std::string& client, PeerFrame type,
-                   const Bytes& payload, Reply<Bytes> reply);
+// If the audit log has recorded a `name`, the request must have this request_name().
+void serve_request(const ClusterContextPtr& cluster, const std::string& client,
+                   std::optional<std::string_view> name, const Bytes& payload,
+                   const Reply<Bytes>& reply);
 void serve_client(const ClusterContextPtr& cluster, const NodeName& client, Frame frame);
-void answer_raft_status(const ClusterContextPtr& cluster, const NodeName& to, const Frame& frame);
 
 }  // namespace shoal::cluster

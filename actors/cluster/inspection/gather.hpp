@@ -2,12 +2,37 @@
 // Sends one request to all other members and collects the answers until a deadline. Thread safe.
 // For this folder only.
 
-#include "actors/cluster/context/cluster_context.hpp"
+#include "actors/cluster/inspection/views.hpp"
+#include "schema/actor/remote.hpp"
 
 namespace shoal::cluster {
 
-// `done` is called once, on any thread, with the payloads of all answers.
-void gather(const ClusterContextPtr& cluster, PeerFrame question, LinkClass lane,
-            std::function<void(const std::map<NodeName, Bytes>&)> done, const Bytes& payload = {});
+// `done` is called once, on any thread, with the answers by the names of their nodes.
+template <class Request, class Answers = std::map<NodeName, AnswerTo<Request>>>
+void gather(const ClusterContextPtr& cluster, Request request,
+            std::type_identity_t<std::function<void(Answers)>> done) {
+  using Value = AnswerTo<Request>;
+  struct Gathering {
+    std::mutex mutex;
+    Answers answers;
+    size_t missing = 0;
+  };
+  const auto members = cluster->directory.members();
+  const auto gathering = std::make_shared<Gathering>();
+  gathering->missing = members->size() - members->count(cluster->name());
+  if (gathering->missing == 0) return done({});
+  const auto finish = std::make_shared<decltype(done)>(std::move(done));
+  for (const auto& [name, member] : *members) {
+    if (name == cluster->name()) continue;
+    request.reply = Reply<Value>([gathering, finish, from = name](Result<Value> answer) {
+      std::unique_lock lock(gathering->mutex);
+      if (answer.ok()) gathering->answers.emplace(from, std::move(*answer));
+      if (--gathering->missing != 0) return;
+      lock.unlock();
+      (*finish)(std::move(gathering->answers));  // no other thread uses them now
+    });
+    cluster->inspect(name, request, view_deadline);
+  }
+}
 
 }  // namespace shoal::cluster

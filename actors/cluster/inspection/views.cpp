@@ -41,6 +41,7 @@ std::vector<ActorRow> local_rows(const ClusterContext& cluster) {
   std::vector<ActorRow> rows;
   if (!cluster.setup.tree) return rows;
   for (const auto& view : cluster.setup.tree()) rows.push_back(row_of(view));
+  if (rows.size() > actor_rows_max) rows.resize(actor_rows_max);
   return rows;
 }
 
@@ -54,44 +55,50 @@ NodeStatus status_of(const ClusterContext& cluster) {
           cluster.peer_observations.unheard_by(cluster.name())};
 }
 
+struct InspectionAnswers {
+  const ClusterContextPtr& cluster;
+  void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
+  void operator()(const GetRaftDocument& m) const { raft_status(cluster, m.reply); }
+  void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster)); }
+  void operator()(const SampleUsage& m) const { cluster->setup.usage(m.namespaces, m.reply); }
+  void operator()(const KillActor& m) const {
+    const auto& kill = cluster->setup.kill;
+    const Status status =
+        kill ? kill(m.path) : Status(Code::unavailable, "no actor can be killed here");
+    m.reply.answer(status.ok() ? Result<Done>(Done{}) : status);
+  }
+};
+
 }  // namespace
 
-Bytes local_status(const ClusterContext& cluster) {
-  return encode(status_of(cluster));
-}
-Bytes local_tree(const ClusterContext& cluster) {
-  return encode(local_rows(cluster));
+void answer_inspection(const ClusterContextPtr& cluster, const Inspection& inspection) {
+  std::visit(InspectionAnswers{cluster}, inspection);
 }
 
 void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
-  gather(cluster, PeerFrame::status, LinkClass::control,
-         [cluster, reply](const std::map<NodeName, Bytes>& answers) {
-           std::vector<PeerRow> rows;
-           const auto members = cluster->directory.members();
-           const auto placed = hosts(cluster->setup.shards.shards, shard_hosts(*members));
-           for (const auto& [name, member] : *members) {
-             PeerRow row{member, {}, name == cluster->name()};
-             for (const auto& [shard, host] : placed)
-               if (host == name) row.shards.push_back(shard);
-             if (row.connected) row.status = status_of(*cluster);
-             auto answer = answers.find(name);
-             auto status = answer == answers.end() ? Result<NodeStatus>(Code::unavailable, "")
-                                                   : decode_node_status(answer->second);
-             if (status.ok()) row.status = std::move(*status), row.connected = true;
-             rows.push_back(std::move(row));
-           }
-           reply.answer(peers_document(rows));
-         });
+  gather(cluster, GetNodeStatus{}, [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
+    std::vector<PeerRow> rows;
+    const auto members = cluster->directory.members();
+    const auto placed = hosts(cluster->setup.shards.shards, shard_hosts(*members));
+    for (const auto& [name, member] : *members) {
+      PeerRow row{member, {}, name == cluster->name()};
+      for (const auto& [shard, host] : placed)
+        if (host == name) row.shards.push_back(shard);
+      if (row.connected) row.status = status_of(*cluster);
+      if (auto answer = answers.find(name); answer != answers.end())
+        row.status = answer->second, row.connected = true;
+      rows.push_back(std::move(row));
+    }
+    reply.answer(peers_document(rows));
+  });
 }
 
 void list_actors(const ClusterContextPtr& cluster, Reply<std::string> reply) {
-  gather(cluster, PeerFrame::actor_tree, LinkClass::bulk,
-         [cluster, reply](const std::map<NodeName, Bytes>& answers) {
+  gather(cluster, ListActors{},
+         [cluster, reply](const std::map<NodeName, std::vector<ActorRow>>& answers) {
            auto rows = local_rows(*cluster);
-           for (const auto& [name, answer] : answers) {
-             auto theirs = decode_actor_rows(answer);
-             if (theirs.ok()) rows.insert(rows.end(), theirs->begin(), theirs->end());
-           }
+           for (const auto& [name, theirs] : answers)
+             rows.insert(rows.end(), theirs.begin(), theirs.end());
            std::sort(rows.begin(), rows.end(),
                      [](const ActorRow& a, const ActorRow& b) { return a.path < b.path; });
            reply.answer(actors_document(rows, cluster->setup.clock->wall()));
@@ -125,11 +132,9 @@ void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
 
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
   auto with_own = [cluster, reply](Result<std::string> own) {
-    gather(cluster, PeerFrame::raft_status, LinkClass::control,
-           [cluster, reply, own](const std::map<NodeName, Bytes>& answers) {
-             std::map<NodeName, std::string> items;
+    gather(cluster, GetRaftDocument{},
+           [cluster, reply, own](std::map<NodeName, std::string> items) {
              if (own.ok()) items[cluster->name()] = *own;
-             for (const auto& [name, answer] : answers) items[name] = answer.view();
              std::vector<std::string> sorted;
              for (auto& [name, item] : items) sorted.push_back(std::move(item));
              reply.answer(raft_list(sorted));
@@ -138,44 +143,26 @@ void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
   raft_status(cluster, Reply<std::string>(with_own));
 }
 
-void ask_usage(const ClusterContextPtr& cluster, const Bytes& question,
-               Reply<std::vector<Bytes>> reply) {
-  const auto with_own = [cluster, question, reply](Result<Bytes> own) {
-    const auto finish = [reply, own](const std::map<NodeName, Bytes>& answers) {
-      std::vector<Bytes> all;
-      if (own.ok()) all.push_back(*own);
-      for (const auto& [name, answer] : answers) all.push_back(answer);
-      reply.answer(std::move(all));
-    };
-    gather(cluster, PeerFrame::pod_usage, LinkClass::bulk, finish, question);
+void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namespaces,
+               Reply<usage::Samples> reply) {
+  const auto with_own = [cluster, namespaces, reply](Result<usage::Samples> own) {
+    gather(cluster, SampleUsage{namespaces},
+           [reply, own = std::move(own)](std::map<NodeName, usage::Samples> answers) {
+             usage::Samples all = own.ok() ? *own : usage::Samples();
+             for (auto& [name, samples] : answers) all.merge(samples);
+             reply.answer(std::move(all));
+           });
   };
-  cluster->setup.usage(question, Reply<Bytes>(with_own));
-}
-
-void answer_usage(const ClusterContextPtr& cluster, const NodeName& from, const Frame& request) {
-  const auto respond = [cluster, from, request](Result<Bytes> samples) {
-    cluster->respond(from, request, std::move(samples), LinkClass::bulk);
-  };
-  cluster->setup.usage(request.payload, Reply<Bytes>(respond));
+  cluster->setup.usage(namespaces, Reply<usage::Samples>(with_own));
 }
 
 void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply) {
   const std::string path = actor_path(name);
   const NodeName node = path.substr(0, path.find('/'));
-  if (node == cluster->name()) {
-    auto status = cluster->setup.kill ? cluster->setup.kill(path)
-                                      : Status(Code::unavailable, "no actor can be killed here");
-    return status.ok() ? reply.answer(Done{}) : reply.answer(status);
-  }
+  if (node == cluster->name()) return answer_inspection(cluster, KillActor{path, reply});
   if (!cluster->directory.find(node))
     return reply.answer(Status(Code::not_found, "there is no node " + node));
-  cluster->request(node, PeerFrame::actor_kill, Bytes::copy(path), LinkClass::control,
-                   view_deadline, [reply](Result<Frame> answer) {
-                     if (answer.ok())
-                       reply.answer(Done{});
-                     else
-                       reply.answer(answer.status());
-                   });
+  cluster->inspect(node, KillActor{path, reply}, view_deadline);
 }
 
 }  // namespace shoal::cluster

@@ -10,17 +10,15 @@ inline constexpr Duration view_deadline = std::chrono::seconds(1);
 
 void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply);
 void list_actors(const ClusterContextPtr& cluster, Reply<std::string> reply);
-void ask_usage(const ClusterContextPtr& cluster, const Bytes& question,
-               Reply<std::vector<Bytes>> reply);
+void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namespaces,
+               Reply<usage::Samples> reply);
 void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply);
 
 // The state of Raft on this node. Works without a leader because no other node is asked.
 void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply);
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply);
 
-// This node's answers to the requests of others.
-Bytes local_status(const ClusterContext& cluster);
-Bytes local_tree(const ClusterContext& cluster);
-void answer_usage(const ClusterContextPtr& cluster, const NodeName& from, const Frame& request);
+// Answers the request of another node.
+void answer_inspection(const ClusterContextPtr& cluster, const Inspection& inspection);
 
 }  // namespace shoal::cluster

@@ -1,6 +1,6 @@
 #include "actors/cluster/keys/key_set.hpp"
 
-#include "actors/cluster/rules/message_io.hpp"
+#include "actors/cluster/keys/message_io.hpp"
 #include "schema/messages/keys.capnp.h"
 #include "storage/objects/sealing/sealing.hpp"
 #include "storage/store/held_body.hpp"

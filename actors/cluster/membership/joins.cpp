@@ -210,14 +210,13 @@ bool register_self(const ClusterContextPtr& cluster) {
   return false;
 }
 
-void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Bytes& payload) {
+void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Member& reported) {
   const auto object = cluster->snapshot().get(member_key(from));
   auto stored =
       object ? decode_member(store::body_of(*object)) : Result<Member>(Code::not_found, "");
-  const auto reported = decode_member(payload);
-  if (!reported.ok() || !stored.ok() || reported->id != stored->id) return;
-  if (reported->levels() == stored->levels()) return;
-  stored->set_levels(reported->levels());
+  if (!stored.ok() || reported.id != stored->id) return;
+  if (reported.levels() == stored->levels()) return;
+  stored->set_levels(reported.levels());
   log::Transaction transaction;
   put_member(transaction, *stored, object);
   cluster->propose(std::move(transaction), write_timeout, [](auto) {});

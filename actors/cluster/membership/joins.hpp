@@ -19,6 +19,6 @@ bool register_self(const ClusterContextPtr& cluster);
 
 // Updates the record of a witness with the version of its program. Witnesses have no proposer to do
 // this themselves.
-void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Bytes& payload);
+void note_program(const ClusterContextPtr& cluster, const NodeName& from, const Member& reported);
 
 }  // namespace shoal::cluster

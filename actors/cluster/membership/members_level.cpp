@@ -29,7 +29,7 @@ void MembersActor::report_levels() {
   if (!own || !leader || own->levels() == cluster_->setup.self.levels()) return;
   Member self = *own;
   self.set_levels(cluster_->setup.self.levels());
-  (void)cluster_->send(leader->name, PeerFrame::program, encode(self), LinkClass::control);
+  (void)cluster_->send(leader->name, Program{std::move(self)});
 }
 
 }  // namespace shoal::cluster

@@ -48,14 +48,4 @@ void remove_member(ClusterContext& cluster, const NodeName& node, Removal remova
   });
 }
 
-void serve_removal(const ClusterContextPtr& cluster, const Bytes& name, Reply<Bytes> answer) {
-  const NodeName node(name.view());
-  auto reply = Reply<Done>([answer](const Result<Done>& removed) {
-    answer.answer(removed.ok() ? Result<Bytes>(Bytes()) : removed.status());
-  });
-  if (cluster->witness())
-    return reply.answer(Status(Code::unavailable, "this is a witness; ask a node"));
-  remove_member(*cluster, node, Removal::gone, std::move(reply));
-}
-
 }  // namespace shoal::cluster

@@ -17,8 +17,4 @@ enum class Removal : uint8_t { leaves, gone };
 void remove_member(ClusterContext& cluster, const NodeName& node, Removal removal,
                    Reply<Done> reply);
 
-// Answers PeerFrame::remove_member for a member that is gone. The answer is empty after the
-// removal.
-void serve_removal(const ClusterContextPtr& cluster, const Bytes& name, Reply<Bytes> answer);
-
 }  // namespace shoal::cluster

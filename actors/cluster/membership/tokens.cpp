@@ -1,11 +1,7 @@
 #include "actors/cluster/membership/tokens.hpp"
 
-#include <sstream>
-
-#include "actors/cluster/rules/document_writer.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
-#include "schema/model/values/time.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -52,58 +48,46 @@ void store_token(const ClusterContextPtr& cluster, const NewToken& token, T answ
                std::move(reply));
 }
 
-void describe_token(json::Writer& out, const std::string& id, const StoredToken& token) {
-  member(out, "id", id);
-  member(out, "role", join_role_name(token.role));
-  member(out, "expires", api::Time::from_unix_ns(to_unix_ns(token.expires)).to_string());
-}
-
-Status create_token(const ClusterContextPtr& cluster, const std::string& role_text, int64_t seconds,
-                    const Reply<Bytes>& reply) {
-  const auto role = parse_join_role(role_text);
-  if (!role) return {Code::bad_request, "the role of a token is node, edge or witness"};
-  if (seconds < 1 || seconds > join_token_life_max / std::chrono::seconds(1))
+// These return an error, or take care of the reply.
+Status start_token_request(const ClusterContextPtr& cluster, const CreateToken& request) {
+  if (request.lifetime_s < 1 || request.lifetime_s > join_token_life_max / std::chrono::seconds(1))
     return {Code::bad_request, "the lifetime of a token must be between 1s and 365d"};
-  SHOAL_ASSIGN(const auto token, new_token(*cluster, std::chrono::seconds(seconds), *role));
-  json::Writer out;
-  out.begin_object();
-  member(out, "token", print_token(token.secret));
-  describe_token(out, token.secret.id, token.stored);
-  member(out, "join", cluster->setup.self.host + ":" + std::to_string(cluster->setup.self.port));
-  out.end_object();
-  store_token(cluster, token, Bytes::copy(out.view()), reply);
+  SHOAL_ASSIGN(const auto token,
+               new_token(*cluster, std::chrono::seconds(request.lifetime_s), request.role));
+  const Member& self = cluster->setup.self;
+  const CreatedToken created{print_token(token.secret),
+                             {token.secret.id, token.stored.role, token.stored.expires},
+                             self.host + ":" + std::to_string(self.port)};
+  store_token(cluster, token, created, request.reply);
   return {};
 }
 
-Status list_tokens(const ClusterContext& cluster, const Reply<Bytes>& reply) {
-  const auto state = cluster.snapshot();
-  SHOAL_ASSIGN(const auto validity, token_validity(cluster));
-  json::Writer out;
-  out.begin_array();
-  for (const auto& [id, token] : valid_tokens(state, validity)) {
-    out.begin_object();
-    describe_token(out, id, token);
-    out.end_object();
-  }
-  out.end_array();
-  reply.answer(Bytes::copy(out.view()));
+Status start_token_request(const ClusterContextPtr& cluster, const ListTokens& request) {
+  const auto state = cluster->snapshot();
+  SHOAL_ASSIGN(const auto validity, token_validity(*cluster));
+  std::vector<ListedToken> listed;
+  for (const auto& [id, token] : valid_tokens(state, validity))
+    listed.push_back({id, token.role, token.expires});
+  request.reply.answer(std::move(listed));
   return {};
 }
 
-// Returns an error, or takes care of the reply.
-Status start_token_request(const ClusterContextPtr& cluster, const std::string& request,
-                           const Reply<Bytes>& reply) {
-  std::istringstream words(request);
-  std::string verb, subject;
-  int64_t seconds = 0;
-  words >> verb >> subject >> seconds;
-  if (verb == "create") return create_token(cluster, subject, seconds, reply);
-  if (verb == "list") return list_tokens(*cluster, reply);
-  if (verb != "revoke") return {Code::bad_request, "expected create, list or revoke"};
-  SHOAL_ASSIGN(auto transaction, plan_revocation(cluster->snapshot(), subject));
-  const auto log_success = [subject] { log_info("join_token_revoked", {{"id", subject}}); };
-  commit_token(cluster, std::move(transaction), log_success, Bytes(), reply);
+Status start_token_request(const ClusterContextPtr& cluster, const RevokeToken& request) {
+  SHOAL_ASSIGN(auto transaction, plan_revocation(cluster->snapshot(), request.id));
+  const auto log_success = [id = request.id] { log_info("join_token_revoked", {{"id", id}}); };
+  commit_token(cluster, std::move(transaction), log_success, Done{}, request.reply);
   return {};
+}
+
+template <class Request>
+void serve_when_current(const ClusterContextPtr& cluster, const Request& request) {
+  if (cluster->witness())
+    return request.reply.answer(
+        Status(Code::conflict, "a witness has no tokens; ask another node"));
+  cluster->setup.catch_up(Reply<Done>([cluster, request](const Result<Done>& current) {
+    const Status status = current.ok() ? start_token_request(cluster, request) : current.status();
+    if (!status.ok()) request.reply.answer(status);
+  }));
 }
 
 }  // namespace
@@ -125,15 +109,16 @@ void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole ro
   store_token(cluster, *token, print_token(token->secret), std::move(reply));
 }
 
-void serve_tokens(const ClusterContextPtr& cluster, const Bytes& request, Reply<Bytes> reply) {
-  if (cluster->witness())
-    return reply.answer(Status(Code::conflict, "a witness has no tokens; ask another node"));
-  cluster->setup.catch_up(Reply<Done>(
-      [cluster, text = std::string(request.view()), reply](const Result<Done>& current) {
-        const Status status =
-            current.ok() ? start_token_request(cluster, text, reply) : current.status();
-        if (!status.ok()) reply.answer(status);
-      }));
+void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request) {
+  serve_when_current(cluster, request);
+}
+
+void serve_tokens(const ClusterContextPtr& cluster, const ListTokens& request) {
+  serve_when_current(cluster, request);
+}
+
+void serve_tokens(const ClusterContextPtr& cluster, const RevokeToken& request) {
+  serve_when_current(cluster, request);
 }
 
 }  // namespace shoal::cluster

@@ -2,6 +2,7 @@
 // Creates, lists and revokes join tokens. Every member except a witness can do this. Thread safe.
 // For this folder only.
 
+#include "actors/cluster/admin/admin.capnp.hpp"
 #include "actors/cluster/context/cluster_context.hpp"
 #include "actors/cluster/identity/join_key.hpp"
 
@@ -15,10 +16,9 @@ namespace shoal::cluster {
 void make_token(const ClusterContextPtr& cluster, Duration lifetime, JoinRole role,
                 Reply<std::string> reply);
 
-// Answers PeerFrame::join_tokens:
-//   create ROLE SECONDS   {"token":..,"id":..,"role":..,"expires":..,"join":"HOST:PORT"}
-//   list                  [{"id":..,"role":..,"expires":..}]
-//   revoke ID             nothing
-void serve_tokens(const ClusterContextPtr& cluster, const Bytes& request, Reply<Bytes> reply);
+// Answer the requests of `shoal token`, when this replica has caught up with the leader.
+void serve_tokens(const ClusterContextPtr& cluster, const CreateToken& request);
+void serve_tokens(const ClusterContextPtr& cluster, const ListTokens& request);
+void serve_tokens(const ClusterContextPtr& cluster, const RevokeToken& request);
 
 }  // namespace shoal::cluster

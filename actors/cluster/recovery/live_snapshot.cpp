@@ -1,28 +1,23 @@
 // Saves the state of a running node to a file. It is read over a client link.
+#include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
-#include "actors/cluster/rules/node_messages.hpp"
 
 namespace shoal::cluster {
 namespace {
 
 constexpr Duration part_timeout = std::chrono::seconds(30);
 
-Result<SnapshotPart> ask(ClientLink& link, const SnapshotRequest& what) {
-  SHOAL_ASSIGN(auto answer, link.ask(PeerFrame::snapshot_read, encode(what), part_timeout));
-  return decode_snapshot_part(answer);
-}
-
 }  // namespace
 
 Result<archive::Summary> save_live_snapshot(ClientLink& link, WallTime now,
                                             const BackupTarget& target) {
-  SHOAL_ASSIGN(auto part, ask(link, {}));
+  SHOAL_ASSIGN(auto part, ask_node(link, ReadSnapshot{}, part_timeout));
   archive::Head head{link.cluster(), {part.applied, part.term}, now};
   SHOAL_ASSIGN(auto writer, archive::Writer::create(target.file, head));
   for (uint64_t number = 1; part.bytes.size(); ++number) {
     SHOAL_TRY(writer->add(part.bytes));
-    SHOAL_ASSIGN(part, ask(link, {part.export_id, number}));
+    SHOAL_ASSIGN(part, ask_node(link, ReadSnapshot{part.export_id, number}, part_timeout));
   }
   SHOAL_ASSIGN(const auto secrets, decode_secrets(part.secrets));
   return writer->finish(seal_keys(secrets, target.recovery_key));

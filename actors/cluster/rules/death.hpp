@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "actors/cluster/rules/member.hpp"
-#include "actors/cluster/rules/node_messages.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "storage/raft/types.hpp"
 
 namespace shoal::cluster {

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/cluster/rules/message_io.hpp"
-#include "schema/messages/cluster.capnp.h"
 
 namespace shoal::cluster {
 namespace {
@@ -61,25 +59,6 @@ bool has_better_voter_disk(const Members& members, const DiskReports& reports) {
 }
 
 }  // namespace
-
-Bytes encode(const DiskReport& report) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::DiskReport>();
-  out.setState(static_cast<uint8_t>(report.state));
-  out.setFree(report.space.free);
-  out.setSize(report.space.size);
-  out.setNeeded(report.needed);
-  return io::flat(message);
-}
-
-Result<DiskReport> decode_disk_report(const Bytes& bytes) {
-  return io::read<wire::DiskReport>(bytes.view(), [](auto in) -> Result<DiskReport> {
-    if (in.getState() > static_cast<uint8_t>(DiskState::critical))
-      return Status(Code::bad_request, "an unknown state of a disk");
-    return DiskReport{
-        static_cast<DiskState>(in.getState()), {in.getFree(), in.getSize()}, in.getNeeded()};
-  });
-}
 
 DiskDecision decide_disk(const Members& members, const DiskReports& reports) {
   DiskDecision decision;

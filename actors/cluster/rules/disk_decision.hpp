@@ -22,8 +22,6 @@ struct DiskReport {
   uint64_t needed = 0;  // the limit below which the state must not grow, in bytes
   bool operator==(const DiskReport&) const = default;
 };
-Bytes encode(const DiskReport& report);
-[[nodiscard]] Result<DiskReport> decode_disk_report(const Bytes& bytes);
 
 struct DiskReports {
   NodeName self;

@@ -1,4 +1,6 @@
 #include "actors/cluster/rules/disk_decision.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
+#include "schema/codec/mail/mail.hpp"
 
 #include <gtest/gtest.h>
 
@@ -88,11 +90,11 @@ TEST(DiskDecisions, a_leader_with_a_critical_disk_yields_to_a_voter_with_free_sp
 
 TEST(DiskDecisions, a_report_survives_a_round_trip_and_malformed_bytes_are_refused) {
   const auto before = report(DiskState::critical);
-  EXPECT_EQ(*decode_disk_report(encode(before)), before);
+  EXPECT_EQ(*mail::decode<DiskReport>(mail::encode(before)), before);
   auto wrong = before;
   wrong.state = static_cast<DiskState>(3);
-  EXPECT_EQ(decode_disk_report(encode(wrong)).status().code(), Code::bad_request);
-  EXPECT_FALSE(decode_disk_report(Bytes::copy("x")).ok());
+  EXPECT_EQ(mail::decode<DiskReport>(mail::encode(wrong)).status().code(), Code::bad_request);
+  EXPECT_FALSE(mail::decode<DiskReport>(Bytes::copy("x")).ok());
 }
 
 log::Transaction writes(const std::string& key, bool is_new, bool deletes = false) {

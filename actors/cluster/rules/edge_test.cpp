@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "actors/cluster/rules/death.hpp"
-#include "actors/cluster/rules/edge_messages.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::cluster {
@@ -80,26 +80,18 @@ TEST(EdgeRoles, a_death_needs_no_confirmation_by_edge_nodes) {
             std::vector<NodeName>{"c"});
 }
 
-TEST(EdgeMessages, entries_must_continue_the_state_however_the_message_is_damaged) {
+TEST(EdgeMessages, entries_must_continue_the_state) {
   ChangesAnswer answer;
   for (uint64_t index : {8, 9}) answer.entries.push_back({{1}, {index}, {}, Bytes::copy("entry")});
-  const Bytes whole = encode(answer);
-  EXPECT_EQ(decode_changes_answer(whole, {7})->entries, answer.entries);
-  EXPECT_FALSE(decode_changes_answer(whole, {6}).ok());
-  Random random(1);
-  for (int round = 0; round < 3000; ++round) {
-    std::string text(whole.view());
-    text[random.below(text.size())] = static_cast<char>(random.next());
-    const auto decoded = decode_changes_answer(Bytes::copy(text), {7});
-    for (size_t i = 0; decoded.ok() && i < decoded->entries.size(); ++i)
-      ASSERT_EQ(decoded->entries[i].index.value, 8 + i);
-  }
+  EXPECT_TRUE(check_continues(answer, {7}).ok());
+  EXPECT_FALSE(check_continues(answer, {6}).ok());
+  answer.entries[1].index = {10};
+  EXPECT_FALSE(check_continues(answer, {7}).ok());
 }
 
-TEST(EdgeMessages, only_live_views_are_relayed) {
-  EXPECT_TRUE(decode_relayed(encode(Relayed{"a", PeerFrame::status, {}, {}})).ok());
-  for (auto type : {PeerFrame::raft, PeerFrame::relay})
-    EXPECT_EQ(decode_relayed(encode(Relayed{"a", type, {}, {}})).status().code(), Code::forbidden);
+TEST(EdgeMessages, a_relayed_request_takes_the_connection_of_the_request_itself) {
+  EXPECT_EQ(lane_of(Relay{"a", ListActors{}}), LinkClass::bulk);
+  EXPECT_EQ(lane_of(Relay{"a", GetNodeStatus{}}), LinkClass::control);
 }
 
 }  // namespace

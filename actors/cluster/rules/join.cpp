@@ -2,64 +2,35 @@
 
 #include <algorithm>
 
+#include "actors/cluster/rules/cluster.capnp.hpp"
 #include "actors/cluster/rules/edge_roles.hpp"
-#include "actors/cluster/rules/member_io.hpp"
-#include "actors/cluster/rules/message_io.hpp"
+#include "schema/codec/mail/mail.hpp"
 
 namespace shoal::cluster {
 
 Bytes encode(const JoinRequest& request) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::JoinRequest>();
-  out.setToken(request.token_id + "." + request.secret);
-  put(out.initMember(), request.member);
-  out.setLife(request.epoch.value);
-  out.setWantsIntroduction(request.wants_introduction);
-  out.setAsksMembership(request.asks_membership);
-  return io::flat(message);
+  return mail::encode(request).bytes;
 }
 
 Result<JoinRequest> decode_join_request(const Bytes& bytes) {
-  return io::read<wire::JoinRequest>(bytes.view(), [](auto in) -> Result<JoinRequest> {
-    auto token = io::text(in.getToken());
-    auto dot = token.find('.');
-    if (dot == token.npos) return Status(Code::unauthorized, "the join token is malformed");
-    SHOAL_ASSIGN(auto member, get(in.getMember()));
-    return JoinRequest{token.substr(0, dot),
-                       token.substr(dot + 1),
-                       std::move(member),
-                       {in.getLife()},
-                       in.getWantsIntroduction(),
-                       in.getAsksMembership()};
-  });
+  return mail::decode<JoinRequest>(bytes);
+}
+
+AddressFields to_fields(const PeerAddress& address) {
+  return {address.host, address.port};
+}
+
+Status from_fields(AddressFields fields, PeerAddress& address) {
+  address = {"", std::move(fields.host), fields.port};
+  return {};
 }
 
 Bytes encode(const Introduction& introduction) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::Introduction>();
-  out.setJoinKey(io::data(introduction.join_key));
-  out.setPin(io::data(introduction.pin));
-  out.setSignature(io::data(introduction.signature));
-  auto others = out.initOthers(static_cast<unsigned>(introduction.others.size()));
-  for (unsigned at = 0; at < others.size(); ++at) {
-    others[at].setHost(introduction.others[at].host);
-    others[at].setPort(introduction.others[at].port);
-  }
-  return io::flat(message);
+  return mail::encode(introduction).bytes;
 }
 
 Result<Introduction> decode_introduction(const Bytes& bytes) {
-  return io::read<wire::Introduction>(bytes.view(), [](auto in) -> Result<Introduction> {
-    Introduction out{std::string(io::view(in.getJoinKey())),
-                     std::string(io::view(in.getPin())),
-                     std::string(io::view(in.getSignature())),
-                     {}};
-    if (in.getOthers().size() > introduced_others_max)
-      return Status(Code::bad_request, "the answer names too many members");
-    for (auto other : in.getOthers())
-      out.others.push_back({"", io::text(other.getHost()), other.getPort()});
-    return out;
-  });
+  return mail::decode<Introduction>(bytes);
 }
 
 namespace {
@@ -174,35 +145,11 @@ Status judge_removal(const store::Snapshot& snapshot, const JoinRequest& request
 }
 
 Bytes encode(const JoinAnswer& answer) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::JoinAnswer>();
-  out.setCluster(answer.cluster);
-  out.setCaCertificate(answer.ca_certificate_pem);
-  out.setCaKey(answer.ca_key_pem);
-  out.setServiceAccountKey(answer.service_account_key_pem);
-  out.setRotatedKeys(io::data(answer.rotated_keys));
-  out.setDataKey(io::data(answer.data_key));
-  auto members = out.initMembers(static_cast<unsigned>(answer.members.size()));
-  unsigned at = 0;
-  for (const auto& [name, member] : answer.members) put(members[at++], member);
-  return io::flat(message);
+  return mail::encode(answer).bytes;
 }
 
 Result<JoinAnswer> decode_join_answer(const Bytes& bytes) {
-  return io::read<wire::JoinAnswer>(bytes.view(), [](auto in) -> Result<JoinAnswer> {
-    JoinAnswer out;
-    out.cluster = io::text(in.getCluster());
-    out.ca_certificate_pem = io::text(in.getCaCertificate());
-    out.ca_key_pem = io::text(in.getCaKey());
-    out.service_account_key_pem = io::text(in.getServiceAccountKey());
-    out.rotated_keys = std::string(io::view(in.getRotatedKeys()));
-    out.data_key = std::string(io::view(in.getDataKey()));
-    for (auto one : in.getMembers()) {
-      SHOAL_ASSIGN(auto member, get(one));
-      out.members.emplace(member.name, std::move(member));
-    }
-    return out;
-  });
+  return mail::decode<JoinAnswer>(bytes);
 }
 
 }  // namespace shoal::cluster

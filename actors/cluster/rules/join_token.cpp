@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/cluster/rules/member_io.hpp"
-#include "actors/cluster/rules/message_io.hpp"
+#include "actors/cluster/rules/cluster.capnp.hpp"
+#include "schema/codec/mail/mail.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -83,22 +83,11 @@ std::string token_key(std::string_view id) {
 }
 
 Bytes encode(const StoredToken& token) {
-  capnp::MallocMessageBuilder message;
-  auto out = message.initRoot<wire::StoredToken>();
-  out.setHash(token.hash);
-  out.setExpiresNs(to_unix_ns(token.expires));
-  out.setIssuer(token.issuer);
-  out.setRole(std::string(join_role_name(token.role)));
-  return io::flat(message);
+  return mail::encode(token).bytes;
 }
 
 Result<StoredToken> decode_stored_token(const Bytes& bytes) {
-  return io::read<wire::StoredToken>(bytes.view(), [](auto in) -> Result<StoredToken> {
-    const auto role = parse_join_role(io::text(in.getRole()));
-    if (!role) return Status(Code::bad_request, "the join token has an unknown role");
-    return StoredToken{io::text(in.getHash()), wall_from_unix_ns(in.getExpiresNs()),
-                       io::text(in.getIssuer()), *role};
-  });
+  return mail::decode<StoredToken>(bytes);
 }
 
 Status token_refused() {

@@ -2,55 +2,29 @@
 
 #include <algorithm>
 
-#include "actors/cluster/rules/member_io.hpp"
-#include "actors/cluster/rules/message_io.hpp"
+#include "actors/cluster/rules/cluster.capnp.hpp"
 #include "schema/base/ipv4.hpp"
+#include "schema/codec/mail/mail.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
 
-void put(wire::Member::Builder out, const Member& in) {
-  out.setName(in.name);
-  out.setId(in.id.value);
-  out.setPin(io::data(in.pin));
-  out.setHost(in.host);
-  out.setPort(in.port);
-  out.setApi(in.api);
-  out.setZone(in.zone);
-  out.setPodCidr(in.pod_cidr);
-  out.setGeneration(in.generation);
-  out.setDead(in.dead);
-  out.setWitness(in.witness);
-  out.setLowestLevel(in.lowest_level);
-  out.setHighestLevel(in.highest_level);
-  out.setEdge(in.edge);
-  out.setEdgeOnly(in.edge_only);
-  out.setRoleChanges(in.role_changes);
-  out.setStalled(in.stalled);
+Status check_identity(const Member& m) {
+  if (m.name.empty() || m.name.size() > 253 || !m.id || m.pin.size() != pin_bytes)
+    return {Code::bad_request, "no member: a name, an id or a key is missing"};
+  return {};
 }
 
-Result<Member> get(wire::Member::Reader in) {
-  Member out;
-  out.name = io::text(in.getName());
-  out.id = {in.getId()};
-  out.pin = std::string(io::view(in.getPin()));
-  out.host = io::text(in.getHost());
-  out.port = in.getPort();
-  out.api = io::text(in.getApi());
-  out.zone = io::text(in.getZone());
-  out.pod_cidr = io::text(in.getPodCidr());
-  out.generation = in.getGeneration();
-  out.dead = in.getDead();
-  out.witness = in.getWitness();
-  out.lowest_level = in.getLowestLevel();
-  out.highest_level = in.getHighestLevel();
-  out.edge = in.getEdge();
-  out.edge_only = in.getEdgeOnly();
-  out.role_changes = in.getRoleChanges();
-  out.stalled = in.getStalled();
-  if (out.name.empty() || out.name.size() > 253 || !out.id || out.pin.size() != pin_bytes)
-    return Status(Code::bad_request, "no member: a name, an id or a key is missing");
-  return out;
+MembersFields to_fields(const Members& members) {
+  MembersFields fields;
+  for (const auto& [name, member] : members) fields.all.push_back(member);
+  return fields;
+}
+
+Status from_fields(MembersFields fields, Members& members) {
+  members.clear();
+  for (const Member& member : fields.all) members.emplace(member.name, member);
+  return {};
 }
 
 std::string member_key(std::string_view name) {
@@ -58,47 +32,19 @@ std::string member_key(std::string_view name) {
 }
 
 Bytes encode(const Member& member) {
-  capnp::MallocMessageBuilder message;
-  put(message.initRoot<wire::Member>(), member);
-  return io::flat(message);
+  return mail::encode(member).bytes;
 }
 
 Result<Member> decode_member(const Bytes& bytes) {
-  return io::read<wire::Member>(bytes.view(), [](auto in) { return get(in); });
-}
-
-Bytes encode(const MemberList& reported) {
-  capnp::MallocMessageBuilder message;
-  auto root = message.initRoot<wire::Members>();
-  root.setRevision(reported.as_of.value);
-  root.setFeatureLevel(reported.feature_level);
-  auto all = root.initAll(static_cast<unsigned>(reported.all.size()));
-  unsigned at = 0;
-  for (const auto& [name, member] : reported.all) put(all[at++], member);
-  return io::flat(message);
+  return mail::decode<Member>(bytes);
 }
 
 Bytes encode(const Members& members) {
-  return encode(MemberList{members, {}});
-}
-
-Result<MemberList> decode_member_list(const Bytes& bytes) {
-  return io::read<wire::Members>(bytes.view(), [](auto in) -> Result<MemberList> {
-    MemberList out;
-    out.as_of = {in.getRevision()};
-    out.feature_level = in.getFeatureLevel();
-    if (in.getAll().size() > members_max) return Status(Code::too_large, "too many members");
-    for (auto one : in.getAll()) {
-      SHOAL_ASSIGN(auto member, get(one));
-      out.all.emplace(member.name, std::move(member));
-    }
-    return out;
-  });
+  return mail::encode(members).bytes;
 }
 
 Result<Members> decode_members(const Bytes& bytes) {
-  SHOAL_ASSIGN(auto reported, decode_member_list(bytes));
-  return std::move(reported.all);
+  return mail::decode<Members>(bytes);
 }
 
 Members members_of(const store::Snapshot& snapshot) {

@@ -60,14 +60,8 @@ Bytes encode(const Member& member);
 [[nodiscard]] Result<Member> decode_member(const Bytes& bytes);
 Bytes encode(const Members& members);
 [[nodiscard]] Result<Members> decode_members(const Bytes& bytes);
-// The list of members as nodes send it to each other.
-struct MemberList {
-  Members all;
-  Revision as_of;  // the revision of the state it was read from
-  uint32_t feature_level = 0;
-};
-Bytes encode(const MemberList& reported);
-[[nodiscard]] Result<MemberList> decode_member_list(const Bytes& bytes);
+// The decoder refuses a member without a name, an id or a key.
+Status check_identity(const Member& member);
 
 // Returns the members in the replicated state whose records can be decoded.
 Members members_of(const store::Snapshot& snapshot);

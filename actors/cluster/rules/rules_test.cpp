@@ -5,9 +5,11 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/join.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "schema/base/random.hpp"
+#include "schema/codec/mail/mail.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -151,13 +153,13 @@ TEST(Join, a_token_reads_as_it_was_printed_and_rubbish_is_refused) {
   EXPECT_FALSE(parse_token(text + "0").ok());
 }
 
-TEST(NodeMessages, submissions_read_as_they_were_written) {
+TEST(NodeMessages, a_large_transaction_gets_its_own_message) {
   std::vector<Bytes> all = {Bytes::copy("one"), Bytes::copy("12345678"),
                             Bytes::copy(std::string(submit_bytes_max, 'x'))};
-  auto frames = encode_submits(all);
+  auto frames = split_transactions(all);
   ASSERT_EQ(frames.size(), 2u);
-  EXPECT_EQ(*decode_submit(frames[0]), std::vector<Bytes>({all[0], all[1]}));
-  EXPECT_EQ(*decode_submit(frames[1]), std::vector<Bytes>({all[2]}));
+  EXPECT_EQ(frames[0].all, std::vector<Bytes>({all[0], all[1]}));
+  EXPECT_EQ(frames[1].all, std::vector<Bytes>({all[2]}));
 }
 
 TEST(NodeMessages, readers_survive_any_bytes) {
@@ -166,10 +168,11 @@ TEST(NodeMessages, readers_survive_any_bytes) {
   std::vector<Bytes> seeds = {
       encode(member),
       encode(members("1 2")),
-      encode(Chunk{Bytes::copy("m"), 1, true, Bytes::copy("abc")}),
-      encode(Observation{"n1", PeerHealth::silent}),
-      encode(std::vector<ActorRow>(3)),
-      encode_submits({Bytes::copy("transaction")})[0],
+      mail::encode(PeerMail(Chunk{{}, 1, true, Bytes::copy("abc")})).bytes,
+      mail::encode(PeerMail(MemberList{members("1 2")})).bytes,
+      mail::encode(PeerMail(Relay{"n1", SampleUsage{{"default"}}})).bytes,
+      mail::encode(PeerMail(Transactions{{Bytes::copy("transaction")}})).bytes,
+      mail::encode(NodeStatus{.unheard = {{"n1", PeerHealth::silent}}}).bytes,
       encode(JoinRequest{"id", "secret", member}),
       encode(StoredToken{"hash", {}, "issuer"}),
       encode(Introduction{"key", "pin", "signature", {{"", "10.0.0.1", 1}}})};
@@ -181,12 +184,8 @@ TEST(NodeMessages, readers_survive_any_bytes) {
     auto input = Bytes::copy(bytes);
     (void)decode_member(input);
     (void)decode_members(input);
-    (void)decode_member_list(input);
-    (void)decode_chunk(input);
-    (void)decode_observation(input);
-    (void)decode_actor_rows(input);
-    (void)decode_submit(input);
-    (void)decode_node_status(input);
+    (void)mail::decode<PeerMail>(input);
+    (void)mail::decode<NodeStatus>(input);
     (void)decode_join_request(input);
     (void)decode_join_answer(input);
     (void)decode_stored_token(input);

@@ -1,50 +1,9 @@
 #include "actors/cluster/rules/senders.hpp"
 
 namespace shoal::cluster {
+namespace {
 
-bool role_allows(const Member& sender, PeerFrame type) {
-  switch (type) {
-    case PeerFrame::addresses:
-    case PeerFrame::disk:
-    case PeerFrame::program:
-      return true;
-    case PeerFrame::raft:
-      return !sender.edge;
-    case PeerFrame::snapshot_chunk:
-      return sender.has_replica();
-    // The receiver may have missed that an edge node has got a replica, and learns it from the list
-    // of members. Observations are not repeated, so it must accept them before.
-    case PeerFrame::members:
-      return !sender.witness && !(sender.edge && sender.edge_only);
-    case PeerFrame::observation:
-      return !(sender.edge && sender.edge_only);
-    case PeerFrame::actor_kill:
-    case PeerFrame::actor_tree:
-    case PeerFrame::changes:
-    case PeerFrame::pod_usage:
-    case PeerFrame::raft_status:
-    case PeerFrame::read_index:
-    case PeerFrame::relay:
-    case PeerFrame::snapshot_feed:
-    case PeerFrame::state_hashes:
-    case PeerFrame::status:
-    case PeerFrame::submit:
-      return !sender.witness;
-    // Only programs on the receiver's own machine send these.
-    case PeerFrame::join_tokens:
-    case PeerFrame::kill_process:
-    case PeerFrame::kubeconfig:
-    case PeerFrame::propose:
-    case PeerFrame::remove_member:
-    case PeerFrame::rotate:
-    case PeerFrame::skip:
-    case PeerFrame::snapshot_read:
-      return false;
-  }
-  return false;
-}
-
-bool role_allows(const Member& sender, raft::MessageType type) {
+bool may_send_raft(const Member& sender, raft::MessageType type) {
   switch (type) {
     case raft::MessageType::append_reply:
     case raft::MessageType::heartbeat_reply:
@@ -63,6 +22,35 @@ bool role_allows(const Member& sender, raft::MessageType type) {
       return sender.has_replica();
   }
   return false;
+}
+
+// A new message does not compile until it has a rule here.
+struct SenderRules {
+  const Member& sender;
+  bool may_get_replica() const { return !(sender.edge && sender.edge_only); }
+
+  bool operator()(const Addresses&) const { return true; }
+  bool operator()(const DiskReport&) const { return true; }
+  bool operator()(const Program&) const { return true; }
+  bool operator()(const raft::Message& m) const { return may_send_raft(sender, m.type); }
+  bool operator()(const Chunk&) const { return sender.has_replica(); }
+  // The receiver may have missed that an edge node has got a replica, and learns it from the list
+  // of members. Observations are not repeated, so it must accept them before.
+  bool operator()(const MemberList&) const { return !sender.witness && may_get_replica(); }
+  bool operator()(const Observation&) const { return may_get_replica(); }
+  bool operator()(const ChangesRequest&) const { return !sender.witness; }
+  bool operator()(const FeedRequest&) const { return !sender.witness; }
+  bool operator()(const ForwardedRead&) const { return !sender.witness; }
+  bool operator()(const Inspection&) const { return !sender.witness; }
+  bool operator()(const Relay&) const { return !sender.witness; }
+  bool operator()(const ReportedHashes&) const { return !sender.witness; }
+  bool operator()(const Transactions&) const { return !sender.witness; }
+};
+
+}  // namespace
+
+bool role_allows(const Member& sender, const PeerMail& message) {
+  return std::visit(SenderRules{sender}, message);
 }
 
 }  // namespace shoal::cluster

@@ -7,13 +7,10 @@
 // - An edge node may do what its API server and its agent need. It takes no part in Raft.
 
 #include "actors/cluster/rules/member.hpp"
-#include "schema/base/peer_frame.hpp"
-#include "storage/raft/types.hpp"
+#include "actors/cluster/rules/peer_messages.hpp"
 
 namespace shoal::cluster {
 
-bool role_allows(const Member& sender, PeerFrame type);
-// For the content of a frame of the type PeerFrame::raft.
-bool role_allows(const Member& sender, raft::MessageType type);
+bool role_allows(const Member& sender, const PeerMail& message);
 
 }  // namespace shoal::cluster

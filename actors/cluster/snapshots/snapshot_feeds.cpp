@@ -3,7 +3,6 @@
 #include <deque>
 
 #include "actors/cluster/rules/snapshot_window.hpp"
-#include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
 
@@ -12,7 +11,7 @@ struct SnapshotFeeds::Feed {
   NodeName to;
   MonoTime began{};
   bool waits_for_link = false;
-  Bytes meta;                                     // metadata that is sent with every part
+  raft::SnapshotMeta meta;                        // metadata that is sent with every part
   std::unique_ptr<store::SnapshotSource> source;  // null before the first and after the last read
   uint64_t number = 0;                            // of the next part to read
   SnapshotWindow window;
@@ -25,15 +24,9 @@ struct SnapshotFeeds::Feed {
   std::vector<std::pair<uint64_t, Callback>> followers;
 };
 
-void SnapshotFeeds::take_ask(const NodeName& from, const Frame& frame) {
-  auto ask = decode_feed_request(frame.payload);
-  if (!ask.ok() || !cluster_->directory.find(from)) return;
-  Frame question = frame;
-  question.credit = {};  // release the credit now, because the answer may take long
-  follow(*ask, [cluster = cluster_, from, question](Result<FeedProgress> news) {
-    cluster->respond(from, question, news.ok() ? Result<Bytes>(encode(*news)) : news.status(),
-                     LinkClass::control);
-  });
+void SnapshotFeeds::take_ask(const FeedRequest& ask) {
+  follow({ask.receiver, ask.at_least, ask.seen},
+         [reply = ask.reply](Result<FeedProgress> news) { reply.answer(std::move(news)); });
 }
 
 void SnapshotFeeds::follow(const FeedRequest& ask, Callback callback) {
@@ -106,7 +99,7 @@ void SnapshotFeeds::exported(const FeedPtr& feed, Result<replica::Disk::Exported
   if (exported->meta.index < feed->ask.at_least)
     return end(*feed, {Code::unavailable,
                        "the state of this node is older than the start of the leader's log"});
-  feed->meta = raft::encode(exported->meta);
+  feed->meta = exported->meta;
   feed->source = std::move(exported->source);
   read_chunk(feed);
 }
@@ -126,13 +119,13 @@ void SnapshotFeeds::read_chunk(const FeedPtr& feed) {
   feed->all_read = chunk.last;
   ++feed->number;
   feed->inflight.emplace_back(cluster_->setup.clock->mono(), feed->inflight.size() + 1);
-  cluster_->request(feed->to, PeerFrame::snapshot_chunk, encode(chunk), LinkClass::bulk,
-                    chunk_deadline,
-                    [weak = weak_from_this(), cluster = cluster_, feed](Result<Frame> answer) {
-                      cluster->read_later([weak, feed, taken = answer.status()] {
-                        if (auto self = weak.lock()) self->answered(feed, taken);
-                      });
-                    });
+  chunk.reply =
+      Reply<Done>([weak = weak_from_this(), cluster = cluster_, feed](const Result<Done>& answer) {
+        cluster->read_later([weak, feed, taken = answer.status()] {
+          if (auto self = weak.lock()) self->answered(feed, taken);
+        });
+      });
+  cluster_->request(feed->to, std::move(chunk), chunk_deadline);
   read_on(feed);
 }
 

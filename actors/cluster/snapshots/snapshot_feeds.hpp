@@ -27,8 +27,8 @@ class SnapshotFeeds : public std::enable_shared_from_this<SnapshotFeeds> {
   // `callback` when more than ask.seen parts were accepted or when the transfer has ended.
   // `callback` runs on the thread that reads snapshots; it is not called if this node stops.
   void follow(const FeedRequest& ask, Callback callback);
-  // Handles a request by another member. The answer is FeedProgress.
-  void take_ask(const NodeName& from, const Frame& frame);
+  // Handles a request by another member.
+  void take_ask(const FeedRequest& ask);
   // A link to this member is available, so waiting transfers can start.
   void reached(const NodeName& peer);
   // Closes open snapshots. Call this after the thread that reads snapshots has ended.

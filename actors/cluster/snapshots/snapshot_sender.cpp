@@ -2,7 +2,6 @@
 
 #include "actors/cluster/rules/snapshot_source.hpp"
 #include "schema/base/log/logging.hpp"
-#include "storage/raft/codec.hpp"
 
 namespace shoal::cluster {
 
@@ -43,16 +42,14 @@ void SnapshotSender::chosen(const SendingPtr& sending, const Result<raft::RaftSt
 }
 
 void SnapshotSender::ask(const SendingPtr& sending, const NodeName& delegate, uint64_t seen) {
-  const FeedRequest ask{sending->message.to, sending->at_least, seen};
-  cluster_->request(
-      delegate, PeerFrame::snapshot_feed, encode(ask), LinkClass::control, delegate_timeout,
-      [weak = weak_from_this(), cluster = cluster_, sending, delegate](Result<Frame> answer) {
-        auto news = answer.ok() ? decode_feed_progress(answer->payload)
-                                : Result<FeedProgress>(answer.status());
+  const Reply<FeedProgress> reply(
+      [weak = weak_from_this(), cluster = cluster_, sending, delegate](Result<FeedProgress> news) {
         cluster->read_later([weak, sending, delegate, news = std::move(news)] {
           if (auto self = weak.lock()) self->heard(sending, delegate, news);
         });
       });
+  cluster_->request(delegate, FeedRequest{sending->message.to, sending->at_least, seen, reply},
+                    delegate_timeout);
 }
 
 void SnapshotSender::heard(const SendingPtr& sending, const NodeName& delegate,
@@ -77,14 +74,12 @@ void SnapshotSender::feed(const SendingPtr& sending) {
                  });
 }
 
-void SnapshotSender::arrived(const SendingPtr& sending, const Bytes& meta) {
+void SnapshotSender::arrived(const SendingPtr& sending, const raft::SnapshotMeta& meta) {
   auto& message = sending->message;
-  auto snapshot = raft::decode_snapshot_meta(meta);
   // A state with a newer term means that this member is not the leader any more.
-  if (!snapshot.ok() || snapshot->term > message.term) return end(sending, false);
-  message.snapshot = std::move(*snapshot);
-  end(sending, cluster_->send(sending->to, PeerFrame::raft, raft::encode(message),
-                              LinkClass::control) == Sent::queued);
+  if (meta.term > message.term) return end(sending, false);
+  message.snapshot = meta;
+  end(sending, cluster_->send(sending->to, message) == Sent::queued);
 }
 
 void SnapshotSender::end(const SendingPtr& sending, bool delivered) {

@@ -40,7 +40,7 @@ class SnapshotSender : public std::enable_shared_from_this<SnapshotSender> {
   void ask(const SendingPtr& sending, const NodeName& delegate, uint64_t seen);
   void heard(const SendingPtr& sending, const NodeName& delegate, const Result<FeedProgress>& news);
   void feed(const SendingPtr& sending);
-  void arrived(const SendingPtr& sending, const Bytes& meta);
+  void arrived(const SendingPtr& sending, const raft::SnapshotMeta& meta);
   void end(const SendingPtr& sending, bool delivered);
   std::set<MemberId> reached() const;
   std::set<MemberId> delegates() const;

@@ -42,10 +42,10 @@ class RealClientLink final : public ClientLink {
             "nobody answers at " + options.host + ":" + std::to_string(options.port)};
   }
 
-  void request(PeerFrame type, Bytes payload, Duration deadline,
+  void request(std::string_view, Bytes payload, Duration deadline,
                std::function<void(Result<Bytes>)> done) override {
     Frame frame;
-    frame.type = static_cast<uint32_t>(type);
+    frame.target = admin_target;
     frame.payload = std::move(payload);
     links_->request(node_, std::move(frame), LinkClass::control, deadline,
                     [done = std::move(done)](Result<Frame> answer) {
@@ -87,13 +87,6 @@ Result<std::unique_ptr<ClientLink>> ClientLink::open(const ClientLinkOptions& op
   auto link = std::make_unique<RealClientLink>(options);
   SHOAL_TRY(link->open(options, timeout));
   return std::unique_ptr<ClientLink>(std::move(link));
-}
-
-Result<Bytes> ClientLink::ask(PeerFrame type, Bytes payload, Duration deadline) {
-  auto answer = std::make_shared<std::promise<Result<Bytes>>>();
-  request(type, std::move(payload), deadline,
-          [answer](Result<Bytes> result) { answer->set_value(std::move(result)); });
-  return answer->get_future().get();
 }
 
 }  // namespace shoal

@@ -14,11 +14,12 @@
 #include "actors/net/link/node_key.hpp"
 #include "schema/base/bytes.hpp"
 #include "schema/base/ids.hpp"
-#include "schema/base/peer_frame.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
 
 namespace shoal {
+
+inline constexpr std::string_view admin_target = "admin";  // the Frame::target of all requests
 
 struct ClientLinkOptions {
   NodeName node;
@@ -40,10 +41,9 @@ class ClientLink {
                                                                 Duration timeout);
   virtual ~ClientLink() = default;
   virtual const std::string& cluster() const = 0;  // its id
-  virtual void request(PeerFrame type, Bytes payload, Duration deadline,
+  // Sends an encoded request (actors/cluster/admin/requests.hpp). `name` is for the audit log.
+  virtual void request(std::string_view name, Bytes payload, Duration deadline,
                        std::function<void(Result<Bytes>)> done) = 0;
-  // Sends a request and waits for the answer.
-  [[nodiscard]] Result<Bytes> ask(PeerFrame type, Bytes payload, Duration deadline);
 };
 
 }  // namespace shoal

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <future>
+
 #include "actors/net/link/links.hpp"
 
 namespace shoal {
@@ -41,14 +43,21 @@ struct Shoald {
   std::unique_ptr<RealLinks> links;
 };
 
+Result<Bytes> ask_link(ClientLink& link, Bytes payload) {
+  auto answer = std::make_shared<std::promise<Result<Bytes>>>();
+  link.request("reverse", std::move(payload), client_timeout,
+               [answer](Result<Bytes> result) { answer->set_value(std::move(result)); });
+  return answer->get_future().get();
+}
+
 TEST(ClientLink, a_program_with_the_nodes_key_asks_and_is_answered) {
   Shoald shoald;
   auto link = ClientLink::open(shoald.client(), client_timeout);
   ASSERT_TRUE(link.ok()) << link.status().to_string();
-  auto answer = (*link)->ask(PeerFrame::propose, Bytes::copy("abc"), client_timeout);
+  auto answer = ask_link(**link, Bytes::copy("abc"));
   ASSERT_TRUE(answer.ok()) << answer.status().to_string();
   EXPECT_EQ(answer->view(), "cba");
-  auto refused = (*link)->ask(PeerFrame::propose, {}, client_timeout);
+  auto refused = ask_link(**link, {});
   EXPECT_EQ(refused.status().code(), Code::bad_request);
   EXPECT_EQ(refused.status().message(), "nothing was asked");
 }
@@ -90,7 +99,7 @@ TEST(ClientLink, requests_to_a_stopping_node_fail_immediately) {
   auto link = ClientLink::open(shoald->client(), client_timeout);
   ASSERT_TRUE(link.ok());
   shoald->links.reset();
-  auto answer = (*link)->ask(PeerFrame::propose, Bytes::copy("abc"), client_timeout);
+  auto answer = ask_link(**link, Bytes::copy("abc"));
   EXPECT_FALSE(answer.ok());
 }
 

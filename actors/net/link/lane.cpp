@@ -5,6 +5,7 @@
 #include <cstring>
 #include <utility>
 
+#include "actors/net/link/frame_codec.hpp"
 #include "schema/base/metrics/metrics.hpp"
 
 namespace shoal::link {

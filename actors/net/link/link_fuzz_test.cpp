@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/hello.hpp"
-#include "schema/base/frame.hpp"
 #include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::link {
@@ -11,7 +11,7 @@ namespace {
 
 std::vector<std::string> seeds() {
   Frame frame;
-  frame.type = 3, frame.kind = FrameKind::request, frame.correlation = 8;
+  frame.kind = FrameKind::request, frame.correlation = 8;
   frame.sender = "n1/raft", frame.target = "n2/raft", frame.payload = Bytes::copy("payload");
   std::vector<std::string> out = {encode(Answer(Welcome{})),
                                   encode(Answer(Refusal{RefusalReason::key, "not your key"})),
@@ -50,15 +50,13 @@ bool answer_read(const std::string& bytes) {
   return true;
 }
 
-// A decoded frame must contain all bytes of the input. Only header bytes that are never read may
-// differ.
+// A decoded frame must respect its limits, and must be unchanged after encoding and decoding it.
 bool frame_read(const std::string& bytes) {
   const auto read = decode_frame(Bytes::copy(bytes));
   if (!read.ok()) return false;
   EXPECT_LE(read->sender.size(), frame_path_max);
   EXPECT_LE(read->target.size(), frame_path_max);
   const std::string again = encode_frame_header(*read) + std::string(read->payload.view());
-  EXPECT_EQ(again.size(), bytes.size());
   const auto back = decode_frame(Bytes::copy(again));
   EXPECT_TRUE(back.ok()) << back.status().to_string();
   if (!back.ok()) return true;

@@ -142,7 +142,6 @@ struct Pair {
 
 Frame frame(const std::string& payload) {
   Frame f;
-  f.type = 7;
   f.sender = "x/y";
   f.target = "n/raft";
   f.trace = TraceId{99};

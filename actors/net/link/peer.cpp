@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 
+#include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/link_measures.hpp"
 
 namespace shoal::link {
@@ -388,12 +389,7 @@ void Peer::message(LinkClass lane, Wire type, Bytes body) {
 void Peer::deliver(Frame frame) {
   if (measures_) measures_->received_bytes.add(frame.payload.size());
   if (frame.kind == FrameKind::response) return finish(frame.correlation, std::move(frame));
-  if (frame.kind == FrameKind::failure) {
-    auto code = frame.type > 0 && frame.type <= static_cast<uint32_t>(Code::timeout)
-                    ? static_cast<Code>(frame.type)
-                    : Code::internal;
-    return finish(frame.correlation, Status(code, std::string(frame.payload.view())));
-  }
+  if (frame.kind == FrameKind::failure) return finish(frame.correlation, failure_in(frame));
   context_.callbacks.on_frame(name_, std::move(frame));
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "actors/net/link/frame_codec.hpp"
 #include "actors/net/link/handshake_slots.hpp"
 #include "actors/net/link/link_measures.hpp"
 #include "actors/net/link/peer.hpp"
@@ -296,14 +297,7 @@ void Impl::request(const NodeName& name, Frame frame, LinkClass lane, Duration d
 
 void Impl::respond(const NodeName& name, const Frame& request, Result<Bytes> answer,
                    LinkClass lane) {
-  Frame frame;
-  frame.kind = answer.ok() ? FrameKind::response : FrameKind::failure;
-  frame.type = answer.ok() ? request.type : static_cast<uint32_t>(answer.status().code());
-  frame.trace = request.trace;
-  frame.correlation = request.correlation;
-  frame.sender = request.target;
-  frame.target = request.sender;
-  frame.payload = answer.ok() ? std::move(*answer) : Bytes::copy(answer.status().message());
+  Frame frame = response_to(request, std::move(answer));
   // If the answer cannot be queued, the request fails at its deadline, as with a broken link.
   (void)send(name, std::move(frame), lane);
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/cluster/snapshots/snapshot_feeds.hpp"
+#include "actors/net/link/frame_codec.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -233,7 +234,7 @@ void Network::deliver(size_t from, size_t to, const Frame& frame, uint64_t life)
   if (loop_.now() - second_began_ >= 1s) second_began_ = loop_.now(), in_this_second_ = 0;
   if (stormy_ |= ++in_this_second_ > deliveries_max; stormy_) return;
   ++delivered_;
-  const auto hash = XXH3_64bits_withSeed(frame.payload.data(), frame.payload.size(), frame.type);
+  const auto hash = XXH3_64bits(frame.payload.data(), frame.payload.size());
   loop_.trace(hash);
   hosts_[to].links->receive(hosts_[from].name, frame);
 }
@@ -294,12 +295,7 @@ void SimLinks::request(const NodeName& peer, Frame frame, LinkClass link, Durati
 
 void SimLinks::respond(const NodeName& peer, const Frame& request, Result<Bytes> answer,
                        LinkClass link) {
-  Frame frame;
-  frame.kind = answer.ok() ? FrameKind::response : FrameKind::failure;
-  frame.type = answer.ok() ? request.type : static_cast<uint32_t>(answer.status().code());
-  frame.correlation = request.correlation;
-  frame.payload = answer.ok() ? *answer : Bytes::copy(answer.status().message());
-  (void)send(peer, std::move(frame), link);
+  (void)send(peer, response_to(request, std::move(answer)), link);
 }
 
 void SimLinks::join(const PeerAddress&, const KeyPin&, Bytes, Duration,
@@ -309,9 +305,7 @@ void SimLinks::join(const PeerAddress&, const KeyPin&, Bytes, Duration,
 
 void SimLinks::receive(const NodeName& from, const Frame& frame) {
   if (frame.kind == FrameKind::response) return finish(frame.correlation, frame);
-  if (frame.kind == FrameKind::failure)
-    return finish(frame.correlation,
-                  Status(static_cast<Code>(frame.type), std::string(frame.payload.view())));
+  if (frame.kind == FrameKind::failure) return finish(frame.correlation, failure_in(frame));
   if (callbacks_.on_frame) callbacks_.on_frame(from, frame);
 }
 

@@ -1,0 +1,47 @@
+#include "actors/cluster/rules/peer_messages.hpp"
+
+namespace shoal::cluster {
+namespace {
+
+template <class... Wanted, class Union>
+bool holds_one_of(const Union& message) {
+  return (std::holds_alternative<Wanted>(message) || ...);
+}
+
+}  // namespace
+
+LinkClass lane_of(const PeerMail& message) {
+  const auto* relay = std::get_if<Relay>(&message);
+  const Inspection* inspection = relay ? &relay->inspection : std::get_if<Inspection>(&message);
+  const bool large = inspection ? holds_one_of<ListActors, SampleUsage>(*inspection)
+                                : holds_one_of<Chunk, MemberList, ChangesRequest>(message);
+  return large ? LinkClass::bulk : LinkClass::control;
+}
+
+bool waits_long(const PeerMail& message) {
+  return holds_one_of<ChangesRequest, FeedRequest, ForwardedRead, Relay>(message);
+}
+
+std::vector<Transactions> split_transactions(std::vector<Bytes> transactions) {
+  std::vector<Transactions> messages;
+  size_t size = 0;
+  for (Bytes& transaction : transactions) {
+    if (messages.empty() || size + transaction.size() > submit_bytes_max) {
+      messages.emplace_back();
+      size = 0;
+    }
+    size += transaction.size();
+    messages.back().all.push_back(std::move(transaction));
+  }
+  return messages;
+}
+
+Status check_continues(const ChangesAnswer& answer, LogIndex applied) {
+  for (const auto& entry : answer.entries) {
+    applied = applied.next();
+    if (entry.index != applied) return {Code::bad_request, "the entries have a gap"};
+  }
+  return {};
+}
+
+}  // namespace shoal::cluster

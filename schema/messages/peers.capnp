@@ -1,0 +1,204 @@
+@0xf22c57af20d9026d;
+# The messages between nodes. Nodes of different versions exchange them: add fields and messages only
+# at the end and never renumber them. actors/cluster/rules/senders.cpp says who may send which.
+
+using Mail = import "mail.capnp";
+using Cluster = import "cluster.capnp";
+using Raft = import "raft.capnp";
+using Usage = import "usage.capnp";
+$Mail.folder("actors/cluster/rules");
+$Mail.namespace("cluster");
+$Mail.includes(["actors/cluster/rules/disk_decision.hpp",
+                "actors/cluster/rules/state_hashes.hpp"]);
+
+struct PeerMail $Mail.mailbox {
+  # Addressed to the path "cluster".
+  union {
+    raft @0 :Raft.Message;  # For the receiver's Raft actor.
+    submit @1 :Transactions;  # For the log of the receiver, which is the leader.
+    snapshotChunk @2 :Chunk;  # A part of a snapshot. All parts come before Raft's `snapshot`.
+    snapshotFeed @3 :FeedRequest;  # Send your state to a member.
+    observation @4 :Observation;
+    # Whether the sender reaches another node. Sent to all when it changes.
+    members @5 :MemberList;  # All members, for a node whose own state may not know them.
+    addresses @6 :Addresses;  # Where the sender and its neighbours listen.
+    program @7 :Program;  # The feature levels of the sender's program, for the leader.
+    disk @8 :DiskReport;  # The free space on the sender's disk.
+    stateHashes @9 :ReportedHashes;  # Hashes of the sender's state, to compare.
+    changes @10 :ChangesRequest;  # An edge node asks for the next applied entries.
+    readIndex @11 :ForwardedRead;  # An edge node asks the leader for a read index.
+    inspection @12 :Inspection;  # A question about the receiver itself.
+    relay @13 :Relay;  # An edge node asks another one through the receiver.
+  }
+}
+
+struct Transactions {
+  all @0 :List(Data);  # Each is an encoded Transaction of log.capnp, which the leader copies.
+}
+
+struct Chunk {
+  meta @0 :Raft.SnapshotMeta;  # Describes the whole snapshot.
+  number @1 :UInt64;  # Parts are sent in order, from 0.
+  last @2 :Bool;  # No part follows.
+  bytes @3 :Data;  # The content.
+  reply @4 :Mail.Reply(Mail.Done);  # Answered when the part is on the receiver's disk.
+}
+
+struct FeedRequest {
+  # The sender repeats the request until the state has arrived.
+  receiver @0 :Mail.MemberId;  # The member that needs the state.
+  atLeast @1 :Mail.LogIndex;
+  # The lowest acceptable index of the state. With a lower one, the leader's log would not continue
+  # the state.
+  seen @2 :UInt64;  # The number of accepted parts that the sender knows of. 0: start.
+  reply @3 :Mail.Reply(FeedProgress);  # Answered when more than `seen` parts were accepted.
+}
+
+struct FeedProgress {
+  taken @0 :UInt64;  # The number of accepted parts.
+  done @1 :Bool;  # All parts were accepted.
+  meta @2 :Raft.SnapshotMeta;  # Describes the snapshot that is being sent.
+}
+
+struct Observation {
+  peer @0 :Text;  # The observed node.
+  health @1 :PeerHealth;  # What the sender sees of it.
+}
+
+enum PeerHealth {
+  alive @0;
+  refused @1;  # The control connection was closed, and no process listens on the port.
+  silent @2;
+  # Nothing was received for longer than the measured latency explains, or there is no connection.
+}
+
+struct MemberList {
+  all @0 :Cluster.Members;  # The members in the sender's state.
+  asOf @1 :Mail.Revision;
+  # The revision of that state. Receivers ignore a list that is older than what they know.
+  featureLevel @2 :UInt32;  # The feature level of that state.
+}
+
+struct Addresses {
+  members @0 :Cluster.Members;
+  # The sender and its neighbours that have moved, with the addresses that they have reported.
+}
+
+struct Program {
+  member @0 :Cluster.Member;  # The sender's record, with the levels that its program knows.
+}
+
+struct DiskReport $Mail.cpp("cluster::DiskReport") {
+  state @0 :DiskState;  # Which limit the free space is below.
+  space @1 :DiskSpace;  # The measurement.
+  needed @2 :UInt64;  # The soft limit, in bytes.
+}
+
+enum DiskState $Mail.cpp("disk_pressure::DiskState") {
+  ok @0;
+  soft @1;
+  critical @2;
+}
+
+struct DiskSpace $Mail.cpp("disk_pressure::DiskSpace") {
+  free @0 :UInt64;  # The bytes that are available.
+  size @1 :UInt64;  # The size of the disk, in bytes.
+}
+
+struct ReportedHashes {
+  form @0 :UInt32;
+  # The version of the calculation. Hashes of different versions cannot be compared.
+  all @1 :List(StateHash) $Mail.max(8) $Mail.type("std::deque<StateHash>");  # Sorted by index.
+}
+
+struct StateHash $Mail.cpp("cluster::StateHash") {
+  index @0 :UInt64;  # An entry of the log.
+  hash @1 :UInt64;  # The hash of the state after this entry.
+}
+
+struct ChangesRequest {
+  applied @0 :Mail.LogIndex;  # The last entry that the edge node has applied. 0: it has no state.
+  leader @1 :Mail.MemberId;  # The leader that it knows.
+  term @2 :Mail.Term;  # The term that it knows.
+  reply @3 :Mail.Reply(ChangesAnswer);  # Answered when the replica knows more.
+}
+
+struct ChangesAnswer {
+  leader @0 :Mail.MemberId;  # 0: the replica knows no leader.
+  term @1 :Mail.Term;  # The replica's term.
+  needsSnapshot @2 :Bool;  # The log of the replica does not continue the state of the edge node.
+  entries @3 :List(Raft.Entry);  # The next applied entries.
+  group @4 :Raft.SnapshotMeta;  # A recent membership, not necessarily that of the last entry.
+}
+
+struct ForwardedRead {
+  reply @0 :Mail.Reply(Mail.LogIndex);
+  # The index that the edge node must have applied before it answers.
+}
+
+struct Relay {
+  to @0 :Text;  # The node to ask.
+  inspection @1 :Inspection;  # The question, with its reply.
+}
+
+struct Inspection {
+  # The answers to these requests do not depend on their sender, so they may be relayed.
+  union {
+    status @0 :GetNodeStatus;  # The role and the position in the log.
+    raftStatus @1 :GetRaftDocument;  # All that the node knows about its log and its group.
+    actors @2 :ListActors;  # The actors of the node.
+    killActor @3 :KillActor;  # Kill one of them.
+    podUsage @4 :SampleUsage;  # The CPU and memory that its pods use.
+  }
+}
+
+struct GetNodeStatus {
+  reply @0 :Mail.Reply(NodeStatus);  # Answered at once.
+}
+
+struct NodeStatus {
+  member @0 :Mail.MemberId;  # The node's member id.
+  role @1 :Text;  # Leader, Voter, Learner, Witness or Edge.
+  term @2 :Mail.Term;  # Its current term.
+  applied @3 :Mail.LogIndex;  # The last entry that it has applied.
+  heldAt @4 :Mail.LogIndex;
+  # The entry that it does not apply, because it crashes the process. 0: none.
+  notified @5 :Mail.LogIndex;
+  # The last entry that it has applied, saved and told its actors about.
+  unheard @6 :List(Observation) $Mail.max(1024);  # The members that it does not hear.
+}
+
+struct GetRaftDocument {
+  reply @0 :Mail.Reply(Text);
+  # The node's item of the API resource raftstatuses, as the API serves it: in JSON.
+}
+
+struct ListActors {
+  reply @0 :Mail.Reply(List(ActorRow));  # Answered at once.
+}
+
+struct ActorRow {
+  path @0 :Text;  # The path of the actor, which begins with the name of its node.
+  kind @1 :Text;  # The name of its class.
+  state @2 :Text;  # Whether it is running, restarting, degraded and so on.
+  restarts @3 :UInt64;  # How often it was restarted.
+  generation @4 :UInt64;  # How often it was started.
+  mailboxDepth @5 :UInt64;  # The number of messages that wait.
+  oldestMessage @6 :Mail.Duration;  # How long the first of them has waited.
+  started @7 :Mail.WallTime;  # When the current incarnation has started.
+  handled @8 :UInt64;  # The number of messages that it has handled.
+  quarantined @9 :UInt64;  # The number of messages that were removed because they crashed it.
+  lastCrash @10 :Text;  # The reason of its last crash.
+  handling @11 :Text;  # The type of the message that it is handling.
+}
+
+struct KillActor {
+  path @0 :Text;  # The path of the actor.
+  reply @1 :Mail.Reply(Mail.Done);  # notFound if there is no such actor.
+}
+
+struct SampleUsage {
+  namespaces @0 :List(Text) $Mail.type("usage::Namespaces");  # An empty list asks for all.
+  reply @1 :Mail.Reply(List(Mail.Entry(Text, Usage.PodSample)));
+  # The samples, by the uid of the pod.
+}
