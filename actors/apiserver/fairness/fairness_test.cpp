@@ -6,6 +6,7 @@
 #include "actors/apiserver/fairness/dispatcher.hpp"
 #include "actors/apiserver/fairness/flow_rules.hpp"
 #include "actors/apiserver/fairness/work_queue.hpp"
+#include "actors/apiserver/fairness/write_slots.hpp"
 #include "actors/apiserver/rest/testing.hpp"
 
 namespace shoal::fairness {
@@ -114,6 +115,22 @@ TEST(WorkQueue, users_get_equal_shares_of_time_and_bytes_and_a_new_one_comes_fir
   queue.push("new", [&] { return ++runs["new"], 0; });
   queue.run_next(clock);
   EXPECT_EQ(runs["new"], 1);
+}
+
+TEST(WriteSlots, limit_a_flood_only_while_another_user_writes) {
+  WriteSlots slots;
+  const MonoTime now = MonoTime{} + 1s;
+  size_t flood = 0, other = 0;
+  for (int i = 0; i < 100; ++i) slots.acquire("flood", now, [&] { ++flood; });
+  EXPECT_EQ(flood, 100u);
+  slots.acquire("other", now, [&] { ++other; });
+  EXPECT_EQ(other, 1u);
+  for (int i = 0; i < 100; ++i) slots.acquire("flood", now, [&] { ++flood; });
+  for (int i = 0; i < 100; ++i) slots.release("flood", now);
+  EXPECT_EQ(flood, 100 + contended_writes_max);
+  slots.release("flood", now + contention_lasts);
+  EXPECT_EQ(flood, 200u);
+  EXPECT_EQ(slots.waiting(), 0u);
 }
 
 LevelLimits queuing(std::string name, uint32_t hand_size = 2) {

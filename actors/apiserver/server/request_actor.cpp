@@ -81,7 +81,7 @@ WriteContext RequestActor::write_context(const Call& call) {
 }
 
 void RequestActor::on(const DoWrite& m) {
-  if (const Status room = work_.has_room(); !room.ok())
+  if (const Status room = work_.has_room(write_slots_.waiting()); !room.ok())
     return respond(*m.exchange, status_answer(room, m.step->call().response_format));
   if (const auto still = held_state()) return refuse(m.step->call(), *m.exchange, *still);
   if (setup_->shortage) {
@@ -124,7 +124,10 @@ size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) 
     return respond(*write->exchange, std::move(*answer)), 0;
   if (auto* transactions = std::get_if<std::vector<log::Transaction>>(&decision)) {
     const size_t bytes = written_bytes(*transactions);
-    propose(write, std::move(*transactions));
+    write_slots_.acquire(write->step->call().caller.user, context().now(),
+                         [this, write, planned = std::move(*transactions)]() mutable {
+                           propose(write, std::move(planned));
+                         });
     return bytes;
   }
   if (std::holds_alternative<NeedsAnswers>(decision)) return ask_webhooks(write, view), 0;
@@ -167,6 +170,7 @@ void RequestActor::propose(const WritePtr& write, std::vector<log::Transaction> 
 void RequestActor::outcome(const WritePtr& write, size_t i, Result<store::Outcome> outcome) {
   write->outcomes[i] = std::move(outcome);
   if (--write->missing > 0) return;
+  write_slots_.release(write->step->call().caller.user, context().now());
   if (!setup_->leadership->leader() && timed_out(write->outcomes))
     return explain([write](const std::string& why) {
       const Status status{Code::timeout,

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 
+#include "actors/apiserver/fairness/write_slots.hpp"
 #include "actors/apiserver/rest/write_step.hpp"
 #include "actors/apiserver/server/apiserver.capnp.hpp"
 #include "actors/apiserver/server/request_work.hpp"
@@ -67,6 +68,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
   std::shared_ptr<const ApiSetup> setup_;
   WatchRef watches_;
   RequestWork work_{context()};
+  fairness::WriteSlots write_slots_;
   bool expiry_due_ = false;
   std::vector<CurrentWait> leaderless_;
 };

@@ -32,8 +32,8 @@ struct RequestWork::List {
   Bytes unsent = {};
 };
 
-Status RequestWork::has_room() const {
-  if (queue_.size() < request_jobs_max) return {};
+Status RequestWork::has_room(size_t others) const {
+  if (queue_.size() + others < request_jobs_max) return {};
   return {Code::too_many_requests, "this node has too many requests under way; try again"};
 }
 

@@ -28,8 +28,8 @@ class RequestWork {
   using ExchangePtr = std::shared_ptr<http::Exchange>;
   explicit RequestWork(Context& context) : context_(context) {}
 
-  // Returns an error if no further request should be accepted.
-  Status has_room() const;
+  // Returns an error if no further request should be accepted. `others` wait elsewhere.
+  Status has_room(size_t others = 0) const;
   void run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
   void list(std::shared_ptr<ListWriter> writer, ExchangePtr exchange);
 
