@@ -5,6 +5,7 @@ import hashlib
 import itertools
 import json
 import re
+import time
 
 from generation import values
 from recording.comparison import ABSENT, is_error, recorded_body
@@ -13,6 +14,7 @@ from recording.record import record, request_of
 from recording.scenario import VARIABLE, Scenario, find
 
 SETUP = "setup"
+SHRINK_TIME_MAX_S = 20  # no further attempt begins after this time
 SYMPTOMS_MAX = 3  # of the values in one answer
 
 
@@ -80,7 +82,7 @@ def symptoms(step, result):
     if step["status"] == 500 and answer.status == 400:
         return []  # see docs/compatibility.md
     wanted, found = causes_of(expected), causes_of(answer.body)
-    if of_causes := cause_symptoms(step, wanted, found):
+    if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
         return of_causes
     if step["status"] != answer.status:
         error = next((body for body in (expected, answer.body) if is_error(body)), {})
@@ -127,6 +129,8 @@ def value_symptom(difference, expected, actual):
     how = "extra" if sides[0] == ABSENT else "missing" if sides[1] == ABSENT else "other"
     if "/k8s/" in difference.path:
         return f"{how} protobuf field {'.'.join(difference.path.split('/')[-3:])}"
+    if difference.path == "/metadata/generation":  # each kind has its own rule
+        return f"{how} generation of {expected.get('kind')}"
     return f"{how} value {short(difference.path)}"
 
 
@@ -178,11 +182,12 @@ class Judge:
     def shrunk(self, finding, attempts):
         """A finding with the same symptom, and with fewer steps and fields. None if the servers
         do not differ in this way a second time: then one of them has decided by chance."""
+        deadline = time.monotonic() + SHRINK_TIME_MAX_S
         finding = self.repeated(finding, requests_of(without_needless_steps(finding)))
         tried = 0  # smaller scenarios that have failed, and need not be tried again
         while finding and attempts > 0 and "#" in finding.step["name"]:
             steps = next(itertools.islice(smaller_steps(finding), tried, None), None)
-            if steps is None:
+            if steps is None or time.monotonic() >= deadline:
                 break
             smaller = self.repeated(finding, steps)
             finding, tried, attempts = smaller or finding, tried + (not smaller), attempts - 1
@@ -214,9 +219,12 @@ def requests_of(finding):
 
 
 def smaller_steps(finding):
-    """Yields the requests of the scenario without one step, then without one field of a body."""
+    """Yields the requests of the scenario without one step, then without one field of a body.
+    A step stays as it is if the next one waits for its effect."""
     steps = requests_of(finding)
-    own = [index for index, step in enumerate(steps) if step.get("mode") != SETUP]
+    awaited = {index - 1 for index, step in enumerate(steps) if "poll" in step}
+    own = [index for index, step in enumerate(steps)
+           if step.get("mode") != SETUP and index not in awaited]
     for index in reversed(own[:-1]):
         if "capture" not in steps[index]:
             yield steps[:index] + steps[index + 1:]

@@ -3,15 +3,23 @@ import collections
 import json
 
 from generation import values
-from generation.steps import (AS_PROTOBUF, DRY_RUN, IN_PROTOBUF, MERGE, existing_object, path_of,
-                              removal, scenario_of, step)
+from generation.steps import (AS_PROTOBUF, DRY_RUN, IN_PROTOBUF, MERGE, META, existing_object,
+                              path_of, removal, scenario_of, step)
 
+COLUMN_DEPTH_MAX = 4  # tables show no field with a longer path
 PROBES_MAX = 80  # in one scenario, except to complete the probes of a field
 
 
 def label(place, value):
     shown = "removed" if value is values.REMOVED else json.dumps(value)[:40]
     return f"{'.'.join(map(str, place.path))} {shown}"
+
+
+def target_of(resource, in_status):
+    """The method, path and headers of a request that writes a whole object, or its status."""
+    if in_status:
+        return "PATCH", path_of(resource) + "/status", MERGE
+    return "POST", resource.collection, {}
 
 
 def probes_of(place):
@@ -33,6 +41,12 @@ def probes_of(place):
             yield step(f"patch {label(place, value)}", "PATCH",
                        path_of(resource) + "/status" * in_status, patch,
                        headers=MERGE, query=DRY_RUN)
+    if resource.is_stored and len(path) <= COLUMN_DEPTH_MAX and path != ("metadata", "generateName"):
+        for value in tried[:2]:
+            body = changed("${ns}" if in_status else "${other}", value)
+            method, where, headers = target_of(resource, in_status)
+            yield step(f"table {label(place, value)}", method, where, body, query=DRY_RUN,
+                       headers={**headers, "Accept": "application/json" + META + "Table"})
     if not node.fields and not resource.definition and path != ("metadata", "generateName"):
         yield from protobuf_probes(place, changed("${ns}" if in_status else "${other}", tried[0]),
                                    in_status)
@@ -41,8 +55,8 @@ def probes_of(place):
 def protobuf_probes(place, body, in_status):
     """Asks for the object in protobuf, and sends these bytes back."""
     resource, name = place.resource, ".".join(map(str, place.path))
-    path = path_of(resource) + "/status" if in_status else resource.collection
-    method, again, headers = ("PATCH", "PUT", MERGE) if in_status else ("POST", "POST", {})
+    method, path, headers = target_of(resource, in_status)
+    again = "PUT" if in_status else "POST"
     return [step(f"encode {name}", method, path, body, query=DRY_RUN,
                  headers={**headers, **AS_PROTOBUF}, capture={"encoded": ""}),
             step(f"decode {name}", again, path, query=DRY_RUN, headers=IN_PROTOBUF,

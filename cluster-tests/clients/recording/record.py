@@ -1,5 +1,6 @@
 """Records a scenario: sends its requests to the reference, and adds the answers to its steps."""
 import dataclasses
+import http.client
 import re
 import time
 
@@ -44,7 +45,7 @@ def recorded_step(step, answer):
 
 def record(client, scenario):
     """Returns the scenario with the answers of the server. It lacks the steps whose requests
-    cannot be made from the earlier answers."""
+    cannot be made from the earlier answers, and those that make the server panic."""
     values, steps = first_values(scenario.variables), []
     for step in scenario.steps:
         if "delay" in step:
@@ -53,5 +54,7 @@ def record(client, scenario):
             steps.append(recorded_step(step, masked_answer(client, step, values)))
         except (LookupError, AttributeError, TypeError, ValueError):
             continue
+        except http.client.RemoteDisconnected:
+            client.close()
     clean_up(client, scenario, values)
     return dataclasses.replace(scenario, steps=steps)
