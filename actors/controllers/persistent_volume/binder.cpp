@@ -26,9 +26,13 @@ bool waits_for_consumer(const Typed<storage::StorageClass>& storage_class) {
 Typed<storage::StorageClass> default_class(const View& view) {
   Typed<storage::StorageClass> newest;
   for (auto& each : view.list<storage::StorageClass>("")) {
-    const auto* mark =
-        each->metadata.annotations.get("storageclass.kubernetes.io/is-default-class");
-    if (!mark || *mark != "true") continue;
+    const auto marks = [&](std::string_view annotation) {
+      const auto* value = each->metadata.annotations.get(annotation);
+      return value && *value == "true";
+    };
+    if (!marks("storageclass.kubernetes.io/is-default-class") &&
+        !marks("storageclass.beta.kubernetes.io/is-default-class"))
+      continue;
     if (!newest || each->metadata.creationTimestamp > newest->metadata.creationTimestamp)
       newest = each;
   }

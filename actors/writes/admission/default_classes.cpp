@@ -13,13 +13,16 @@ namespace {
 // Returns the name of the class that an annotation marks as the default, or an empty string. Of
 // several, the newest is used.
 std::string name_of_default(const objects::View& view, const schema::Kind& kind,
-                            std::string_view annotation) {
+                            std::initializer_list<std::string_view> annotations) {
   std::string name;
   api::Time created;
   view.each(kind, "", [&](const objects::BoxPtr& box) {
     const auto& metadata = objects::metadata_of(kind, *box);
-    const auto* marked = metadata.annotations.get(annotation);
-    if (!marked || *marked != "true") return true;
+    const auto marks = [&](std::string_view annotation) {
+      const auto* value = metadata.annotations.get(annotation);
+      return value && *value == "true";
+    };
+    if (std::ranges::none_of(annotations, marks)) return true;
     if (name.empty() || metadata.creationTimestamp > created) {
       name = metadata.name;
       created = metadata.creationTimestamp;
@@ -39,7 +42,7 @@ Status set_ingress_class(AdmissionRequest& request) {
     return {};
   const auto name =
       name_of_default(request.view, *find_kind("networking.k8s.io", "v1", "ingressclasses"),
-                      "ingressclass.kubernetes.io/is-default-class");
+                      {"ingressclass.kubernetes.io/is-default-class"});
   if (!name.empty()) ingress.spec.ingressClassName = name;
   return {};
 }
@@ -53,7 +56,8 @@ Status set_storage_class(AdmissionRequest& request) {
     return {};
   const auto name =
       name_of_default(request.view, *find_kind("storage.k8s.io", "v1", "storageclasses"),
-                      "storageclass.kubernetes.io/is-default-class");
+                      {"storageclass.kubernetes.io/is-default-class",
+                       "storageclass.beta.kubernetes.io/is-default-class"});
   if (!name.empty()) claim.spec.storageClassName = name;
   return {};
 }

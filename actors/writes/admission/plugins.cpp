@@ -14,7 +14,7 @@ namespace {
 constexpr Plugin table[] = {
     {.name = "NamespaceLifecycle", .mutate = check_namespace_lifecycle},
     {.name = "LimitRanger", .mutate = set_default_limits, .validate = check_limits},
-    {.name = "ServiceAccount", .mutate = set_service_account},
+    {.name = "ServiceAccount", .mutate = set_service_account, .validate = check_mountable_secrets},
     {.name = "NodeRestriction", .mutate = restrict_node},
     {.name = "TaintNodesByCondition", .mutate = taint_new_node},
     {.name = "PodSecurity", .validate = check_pod_security},

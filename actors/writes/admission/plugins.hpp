@@ -28,6 +28,9 @@ Status set_default_limits(AdmissionRequest& request);
 Status check_limits(AdmissionRequest& request);
 // service_account.cpp
 Status set_service_account(AdmissionRequest& request);
+// With the annotation kubernetes.io/enforce-mountable-secrets, the pods of an account may use only
+// the Secrets that it lists.
+Status check_mountable_secrets(AdmissionRequest& request);
 // node_restriction.cpp
 Status restrict_node(AdmissionRequest& request);
 // certificate_signing.cpp
