@@ -131,7 +131,9 @@ std::vector<Conflict> take_from_others(Entries& others, const VersionedChanges& 
     const Changes* changed = changes.in(entry.apiVersion);
     if (!changed) return true;
     const FieldSet before = fields_of(entry);
-    const FieldSet open = without_branches(before, request.ignored);
+    const bool ignores =
+        request.ignored_in_all_versions || entry.apiVersion == request.manager.api_version;
+    const FieldSet open = ignores ? without_branches(before, request.ignored) : before;
     const FieldSet set = unite(intersect(open, changed->added), intersect(open, changed->modified));
     FieldSet lost = subtract(set, request.uncontested);
     const FieldSet left = subtract(subtract(before, set), intersect(open, changed->removed));

@@ -38,6 +38,7 @@ struct Request {
   bool force = false;         // take fields from other managers instead of reporting conflicts
   FieldSet uncontested = {};  // take these fields in any case
   FieldSet ignored = {};      // nobody gets or loses these fields, or those below them
+  bool ignored_in_all_versions = true;  // false: only managers of the request's version keep them
   api::Time now;
 };
 

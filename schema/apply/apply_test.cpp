@@ -92,7 +92,7 @@ class Story {
 
   std::string apply(const std::string& name, const Value& configuration, bool force) {
     const std::string version(kind_->api_version);
-    Request request{{name, version}, configuration, force, {}, {}, now()};
+    Request request{{name, version}, configuration, force, {}, {}, true, now()};
     if (name == kubectl)
       request.uncontested = client_side_fields(live_.object, version, rule_of(*kind_->structure));
     auto applied = apply::apply(live_, request, OneVersion(*kind_));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/custom/checks.hpp"
+#include "schema/custom/json_schema.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 
@@ -24,12 +25,16 @@ const std::string* required_text(const json::Value& object, const Path& path, Ou
   return nullptr;
 }
 
-void check_kind(const std::string& kind, const Path& path, Outcome& outcome) {
-  std::string lower = kind;
+std::string in_lower_case(std::string_view text) {
+  std::string lower(text);
   std::ranges::transform(lower, lower.begin(), [](char c) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   });
-  for (const std::string& words : schema::check_dns1035_label(lower))
+  return lower;
+}
+
+void check_kind(const std::string& kind, const Path& path, Outcome& outcome) {
+  for (const std::string& words : schema::check_dns1035_label(in_lower_case(kind)))
     outcome.add(schema::invalid(path.in_brackets(), schema::quoted(kind),
                                 "may have mixed case, but should otherwise match: " + words));
 }
@@ -45,14 +50,50 @@ void check_labels(const json::Value& labels, const Path& path, Outcome& outcome)
   }
 }
 
+void check_field_types(const json::Value& metadata, const Path& path, Outcome& outcome) {
+  const auto require_text = [&](const json::Value* value, const Path& place) {
+    if (value && !value->is_text() && !value->is_null())
+      outcome.add(schema::invalid(place.in_brackets(), shown(*value), "must be a string"));
+  };
+  for (const char* field : {"name", "generateName", "namespace"})
+    require_text(metadata.find(field), path.field(field));
+  for (const char* field : {"labels", "annotations"})
+    for (const json::Member& member : members_of(metadata, field))
+      if (!outcome.is_full()) require_text(&member.value, path.field(field).key(member.key));
+}
+
 void check_metadata(const json::Value& metadata, const Path& path, Outcome& outcome) {
   if (!metadata.is_object())
     return outcome.add(schema::invalid(path.in_brackets(), shown(metadata), "must be an object"));
-  if (const json::Value* name = metadata.find("name"))
-    for (const std::string& words : schema::check_path_segment(name->text_or_empty()))
-      outcome.add(schema::invalid(path.field("name").in_brackets(), shown(*name), words));
+  check_field_types(metadata, path, outcome);
+  const auto check = [&](std::string_view field, std::string_view text, auto format) {
+    if (text.empty()) return;
+    for (const std::string& words : format(text))
+      outcome.add(schema::invalid(path.field(field).in_brackets(), schema::quoted(text), words));
+  };
+  if (const auto prefix = text_of(metadata, "generateName"); prefix != "." && prefix != "..")
+    check("generateName", prefix, schema::check_path_segment);
+  check("name", text_of(metadata, "name"), schema::check_path_segment);
+  check("namespace", text_of(metadata, "namespace"), schema::check_dns1123_label);
+  if (const auto generation = integer_of(metadata, "generation"); generation && *generation < 0)
+    outcome.add(schema::invalid(path.field("generation").in_brackets(), std::to_string(*generation),
+                                "must be greater than or equal to 0"));
   if (const json::Value* labels = metadata.find("labels"))
     check_labels(*labels, path.field("labels"), outcome);
+  for (const json::Member& annotation : members_of(metadata, "annotations"))
+    if (!outcome.is_full())
+      check("annotations", annotation.key,
+            [](std::string_view key) { return schema::check_qualified_name(in_lower_case(key)); });
+  const json::Array& owners = list_of(metadata, "ownerReferences");
+  for (size_t i = 0; i < owners.size() && !outcome.is_full(); ++i)
+    for (const char* field : {"apiVersion", "kind", "name", "uid"})
+      if (text_of(owners[i], field).empty())
+        outcome.add(
+            schema::required(path.field("ownerReferences").index(i).field(field).in_brackets(),
+                             "must not be empty"));
+  for (const json::Value& finalizer : list_of(metadata, "finalizers"))
+    if (!outcome.is_full())
+      check("finalizers", finalizer.text_or_empty(), schema::check_qualified_name);
 }
 
 void check_object(const json::Value& object, const Path& path, Outcome& outcome) {

@@ -37,6 +37,8 @@ class KeywordCheck {
       const json::Array& list = list_of(schema, key);
       for (size_t i = 0; i < list.size(); ++i) check(list[i], inner, path.field(key).index(i));
     }
+    for (const json::Member& definition : members_of(schema, "definitions"))
+      check(definition.value, inner, path.field("definitions").key(definition.key));
     if (const Value* items = schema_of(schema, "items")) check(*items, inner, path.field("items"));
     const Value* keeps = schema.find("x-kubernetes-preserve-unknown-fields");
     if (keeps && *keeps == Value(false))
@@ -161,6 +163,9 @@ class KeywordCheck {
     if (!schema.find("items"))
       outcome_.add(schema::required(path.field("items").in_brackets(),
                                     "must have a schema if x-kubernetes-list-type is map"));
+    if (const Value* list = schema.find("items"); list && !items)
+      refuse(path.field("items"), *list,
+             "must only have a single schema if x-kubernetes-list-type is map");
     if (!items) return;
     if (text_of(*items, "type") != "object")
       return refuse(path.field("items").field("type"), Value(text_of(*items, "type")),

@@ -54,7 +54,7 @@ class RuleTextCheck {
  public:
   // With `expressions`, only these are checked; otherwise, only the other texts.
   RuleTextCheck(bool expressions, Outcome& outcome)
-      : expressions_(expressions), outcome_(outcome) {}
+      : expressions_(expressions), outcome_(outcome), known_(outcome.causes) {}
 
   struct Scope {
     std::string fixed;        // the outermost list or map whose elements have no counterpart
@@ -63,9 +63,18 @@ class RuleTextCheck {
   };
 
   void check(const Value& schema, const Node& node, const Scope& scope, const Path& path) {
-    if (!node.has_rules && list_of(schema, "x-kubernetes-validations").empty()) return;
+    if (outcome_.is_full() || (expressions_ && !node.has_rules)) return;
     const json::Array& rules = list_of(schema, "x-kubernetes-validations");
-    for (size_t i = 0; i < rules.size(); ++i)
+    bool skipped = expressions_ && !rules.empty() && has_errors_below(path.in_brackets());
+    if (expressions_ && !skipped && !rules.empty() && !has_cel_type(node)) {
+      outcome_.add({"InternalError",
+                    "Internal error: internal error: failed to construct type information for "
+                    "x-kubernetes-validations rules: unable to convert structural schema to CEL "
+                    "declarations",
+                    path.field("x-kubernetes-validations").in_brackets()});
+      skipped = true;
+    }
+    for (size_t i = 0; i < rules.size() && !skipped; ++i)
       check_rule(rules[i], node, scope, path.field("x-kubernetes-validations").index(i));
     Scope inner{scope.fixed, occurrences_inside(node, scope.times)};
     if (const Value* additional = schema_of(schema, "additionalProperties"))
@@ -73,6 +82,9 @@ class RuleTextCheck {
     for (const json::Member& property : members_of(schema, "properties"))
       check(property.value, *node.field(property.key), inner,
             path.field("properties").key(property.key));
+    for (const char* key : {"allOf", "oneOf", "anyOf"})
+      for (size_t i = 0; !expressions_ && i < list_of(schema, key).size(); ++i)
+        check_nested(list_of(schema, key)[i], node, path.field(key).index(i));
     const bool keyed = node.list_type == Node::ListType::map;
     if (inner.fixed.empty() && !keyed) inner.fixed = path.in_brackets();
     if (const Value* items = schema_of(schema, "items"); items && node.items)
@@ -86,6 +98,18 @@ class RuleTextCheck {
     outcome_.add(schema::invalid(path.in_brackets(), value, words));
   }
 
+  // Rules are not allowed in anyOf and its relatives, but their texts are checked.
+  void check_nested(const Value& schema, const Node& node, const Path& path) {
+    const json::Array& rules = list_of(schema, "x-kubernetes-validations");
+    for (size_t i = 0; i < rules.size(); ++i)
+      check_rule(rules[i], node, {}, path.field("x-kubernetes-validations").index(i));
+  }
+
+  bool has_errors_below(const std::string& path) const {
+    return std::ranges::any_of(
+        known_, [&](const Cause& cause) { return cause.field.starts_with(path + "."); });
+  }
+
   void check_rule(const Value& rule, const Node& node, const Scope& scope, const Path& path) {
     if (expressions_) return check_expressions(rule, node, scope, path);
     if (is_blank(text_of(rule, "rule")))
@@ -96,6 +120,12 @@ class RuleTextCheck {
     if (!expression.empty() && is_blank(expression))
       outcome_.add(schema::required(path.field("messageExpression").in_brackets(),
                                     "messageExpression must be non-empty if specified"));
+    static const std::vector<std::string> reasons = {"FieldValueDuplicate", "FieldValueForbidden",
+                                                     "FieldValueInvalid", "FieldValueRequired"};
+    if (const Value* reason = rule.find("reason");
+        reason && std::ranges::count(reasons, reason->text_or_empty()) == 0)
+      outcome_.add(
+          schema::not_supported(path.field("reason").in_brackets(), shown(*reason), reasons));
     check_field_path(text_of(rule, "fieldPath"), node, path.field("fieldPath"));
   }
 
@@ -157,6 +187,7 @@ class RuleTextCheck {
 
   bool expressions_;
   Outcome& outcome_;
+  const std::vector<Cause> known_;  // before this check
   RuleCosts costs_;
 };
 
@@ -164,7 +195,16 @@ class RuleTextCheck {
 
 void check_rule_texts(const Value& schema, const Node& node, const Path& path, Outcome& outcome) {
   RuleTextCheck(false, outcome).check(schema, node, {}, path);
-  if (!outcome.ok()) return;
+}
+
+std::string compile_error(const Value& rule, const Node& node) {
+  const std::string_view text = text_of(rule, "rule");
+  if (is_blank(text)) return {};
+  return check_expression(text, rule, node, cel::Wanted::boolean, "compilation failed: ").error;
+}
+
+void check_rule_expressions(const Value& schema, const Node& node, const Path& path,
+                            Outcome& outcome) {
   RuleTextCheck expressions(true, outcome);
   expressions.check(schema, node, {}, path);
   expressions.finish(path);

@@ -36,7 +36,8 @@ std::string_view type_text(const Node& node) {
 
 class RuleCheck {
  public:
-  explicit RuleCheck(Outcome& outcome) : outcome_(outcome) {}
+  RuleCheck(bool skips_unchanged, int64_t& budget, Outcome& outcome)
+      : skips_unchanged_(skips_unchanged), budget_(budget), outcome_(outcome) {}
 
   void check(const Revision& at, const Node& node, const Path& path) {
     if (!node.has_rules || at.value.is_null() || stopped_ || outcome_.is_full()) return;
@@ -96,7 +97,7 @@ class RuleCheck {
                       "for rule: " +
                       name);
     if (result.is_error()) return refuse(path, node, explain(result.message(), name));
-    if (result.is_true() || (!rule.uses_old && at.is_unchanged())) return;
+    if (result.is_true() || (skips_unchanged_ && !rule.uses_old && at.is_unchanged())) return;
     variables[1].value = old;
     report(rule, at.value, path, message_of(rule, variables));
   }
@@ -146,25 +147,33 @@ class RuleCheck {
       outcome_.add(schema::invalid(std::move(field), shown(value), message));
   }
 
+  bool skips_unchanged_;
+  int64_t& budget_;
   Outcome& outcome_;
   cel::Evaluation evaluation_;
-  int64_t budget_ = cel::object_cost_max;
   bool stopped_ = false;
 };
 
 }  // namespace
 
+void evaluate_rules(const json::Value& value, const json::Value* old, const Node& node,
+                    const Path& path, int64_t& budget, Outcome& outcome) {
+  RuleCheck(false, budget, outcome).check({value, old}, node, path);
+}
+
 void check_rules(const json::Value& object, const json::Value* old, const Node& root,
-                 Outcome& outcome) {
+                 const std::vector<Cause>& earlier, Outcome& outcome) {
   if (!root.has_rules) return;
   // Rules rely on the types, required fields and sizes that the schema demands.
   constexpr std::string_view blocking[] = {"FieldValueNotSupported", "FieldValueRequired",
                                            "FieldValueTooLong", "FieldValueTooMany",
                                            "FieldValueTypeInvalid"};
-  const bool blocked = std::ranges::any_of(outcome.causes, [&](const Cause& cause) {
+  const auto blocks = [&](const Cause& cause) {
     return std::ranges::find(blocking, cause.reason) != std::end(blocking);
-  });
-  if (!blocked) return RuleCheck(outcome).check({object, old}, root, Path());
+  };
+  int64_t budget = cel::object_cost_max;
+  if (std::ranges::none_of(earlier, blocks) && std::ranges::none_of(outcome.causes, blocks))
+    return RuleCheck(true, budget, outcome).check({object, old}, root, Path());
   outcome.add(schema::invalid("<nil>", "null",
                               "some validation rules were not checked because the object was "
                               "invalid; correct the existing errors to complete validation"));

@@ -315,6 +315,10 @@ Outcome check_changed(Work& work, const json::Value& value, const json::Value* o
 
 }  // namespace
 
+Cause mistyped(const json::Value& value, std::string_view type, const Path& path) {
+  return mistyped(path, type, name_of(value.kind()));
+}
+
 Outcome check_value(const json::Value& value, const json::Value* old, const Node& node,
                     const Path& path) {
   Work work;

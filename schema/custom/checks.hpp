@@ -14,6 +14,9 @@ namespace shoal::custom {
 Outcome check_value(const json::Value& value, const json::Value* old, const Node& node,
                     const Path& path);
 
+// The error for a value that does not have the type.
+Cause mistyped(const json::Value& value, std::string_view type, const Path& path);
+
 // Checks minimum, maximum, multipleOf and the range of the format. `value` must be a number.
 void check_number(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);
 
@@ -40,8 +43,13 @@ void check_lists(const json::Value& value, const Node& node, const Path& path, O
 void check_embedded(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);
 
 // Evaluates the rules of the schema (x-kubernetes-validations), unless errors in `outcome` make
-// that pointless. The cost is limited.
+// that pointless. `earlier` are the errors of the metadata. The cost is limited.
 void check_rules(const json::Value& object, const json::Value* old, const Node& root,
-                 Outcome& outcome);
+                 const std::vector<Cause>& earlier, Outcome& outcome);
+
+// Evaluates the rules for a part of an object, also if it equals `old`. Subtracts their cost from
+// `budget`.
+void evaluate_rules(const json::Value& value, const json::Value* old, const Node& node,
+                    const Path& path, int64_t& budget, Outcome& outcome);
 
 }  // namespace shoal::custom

@@ -111,15 +111,17 @@ std::vector<Cause> validate_schema(const Value& schema, const std::string& path,
   if (is_true(schema, "nullable"))
     outcome.add(schema::forbidden(path + ".nullable", "nullable cannot be true at the root"));
   const bool structural = !has_unsupported(schema);
-  if (structural) {
-    Outcome structure;
-    check_structure(schema, root, structure);
-    const auto compiled = Schema::compile(schema);
-    if (structure.ok()) check_defaults(compiled->root(), root, structure);
-    outcome.merge(std::move(structure));
-    if (outcome.ok()) check_rule_texts(schema, compiled->root(), root, outcome);
-  }
-  check_keywords(schema, root, outcome);
+  const auto compiled = Schema::compile(schema);
+  Outcome structure;
+  if (structural) check_structure(schema, root, structure);
+  if (structural && structure.ok()) check_defaults(schema, compiled->root(), root, structure);
+  const bool has_types = structural && structure.ok();
+  outcome.merge(std::move(structure));
+  Outcome keywords;
+  check_keywords(schema, root, keywords);
+  check_rule_texts(schema, compiled->root(), root, keywords);
+  if (has_types) check_rule_expressions(schema, compiled->root(), root, keywords);
+  outcome.merge(std::move(keywords));
   if (outcome.ok() && !structural)
     outcome.add(schema::invalid(path, "\"\"", "OpenAPIV3Schema 'schema' is not supported"));
   return std::move(outcome.causes);
@@ -137,7 +139,10 @@ std::vector<Cause> validate_selectable_fields(const std::vector<std::string>& js
     const auto refuse = [&](const std::string& words) {
       causes.push_back(schema::invalid(place, quoted, words));
     };
-    if (json_paths[i].empty()) continue;  // reported as missing
+    if (json_paths[i].empty()) {
+      causes.push_back(schema::required(place));
+      continue;
+    }
     const FieldPath found = find_field(compiled->root(), json_paths[i], false);
     if (!found.node) {
       refuse("is an invalid path: " + found.error);

@@ -35,6 +35,13 @@ bool is_metadata_field(std::string_view key) {
   return std::ranges::find(fields, key) != std::end(fields);
 }
 
+// ObjectMeta omits its empty fields.
+bool is_empty(const json::Value& value) {
+  if (value.is_array()) return value.elements().empty();
+  if (value.is_object()) return value.members().empty();
+  return value.is_null() || value == json::Value("");
+}
+
 class Pruner {
  public:
   explicit Pruner(std::vector<std::string>* unknown) : unknown_(unknown) {}
@@ -88,9 +95,10 @@ class Pruner {
   }
 
   void prune_metadata(json::Value& metadata, const Path& path) {
+    if (metadata.is_null()) metadata = json::Value::object();
     if (!metadata.is_object()) return;
     std::erase_if(metadata.members(), [&](const json::Member& member) {
-      if (is_metadata_field(member.key)) return false;
+      if (is_metadata_field(member.key)) return is_empty(member.value);
       report(path.field(member.key));
       return true;
     });

@@ -19,8 +19,21 @@ std::string accessor_error(std::string_view path, const json::Value& value,
          ", expected " + std::string(expected);
 }
 
+// Returns an error if a value on the way to the field is not an object; otherwise an empty text.
+std::string parent_error(const json::Value& object, std::string_view path) {
+  for (size_t dot = path.find('.', 1); dot != path.npos; dot = path.find('.', dot + 1))
+    if (const json::Value* parent = value_at(object, path.substr(0, dot)); !parent)
+      break;
+    else if (!parent->is_object() && !parent->is_null())
+      return accessor_error(path.substr(0, path.find('.', dot + 1)), *parent,
+                            "map[string]interface{}");
+  return {};
+}
+
 void check_replicas(const json::Value& object, const std::string& path,
                     std::vector<Cause>& causes) {
+  if (const std::string error = parent_error(object, path); !error.empty())
+    return causes.push_back(schema::invalid(path, "0", error));
   const json::Value* value = path.empty() ? nullptr : value_at(object, path);
   if (!value) return;
   constexpr int64_t replicas_max = std::numeric_limits<int32_t>::max();
@@ -51,6 +64,8 @@ void validate_scale(const json::Value& object, const ScalePaths& paths, Part par
   if (part == Part::object) check_replicas(object, paths.spec_replicas, causes);
   check_replicas(object, paths.status_replicas, causes);
   if (paths.label_selector.empty()) return;
+  if (const std::string error = parent_error(object, paths.label_selector); !error.empty())
+    return causes.push_back(schema::invalid(paths.label_selector, "\"\"", error));
   const json::Value* selector = value_at(object, paths.label_selector);
   if (selector && !selector->is_text())
     causes.push_back(schema::invalid(paths.label_selector, "\"\"",

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -96,6 +97,10 @@ void prune(json::Value& object, const Schema& schema, std::vector<std::string>* 
 // Sets the defaults of missing fields, and of fields that are null although null is not allowed.
 void apply_defaults(json::Value& object, const Schema& schema);
 
+// Returns an error if apiVersion, kind or metadata of an embedded object has the wrong type.
+// Kubernetes cannot decode such an object.
+std::optional<Cause> find_malformed(const json::Value& object, const Schema& schema);
+
 // The part of an object that a request may change.
 enum class Part : uint8_t { object, status };
 
@@ -104,7 +109,7 @@ struct ScalePaths;
 // Validates an object after apply_defaults(). `object` contains metadata, because a schema may
 // restrict it; metadata itself is validated elsewhere. `old` is the object before an update, or
 // null. As in Kubernetes, errors in parts that did not change are ignored then. `scale` is null if
-// the object has no subresource scale.
+// the object has no subresource scale. `causes` may already have errors of the metadata.
 void validate(const json::Value& object, const json::Value* old, const Schema& schema,
               std::vector<Cause>& causes, Part part = Part::object,
               const ScalePaths* scale = nullptr);

@@ -23,6 +23,15 @@ Outcome check_all_lists(const json::Value& object, const Node& root) {
 
 }  // namespace
 
+std::optional<Cause> find_malformed(const json::Value& object, const Schema& schema) {
+  Outcome outcome;
+  check_embedded(object, schema.root(), Path(), outcome);
+  for (Cause& cause : outcome.causes)
+    if (cause.message.ends_with("must be a string") || cause.message.ends_with("must be an object"))
+      return std::move(cause);
+  return {};
+}
+
 void validate(const json::Value& object, const json::Value* old, const Schema& schema,
               std::vector<Cause>& causes, Part part, const ScalePaths* scale) {
   const Node& root = schema.root();
@@ -35,7 +44,7 @@ void validate(const json::Value& object, const json::Value* old, const Schema& s
   // An object that had duplicates before this rule was added can still be changed.
   Outcome lists = check_all_lists(object, root);
   if (!lists.ok() && (!old || check_all_lists(*old, root).ok())) outcome.merge(std::move(lists));
-  check_rules(object, old, root, outcome);
+  check_rules(object, old, root, causes, outcome);
   causes.insert(causes.end(), outcome.causes.begin(), outcome.causes.end());
 }
 

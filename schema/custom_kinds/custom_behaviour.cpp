@@ -97,6 +97,18 @@ void validate_object(const schema::Kind& kind, const schema::Box& object, const 
   validate(tree, &old_tree, *custom.schema, errors, part, scale);
 }
 
+bool has_null(const json::Value& value) {
+  if (value.is_array()) return std::ranges::any_of(value.elements(), has_null);
+  if (!value.is_object()) return value.is_null();
+  return std::ranges::any_of(value.members(), has_null, &json::Member::value);
+}
+
+bool has_embedded(const Node& node) {
+  return node.embedded || (node.items && has_embedded(*node.items)) ||
+         (node.additional && has_embedded(*node.additional)) ||
+         std::ranges::any_of(node.fields, has_embedded, &Field::node);
+}
+
 void write_cells_of(const schema::Kind& kind, const schema::Box& object, const Ages& ages,
                     json::Writer& out) {
   const CustomKind& custom = custom_of(kind);
@@ -118,6 +130,35 @@ void write_cells_of(const schema::Kind& kind, const schema::Box& object, const A
 }
 
 }  // namespace
+
+Status check_decodable(const schema::Kind& kind, const schema::Box& object) {
+  const Schema& schema = *custom_of(kind).schema;
+  if (!has_embedded(schema.root())) return {};
+  const auto error = find_malformed(content_of(object.as<CustomResource>()), schema);
+  return error ? Status(Code::bad_request, error->field + ": " + error->message) : Status();
+}
+
+std::vector<Cause> validate_applied(const schema::Kind& kind, json::Value applied,
+                                    const schema::Box* old, bool of_status) {
+  if (!has_null(applied)) return {};
+  const json::Value old_tree = old ? tree_of(kind, *old) : json::Value::object();
+  if (kind.has_status && !of_status) {
+    applied.erase("status");
+    if (const json::Value* status = old_tree.find("status")) applied.set("status", *status);
+  }
+  applied.set("apiVersion", json::Value(kind.api_version));
+  applied.set("kind", json::Value(kind.kind));
+  const Schema& schema = *custom_of(kind).schema;
+  apply_defaults(applied, schema);
+  std::vector<Cause> causes;
+  validate(applied, old ? &old_tree : nullptr, schema, causes,
+           of_status ? Part::status : Part::object);
+  const auto is_null = [](const Cause& cause) {
+    return cause.reason == "FieldValueTypeInvalid" && cause.message.ends_with("\"null\"") &&
+           !cause.field.starts_with("metadata");
+  };
+  return std::ranges::any_of(causes, is_null) ? causes : std::vector<Cause>();
+}
 
 const Behaviour& custom_behaviour() {
   static const Behaviour behaviour{.prune = prune_object,

@@ -6,6 +6,7 @@
 
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 
@@ -131,7 +132,7 @@ void validate_priority_class(const scheduling::PriorityClass& priority, const st
 void validate_runtime_class(const runtime_class::RuntimeClass& runtime, const std::string&,
                             FieldErrors& errors) {
   if (!runtime.handler.empty())
-    add_invalid(errors, "handler", runtime.handler, schema::check_dns1123_label(runtime.handler));
+    add_invalid(errors, "handler", runtime.handler, check_short_name(runtime.handler));
   if (runtime.overhead)
     validate_resources({.limits = runtime.overhead->podFixed}, "overhead", errors);
   if (!runtime.scheduling) return;

@@ -2,11 +2,13 @@
 
 #include <map>
 
+#include "schema/kinds/admission/admission.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod_warnings.hpp"
 #include "schema/kinds/core/replication.hpp"
 #include "schema/kinds/networking/networking.hpp"
+#include "schema/kinds/node/runtime_class.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "schema/kinds/storage/storage.hpp"
 
@@ -41,9 +43,65 @@ void keep_ranges(const std::vector<std::string>& next, const std::vector<std::st
       add_invalid(errors, item_path("spec", "cidrs", i), next[i], {"field is immutable"});
 }
 
+void warn_of_label(std::string_view label, const std::string& start,
+                   std::vector<std::string>& warnings) {
+  if (const auto advice = node_label_advice(label); !advice.empty())
+    warnings.push_back(start + std::string(advice));
+}
+
+void warn_of_node_labels(const schema::Box& object, std::vector<std::string>& warnings) {
+  if (object.is<runtime_class::RuntimeClass>())
+    if (const auto& scheduling = object.as<runtime_class::RuntimeClass>().scheduling)
+      for (const auto& [key, value] : scheduling->nodeSelector)
+        warn_of_label(key, "scheduling.nodeSelector: ", warnings);
+  if (object.is<storage::StorageClass>()) {
+    const auto& terms = object.as<storage::StorageClass>().allowedTopologies;
+    for (size_t i = 0; i < terms.size(); ++i)
+      for (size_t k = 0; k < terms[i].matchLabelExpressions.size(); ++k)
+        warn_of_label(
+            terms[i].matchLabelExpressions[k].key,
+            item_path(item_path("", "allowedTopologies", i), "matchLabelExpressions", k) + ".key: ",
+            warnings);
+  }
+  if (!object.is<storage::CSIStorageCapacity>()) return;
+  const auto selector = object.as<storage::CSIStorageCapacity>().nodeTopology.value_or({});
+  for (size_t i = 0; i < selector.matchExpressions.size(); ++i) {
+    const std::string& key = selector.matchExpressions[i].key;
+    warn_of_label(key, item_path("nodeTopology", "matchExpressions", i) + ".key: " + key + " is ",
+                  warnings);
+  }
+  for (const auto& [key, value] : selector.matchLabels)
+    warn_of_label(key, "nodeTopology.matchLabels." + key + ": ", warnings);
+}
+
+// Webhooks do not see reviews.
+template <class Configuration>
+void warn_of_excluded(const schema::Box& object, std::vector<std::string>& warnings) {
+  constexpr std::pair<std::string_view, std::string_view> excluded[] = {
+      {"authentication.k8s.io", "selfsubjectreviews"},
+      {"authentication.k8s.io", "tokenreviews"},
+      {"authorization.k8s.io", "localsubjectaccessreviews"},
+      {"authorization.k8s.io", "selfsubjectaccessreviews"},
+      {"authorization.k8s.io", "selfsubjectrulesreviews"},
+      {"authorization.k8s.io", "subjectaccessreviews"}};
+  if (!object.is<Configuration>()) return;
+  const auto& hooks = object.as<Configuration>().webhooks;
+  for (size_t i = 0; i < hooks.size(); ++i)
+    for (size_t k = 0; k < hooks[i].rules.size(); ++k)
+      for (const auto& [group, resource] : excluded)
+        if (std::ranges::count(hooks[i].rules[k].apiGroups, group) != 0 &&
+            std::ranges::count(hooks[i].rules[k].resources, resource) != 0)
+          warnings.push_back(item_path(item_path("", "webhooks", i), "rules", k) + ": " +
+                             std::string(resource) + "." + std::string(group) +
+                             " is excluded from admission webhooks; this rule will have no effect");
+}
+
 }  // namespace
 
 void validate_plain_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
+  // The spec of a claim cannot change, so its content does not matter.
+  if (next.is<resource::ResourceClaim>() || next.is<resource::ResourceClaimTemplate>())
+    std::erase_if(errors, [](const Cause& cause) { return cause.field.starts_with("spec."); });
   if (next.is<storage::CSINode>())
     keep_drivers(next.as<storage::CSINode>().spec, old.as<storage::CSINode>().spec, errors);
   if (next.is<networking::ServiceCIDR>())
@@ -61,6 +119,9 @@ void warn_of_plain_kind(const schema::Box& object, const schema::Box* old,
     warnings.push_back(key_path("metadata.annotations", enforce) +
                        ": deprecated in v1.32+; prefer separate namespaces to isolate access to "
                        "mounted secrets");
+  warn_of_node_labels(object, warnings);
+  warn_of_excluded<admissionregistration::MutatingWebhookConfiguration>(object, warnings);
+  warn_of_excluded<admissionregistration::ValidatingWebhookConfiguration>(object, warnings);
   if (object.is<core::PodTemplate>()) {
     const auto& pods = object.as<core::PodTemplate>().template_;
     if (!old || pods != old->as<core::PodTemplate>().template_)

@@ -134,7 +134,8 @@ Result<Media> body_media(std::string_view content_type, bool has_protobuf) {
   return Status(
       Code::unsupported_media_type,
       "the body of the request was in an unknown format - accepted media types include: " +
-          std::string(has_protobuf ? representations : text_representations));
+          std::string(has_protobuf || media != Media::protobuf ? representations
+                                                               : text_representations));
 }
 
 Result<PatchType> patch_type(std::string_view content_type, bool has_strategic) {

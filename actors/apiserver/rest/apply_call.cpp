@@ -10,6 +10,8 @@
 #include "actors/writes/registry/versions.hpp"
 #include "schema/apply/last_applied.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/custom_kinds/custom_behaviour.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "storage/objects/codec.hpp"
 
@@ -36,7 +38,11 @@ Result<Value> parse_configuration(const Call& call, FieldValidation validation,
                                   std::vector<std::string>& warnings) {
   std::vector<std::string> repeated;
   auto documents = yaml::parse_all(call.body.view(), {}, &repeated);
-  if (!documents) return bad_request("error encoding patch: " + documents.status().message());
+  if (!documents)
+    return bad_request((call.body.view().starts_with('{')
+                            ? "error decoding patch: error converting YAML to JSON: "
+                            : "error encoding patch: ") +
+                       documents.status().message());
   if (!repeated.empty() && validation == FieldValidation::strict)
     return bad_request("error strict decoding YAML patch: error converting YAML to JSON: " +
                        repeated_keys(repeated));
@@ -72,6 +78,7 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
   request.configuration.erase("apiVersion");
   request.configuration.erase("kind");
   request.ignored = unownable_fields(kind, context.manager.subresource);
+  request.ignored_in_all_versions = !custom::as_custom(kind);
   request.force = options.force;
   request.now = api::Time::from_unix_ns(to_unix_ns(context.now));
 
@@ -82,13 +89,21 @@ Result<schema::Box> applied_object(const WriteContext& context, const Call& call
     request.uncontested = apply::client_side_fields(live.object, request.manager.api_version,
                                                     *versions->rule(kind.api_version));
   auto applied = apply::apply(std::move(live), request, *versions);
-  // A value of the wrong type is reported before conflicts.
-  if (!applied && applied.status().code() == Code::conflict)
-    SHOAL_TRY(read_tree(expected_body(call), whole, FieldValidation::ignore).status());
+  // A value of the wrong type is reported before conflicts, a malformed time or quantity after
+  // them.
+  if (!applied && applied.status().code() == Code::conflict) {
+    const Status read = read_tree(expected_body(call), whole, FieldValidation::ignore).status();
+    if (read.message().find("cannot unmarshal") != std::string::npos) return read;
+  }
   if (!applied) return explained(applied.status(), call, request.configuration);
   if (by_kubectl) apply::renew_last_applied(applied->object, whole);
   SHOAL_ASSIGN(auto body, read_tree({kind.structure, kind.api_version, kind.kind, &kind},
                                     applied->object, FieldValidation::ignore));
+  if (custom::as_custom(kind)) {
+    auto causes = custom::validate_applied(kind, std::move(applied->object), existing,
+                                           context.manager.subresource == "status");
+    if (!causes.empty()) return invalid(resource_name(kind), call.target.name, std::move(causes));
+  }
   objects::metadata_of(kind, body.value).managedFields = std::move(applied->entries);
   return std::move(body.value);
 }

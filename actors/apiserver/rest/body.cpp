@@ -10,6 +10,7 @@
 #include "schema/codec/protobuf/envelope.hpp"
 #include "schema/codec/protobuf/protobuf.hpp"
 #include "schema/codec/yaml/yaml.hpp"
+#include "schema/custom_kinds/custom_behaviour.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/behaviour.hpp"
 #include "schema/kinds/common/meta.hpp"
@@ -120,6 +121,12 @@ Status wrong_kind(const Expected& expected, std::string_view kind,
                                std::string(expected.kind) + "): unknown conversion");
 }
 
+Status wrong_version(const Expected& expected, std::string_view api_version) {
+  return bad_request("the API version in the data (" + std::string(api_version) +
+                     ") does not match the expected API version (" +
+                     std::string(expected.api_version) + ")");
+}
+
 // The body may omit apiVersion and kind. If it contains them, they must match the path.
 Status check_type(const Expected& expected, std::string_view api_version, std::string_view kind,
                   const schema::JsonDocument* document) {
@@ -127,9 +134,7 @@ Status check_type(const Expected& expected, std::string_view api_version, std::s
   const bool any_version = expected.api_version.empty() ||
                            (expected.kind == "Eviction" && api_version == "policy/v1beta1");
   if (!any_version && !api_version.empty() && api_version != expected.api_version)
-    return bad_request("the API version in the data (" + std::string(api_version) +
-                       ") does not match the expected API version (" +
-                       std::string(expected.api_version) + ")");
+    return wrong_version(expected, api_version);
   return kind.empty() || kind == expected.kind ? Status() : wrong_kind(expected, kind, document);
 }
 
@@ -145,6 +150,8 @@ Status prune(const Expected& expected, FieldValidation validation, Body& body) {
   if (!prune) return {};
   std::vector<std::string> errors;
   prune(*expected.served, body.value, errors);
+  if (const Status status = custom::check_decodable(*expected.served, body.value); !status.ok())
+    return decode_failed(expected, status);
   if (validation == FieldValidation::ignore) return {};
   body.warnings.insert(body.warnings.end(), errors.begin(), errors.end());
   if (validation != FieldValidation::strict || body.warnings.empty()) return {};
@@ -204,6 +211,7 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   const bool is_custom = expected.served && custom::as_custom(*expected.served);
   if (is_custom && type->kind.empty())
     return unrecognized(expected, "Object 'Kind' is missing in '" + std::string(text) + "'", text);
+  if (is_custom && type->api_version.empty()) return wrong_version(expected, "");
   SHOAL_TRY(check_type(expected, type->api_version,
                        is_custom ? expected.kind : std::string_view(type->kind), &*document));
   Body body{schema::Box(*expected.structure), {}, {}};
@@ -217,10 +225,10 @@ Result<Body> read_json(const Expected& expected, std::string_view text,
   if (is_custom && validation != FieldValidation::ignore) add_repeated(text, body.warnings);
   SHOAL_TRY(prune(expected, validation, body));
   if (is_custom && type->kind != expected.kind)
-    return invalid({std::string(expected.served->group), "", std::string(type->kind)},
-                   objects::metadata_of(*expected.served, body.value).name,
-                   {field_invalid("kind", json::print(json::Value(type->kind)),
-                                  "must be " + std::string(expected.kind))});
+    body.wrong_kind = invalid({std::string(expected.served->group), "", std::string(type->kind)},
+                              objects::metadata_of(*expected.served, body.value).name,
+                              {field_invalid("kind", json::print(json::Value(type->kind)),
+                                             "must be " + std::string(expected.kind))});
   if (has_empty_list(text, "\"managedFields\"")) {
     if (const auto tree = json::parse(text)) keep_reset(*tree, body.value);
   }

@@ -29,6 +29,7 @@ struct Body {
   schema::Box value;
   std::vector<std::string> warnings;     // unknown and duplicate fields, if warnings are requested
   std::vector<std::string> empty_lists;  // see schema::FieldReport
+  Status wrong_kind = {};  // of a custom resource; it is reported with the errors of validation
 };
 Result<Body> read_body(const Expected& expected, Media media, std::string_view text,
                        FieldValidation validation);

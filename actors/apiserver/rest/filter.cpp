@@ -31,7 +31,8 @@ std::string selected_text(const schema::Kind& kind, const schema::Box& object,
 
 std::vector<std::string> selectable_fields(const schema::Kind& kind) {
   std::vector<std::string> fields{"metadata.name"};
-  if (kind.namespaced) fields.push_back("metadata.namespace");
+  if (kind.namespaced && (kind.group != "certificates.k8s.io" || custom::as_custom(kind)))
+    fields.push_back("metadata.namespace");
   fields.insert(fields.end(), kind.selectable.begin(), kind.selectable.end());
   return fields;
 }

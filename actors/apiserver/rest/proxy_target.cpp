@@ -82,8 +82,8 @@ bool is_ready_pod(const discovery::Endpoint& endpoint, std::string_view namespac
 Result<ProxyTarget> service_target(const Target& target, ProxiedName wanted,
                                    const objects::View& view, uint64_t choice) {
   const auto service = view.get<core::Service>(target.namespace_, wanted.name);
-  if (!service) return not_found({"", "services", "Service"}, wanted.name);
   if (const int32_t number = port_number(wanted.port)) {
+    if (!service) return not_found({"", "services", "Service"}, wanted.name);
     const auto port = std::ranges::find(service->spec.ports, number, &core::ServicePort::port);
     if (port == service->spec.ports.end())
       return Status(Code::unavailable, "no service port " + wanted.port + " found for service \"" +
@@ -102,7 +102,7 @@ Result<ProxyTarget> service_target(const Target& target, ProxiedName wanted,
               {wanted.tls, endpoint.addresses.front(), static_cast<uint16_t>(*port.port), {}, {}});
     }
   }
-  if (found.empty())
+  if (found.empty() || !service)
     return Status(Code::unavailable, "no endpoints available for service \"" + target.name + "\"");
   return found[choice % found.size()];
 }

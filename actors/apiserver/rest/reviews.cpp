@@ -9,6 +9,7 @@
 #include "schema/kinds/authorization/review.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/rbac/rbac.hpp"
+#include "schema/model/walk/select.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
 
@@ -45,11 +46,6 @@ Attributes attributes_of(const authorization::NonResourceAttributes& asked) {
   return out;
 }
 
-Status invalid_question(std::string field, std::string shown, std::string_view why) {
-  return invalid({"authorization.k8s.io", "", ""}, "",
-                 {field_invalid(std::move(field), std::move(shown), std::string(why))});
-}
-
 // A selector consists of either text or requirements.
 template <class Selector>
 void check_selector(const schema::Boxed<Selector>& selector, std::string path,
@@ -79,68 +75,93 @@ void check_selector(const schema::Boxed<Selector>& selector, std::string path,
   }
 }
 
-// Both kinds of specification have the two attributes.
+std::string shown(const schema::Boxed<authorization::NonResourceAttributes>& other) {
+  if (!other) return "null";
+  return "{\"Path\":" + schema::quoted(other->path) + ",\"Verb\":" + schema::quoted(other->verb) +
+         "}";
+}
+
 template <class Spec>
-Status check_question(const Spec& spec) {
-  constexpr std::string_view exactly_one =
-      "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+void check_question(const Spec& spec, std::vector<Cause>& causes) {
   const auto& resource = spec.resourceAttributes;
-  const auto& other = spec.nonResourceAttributes;
-  if (resource && other)
-    return invalid_question(
-        "spec", R"({"Path":")" + other->path + R"(","Verb":")" + other->verb + "\"}", exactly_one);
-  if (!resource && !other) return invalid_question("spec", "null", exactly_one);
-  if (!resource) return {};
-  std::vector<Cause> causes;
+  if (resource.has_value() == spec.nonResourceAttributes.has_value())
+    causes.push_back(field_invalid(
+        "spec", shown(spec.nonResourceAttributes),
+        "exactly one of nonResourceAttributes or resourceAttributes must be specified"));
+  if constexpr (requires { spec.user; })
+    if (spec.user.empty() && spec.groups.empty())
+      add_invalid(causes, "spec.user", "", {"at least one of user or group must be specified"});
+  if (!resource) return;
   check_selector(resource->fieldSelector, "spec.resourceAttributes.fieldSelector", causes);
   check_selector(resource->labelSelector, "spec.resourceAttributes.labelSelector", causes);
+}
+
+// A question about access is not stored, so it has no name, labels or owners.
+template <class Review>
+Status check_review(const Review& review) {
+  constexpr bool local = std::is_same_v<Review, authorization::LocalSubjectAccessReview>;
+  std::vector<Cause> causes;
+  check_question(review.spec, causes);
+  meta::ObjectMeta rest = review.metadata;
+  rest.managedFields.clear();
+  rest.namespace_.clear();
+  if (rest != meta::ObjectMeta())
+    causes.push_back(field_invalid("metadata", as_json(review.metadata),
+                                   local ? "must be empty except for namespace" : "must be empty"));
+  const auto& resource = review.spec.resourceAttributes;
+  if (local && resource && resource->namespace_ != review.metadata.namespace_)
+    add_invalid(causes, "spec.resourceAttributes.namespace", resource->namespace_,
+                {"must match metadata.namespace"});
+  if (const auto& other = review.spec.nonResourceAttributes; local && other)
+    causes.push_back(field_invalid("spec.nonResourceAttributes", shown(other),
+                                   "disallowed on this kind of request"));
   return causes.empty() ? Status()
                         : invalid({"authorization.k8s.io", "", ""}, "", std::move(causes));
 }
 
-template <class Spec>
-Status answer(const objects::View& view, const Caller& caller, const Spec& spec,
-              authorization::SubjectAccessReviewStatus& status) {
-  SHOAL_TRY(check_question(spec));
-  const auto wanted = spec.resourceAttributes ? attributes_of(*spec.resourceAttributes)
-                                              : attributes_of(*spec.nonResourceAttributes);
-  auto decision = Authorizer(view).decide(caller, wanted);
-  status = {};
+bool is_understood(const meta::FieldSelectorRequirement& requirement) {
+  return (requirement.operator_ == "In" || requirement.operator_ == "NotIn") &&
+         requirement.values.size() == 1;
+}
+
+bool is_understood(const meta::LabelSelectorRequirement& requirement) {
+  const std::string& how = requirement.operator_;
+  return how == "In" || how == "NotIn" || how == "Exists" || how == "DoesNotExist";
+}
+
+// Adds a remark if the decision has not used all of the selector.
+template <class Parsed, class Selector>
+void report_ignored(const schema::Boxed<Selector>& selector, const std::string& name,
+                    std::string& remarks) {
+  if (!selector) return;
+  const auto used = static_cast<size_t>(std::ranges::count_if(
+      selector->requirements, [](const auto& one) { return is_understood(one); }));
+  if (used == selector->requirements.size() && Parsed::parse(selector->rawSelector).ok()) return;
+  remarks += (remarks.empty() ? "" : "; ") + ("spec.resourceAttributes." + name) +
+             (used == 0 ? "" : " partially") + " ignored due to parse error";
+}
+
+template <class Review>
+Status answer(const objects::View& view, const Caller& caller, Review& review) {
+  SHOAL_TRY(check_review(review));
+  const auto& resource = review.spec.resourceAttributes;
+  auto decision =
+      Authorizer(view).decide(caller, resource ? attributes_of(*resource)
+                                               : attributes_of(*review.spec.nonResourceAttributes));
+  auto& status = review.status = {};
   status.allowed = decision.allowed;
   status.reason = std::move(decision.reason);
+  if (!resource) return {};
+  report_ignored<schema::FieldSelector>(resource->fieldSelector, "fieldSelector",
+                                        status.evaluationError);
+  report_ignored<schema::LabelSelector>(resource->labelSelector, "labelSelector",
+                                        status.evaluationError);
   return {};
 }
 
-Status answer_about_other(const objects::View& view,
-                          const authorization::SubjectAccessReviewSpec& spec,
-                          authorization::SubjectAccessReviewStatus& status) {
-  if (spec.user.empty() && spec.groups.empty())
-    return invalid_question("spec.user", "\"\"", "at least one of user or group must be specified");
-  return answer(view, {spec.user, spec.uid, spec.groups}, spec, status);
-}
-
-Status answer_in_namespace(const objects::View& view, const std::string& namespace_,
-                           authorization::LocalSubjectAccessReview& review) {
-  review.metadata.namespace_ = namespace_;
-  const auto& attributes = review.spec.resourceAttributes;
-  if (attributes && attributes->namespace_ != namespace_)
-    return invalid_question("spec.resourceAttributes.namespace",
-                            "\"" + attributes->namespace_ + "\"", "must match metadata.namespace");
-  return answer_about_other(view, review.spec, review.status);
-}
-
-// A question about access is not stored, so it has no name, labels or owners.
-Status check_no_metadata(const schema::Box& question, const meta::ObjectMeta& metadata) {
-  const bool local = question.is<authorization::LocalSubjectAccessReview>();
-  if (!local && !question.is<authorization::SubjectAccessReview>() &&
-      !question.is<authorization::SelfSubjectAccessReview>())
-    return {};
-  meta::ObjectMeta rest = metadata;
-  rest.managedFields.clear();
-  rest.namespace_.clear();
-  if (rest == meta::ObjectMeta()) return {};
-  return invalid_question("metadata", as_json(metadata),
-                          local ? "must be empty except for namespace" : "must be empty");
+template <class Review>
+Status answer_about_other(const objects::View& view, Review& review) {
+  return answer(view, {review.spec.user, review.spec.uid, review.spec.groups}, review);
 }
 
 Status list_rules(const objects::View& view, const Caller& caller,
@@ -176,17 +197,15 @@ Status fill_in(const WriteContext& context, const objects::View& view, const Cal
     fill_in_user(context, question.as<authentication::SelfSubjectReview>());
     return {};
   }
-  if (question.is<authorization::SelfSubjectAccessReview>()) {
-    auto& review = question.as<authorization::SelfSubjectAccessReview>();
-    return answer(view, context.caller, review.spec, review.status);
+  if (question.is<authorization::SelfSubjectAccessReview>())
+    return answer(view, context.caller, question.as<authorization::SelfSubjectAccessReview>());
+  if (question.is<authorization::SubjectAccessReview>())
+    return answer_about_other(view, question.as<authorization::SubjectAccessReview>());
+  if (question.is<authorization::LocalSubjectAccessReview>()) {
+    auto& review = question.as<authorization::LocalSubjectAccessReview>();
+    review.metadata.namespace_ = call.target.namespace_;
+    return answer_about_other(view, review);
   }
-  if (question.is<authorization::SubjectAccessReview>()) {
-    auto& review = question.as<authorization::SubjectAccessReview>();
-    return answer_about_other(view, review.spec, review.status);
-  }
-  if (question.is<authorization::LocalSubjectAccessReview>())
-    return answer_in_namespace(view, call.target.namespace_,
-                               question.as<authorization::LocalSubjectAccessReview>());
   if (question.is<authorization::SelfSubjectRulesReview>())
     return list_rules(view, context.caller, question.as<authorization::SelfSubjectRulesReview>());
   if (question.is<authentication::TokenReview>())
@@ -203,7 +222,6 @@ Result<PlannedWrite> answer_review(const WriteContext& context, const objects::V
       !question.is<authorization::SelfSubjectRulesReview>())
     objects::metadata_of(*call.kind, question).managedFields =
         managed_fields(context, {*call.kind, nullptr, question, ""}, {});
-  SHOAL_TRY(check_no_metadata(question, objects::metadata_of(*call.kind, question)));
   SHOAL_TRY(fill_in(context, view, call, question));
   PlannedWrite planned;
   planned.unchanged = true;

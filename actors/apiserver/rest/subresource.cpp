@@ -133,6 +133,7 @@ Result<PlannedWrite> plan_binding(const WriteContext& context, const objects::Vi
 // from a namespace that is being deleted, the namespace is deleted.
 Result<PlannedWrite> plan_finalize(const WriteContext& context, const objects::View& view,
                                    const Call& call, const schema::Box& object) {
+  SHOAL_TRY(check_place(*call.kind, object.as<core::Namespace>().metadata, "", call.target.name));
   Causes causes;
   check_finalizer_names(*call.kind, object.as<core::Namespace>().spec.finalizers, "spec.finalizers",
                         causes);

@@ -10,6 +10,8 @@ void add_kind_warnings(const Call& call, Answer& answer) {
   if (custom && !custom->deprecation.empty())
     answer.warnings.insert(answer.warnings.begin(), custom->deprecation);
   if (!call.kind->group.empty() || call.kind->plural != "endpoints") return;
+  constexpr int unsupported_media_type = 415;  // Kubernetes refuses such a patch before it warns
+  if (answer.status == unsupported_media_type && call.method == "PATCH") return;
   answer.warnings.insert(
       answer.warnings.begin(),
       "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");

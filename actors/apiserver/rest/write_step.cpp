@@ -21,6 +21,7 @@
 #include "schema/base/json/parse.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/model/patch/patch.hpp"
+#include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
@@ -69,7 +70,17 @@ Status check_patched_type(const Expected& expected, const json::Value& patched,
     const json::Value* found = patched.find(field);
     if (!found || found->text_or_empty() == wanted) continue;
     const bool is_custom = expected.served && custom::as_custom(*expected.served);
-    if (!is_custom && found->is_text() && found->text().empty()) continue;
+    if (!is_custom && found->is_text() && found->text().empty()) {
+      if (field == std::string_view("kind")) continue;
+      return bad_request("the name of the object (" + name +
+                         " based on URL) was undeterminable: name must be provided");
+    }
+    if (is_custom && field == std::string_view("kind") && found->text_or_empty().empty()) {
+      const std::string text = json::print(patched);
+      return invalid({}, "",
+                     {field_invalid("patch", schema::quoted(text),
+                                    "Object 'Kind' is missing in '" + text + "'")});
+    }
     const json::Value* member_kind = patched.find("kind");
     const std::string shown = json::print(*found), why = "must be " + std::string(wanted);
     if (is_custom)
@@ -108,6 +119,7 @@ bool is_created_by_update(const schema::Kind& kind) {
 Result<PlannedWrite> create_by_update(const WriteContext& context, const objects::View& view,
                                       const Call& call, schema::Box object) {
   auto& metadata = objects::metadata_of(*call.kind, object);
+  SHOAL_TRY(check_version_format(metadata));
   // The client has read an object that was deleted since.
   if (!metadata.uid.empty())
     return conflict(
@@ -327,6 +339,7 @@ Answer WriteStep::answer_planned(const std::optional<Revision>& revision) {
 }
 
 Result<PlannedWrite> WriteStep::create(const objects::View& view, const WriteContext& context) {
+  SHOAL_TRY(body_.wrong_kind);
   if (is_bindings(call_)) return plan_binding(context, view, call_, body_.value);
   if (!call_.subresource && call_.kind->verbs == "create")
     return answer_review(context, view, call_, std::move(body_.value));
@@ -356,6 +369,7 @@ Result<PlannedWrite> WriteStep::update(const objects::View& view, const WriteCon
   if (part)
     SHOAL_TRY(check_version_given(view, *call_.kind, call_.target.namespace_, call_.target.name,
                                   body_.value));
+  SHOAL_TRY(body_.wrong_kind);
   if (part == Part::main && is_created_by_update(*call_.kind) &&
       objects::metadata_of(*call_.kind, body_.value).name == call_.target.name &&
       !view.snapshot().get(
@@ -389,7 +403,8 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
   SHOAL_ASSIGN(auto document, json::parse(text));
   SHOAL_ASSIGN(const Patch patch, read_patch(patch_type_, call_.body.view()));
   SHOAL_ASSIGN(document, patch.applied_to(std::move(document), *expected.structure));
-  SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
+  if (patch.type != PatchType::strategic)  // which ignores apiVersion and kind
+    SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
   SHOAL_ASSIGN(body_, read_patched(expected, patch, document, options_.field_validation));
   if (!part) {
     SHOAL_TRY(check_patched_scale(*call_.kind, body_.value));

@@ -68,7 +68,14 @@ Status resolve(Call& call, const std::function<objects::View()>& view) {
       return custom::as_custom(kind) ? not_found(resource_name(kind), target.name)
                                      : no_such_resource();
     if (proxies && call.method == "OPTIONS") return {};
-    if (!serves(call.subresource->verbs, verb_name(target.verb))) return method_not_allowed();
+    const bool is_served = serves(call.subresource->verbs, verb_name(target.verb));
+    if (!is_served && custom::as_custom(kind))
+      return Status(
+          Code::method_not_allowed,
+          std::string(verb_name(target.verb)) + " is not supported on resources of kind \"" +
+              std::string(kind.plural) + "." + std::string(kind.group) + "\"",
+          StatusDetails{.group = std::string(kind.group), .kind = std::string(kind.plural)});
+    if (!is_served) return method_not_allowed();
     return {};
   }
   if (call.method == "HEAD" || !serves(kind.verbs, verb_name(target.verb)))
@@ -119,8 +126,14 @@ Status negotiate(Call& call, std::string_view accept) {
       return bad_request("invalid timeout specified in the request URL - " +
                          parsed.status().message());
   }
+  // In Kubernetes, the subresources of these groups cannot be shown as tables.
+  constexpr std::string_view without_tables[] = {"apiextensions.k8s.io", "apiregistration.k8s.io",
+                                                 "resource.k8s.io"};
+  const bool lacks_table =
+      call.subresource && (call.subresource->name == "approval" ||
+                           std::ranges::count(without_tables, call.kind->group) != 0);
   const Forms forms{.protobuf = !custom::as_custom(*call.kind),
-                    .table = is_stored && !is_action,
+                    .table = is_stored && !is_action && !lacks_table,
                     .list = verb == Verb::list || verb == Verb::remove_collection};
   SHOAL_ASSIGN(call.response_format, negotiate_accept(accept, verb == Verb::watch, forms));
   const std::string_view included = query_value(call.query, "includeObject");

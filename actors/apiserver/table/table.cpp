@@ -83,9 +83,11 @@ const meta::ObjectMeta& metadata_alone(const schema::Kind& kind, const schema::B
                                        meta::ObjectMeta& copy) {
   const auto& metadata = objects::metadata_of(kind, object);
   const std::string_view hidden = behaviour_of(kind).spec_annotation;
-  if (hidden.empty() || !metadata.annotations.contains(hidden)) return metadata;
+  const auto is_hidden = [&](const auto& entry) { return entry.first.starts_with(hidden); };
+  if (hidden.empty() || std::ranges::none_of(metadata.annotations, is_hidden)) return metadata;
   copy = metadata;
-  copy.annotations.erase(hidden);
+  for (const auto& [key, value] : metadata.annotations)
+    if (key.starts_with(hidden)) copy.annotations.erase(key);
   return copy;
 }
 
@@ -107,6 +109,11 @@ void write_table(const schema::Kind& kind, std::span<const schema::Box* const> r
   write_head(head, out);
   write_columns(kind, head.columns, out);
   out.plain_key("rows");
+  // Kubernetes has no printer for such a kind.
+  if (rows.empty() && kind.columns.size() == 2 && kind.columns.back().name == "Created At") {
+    out.null();
+    return out.end_object();
+  }
   out.begin_array();
   for (const schema::Box* row : rows) write_row(kind, *row, head.version, include, now, out);
   out.end_array();

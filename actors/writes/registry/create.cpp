@@ -33,8 +33,8 @@ Status check_namespace(const schema::Kind& kind, const std::string& namespace_,
       "the request");
 }
 
-Status name_it(const objects::View& view, const schema::Kind& kind, meta::ObjectMeta& metadata,
-               Random& random) {
+void name_it(const objects::View& view, const schema::Kind& kind, meta::ObjectMeta& metadata,
+             Random& random) {
   if (metadata.name.empty() && !metadata.generateName.empty()) {
     auto prefix = metadata.generateName.substr(0, generated_prefix_max);
     int drawn = 0;
@@ -43,9 +43,6 @@ Status name_it(const objects::View& view, const schema::Kind& kind, meta::Object
   }
   if (metadata.name.empty() && kind.group.empty() && kind.kind == "LimitRange")
     metadata.name = random.uuid();
-  if (!metadata.name.empty()) return {};
-  return invalid(resource_name(kind), "",
-                 {field_required("metadata.name", "name or generateName is required")});
 }
 
 // Clears the metadata that only the server decides.
@@ -123,7 +120,7 @@ Result<PlannedWrite> plan_create(const WriteContext& context, const objects::Vie
   // The plugins see the object as the client has sent it, so the server sets its own fields later.
   clear_status();
   SHOAL_TRY(check_namespace(kind, namespace_, metadata));  // a webhook may have changed it
-  SHOAL_TRY(name_it(view, kind, metadata, random));
+  name_it(view, kind, metadata, random);
   stamp(context, kind, random, metadata);
   request.name = metadata.name;
   set_defaults(kind, object);  // for what the plugins have added

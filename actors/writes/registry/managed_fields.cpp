@@ -46,10 +46,11 @@ void add_empty_lists(const std::vector<std::string>& paths, const schema::Box& n
 
 // An update has restored most of these fields already, but a new object may keep its status.
 void drop_unownable(const Written& written, apply::Changes& changes) {
-  if (written.old && written.kind.kind != "CertificateSigningRequest") return;
   FieldSet unownable = unownable_fields(written.kind, written.subresource);
-  // Reviews have a status, but no subresource for it.
-  if (!written.kind.has_status && !custom::as_custom(written.kind)) unownable.insert({"f:status"});
+  // These have a status, but no subresource for it.
+  if (!written.kind.has_status && !custom::as_custom(written.kind) &&
+      written.kind.group != "authorization.k8s.io")
+    unownable.insert({"f:status"});
   for (FieldSet* fields : {&changes.added, &changes.modified, &changes.removed})
     *fields = apply::without_branches(*fields, unownable);
 }
@@ -74,11 +75,13 @@ Result<VersionedChanges> changes_in_each(const Written& written, const apply::En
   if (has_nameless_item(own.added) || has_nameless_item(own.removed))
     return Status(Code::internal, "an item of a list has no key");
   add_empty_lists(empty_lists, written.next, own);
-  drop_unownable(written, own);
+  if (!written.old || !empty_lists.empty() || kind.kind == "CertificateSigningRequest")
+    drop_unownable(written, own);
   changes.emplace(kind.api_version, std::move(own));
   for (const auto& entry : entries) {
     if (changes.contains(entry.apiVersion)) continue;
-    auto other = changes_in(entry.apiVersion, kind, old, written.next);
+    auto other =
+        changes_in(entry.apiVersion, kind, old, written.sent ? *written.sent : written.next);
     if (other)
       changes.emplace(entry.apiVersion, std::move(*other));
     else if (other.status().code() != Code::not_found)

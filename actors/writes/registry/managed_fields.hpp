@@ -16,6 +16,9 @@ struct Written {
   const schema::Box* old;   // nullptr: the object is new
   const schema::Box& next;  // with defaults
   std::string_view subresource;
+  // A custom resource before the parts that the request cannot change were restored. As in
+  // Kubernetes, managers of other versions lose the fields that differ in it.
+  const schema::Box* sent = nullptr;
 };
 
 // Returns the managed fields of the object after the write. `sent` are those in the request. They

@@ -6,6 +6,7 @@
 
 #include "actors/access/request/errors.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "schema/kinds/common/paths.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 #include "storage/objects/codec.hpp"
@@ -30,9 +31,9 @@ std::string_view registry_folder(const schema::Kind& kind) {
 std::string_view name_format(const schema::Kind& kind) {
   if (custom::as_custom(kind)) return kind.name_format;
   if (kind.kind == "StatefulSet") return "dns1123-label";  // a part of the pods' host names
-  const bool is_free =
-      kind.kind == "PodDisruptionBudget" || (kind.kind == "Event" && kind.group.empty());
-  return is_free ? "path-segment" : kind.name_format;
+  const bool is_free = kind.kind == "PodDisruptionBudget" || kind.group == "certificates.k8s.io" ||
+                       (kind.kind == "Event" && kind.group.empty());
+  return is_free && kind.kind != "PodCertificateRequest" ? "" : kind.name_format;
 }
 
 bool lacks_domain(const std::string& finalizer) {
@@ -85,11 +86,25 @@ void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Caus
   std::string prefix = metadata.generateName;
   if (prefix.size() > 1 && prefix.back() == '-') prefix.replace(prefix.size() - 2, 2, "a");
   if (!prefix.empty()) check("metadata.generateName", metadata.generateName, prefix);
-  check("metadata.name", metadata.name, metadata.name);
-  if (found.empty() && causes.empty())
-    for (const auto& error : schema::check_path_segment(metadata.name))
-      found.push_back(schema::invalid("metadata.name", schema::quoted(metadata.name), error));
+  if (metadata.name.empty()) {
+    std::erase_if(causes, [](const Cause& cause) { return cause.field == "metadata.name"; });
+    if (!name_format(kind).empty() || causes.empty())
+      found.push_back(schema::required("metadata.name", "name or generateName is required"));
+  } else {
+    check("metadata.name", metadata.name, metadata.name);
+  }
+  if (kind.group == "admissionregistration.k8s.io" && metadata.name.ends_with(".static.k8s.io"))
+    add_invalid(causes, "metadata.name", metadata.name,
+                {"names ending with \".static.k8s.io\" are reserved for static manifest-based "
+                 "configurations and cannot be managed via the API"});
   causes.insert(causes.begin(), found.begin(), found.end());
+}
+
+void check_name_in_url(const meta::ObjectMeta& metadata, Causes& causes) {
+  if (metadata.generateName.find_first_of("/%") != std::string::npos)
+    add_invalid(causes, "metadata.generateName", metadata.generateName,
+                schema::check_path_segment(metadata.generateName));
+  add_invalid(causes, "metadata.name", metadata.name, schema::check_path_segment(metadata.name));
 }
 
 void warn_of_name(const schema::Kind& kind, const std::string& name,
@@ -119,6 +134,12 @@ Status check_deletion_kept(const schema::Kind& kind, const meta::ObjectMeta& nex
     causes.push_back(schema::invalid("metadata.deletionGracePeriodSeconds",
                                      std::to_string(*grace_s), "field is immutable"));
   return causes.empty() ? Status() : invalid(resource_name(kind), old.name, std::move(causes));
+}
+
+Status check_version_format(const meta::ObjectMeta& metadata) {
+  if (metadata.resourceVersion.find_first_not_of("0123456789") == std::string::npos) return {};
+  return bad_request("metadata.resourceVersion of " + metadata.name +
+                     " is not a number; send the version that you have read");
 }
 
 Status check_place(const schema::Kind& kind, const meta::ObjectMeta& asked,

@@ -15,6 +15,11 @@ void warn_of_finalizers(const schema::Kind& kind, const meta::ObjectMeta& metada
 
 // Checks name and generateName of a new object. These errors are listed first.
 void check_name(const schema::Kind& kind, const meta::ObjectMeta& metadata, Causes& causes);
+
+Status check_version_format(const meta::ObjectMeta& metadata);
+
+// Every name must fit into a URL, whatever the rules of its kind are.
+void check_name_in_url(const meta::ObjectMeta& metadata, Causes& causes);
 // Warns if the name of a new object becomes a part of host names, and is no DNS label.
 void warn_of_name(const schema::Kind& kind, const std::string& name,
                   std::vector<std::string>& warnings);

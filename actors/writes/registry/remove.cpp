@@ -61,7 +61,7 @@ void mark(const WriteContext& context, const schema::Kind& kind, int64_t grace_s
   // A node reports in this way that a pod has stopped, which may be after the deadline.
   if (grace_s == 0) metadata.deletionGracePeriodSeconds = 0;
   if (!metadata.deletionTimestamp.is_zero() && metadata.deletionTimestamp <= at) return;
-  if (metadata.deletionTimestamp.is_zero() && kind.generation) ++metadata.generation;
+  if (metadata.deletionTimestamp.is_zero() && metadata.generation > 0) ++metadata.generation;
   metadata.deletionTimestamp = at;
   metadata.deletionGracePeriodSeconds = grace_s;
 }

@@ -106,8 +106,10 @@ Result<schema::Box> scale_of(const schema::Kind& kind, const schema::Box& object
 Result<schema::Box> scaled(const schema::Kind& kind, const schema::Box& object,
                            const schema::Box& scale) {
   const auto& asked = scale.as<autoscaling::Scale>();
-  // The replicas of custom resources are validated with the object.
-  if (asked.spec.replicas < 0 && !custom::as_custom(kind))
+  // The replicas of custom resources are validated with the object. A wrong uid is reported first.
+  const Uid& uid = asked.metadata.uid;
+  if (asked.spec.replicas < 0 && !custom::as_custom(kind) &&
+      (uid.empty() || uid == objects::metadata_of(kind, object).uid))
     return invalid({"autoscaling", "scales", "Scale"}, objects::metadata_of(kind, object).name,
                    {field_invalid("spec.replicas", std::to_string(asked.spec.replicas),
                                   "must be greater than or equal to 0")});

@@ -33,13 +33,17 @@ Status refused(const core::Service& service, std::string detail) {
                  {field_invalid("spec.clusterIPs", address, detail)});
 }
 
-Status check_asked(const objects::View& view, const core::Service& service) {
+Status check_asked(const objects::View& view, bool dry_run, const core::Service& service) {
   const auto& asked = service.spec.clusterIP;
   const auto address = parse_ipv4(asked);
   const auto ranges = view.derived<ServiceRanges>();
   const bool in_range =
       address && std::any_of(ranges->ready.begin(), ranges->ready.end(),
                              [&](const Ipv4Range& range) { return range.has_host(*address); });
+  if (!in_range && dry_run && !ranges->ready.empty())
+    return refused(service, "failed to allocate IP " + asked + ": the provided IP (" + asked +
+                                ") is not in the valid range. The range of valid IPs is " +
+                                ranges->ready.front().to_string());
   if (!in_range)
     return refused(service, "failed to allocate IP " + asked +
                                 ": the provided network does not match the current range");
@@ -152,7 +156,8 @@ Status claim_cluster_ip(const objects::View& view, AllocationSeed seed, core::Se
   SHOAL_TRY(check_addresses(service));
   SHOAL_TRY(settle_families(service));
   if (!has_address(service)) return {};
-  SHOAL_TRY(spec.clusterIP.empty() ? choose(view, seed, service) : check_asked(view, service));
+  SHOAL_TRY(spec.clusterIP.empty() ? choose(view, seed, service)
+                                   : check_asked(view, !seed, service));
   if (spec.clusterIPs.empty()) spec.clusterIPs = {spec.clusterIP};
   transaction.preconditions.push_back(
       log::precondition::Claim{std::string(ip_pool), spec.clusterIP, claim_holder(service)});

@@ -13,6 +13,7 @@
 #include "schema/kinds/core/runtime_warnings.hpp"
 #include "schema/kinds/disabled_fields.hpp"
 #include "schema/kinds/plain_kinds.hpp"
+#include "schema/kinds/resource/resource.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/versions.hpp"
@@ -27,9 +28,7 @@ Status check_identity(const schema::Kind& kind, const meta::ObjectMeta& next,
   if (!next.uid.empty() && next.uid != old.uid)
     return conflict(resource, old.name,
                     wrong_uid(kind, next.uid, old.namespace_, old.name, old.uid));
-  if (next.resourceVersion.find_first_not_of("0123456789") != std::string::npos)
-    return bad_request("metadata.resourceVersion of " + old.name +
-                       " is not a number; send the version that you have read");
+  SHOAL_TRY(check_version_format(next));
   if (!next.resourceVersion.empty() && next.resourceVersion != "0" &&
       next.resourceVersion != old.resourceVersion)
     return conflict(resource, old.name, object_modified);
@@ -83,6 +82,20 @@ void merge_parts(const schema::Kind& kind, bool of_status, schema::Box& next,
   next = std::move(merged);
 }
 
+// Returns an empty box unless the write needs Written::sent.
+schema::Box as_sent(const WriteContext& context, const schema::Kind& kind, const schema::Box& next,
+                    const schema::Box& old) {
+  const auto& old_metadata = objects::metadata_of(kind, old);
+  const bool has_other_version =
+      std::ranges::any_of(old_metadata.managedFields,
+                          [&](const auto& one) { return one.apiVersion != kind.api_version; });
+  if (!context.by_client || !custom::as_custom(kind) || !has_other_version) return {};
+  schema::Box sent = next.clone();
+  keep_identity(objects::metadata_of(kind, sent), old_metadata);
+  set_defaults(kind, sent);
+  return sent;
+}
+
 // Undoes changes of webhooks that requests for this part of the object cannot make either.
 void keep_rest(const schema::Kind& kind, bool of_status, schema::Box& next,
                const schema::Box& old) {
@@ -91,6 +104,15 @@ void keep_rest(const schema::Kind& kind, bool of_status, schema::Box& next,
   auto& metadata = objects::metadata_of(kind, next);
   keep_identity(metadata, objects::metadata_of(kind, old));
   metadata.managedFields = std::move(managed);
+}
+
+// Tolerations count from the time at which a taint got its effect.
+void renew_taint_time(schema::Box& next, const schema::Box& old, WallTime now) {
+  if (!next.is<resource::DeviceTaintRule>()) return;
+  auto& taint = next.as<resource::DeviceTaintRule>().spec.taint;
+  const auto& before = old.as<resource::DeviceTaintRule>().spec.taint;
+  if (taint.effect != before.effect && taint.timeAdded == before.timeAdded)
+    taint.timeAdded = api::Time::from_unix_ns(to_unix_ns(now));
 }
 
 const ObjectPart* find_part(const Behaviour& behaviour, std::string_view subresource) {
@@ -110,11 +132,16 @@ Status validate_change(const schema::Kind& kind, const schema::Box& next, const 
   return invalid(resource_name(kind), objects::metadata_of(kind, old).name, std::move(causes));
 }
 
-bool is_warned(const Behaviour& behaviour, const meta::ObjectMeta& next,
-               const meta::ObjectMeta& old) {
+void warn_of_update(const schema::Kind& kind, const schema::Box& next, const schema::Box& old,
+                    std::vector<std::string>& warnings) {
   using enum Behaviour::WarnedUpdates;
-  if (!behaviour.warn || behaviour.warned_updates == none) return false;
-  return behaviour.warned_updates == all || next.generation != old.generation;
+  const Behaviour& behaviour = behaviour_of(kind);
+  warn_of_plain_kind(next, &old, warnings);
+  if (behaviour.warn_of_update) return behaviour.warn_of_update(next, old, warnings);
+  if (!behaviour.warn || behaviour.warned_updates == none) return;
+  if (behaviour.warned_updates == all ||
+      objects::metadata_of(kind, next).generation != objects::metadata_of(kind, old).generation)
+    behaviour.warn(next, warnings);
 }
 
 bool last_finalizer_is_gone(const Behaviour& behaviour, const meta::ObjectMeta& next,
@@ -170,11 +197,12 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   auto managed = std::move(objects::metadata_of(kind, next).managedFields);
   if (context.by_client && part == Part::main)
     SHOAL_TRY(check_deletion_kept(kind, objects::metadata_of(kind, next), old_metadata));
+  const schema::Box sent = as_sent(context, kind, next, old);
   merge_parts(kind, of_status, next, old);
   keep_identity(objects::metadata_of(kind, next), old_metadata);
   set_defaults(kind, next);
-  objects::metadata_of(kind, next).managedFields =
-      managed_fields(context, {kind, &old, next, subresource}, std::move(managed));
+  objects::metadata_of(kind, next).managedFields = managed_fields(
+      context, {kind, &old, next, subresource, sent.get() ? &sent : nullptr}, std::move(managed));
   const ResourceAction action{Action::update, kind, subresource, namespace_, name};
   AdmissionRequest request{action, context, view, &old, &next, planned};
   if (part != Part::scale) SHOAL_TRY(mutate(request));
@@ -182,6 +210,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
   auto& metadata = objects::metadata_of(kind, next);
   set_defaults(kind, next);  // for what the plugins have added
   drop_disabled_fields(*kind.structure, next.get());
+  renew_taint_time(next, old, context.now);
   if (own) own->prepare(next, old, context.now);
   if (of_spec && behaviour.prepare_update) behaviour.prepare_update(next, old);
   if (next.is<core::Service>() && part == Part::main)
@@ -203,9 +232,7 @@ Result<PlannedWrite> plan_update(const WriteContext& context, const objects::Vie
     ++metadata.generation;
 
   warn_of_finalizers(kind, metadata, &old_metadata, planned.warnings);
-  if (part == Part::main && is_warned(behaviour, metadata, old_metadata))
-    behaviour.warn(next, planned.warnings);
-  if (part == Part::main) warn_of_plain_kind(next, &old, planned.warnings);
+  if (part == Part::main) warn_of_update(kind, next, old, planned.warnings);
   if (of_spec) warn_of_runtime(context.pod_runtime, next, planned.warnings);
   add_write(view, kind, next, old, main_part_changed, planned);
   planned.object = custom::as_read(kind, std::move(next));

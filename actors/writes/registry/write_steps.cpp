@@ -7,6 +7,7 @@
 #include "actors/writes/admission/quota_usage.hpp"
 #include "actors/writes/registry/metadata_rules.hpp"
 #include "actors/writes/registry/service_ip.hpp"
+#include "schema/custom_kinds/custom_kind.hpp"
 #include "schema/kinds/common/cause_order.hpp"
 #include "schema/kinds/common/rules.hpp"
 #include "schema/kinds/common/size_limits.hpp"
@@ -127,16 +128,20 @@ Status validate(const schema::Kind& kind, const schema::Box& object, const schem
     for (const Cause& known : schema::validate(*kind.structure, old->get(), nullptr, rules()))
       if (known.field.starts_with("spec.")) std::erase(causes, known);
   }
+  // The rules of a custom resource depend on the errors of its name. Others replace all errors.
+  const bool name_first = custom::as_custom(kind) != nullptr;
+  if (!old && name_first) check_name(kind, objects::metadata_of(kind, object), causes);
   if (behaviour.validate) behaviour.validate(kind, object, old, causes);
+  if (!old && !name_first) check_name(kind, objects::metadata_of(kind, object), causes);
   check_finalizer_names(kind, objects::metadata_of(kind, object).finalizers, "metadata.finalizers",
                         causes);
   validate_policy(object, causes);
   const auto validate_update = part ? part->validate : behaviour.validate_update;
-  if (!old)
-    check_name(kind, objects::metadata_of(kind, object), causes);
-  else if (validate_update)
+  if (!old && causes.empty())
+    check_name_in_url(objects::metadata_of(kind, object), causes);
+  else if (old && validate_update)
     validate_update(object, *old, causes);
-  else
+  else if (old)
     validate_plain_update(object, *old, causes);
   if (status_of_client && behaviour.validate_status)
     behaviour.validate_status(object, *old, causes);

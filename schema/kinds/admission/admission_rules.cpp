@@ -1,18 +1,19 @@
 // Configurations of admission webhooks.
 
 #include <algorithm>
+#include <cstdio>
 #include <set>
 
 #include "schema/kinds/admission/admission.hpp"
 #include "schema/kinds/admission/match_conditions.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/webhook_rules.hpp"
 
 namespace shoal {
 namespace {
 
 constexpr int32_t webhook_timeout_max_s = 30;
-constexpr const char* url_form = "; desired format: https://host[/path]";
 
 // Fully qualified: at least three labels, such as hook.example.com.
 void validate_webhook_name(const std::string& name, const std::string& path, FieldErrors& errors) {
@@ -23,90 +24,6 @@ void validate_webhook_name(const std::string& name, const std::string& path, Fie
     errors.push_back(
         schema::invalid(path, schema::quoted(name),
                         "should be a domain with at least three segments separated by dots"));
-}
-
-void validate_webhook_url(const std::string& url, const std::string& path, FieldErrors& errors) {
-  const auto refuse = [&](std::string_view part, const std::string& why) {
-    errors.push_back(schema::invalid(path, schema::quoted(part), why));
-  };
-  const size_t colon = url.find("://");
-  const std::string scheme = colon == std::string::npos ? "" : url.substr(0, colon);
-  std::string rest = colon == std::string::npos ? url : url.substr(colon + 3);
-  if (scheme != "https")
-    refuse(scheme, std::string("'https' is the only allowed URL scheme") + url_form);
-  const auto cut = [&rest](char separator) {
-    const size_t at = rest.find(separator);
-    if (at == std::string::npos) return std::string();
-    const std::string tail = rest.substr(at + 1);
-    rest.resize(at);
-    return tail;
-  };
-  const std::string fragment = cut('#'), query = cut('?');
-  std::string host = colon == std::string::npos ? "" : rest.substr(0, rest.find('/'));
-  const size_t at = host.rfind('@');
-  if (at != std::string::npos)
-    refuse(host.substr(0, at), "user information is not permitted in the URL");
-  if (host.empty()) refuse("", std::string("host must be specified") + url_form);
-  if (!fragment.empty()) refuse(fragment, "fragments are not permitted in the URL");
-  if (!query.empty()) refuse(query, "query parameters are not permitted in the URL");
-}
-
-void validate_service_path(const std::string& text, const std::string& path, FieldErrors& errors) {
-  const auto refuse = [&](const std::string& why) {
-    errors.push_back(schema::invalid(path, schema::quoted(text), why));
-  };
-  if (text.empty() || text == "/") return;
-  if (text == "//") return refuse("segment[0] may not be empty");
-  if (text[0] != '/') refuse("must start with a '/'");
-  std::string_view rest = std::string_view(text).substr(1);
-  if (rest.ends_with('/')) rest.remove_suffix(1);
-  for (size_t i = 0, begin = 0; begin <= rest.size(); ++i) {
-    const size_t end = std::min(rest.find('/', begin), rest.size());
-    const std::string segment = "segment[" + std::to_string(i) + "]";
-    if (end == begin)
-      refuse(segment + " may not be empty");
-    else
-      for (const auto& error : schema::check_dns1123_subdomain(rest.substr(begin, end - begin)))
-        refuse(segment + ": " + error);
-    begin = end + 1;
-  }
-}
-
-void validate_webhook_client(const admissionregistration::WebhookClientConfig& client,
-                             const std::string& path, FieldErrors& errors) {
-  if (client.url.has_value() == client.service.has_value()) {
-    errors.push_back(schema::required(path, "exactly one of url or service is required"));
-  } else if (client.url) {
-    validate_webhook_url(*client.url, path + ".url", errors);
-  } else {
-    const auto& service = *client.service;
-    const std::string place = path + ".service";
-    // Kubernetes reports each of these two fields with the name of the other.
-    add_if_empty(errors, place + ".name", service.namespace_);
-    add_if_empty(errors, place + ".namespace", service.name);
-    if (service.port && (*service.port < 1 || *service.port > 65535))
-      errors.push_back(
-          schema::invalid(place + ".port", std::to_string(*service.port),
-                          "port is not valid: must be between 1 and 65535, inclusive"));
-    if (service.path) validate_service_path(*service.path, place + ".path", errors);
-  }
-}
-
-void validate_review_versions(const std::vector<std::string>& versions, const std::string& path,
-                              FieldErrors& errors) {
-  std::set<std::string_view> seen;
-  for (size_t i = 0; i < versions.size(); ++i) {
-    const std::string place = path + "[" + std::to_string(i) + "]";
-    if (!seen.insert(versions[i]).second)
-      errors.push_back(schema::invalid(place, schema::quoted(versions[i]), "duplicate version"));
-    else
-      add_invalid(errors, place, versions[i], schema::check_dns1035_label(versions[i]));
-  }
-  if (versions.empty())
-    errors.push_back(schema::required(path, "must specify one of v1, v1beta1"));
-  else if (!seen.contains("v1") && !seen.contains("v1beta1"))
-    errors.push_back(
-        schema::invalid(path, as_json(versions), "must include at least one of v1, v1beta1"));
 }
 
 // Refuses an empty list, and one in which "*" is not alone.
@@ -172,7 +89,10 @@ void validate_webhook(const Webhook& hook, const std::string& path, FieldErrors&
     errors.push_back(schema::invalid(path + ".timeoutSeconds", std::to_string(*hook.timeoutSeconds),
                                      "the timeout value must be between 1 and 30 seconds"));
   validate_webhook_client(hook.clientConfig, path + ".clientConfig", errors);
-  validate_review_versions(hook.admissionReviewVersions, path + ".admissionReviewVersions", errors);
+  const std::string versions = path + ".admissionReviewVersions";
+  if (hook.admissionReviewVersions.empty())
+    errors.push_back(schema::required(versions, "must specify one of v1, v1beta1"));
+  validate_review_versions(hook.admissionReviewVersions, versions, errors);
   validate_match_conditions(hook.matchConditions, path + ".matchConditions", errors);
 }
 
@@ -242,7 +162,25 @@ void validate_annotation_keys(const admissionregistration::ValidatingAdmissionPo
   for (size_t i = 0; i < policy.spec.auditAnnotations.size(); ++i) {
     const std::string key = policy.metadata.name + "/" + policy.spec.auditAnnotations[i].key;
     add_invalid(errors, item_path("spec", "auditAnnotations", i) + ".key", key,
-                schema::check_qualified_name(key));
+                schema::check_label_key(key));
+  }
+}
+
+// Reports the first character that cannot begin a step of a JSONPath.
+void validate_expression_warning(const admissionregistration::ExpressionWarning& warning,
+                                 const std::string& path, FieldErrors& errors) {
+  const std::string_view reference = trimmed(warning.fieldRef);
+  bool in_field = false;
+  char before = 0;
+  for (const char c : reference.substr(0, reference.find_first_of("[\"'"))) {
+    in_field = c == '.' ? before != '.' : in_field && c != ' ';
+    before = c;
+    if (in_field || is_alphanumeric({&c, 1}, "._ @$+-")) continue;
+    char code[8];
+    std::snprintf(code, sizeof code, "U+%04X", static_cast<unsigned char>(c));
+    return add_invalid(errors, path + ".fieldRef", reference,
+                       {"invalid JSONPath: unrecognized character in action: " + std::string(code) +
+                        " '" + c + "'"});
   }
 }
 
@@ -298,6 +236,7 @@ std::span<const schema::Rules> admission_rules() {
       rules_of<ParamKind, nullptr, validate_parameters_kind>(),
       rules_of<MutatingAdmissionPolicySpec, nullptr, validate_mutating_policy>(),
       rules_of<ValidatingAdmissionPolicy, nullptr, validate_annotation_keys>(),
+      rules_of<ExpressionWarning, nullptr, validate_expression_warning>(),
       rules_of<ValidatingAdmissionPolicyStatus, nullptr, validate_policy_status>(),
       rules_of<MutatingAdmissionPolicyBindingSpec, nullptr,
                validate_policy_binding<MutatingAdmissionPolicyBindingSpec>>(),

@@ -40,9 +40,11 @@ struct CustomResourceDefinitionSpec {
   scope @2 :Text $Api.proto(4) $Api.always $Api.required;
   # Namespaced: each object belongs to a namespace. Cluster: objects have no namespace. Cannot be
   # changed.
-  versions @3 :List(CustomResourceDefinitionVersion) $Api.proto(7) $Api.always $Api.listed;
+  versions @3 :List(CustomResourceDefinitionVersion) $Api.proto(7) $Api.always $Api.listed
+      $Api.format("open");
   # Versions of the kind, for example v1 and v2beta1. Exactly one of them is used to store objects.
-  conversion @4 :CustomResourceConversion $Api.proto(9) $Api.default("{}");
+  conversion @4 :CustomResourceConversion $Api.proto(9) $Api.format("open")
+      $Api.default("{\"strategy\":\"None\"}");
   # How objects are converted between versions. By default, only apiVersion is changed.
   preserveUnknownFields @5 :Bool $Api.proto(10);
   # Deprecated; must be false. Set x-kubernetes-preserve-unknown-fields in the schema instead.
@@ -294,7 +296,7 @@ struct SelectableField {
 
 struct CustomResourceConversion {
   # How objects are converted between versions.
-  strategy @0 :Text $Api.proto(1) $Api.always $Api.required $Api.default("\"None\"");
+  strategy @0 :Text $Api.proto(1) $Api.always $Api.required;
   # None only changes apiVersion. Webhook calls a webhook. Defaults to None.
   webhook @1 :WebhookConversion $Api.proto(2);
   # The webhook. Required for the strategy Webhook.

@@ -9,22 +9,20 @@
 #include "schema/kinds/apiextensions/definition_rules.hpp"
 #include "schema/kinds/apiregistration/apiregistration.hpp"
 #include "schema/kinds/common/cells.hpp"
+#include "schema/kinds/common/paths.hpp"
 
 namespace shoal {
 namespace {
 
 using apiextensions::CustomResourceDefinition;
 
-std::string in_lower_case(std::string text) {
-  std::ranges::transform(text, text.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
-
 void default_spec(apiextensions::CustomResourceDefinitionSpec& spec) {
-  if (spec.names.singular.empty()) spec.names.singular = in_lower_case(spec.names.kind);
+  if (spec.names.singular.empty()) spec.names.singular = lowered(spec.names.kind);
   if (spec.names.listKind.empty() && !spec.names.kind.empty())
     spec.names.listKind = spec.names.kind + "List";
+  if (spec.conversion && spec.conversion->webhook &&
+      *spec.conversion->webhook == apiextensions::WebhookConversion())
+    spec.conversion->webhook.reset();
 }
 
 void default_definition(CustomResourceDefinition& definition) {
@@ -42,8 +40,10 @@ void prepare_definition_update(schema::Box& next, const schema::Box& old) {
   auto& definition = next.as<CustomResourceDefinition>();
   auto& stored = definition.status.storedVersions;
   for (const auto& version : definition.spec.versions)
-    if (version.storage && std::ranges::find(stored, version.name) == stored.end())
-      stored.push_back(version.name);
+    if (version.storage) {
+      if (std::ranges::count(stored, version.name) == 0) stored.push_back(version.name);
+      return;
+    }
 }
 
 void validate_update(const schema::Box& next, const schema::Box& old, FieldErrors& errors) {
@@ -51,10 +51,28 @@ void validate_update(const schema::Box& next, const schema::Box& old, FieldError
                              old.as<CustomResourceDefinition>(), errors);
 }
 
+// Of a status, only the names are checked.
+void validate_definition_status(const schema::Box&, const schema::Box&, FieldErrors& errors) {
+  std::erase_if(
+      errors, [](const Cause& cause) { return !cause.field.starts_with("status.acceptedNames"); });
+}
+
+constexpr ObjectPart definition_parts[] = {
+    {"status", [](schema::Box&, const schema::Box&, WallTime) {}, validate_definition_status}};
+
 void warn_of_definition(const schema::Box& object, std::vector<std::string>& warnings) {
   for (const auto& version : object.as<CustomResourceDefinition>().spec.versions)
     if (version.schema_ && version.schema_->openAPIV3Schema)
       custom::warn(schema_tree(*version.schema_->openAPIV3Schema), warnings);
+}
+
+void warn_of_changed_definition(const schema::Box& next, const schema::Box& old,
+                                std::vector<std::string>& warnings) {
+  std::vector<std::string> found, known;
+  warn_of_definition(next, found);
+  if (!found.empty()) warn_of_definition(old, known);
+  for (std::string& warning : found)
+    if (std::ranges::count(known, warning) == 0) warnings.push_back(std::move(warning));
 }
 
 // The objects of the kind are deleted before their definition.
@@ -96,6 +114,13 @@ void prepare_api_service(schema::Box& object, const Author& author) {
   condition.message = "Local APIServices are always available";
 }
 
+void validate_api_service_status(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
+  const auto& conditions = next.as<apiregistration::APIService>().status.conditions;
+  for (size_t i = 0; i < conditions.size(); ++i)
+    add_unless_one_of(errors, item_path("status", "conditions", i) + ".status",
+                      conditions[i].status, {"True", "False", "Unknown"});
+}
+
 void write_api_server(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& service = object.as<apiregistration::APIService>().spec.service;
   out.text(service ? service->namespace_ + "/" + service->name : "Local");
@@ -120,10 +145,14 @@ const Cell api_service_cells[] = {{"Service", write_api_server}, {"Available", w
 const Behaviour CustomResourceDefinition::behaviour{.rules = definition_rules,
                                                     .prepare_update = prepare_definition_update,
                                                     .validate_update = validate_update,
+                                                    .parts = definition_parts,
                                                     .warn = warn_of_definition,
+                                                    .warn_of_update = warn_of_changed_definition,
                                                     .prepare_remove = prepare_removal,
                                                     .cells = definition_cells};
-const Behaviour apiregistration::APIService::behaviour{.prepare_create = prepare_api_service,
-                                                       .cells = api_service_cells};
+const Behaviour apiregistration::APIService::behaviour{
+    .prepare_create = prepare_api_service,
+    .validate_status = validate_api_service_status,
+    .cells = api_service_cells};
 
 }  // namespace shoal

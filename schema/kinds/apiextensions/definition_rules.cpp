@@ -1,13 +1,16 @@
 #include "schema/kinds/apiextensions/definition_rules.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "schema/base/json/writer.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/kinds/apiextensions/custom_schema.hpp"
 #include "schema/kinds/common/paths.hpp"
+#include "schema/kinds/common/webhook_rules.hpp"
 #include "schema/model/walk/json_encode.hpp"
+#include "schema/pkix/pem.hpp"
 
 namespace shoal {
 namespace {
@@ -30,11 +33,7 @@ void check_label(const std::string& name, const std::string& path, FieldErrors& 
 }
 
 void check_kind_name(const std::string& name, const std::string& path, FieldErrors& errors) {
-  std::string lower = name;
-  std::ranges::transform(lower, lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  const auto found = schema::check_dns1035_label(lower);
+  const auto found = schema::check_dns1035_label(lowered(name));
   if (!name.empty() && !found.empty())
     errors.push_back(schema::invalid(
         path, schema::quoted(name),
@@ -57,7 +56,7 @@ void check_names(const CustomResourceDefinitionNames& names, const std::string& 
 }
 
 void check_group(const std::string& group, FieldErrors& errors) {
-  if (group.empty()) return;  // reported as missing
+  if (group.empty()) return errors.push_back(schema::required("spec.group"));
   const auto found = schema::check_dns1123_subdomain(group);
   if (!found.empty())
     errors.push_back(schema::invalid("spec.group", schema::quoted(group), comma_separated(found)));
@@ -70,7 +69,7 @@ void check_group(const std::string& group, FieldErrors& errors) {
 void check_scale_path(const std::string& json_path, const std::string& path,
                       std::initializer_list<std::string_view> parents, const std::string& words,
                       FieldErrors& errors) {
-  if (json_path.empty()) return;
+  if (json_path.empty()) return errors.push_back(schema::required(path));
   const bool known = std::ranges::any_of(
       parents, [&](std::string_view parent) { return json_path.starts_with(parent); });
   if (json_path[0] != '.')
@@ -88,7 +87,8 @@ void check_subresources(const apiextensions::CustomResourceSubresources& subreso
                    "should be a json path under .spec", errors);
   check_scale_path(scale.statusReplicasPath, path + ".scale.statusReplicasPath", {".status."},
                    "should be a json path under .status", errors);
-  check_scale_path(scale.labelSelectorPath.value_or(""), path + ".scale.labelSelectorPath",
+  if (scale.labelSelectorPath.value_or("").empty()) return;
+  check_scale_path(*scale.labelSelectorPath, path + ".scale.labelSelectorPath",
                    {".spec.", ".status."}, "should be a json path under either .spec or .status",
                    errors);
 }
@@ -103,11 +103,16 @@ void check_one_of(const std::string& value, std::initializer_list<std::string_vi
 
 void check_column(const apiextensions::CustomResourceColumnDefinition& column,
                   const std::string& path, FieldErrors& errors) {
+  add_if_empty(errors, path + ".name", column.name);
+  if (column.type.empty())
+    errors.push_back(
+        schema::required(path + ".type", "must be one of boolean,date,integer,number,string"));
   check_one_of(column.type, {"boolean", "date", "integer", "number", "string"}, path + ".type",
                errors);
   check_one_of(column.format,
                {"byte", "date", "date-time", "double", "float", "int32", "int64", "password"},
                path + ".format", errors);
+  add_if_empty(errors, path + ".JSONPath", column.jsonPath);
   if (!column.jsonPath.empty() && column.jsonPath[0] != '.')
     errors.push_back(schema::invalid(path + ".JSONPath", schema::quoted(column.jsonPath),
                                      "must be a simple json path starting with ."));
@@ -162,7 +167,7 @@ class VersionCheck {
     for (size_t i = 0; i < versions_.size(); ++i) {
       const CustomResourceDefinitionVersion& version = versions_[i];
       const std::string path = item_path("spec", "versions", i);
-      if (!version.name.empty()) check_label(version.name, path + ".name", errors_);
+      check_label(version.name, path + ".name", errors_);
       check_deprecation(version, path, errors_);
       if (!shared_schema_) check_schema(version, path + ".schema", has_status(version));
       if (!shared_subresources_) check_subresources(version, path);
@@ -202,8 +207,10 @@ class VersionCheck {
                    item_path(path, "additionalPrinterColumns", i), errors_);
   }
   void check_selectable(const CustomResourceDefinitionVersion& version, const std::string& path) {
-    if (version.selectableFields.empty() || !version.schema_ || !version.schema_->openAPIV3Schema)
-      return;
+    if (version.selectableFields.empty()) return;
+    if (!version.schema_ || !version.schema_->openAPIV3Schema)
+      return add_invalid(errors_, path + ".selectableFields", "",
+                         {"may only be set when validations.schema is included"});
     std::vector<std::string> paths;
     for (const auto& field : version.selectableFields) paths.push_back(field.jsonPath);
     auto found = custom::validate_selectable_fields(
@@ -253,34 +260,31 @@ void check_version_names(const CustomResourceDefinitionSpec& spec, FieldErrors& 
 
 void check_webhook(const apiextensions::WebhookConversion* webhook, FieldErrors& errors) {
   const std::string path = "spec.conversion.webhookClientConfig";
-  if (!webhook || !webhook->clientConfig) {
+  if (!webhook || !webhook->clientConfig)
     errors.push_back(schema::required(path, "required when strategy is set to Webhook"));
-  } else if (webhook->clientConfig->url.has_value() == webhook->clientConfig->service.has_value()) {
-    errors.push_back(schema::required(path, "exactly one of url or service is required"));
-  }
+  else
+    validate_webhook_client(*webhook->clientConfig, path, errors);
   const std::string versions_path = "spec.conversion.conversionReviewVersions";
-  if (!webhook || webhook->conversionReviewVersions.empty()) {
+  if (!webhook || webhook->conversionReviewVersions.empty())
     errors.push_back(schema::required(versions_path));
-    return;
-  }
-  const auto& versions = webhook->conversionReviewVersions;
-  json::Writer shown;
-  shown.begin_array();
-  for (size_t i = 0; i < versions.size(); ++i) {
-    shown.text(versions[i]);
-    check_label(versions[i], versions_path + "[" + std::to_string(i) + "]", errors);
-  }
-  shown.end_array();
-  const auto is_known = [](const std::string& v) { return v == "v1" || v == "v1beta1"; };
-  if (std::ranges::none_of(versions, is_known))
-    errors.push_back(
-        schema::invalid(versions_path, shown.view(), "must include at least one of v1, v1beta1"));
+  else
+    validate_review_versions(webhook->conversionReviewVersions, versions_path, errors);
+}
+
+// Returns the roots that the webhook's certificate is checked with, unless they are usable.
+std::optional<std::string> malformed_roots(const CustomResourceDefinitionSpec& spec) {
+  if (!spec.conversion || !spec.conversion->webhook || !spec.conversion->webhook->clientConfig)
+    return {};
+  const std::string& roots = spec.conversion->webhook->clientConfig->caBundle;
+  std::string_view rest = roots;
+  return roots.empty() || next_pem_block(rest) ? std::nullopt : std::optional(roots);
 }
 
 void check_conversion(const apiextensions::CustomResourceConversion& conversion,
                       FieldErrors& errors) {
   const auto* webhook = conversion.webhook ? &*conversion.webhook : nullptr;
   if (conversion.strategy == "Webhook") return check_webhook(webhook, errors);
+  add_if_empty(errors, "spec.conversion.strategy", conversion.strategy);
   if (!conversion.strategy.empty() && conversion.strategy != "None")
     errors.push_back(schema::not_supported(
         "spec.conversion.strategy", schema::quoted(conversion.strategy), {"None", "Webhook"}));
@@ -293,6 +297,7 @@ void check_conversion(const apiextensions::CustomResourceConversion& conversion,
 
 void check_spec(const CustomResourceDefinitionSpec& spec, FieldErrors& errors) {
   check_group(spec.group, errors);
+  add_if_empty(errors, "spec.scope", spec.scope);
   if (!spec.scope.empty() && spec.scope != "Cluster" && spec.scope != "Namespaced")
     errors.push_back(
         schema::not_supported("spec.scope", schema::quoted(spec.scope), {"Cluster", "Namespaced"}));
@@ -335,23 +340,19 @@ void check_stored_versions(const CustomResourceDefinition& definition, FieldErro
     errors.push_back(schema::invalid(path, "null", "must have at least one stored version"));
     return;
   }
-  json::Writer shown;
-  shown.begin_array();
-  for (const std::string& name : stored) shown.text(name);
-  shown.end_array();
+  std::map<std::string_view, size_t> unmatched;  // the last place of each name
+  for (size_t i = 0; i < stored.size(); ++i) unmatched[stored[i]] = i;
   for (const auto& version : definition.spec.versions)
-    if (version.storage && std::ranges::find(stored, version.name) == stored.end())
+    if (unmatched.erase(version.name) == 0 && version.storage && errors.size() < schema::causes_max)
       errors.push_back(
-          schema::invalid(path, shown.view(), "must have the storage version " + version.name));
-  for (size_t i = 0; i < stored.size(); ++i)
-    if (std::ranges::find(definition.spec.versions, stored[i],
-                          &CustomResourceDefinitionVersion::name) == definition.spec.versions.end())
-      errors.push_back(schema::invalid(
-          path + "[" + std::to_string(i) + "]", schema::quoted(stored[i]),
-          "missing from spec.versions; " + stored[i] +
-              " was previously a storage version, and must remain in spec.versions until a storage "
-              "migration ensures no data remains persisted in " +
-              stored[i] + " and removes " + stored[i] + " from status.storedVersions"));
+          schema::invalid(path, as_json(stored), "must have the storage version " + version.name));
+  for (const auto& [name, i] : unmatched)
+    errors.push_back(schema::invalid(
+        path + "[" + std::to_string(i) + "]", schema::quoted(stored[i]),
+        "missing from spec.versions; " + stored[i] +
+            " was previously a storage version, and must remain in spec.versions until a storage "
+            "migration ensures no data remains persisted in " +
+            stored[i] + " and removes " + stored[i] + " from status.storedVersions"));
 }
 
 void check_unchanged(const std::string& next, const std::string& old, const std::string& path,
@@ -381,11 +382,19 @@ void validate_definition(const CustomResourceDefinition& definition, const std::
   check_names(definition.status.acceptedNames, "status.acceptedNames", errors);
   check_stored_versions(definition, errors);
   check_approval(definition, errors);
-  if (definition.spec.preserveUnknownFields)
-    errors.push_back(
-        schema::invalid("spec.preserveUnknownFields", "true",
-                        "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
-                        "spec.versions[*].schema instead"));
+  if (!definition.spec.preserveUnknownFields) return;
+  if (std::ranges::any_of(definition.spec.versions,
+                          [](const auto& one) { return compile_schema(one)->root().has_defaults; }))
+    errors.push_back(schema::invalid("spec.preserveUnknownFields", "true",
+                                     "must be false in order to use defaults in the schema"));
+  if (const auto& conversion = definition.spec.conversion;
+      conversion && conversion->strategy != "None")
+    add_invalid(errors, "spec.conversion.strategy", conversion->strategy,
+                {"must be None if spec.preserveUnknownFields is true"});
+  errors.push_back(
+      schema::invalid("spec.preserveUnknownFields", "true",
+                      "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in "
+                      "spec.versions[*].schema instead"));
 }
 
 void validate_definition_update(const CustomResourceDefinition& next,
@@ -403,6 +412,14 @@ void validate_definition_update(const CustomResourceDefinition& next,
   if (established) {
     check_unchanged(next.spec.scope, old.spec.scope, "spec.scope", errors);
     check_unchanged(next.spec.names.kind, old.spec.names.kind, "spec.names.kind", errors);
+  }
+  if (const auto roots = malformed_roots(next.spec);
+      established && roots && !malformed_roots(old.spec)) {
+    json::Writer shown;
+    shown.base64(*roots);
+    errors.push_back(
+        schema::invalid("spec.conversion.webhookClientConfig.caBundle", shown.view(),
+                        "unable to load root certificates: unable to parse bytes as PEM block"));
   }
   check_unchanged(next.spec.group, old.spec.group, "spec.group", errors);
   check_unchanged(next.spec.names.plural, old.spec.names.plural, "spec.names.plural", errors);

@@ -15,7 +15,11 @@ void validate_revision(const apps::ControllerRevision& revision, const std::stri
   const std::string& data = revision.data.text();
   if (data.empty() || data == "null")
     errors.push_back(schema::required("data", "data is mandatory"));
-  else if (data.front() != '{')
+}
+
+void validate_new_revision(const schema::Box& object, FieldErrors& errors) {
+  const std::string& data = object.as<apps::ControllerRevision>().data.text();
+  if (!data.empty() && data != "null" && data.front() != '{')
     errors.push_back(schema::required("data", "data must be a valid JSON object"));
 }
 
@@ -40,6 +44,7 @@ const schema::Rules controller_revision_rules[] = {
 }  // namespace
 
 const Behaviour apps::ControllerRevision::behaviour{.rules = controller_revision_rules,
+                                                    .validate_create = validate_new_revision,
                                                     .cells = controller_revision_cells};
 
 }  // namespace shoal

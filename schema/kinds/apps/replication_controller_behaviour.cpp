@@ -30,6 +30,13 @@ void warn_of_controller(const schema::Box& object, std::vector<std::string>& war
   if (pods) warn_of_pod(pods->metadata, pods->spec, "spec.template", warnings);
 }
 
+// Like Kubernetes, this warns about the template that the update replaces.
+void warn_of_changed_controller(const schema::Box& next, const schema::Box& old,
+                                std::vector<std::string>& warnings) {
+  if (next.as<core::ReplicationController>().spec != old.as<core::ReplicationController>().spec)
+    warn_of_controller(old, warnings);
+}
+
 const schema::Rules replication_controller_rules[] = {
     rules_of<core::ReplicationController, default_replication_controller,
              validate_replication_controller>(),
@@ -40,6 +47,6 @@ const schema::Rules replication_controller_rules[] = {
 const Behaviour core::ReplicationController::behaviour{
     .rules = replication_controller_rules,
     .warn = warn_of_controller,
-    .warned_updates = Behaviour::WarnedUpdates::new_generation};
+    .warn_of_update = warn_of_changed_controller};
 
 }  // namespace shoal

@@ -87,11 +87,21 @@ void validate_stateful_status(const apps::StatefulSetStatus& status, const std::
                         "cannot be greater than status.readyReplicas");
 }
 
-void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& warnings) {
-  warn_of_template<apps::StatefulSet>(object, warnings);
+// The annotation stands for a field of the spec.
+void keep_template_generation(schema::Box& next, const schema::Box& old, WallTime) {
+  if (const auto* last = old.as<apps::DaemonSet>().metadata.annotations.get(template_generation))
+    next.as<apps::DaemonSet>().metadata.annotations[template_generation] = *last;
+}
+
+constexpr ObjectPart daemon_set_parts[] = {{"status", keep_template_generation, nullptr}};
+
+// `of_claim` follows the path of a claim.
+void warn_of_settings(const schema::Box& object, const char* of_claim,
+                      std::vector<std::string>& warnings) {
   const auto& claims = object.as<apps::StatefulSet>().spec.volumeClaimTemplates;
   for (size_t i = 0; i < claims.size(); ++i)
-    warn_of_claim_spec(claims[i].spec, item_path("spec", "volumeClaimTemplates", i), warnings);
+    warn_of_claim_spec(claims[i].spec, item_path("spec", "volumeClaimTemplates", i) + of_claim,
+                       warnings);
   if (object.as<apps::StatefulSet>().spec.revisionHistoryLimit.value_or(0) < 0)
     warnings.emplace_back(
         "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= "
@@ -101,6 +111,24 @@ void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& w
   if (replace && *replace != "true" && *replace != "false")
     warnings.push_back("metadata.annotations[" + std::string(replace_unready_annotation) +
                        "]: only the values \"true\" and \"false\" have an effect");
+}
+
+void warn_of_stateful_set(const schema::Box& object, std::vector<std::string>& warnings) {
+  warn_of_template<apps::StatefulSet>(object, warnings);
+  warn_of_settings(object, "", warnings);
+}
+
+void warn_of_changed_stateful_set(const schema::Box& next, const schema::Box& old,
+                                  std::vector<std::string>& warnings) {
+  if (next.as<apps::StatefulSet>().spec != old.as<apps::StatefulSet>().spec)
+    warn_of_template<apps::StatefulSet>(next, warnings);
+  warn_of_settings(next, ".Spec", warnings);
+}
+
+void warn_of_changed_daemon_set(const schema::Box& next, const schema::Box& old,
+                                std::vector<std::string>& warnings) {
+  if (next.as<apps::DaemonSet>().spec.template_ != old.as<apps::DaemonSet>().spec.template_)
+    warn_of_template<apps::DaemonSet>(next, warnings);
 }
 
 const schema::Rules stateful_set_rules[] = {
@@ -118,15 +146,16 @@ const Behaviour apps::StatefulSet::behaviour{
     .rules = stateful_set_rules,
     .validate_status = validate_collisions<apps::StatefulSet>,
     .warn = warn_of_stateful_set,
+    .warn_of_update = warn_of_changed_stateful_set,
     .validate = accept_replaced_fields};
-const Behaviour apps::DaemonSet::behaviour{
-    .rules = daemon_set_rules,
-    .prepare_create = prepare_daemon_set,
-    .prepare_update = prepare_daemon_set_update,
-    .validate_update = validate_daemon_set_update,
-    .validate_status = validate_collisions<apps::DaemonSet>,
-    .spec_annotation = template_generation,
-    .warn = warn_of_template<apps::DaemonSet>,
-    .warned_updates = Behaviour::WarnedUpdates::new_generation};
+const Behaviour apps::DaemonSet::behaviour{.rules = daemon_set_rules,
+                                           .prepare_create = prepare_daemon_set,
+                                           .prepare_update = prepare_daemon_set_update,
+                                           .validate_update = validate_daemon_set_update,
+                                           .validate_status = validate_collisions<apps::DaemonSet>,
+                                           .parts = daemon_set_parts,
+                                           .spec_annotation = template_generation,
+                                           .warn = warn_of_template<apps::DaemonSet>,
+                                           .warn_of_update = warn_of_changed_daemon_set};
 
 }  // namespace shoal

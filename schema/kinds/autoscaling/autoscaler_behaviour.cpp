@@ -82,6 +82,13 @@ void default_cpu_target(autoscaling::HorizontalPodAutoscaler& autoscaler) {
   if (!target &&
       !autoscaler.metadata.annotations.contains("autoscaling.alpha.kubernetes.io/metrics"))
     target = cpu_usage_default;
+  // The stored form has the current usage as a metric, which comes back as an annotation.
+  constexpr std::string_view current = "autoscaling.alpha.kubernetes.io/current-metrics";
+  const auto& usage = autoscaler.status.currentCPUUtilizationPercentage;
+  if (usage && !autoscaler.metadata.annotations.contains(current))
+    autoscaler.metadata.annotations[std::string(current)] =
+        R"([{"type":"Resource","resource":{"name":"cpu","currentAverageUtilization":)" +
+        std::to_string(*usage) + R"(,"currentAverageValue":"0"}}])";
 }
 
 schema::Box as_v2(const schema::Box& object) {
@@ -114,6 +121,7 @@ const Behaviour autoscaling_v2::HorizontalPodAutoscaler::behaviour{.rules = auto
                                                                    .cells = autoscaler_cells};
 const Behaviour autoscaling::HorizontalPodAutoscaler::behaviour{
     .rules = autoscaler_v1_rules,
+    .spec_annotation = "autoscaling.alpha.kubernetes.io/",
     .conversion = &autoscaler_conversion,
     .validate = validate_as_v2,
     .cells = autoscaler_v1_cells};

@@ -50,7 +50,10 @@ void prepare_job(schema::Box& object, const Author& author) {
   if (!job.spec.selector) job.spec.selector.emplace();
   auto& selected = job.spec.selector->matchLabels;
   if (!selected.contains(job_uid_label)) selected[std::string(job_uid_label)] = job.metadata.uid;
-  if (job.metadata.labels.empty()) job.metadata.labels = labels;
+  // Errors of the labels are reported only for the template.
+  FieldErrors errors;
+  validate_labels(labels, "", errors);
+  if (job.metadata.labels.empty() && errors.empty()) job.metadata.labels = labels;
 }
 
 bool has_job_condition(const batch::Job& job, std::string_view type) {
@@ -86,6 +89,12 @@ void write_job_duration(const schema::Box& object, const Ages& ages, json::Write
       std::chrono::seconds(status.completionTime.unix_s() - status.startTime.unix_s())));
 }
 
+bool is_malformed(const schema::Boxed<meta::LabelSelector>& selector) {
+  FieldErrors errors;
+  if (selector) validate_label_selector(*selector, "", errors);
+  return !errors.empty();
+}
+
 // The selector and the labels must be the generated ones, unless the user manages them.
 void validate_new_job(const schema::Box& object, FieldErrors& errors) {
   const auto& job = object.as<batch::Job>();
@@ -100,7 +109,7 @@ void validate_new_job(const schema::Box& object, FieldErrors& errors) {
     if (!found || *found != value) errors.push_back(schema::invalid(path, as_json(labels), wanted));
   }
   const auto selector = schema::label_selector_of(*spec.selector);
-  if (selector.ok() && !selector->matches(expected))
+  if (selector.ok() && !is_malformed(spec.selector) && !selector->matches(expected))
     errors.push_back(
         schema::invalid("spec.selector", as_json(*spec.selector), "`selector` not auto-generated"));
 }
@@ -119,7 +128,8 @@ void validate_pod_names(const batch::Job& job, FieldErrors& errors) {
 void validate_job(const batch::Job& job, const std::string&, FieldErrors& errors) {
   const auto& spec = job.spec;
   if (!spec.selector) errors.push_back(schema::required("spec.selector"));
-  validate_selected(spec.selector, spec.template_.metadata.labels, "spec.template", errors);
+  if (!is_malformed(spec.selector))
+    validate_selected(spec.selector, spec.template_.metadata.labels, "spec.template", errors);
   validate_pod_names(job, errors);
 }
 

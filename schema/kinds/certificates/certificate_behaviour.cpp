@@ -4,10 +4,9 @@
 #include <set>
 
 #include "schema/kinds/certificates/certificates.hpp"
+#include "schema/kinds/certificates/trust_anchors.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
-#include "schema/kinds/common/signer_name.hpp"
-#include "schema/pkix/pem.hpp"
 
 namespace shoal {
 namespace {
@@ -25,72 +24,6 @@ void prepare_signing_request_update(schema::Box& next, const schema::Box& old) {
   next.as<certificates::CertificateSigningRequest>().spec =
       old.as<certificates::CertificateSigningRequest>().spec;
 }
-
-constexpr size_t uid_length_max = 128;
-
-void validate_pod_request(const certificates::PodCertificateRequestSpec& spec,
-                          const std::string& path, FieldErrors& errors) {
-  validate_signer_name(spec.signerName, path + ".signerName", errors);
-  const std::pair<const char*, const std::string&> names[] = {
-      {".podName", spec.podName},
-      {".serviceAccountName", spec.serviceAccountName},
-      {".nodeName", spec.nodeName}};
-  for (const auto& [field, name] : names)
-    if (!name.empty())
-      add_invalid(errors, path + field, name, schema::check_dns1123_subdomain(name));
-  const std::pair<const char*, const std::string&> uids[] = {
-      {".podUID", spec.podUID},
-      {".serviceAccountUID", spec.serviceAccountUID},
-      {".nodeUID", spec.nodeUID}};
-  for (const auto& [field, uid] : uids)
-    if (uid.size() > uid_length_max)
-      errors.push_back(schema::too_long(path + field, uid_length_max));
-  const int32_t life_max_s = pod_certificate_life_max_s(spec.signerName);
-  const int32_t life_s = spec.maxExpirationSeconds.value_or(0);
-  if (life_s < pod_certificate_life_min_s || life_s > life_max_s)
-    errors.push_back(schema::invalid(path + ".maxExpirationSeconds", std::to_string(life_s),
-                                     "must be in the range [" +
-                                         std::to_string(pod_certificate_life_min_s) + ", " +
-                                         std::to_string(life_max_s) + "]"));
-}
-
-// Signers trust the spec, because admission has compared it with the pod.
-void validate_pod_request_update(const schema::Box& next, const schema::Box& old,
-                                 FieldErrors& errors) {
-  using certificates::PodCertificateRequest;
-  if (!(next.as<PodCertificateRequest>().spec == old.as<PodCertificateRequest>().spec))
-    errors.push_back(schema::forbidden("spec", "field is immutable"));
-}
-
-void keep_pod_request_spec(schema::Box& next, const schema::Box& old, WallTime) {
-  using certificates::PodCertificateRequest;
-  next.as<PodCertificateRequest>().spec = old.as<PodCertificateRequest>().spec;
-}
-
-// A signer answers once. The node checks the certificate itself.
-void validate_pod_request_answer(const schema::Box& next_box, const schema::Box& old_box,
-                                 FieldErrors& errors) {
-  const auto& next = next_box.as<certificates::PodCertificateRequest>().status;
-  const auto& old = old_box.as<certificates::PodCertificateRequest>().status;
-  if (next == old) return;
-  if (!old.conditions.empty())
-    return errors.push_back(schema::forbidden(
-        "status", "immutable after PodCertificateRequest is issued, denied, or failed"));
-  const bool answered = next.conditions.size() == 1 && next.conditions[0].status == "True";
-  const std::string answer = answered ? next.conditions[0].type : "";
-  if (answer == "Denied" || answer == "Failed") return;
-  if (answer != "Issued")
-    return errors.push_back(schema::required(
-        "status.conditions", "exactly one of Issued, Denied and Failed must be True"));
-  if (next.certificateChain.empty()) errors.push_back(schema::required("status.certificateChain"));
-  for (const auto& [field, time] : {std::pair("status.notBefore", next.notBefore),
-                                    {"status.notAfter", next.notAfter},
-                                    {"status.beginRefreshAt", next.beginRefreshAt}})
-    if (time.is_zero()) errors.push_back(schema::required(field));
-}
-
-constexpr ObjectPart pod_request_parts[] = {
-    {"status", keep_pod_request_spec, validate_pod_request_answer}};
 
 using Conditions = std::vector<certificates::CertificateSigningRequestCondition>;
 
@@ -187,13 +120,8 @@ void validate_signer_status(const schema::Box& next_box, const schema::Box& old_
     errors.push_back(schema::forbidden("status.certificate",
                                        "updates may not modify existing certificate content"));
   if (next.certificate.empty() || next.certificate == old.certificate) return;
-  std::string_view rest = next.certificate;
-  const auto block = next_pem_block(rest);
-  if (!block || block->type != "CERTIFICATE")
-    errors.push_back(schema::invalid(
-        "status.certificate", "\"<certificate data>\"",
-        block ? "only CERTIFICATE PEM blocks are allowed, found " + schema::quoted(block->type)
-              : "must contain at least one CERTIFICATE PEM block"));
+  add_invalid(errors, "status.certificate", "<certificate data>",
+              check_certificates(next.certificate));
 }
 
 constexpr ObjectPart signing_request_parts[] = {
@@ -208,27 +136,15 @@ void write_requested_duration(const schema::Box& object, const Ages& ages, json:
 void write_decisions(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& status = object.as<certificates::CertificateSigningRequest>().status;
   std::vector<std::string> words;
-  for (std::string_view type : {"Approved", "Denied", "Failed"})
-    for (const auto& condition : status.conditions)
-      if (condition.type == type && words.empty()) words.emplace_back(type);
-  if (words.empty()) words.emplace_back("Pending");
+  const auto has = [&](const char* type) { return count_conditions(status.conditions, type) > 0; };
+  words.emplace_back(has("Denied") ? "Denied" : has("Approved") ? "Approved" : "Pending");
+  if (has("Failed")) words.emplace_back("Failed");
   if (!status.certificate.empty()) words.emplace_back("Issued");
   out.text(joined(words));
 }
 
-void write_request_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
-  std::string_view state = "Pending";
-  for (const auto& condition : object.as<certificates::PodCertificateRequest>().status.conditions)
-    if (condition.type == "Issued" || condition.type == "Denied" || condition.type == "Failed")
-      state = condition.type;
-  out.text(state);
-}
-
-const schema::Rules pod_request_rules[] = {
-    rules_of<certificates::PodCertificateRequestSpec, nullptr, validate_pod_request>()};
 const Cell signing_request_cells[] = {{"RequestedDuration", write_requested_duration},
                                       {"Condition", write_decisions}};
-const Cell pod_certificate_cells[] = {{"State", write_request_state}};
 
 }  // namespace
 
@@ -237,10 +153,4 @@ const Behaviour certificates::CertificateSigningRequest::behaviour{
     .prepare_update = prepare_signing_request_update,
     .parts = signing_request_parts,
     .cells = signing_request_cells};
-const Behaviour certificates::PodCertificateRequest::behaviour{
-    .rules = pod_request_rules,
-    .validate_update = validate_pod_request_update,
-    .parts = pod_request_parts,
-    .cells = pod_certificate_cells};
-
 }  // namespace shoal

@@ -121,7 +121,8 @@ struct PodCertificateRequest
   # volume.
   metadata @0 :Meta.ObjectMeta $Api.proto(1) $Api.always;
   # Standard metadata of the object: name, namespace, labels, annotations and owners.
-  spec @1 :PodCertificateRequestSpec $Api.proto(2) $Api.always $Api.listed;
+  spec @1 :PodCertificateRequestSpec $Api.proto(2) $Api.always $Api.listed
+      $Api.format("open");
   # The request. Cannot be changed.
   status @2 :PodCertificateRequestStatus $Api.proto(3) $Api.always;
   # Whether the certificate was issued. Written by the signer.

@@ -20,6 +20,19 @@ std::string error_of(const PemBlock& block) {
 
 }  // namespace
 
+schema::FieldErrors check_certificates(std::string_view pem) {
+  auto block = next_pem_block(pem);
+  if (!block) return {"must contain at least one CERTIFICATE PEM block"};
+  for (; block; block = next_pem_block(pem)) {
+    if (block->type != "CERTIFICATE")
+      return {"only CERTIFICATE PEM blocks are allowed, found \"" + block->type + "\""};
+    if (block->has_headers) return {"no PEM block headers are permitted"};
+    if (!is_authority_certificate(block->bytes))
+      return {"x509: malformed certificate"};
+  }
+  return {};
+}
+
 schema::FieldErrors check_trust_anchors(std::string_view pem) {
   schema::FieldErrors errors;
   std::map<std::string, std::vector<size_t>> places;

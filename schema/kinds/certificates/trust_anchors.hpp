@@ -11,4 +11,7 @@ namespace shoal {
 // each of them once. Text between the certificates is ignored.
 schema::FieldErrors check_trust_anchors(std::string_view pem);
 
+// Returns the first reason why `pem` is not a chain of at least one certificate.
+schema::FieldErrors check_certificates(std::string_view pem);
+
 }  // namespace shoal

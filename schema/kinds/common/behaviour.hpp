@@ -51,7 +51,8 @@ struct ObjectPart {
   // Restores everything in `next` that does not belong to the part, except for the metadata that
   // the server manages.
   void (*prepare)(schema::Box& next, const schema::Box& old, WallTime now);
-  // Adds a fault for each change that is not allowed. Called in place of validate_update.
+  // Adds an error for each change that is not allowed. Called in place of validate_update;
+  // may be null.
   void (*validate)(const schema::Box& next, const schema::Box& old, std::vector<Cause>& errors);
   bool in_status = false;  // the part belongs to the status
 };
@@ -64,27 +65,30 @@ struct Behaviour {
   // only the server knows. The status has been cleared already, unless keeps_status says otherwise.
   void (*prepare_create)(schema::Box& object, const Author& author) = nullptr;
   bool keeps_status = false;
-  // Adds a fault for each violation of a rule that only new objects must follow.
+  // Adds an error for each violation of a rule that only new objects must follow.
   void (*validate_create)(const schema::Box& object, std::vector<Cause>& errors) = nullptr;
   // Before validation of an update, but not of an update of a subresource.
   void (*prepare_update)(schema::Box& next, const schema::Box& old) = nullptr;
-  // Adds a fault for each change that is not allowed. Both objects have their defaults.
+  // Adds an error for each change that is not allowed. Both objects have their defaults.
   void (*validate_update)(const schema::Box& next, const schema::Box& old,
                           std::vector<Cause>& errors) = nullptr;
-  // Adds a fault for each violation in a status that a client writes.
+  // Adds an error for each violation in a status that a client writes.
   void (*validate_status)(const schema::Box& next, const schema::Box& old,
                           std::vector<Cause>& errors) = nullptr;
   std::span<const ObjectPart> parts = {};
   // Whether a change of metadata increases metadata.generation. By default, none does.
   bool (*counts_change)(const meta::ObjectMeta& next, const meta::ObjectMeta& old) = nullptr;
-  // An annotation that stands for a field of the spec. Clients that ask only for metadata do not
-  // get it.
+  // The prefix of annotations that stand for fields. Clients that ask only for metadata do not get
+  // them.
   std::string_view spec_annotation = {};
   // Warnings about a valid object, for the client that wrote it.
   void (*warn)(const schema::Box& object, std::vector<std::string>& warnings) = nullptr;
   // Which updates get these warnings, too.
   enum class WarnedUpdates : uint8_t { all, new_generation, none };
   WarnedUpdates warned_updates = WarnedUpdates::all;
+  // Replaces `warn` for updates.
+  void (*warn_of_update)(const schema::Box& next, const schema::Box& old,
+                         std::vector<std::string>& warnings) = nullptr;
   // How many seconds a deleted object may stay to shut down; 0: it is deleted at once. `asked` is
   // what the request says, or -1. Only kinds with this function have a grace period.
   int64_t (*grace)(const schema::Box& object, int64_t asked) = nullptr;
@@ -96,12 +100,12 @@ struct Behaviour {
   const Conversion* conversion = nullptr;
 
   // For kinds whose fields are not described by their Struct (custom resources):
-  // Removes unknown fields from an object that a client sent, and appends a fault for each, such as
-  // `unknown field "spec.foo"`.
+  // Removes unknown fields from an object that a client sent, and appends an error for each, such
+  // as `unknown field "spec.foo"`.
   void (*prune)(const schema::Kind& kind, schema::Box& object,
                 std::vector<std::string>& errors) = nullptr;
   void (*apply_defaults)(const schema::Kind& kind, schema::Box& object) = nullptr;
-  // Adds a fault for each violation. `old` is null for a new object.
+  // Adds an error for each violation. `old` is null for a new object.
   void (*validate)(const schema::Kind& kind, const schema::Box& object, const schema::Box* old,
                    std::vector<Cause>& errors) = nullptr;
   // Writes one JSON value for each column.

@@ -100,9 +100,7 @@ void validate_devices(const std::vector<core::VolumeDevice>& devices,
     if (!name.empty() && !names.insert(name).second) refuse(item + ".name", name, "must be unique");
     if (place.empty()) continue;
     if (places.contains(place)) refuse(item + ".devicePath", place, "must be unique");
-    FieldErrors steps;
-    validate_relative_path("." + place, "", steps);
-    if (!steps.empty())
+    if (std::ranges::count(split_at(place, '/'), "..") != 0)
       refuse(item + ".devicePath", place, "can not contain backsteps ('..')");
     else
       places.insert(place);

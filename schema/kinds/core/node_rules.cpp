@@ -59,9 +59,21 @@ void validate_node_spec(const core::NodeSpec& spec, const std::string& path, Fie
   for (size_t i = 0; i < spec.podCIDRs.size(); ++i)
     add_invalid(errors, item_path(path, "podCIDRs", i), spec.podCIDRs[i],
                 schema::check_cidr(spec.podCIDRs[i]));
+  const auto malformed = std::ranges::find_if(spec.podCIDRs, [](const std::string& cidr) {
+    const auto wrong = schema::check_cidr(cidr);
+    return !wrong.empty() && wrong.front().starts_with("must be a valid");
+  });
+  const bool unparsed = spec.podCIDRs.size() > 1 && malformed != spec.podCIDRs.end();
+  if (unparsed)
+    errors.push_back({"InternalError",
+                      "Internal error: invalid PodCIDRs. failed to check with dual stack with "
+                      "error:invalid CIDR[" +
+                          std::to_string(malformed - spec.podCIDRs.begin()) +
+                          "]: <nil> (invalid CIDR address: " + *malformed + ")",
+                      path + ".podCIDRs"});
   const auto v6 = std::ranges::count_if(
       spec.podCIDRs, [](const auto& cidr) { return cidr.find(':') != cidr.npos; });
-  if (v6 > 1 || std::ssize(spec.podCIDRs) - v6 > 1)
+  if (unparsed || v6 > 1 || std::ssize(spec.podCIDRs) - v6 > 1)
     errors.push_back(schema::invalid(path + ".podCIDRs", as_json(spec.podCIDRs),
                                      "may specify no more than one CIDR for each IP family"));
 }
@@ -77,10 +89,16 @@ void validate_node_status(const core::NodeStatus& status, const std::string& pat
       errors.push_back(schema::duplicate(place, schema::quoted(features[i])));
     if (i > 0 && features[i] < features[i - 1])
       add_invalid(errors, place, features[i], {"list must be sorted alphabetically"});
-    if (!is_feature_name(features[i]))
+    constexpr size_t name_max_bytes = 253;
+    const std::string start = "invalid feature name " + schema::quoted(features[i]) + ": ";
+    if (features[i].size() > name_max_bytes)
+      add_invalid(errors, place, features[i], {start + "must be no more than 253 characters"});
+    else if (!is_feature_name(features[i]))
       add_invalid(
           errors, place, features[i],
-          {"must be alphanumeric words separated by '/', and start with an upper case letter"});
+          {start + "must start with an UpperCamelCase segment, with subsequent segments separated "
+                   "by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only "
+                   "alphanumeric characters and slashes"});
   }
 }
 

@@ -99,7 +99,7 @@ struct PersistentVolumeSpec {
   claimRef @24 :Reference.ObjectReference $Api.proto(4) $Api.granular;
   # The claim that the volume is bound to. Set by the system, or by an administrator to reserve the
   # volume for a claim.
-  persistentVolumeReclaimPolicy @25 :Text $Api.proto(5) $Api.default("\"Retain\"")
+  persistentVolumeReclaimPolicy @25 :Text $Api.proto(5)
       $Api.enum(["Delete", "Recycle", "Retain"]);
   # What happens to the volume when its claim is deleted. Retain keeps it and its data until
   # somebody deletes it. Delete deletes it with its data. Recycle, which is deprecated, erases the
@@ -111,7 +111,7 @@ struct PersistentVolumeSpec {
   mountOptions @27 :List(Text) $Api.proto(7);
   # Options for mounting the volume, for example ro and soft. They are not checked; the mount fails
   # if one is invalid.
-  volumeMode @28 :Text $Api.proto(8) $Api.optional $Api.default("\"Filesystem\"")
+  volumeMode @28 :Text $Api.proto(8) $Api.optional
       $Api.enum(["Block", "Filesystem"]);
   # Filesystem: the volume is mounted as a directory. Block: containers see a raw device. Defaults
   # to Filesystem.

@@ -13,8 +13,12 @@ namespace {
 // Whether the name of an image, without its tag and digest, is well formed. Only the registry may
 // have upper case letters and a port.
 bool is_repository(std::string_view name) {
+  constexpr size_t path_max_bytes = 255;
   const auto parts = split_at(name, '/');
   const bool has_registry = parts.size() > 1 && parts.front().find_first_of(".:") != name.npos;
+  const size_t added = parts.size() == 1 ? std::string_view("library/").size() : 0;
+  if (name.size() + added - (has_registry ? parts.front().size() + 1 : 0) > path_max_bytes)
+    return false;
   for (size_t i = 0; i < parts.size(); ++i) {
     const std::string_view part = parts[i];
     if (part.empty()) return false;

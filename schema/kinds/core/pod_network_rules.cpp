@@ -21,7 +21,7 @@ schema::FieldErrors check_search(std::string domain) {
     return !label.empty() && is_alphanumeric(label, "-_") &&
            is_alphanumeric(std::string{label.front(), label.back()});
   };
-  if (domain.size() > domain_max_bytes) return {"must be no more than 253 bytes"};
+  if (domain.size() > domain_max_bytes) return {"must be no more than 253 characters"};
   if (lowered(domain) == domain && std::ranges::all_of(split_at(domain, '.'), is_label)) return {};
   return {
       "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' "

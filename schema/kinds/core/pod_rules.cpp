@@ -106,8 +106,11 @@ void validate_pod_spec(const core::PodSpec& spec, const std::string& path, Field
   validate_constraints(spec, path, errors);
   validate_system(spec, path, errors);
   validate_host_aliases(spec, path, errors);
-  if (spec.preemptionPolicy)
-    add_if_empty(errors, path + ".preemptionPolicy", *spec.preemptionPolicy);
+  if (spec.preemptionPolicy == "")
+    errors.push_back(schema::required(path + ".preemptionPolicy"));
+  else if (spec.preemptionPolicy)
+    add_unless_one_of(errors, path + ".preemptionPolicy", *spec.preemptionPolicy,
+                      {"PreemptLowerPriority", "Never"});
 }
 
 }  // namespace shoal

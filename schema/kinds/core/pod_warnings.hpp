@@ -34,6 +34,7 @@ void warn_of_template(const schema::Box& object, std::vector<std::string>& warni
 template <class Source>
 void warn_of_drivers(const Source& source, const std::string& path,
                      std::vector<std::string>& warnings) {
+  constexpr bool of_pod = std::is_same_v<Source, core::Volume>;
   const auto warn = [&](bool used, const char* field, const char* deprecated, const char* gone) {
     if (used)
       warnings.push_back(path + field + ": deprecated in v1." + deprecated +
@@ -41,9 +42,9 @@ void warn_of_drivers(const Source& source, const std::string& path,
   };
   warn(source.photonPersistentDisk.has_value(), ".photonPersistentDisk", "11", "16");
   warn(source.scaleIO.has_value(), ".scaleIO", "16", "22");
-  warn(source.flocker.has_value(), ".flocker", "22", "25");
+  warn(of_pod && source.flocker.has_value(), ".flocker", "22", "25");
   warn(source.storageos.has_value(), ".storageOS", "22", "25");
-  warn(source.quobyte.has_value(), ".quobyte", "22", "25");
+  warn(of_pod && source.quobyte.has_value(), ".quobyte", "22", "25");
   warn(source.glusterfs.has_value(), ".glusterfs", "25", "26");
   warn(source.cephfs.has_value(), ".cephfs", "28", "31");
   warn(source.rbd.has_value(), ".rbd", "28", "31");

@@ -27,7 +27,7 @@ struct ObjectReference $Api.atomic {
 
 struct LocalObjectReference $Api.atomic {
   # Refers to an object in the same namespace.
-  name @0 :Text $Api.proto(1);
+  name @0 :Text $Api.proto(1) $Api.default("\"\"");
   # Name of the object.
 }
 

@@ -17,6 +17,8 @@ void prepare_service_update(schema::Box& next, const schema::Box& old) {
   auto& spec = next.as<core::Service>().spec;
   const auto& before = old.as<core::Service>().spec;
   if (spec.type != "LoadBalancer") next.as<core::Service>().status.loadBalancer.ingress.clear();
+  if (spec.type != "ExternalName" && spec.clusterIPs.empty() && !spec.clusterIP.empty())
+    spec.clusterIPs = before.clusterIPs;
   const bool same_list = spec.clusterIPs == before.clusterIPs;
   if (spec.clusterIP != before.clusterIP && same_list) {
     if (spec.clusterIP.empty())

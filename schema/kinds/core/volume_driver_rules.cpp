@@ -127,7 +127,10 @@ void validate_quobyte(const core::QuobyteVolumeSource& source, const std::string
 
 void validate_gluster(const core::GlusterfsPersistentVolumeSource& source, const std::string& path,
                       FieldErrors& errors) {
-  if (const auto& name = source.endpointsNamespace)
+  if (source.endpointsNamespace == "")
+    add_invalid(errors, path + ".endpointsNamespace", "",
+                {"if the endpointnamespace is set, it must be a valid namespace name"});
+  else if (const auto& name = source.endpointsNamespace)
     add_invalid(errors, path + ".endpointsNamespace", *name, schema::check_dns1123_label(*name));
 }
 

@@ -174,9 +174,11 @@ bool validate_one_source(const schema::Struct& type, const void* volume,
   bool given = false;
   for (const std::string_view name : sources) {
     if (schema::is_zero_field(*type.find(name), volume)) continue;
+    // Kubernetes misspells these two names.
+    const auto shown = name == "cephfs" ? "cephFS" : name == "downwardAPI" ? "downwarAPI" : name;
     if (given)
       errors.push_back(
-          schema::forbidden(join_path(path, name), "may not specify more than 1 volume type"));
+          schema::forbidden(join_path(path, shown), "may not specify more than 1 volume type"));
     given = true;
   }
   return given;

@@ -35,7 +35,7 @@ void endpoints_cells(const schema::Box& row, const Ages& ages, json::Writer& out
 
 std::string port_text(const discovery::EndpointPort& port) {
   if (port.port) return std::to_string(*port.port);
-  return port.name && !port.name->empty() ? *port.name : "*";
+  return port.name.value_or("*");
 }
 
 void endpoint_slice_cells(const schema::Box& row, const Ages& ages, json::Writer& out) {
@@ -47,7 +47,7 @@ void endpoint_slice_cells(const schema::Box& row, const Ages& ages, json::Writer
   }
   out.text(slice.metadata.name);
   out.text(slice.addressType);
-  out.text(ports.text(cell_unset));
+  out.text(or_else(ports.text(""), cell_unset));
   out.text(addresses.text(cell_unset));
   out.text(ages(slice.metadata.creationTimestamp));
 }

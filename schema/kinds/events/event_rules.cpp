@@ -72,6 +72,8 @@ void validate(const events::Event& event, FieldErrors& errors) {
 void validate_series(const schema::Boxed<events::EventSeries>& series, FieldErrors& errors) {
   if (series && series->count < 2)
     errors.push_back(schema::invalid("series.count", "\"\"", "should be at least 2"));
+  if (series && series->lastObservedTime.is_zero())
+    errors.push_back(schema::required("series.lastObservedTime"));
 }
 
 void require_unset(bool unset, const char* field, FieldErrors& errors) {

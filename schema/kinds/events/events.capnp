@@ -67,6 +67,6 @@ struct EventSeries {
   # An event that keeps happening.
   count @0 :Int32 $Api.proto(1) $Api.always $Api.listed;
   # Number of times it has happened so far.
-  lastObservedTime @1 :Api.MicroTime $Api.proto(2) $Api.always $Api.required;
+  lastObservedTime @1 :Api.MicroTime $Api.proto(2) $Api.always $Api.listed;
   # When it happened last.
 }

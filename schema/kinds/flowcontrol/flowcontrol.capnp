@@ -68,11 +68,11 @@ struct Subject {
   # set.
   kind @0 :Text $Api.proto(1) $Api.always $Api.required;
   # User, Group or ServiceAccount.
-  user @1 :UserSubject $Api.proto(2);
+  user @1 :UserSubject $Api.proto(2) $Api.format("open");
   # The user.
-  group @2 :GroupSubject $Api.proto(3);
+  group @2 :GroupSubject $Api.proto(3) $Api.format("open");
   # The group.
-  serviceAccount @3 :ServiceAccountSubject $Api.proto(4);
+  serviceAccount @3 :ServiceAccountSubject $Api.proto(4) $Api.format("open");
   # The service account.
 }
 

@@ -114,6 +114,12 @@ void validate_flow_subject(const flowcontrol::Subject& subject, const std::strin
                                            {"Group", "ServiceAccount", "User"}));
     return;
   }
+  if (subject.kind == "ServiceAccount" && subject.serviceAccount)
+    validate_account_subject(*subject.serviceAccount, path + ".serviceAccount", errors);
+  if (subject.kind == "User" && subject.user)
+    add_if_empty(errors, path + ".user.name", subject.user->name);
+  if (subject.kind == "Group" && subject.group)
+    add_if_empty(errors, path + ".group.name", subject.group->name);
   for (const Part& part : parts) {
     const std::string place = path + "." + part.field, kind = "subject kind is";
     if (part.kind == subject.kind && !part.set)
@@ -216,6 +222,10 @@ void validate_priority_level(const flowcontrol::PriorityLevelConfiguration& leve
   if ((level.metadata.name == "exempt") != (spec.type == "Exempt"))
     errors.push_back(schema::invalid("spec.type", schema::quoted(spec.type),
                                      "must be 'Exempt' if and only if `name` is 'exempt'"));
+}
+
+void validate_level_spec(const flowcontrol::PriorityLevelConfigurationSpec& spec,
+                         const std::string&, FieldErrors& errors) {
   if (spec.type.empty())
     errors.push_back(schema::required("spec.type"));
   else
@@ -236,9 +246,9 @@ std::span<const schema::Rules> flowcontrol_rules() {
       rules_of<flowcontrol::ResourcePolicyRule, nullptr, validate_resource_rule>(),
       rules_of<flowcontrol::NonResourcePolicyRule, nullptr, validate_url_rule>(),
       rules_of<flowcontrol::PriorityLevelConfiguration, nullptr, validate_priority_level>(),
+      rules_of<flowcontrol::PriorityLevelConfigurationSpec, nullptr, validate_level_spec>(),
       rules_of<flowcontrol::LimitedPriorityLevelConfiguration, nullptr, validate_shares>(),
       rules_of<flowcontrol::ExemptPriorityLevelConfiguration, nullptr, validate_shares>(),
-      rules_of<flowcontrol::ServiceAccountSubject, nullptr, validate_account_subject>(),
       rules_of<flowcontrol::FlowSchemaStatus, nullptr, validate_flow_status>(),
       rules_of<flowcontrol::PriorityLevelConfigurationStatus, nullptr, validate_flow_status>(),
       rules_of<flowcontrol::LimitResponse, nullptr, validate_limit_response>(),

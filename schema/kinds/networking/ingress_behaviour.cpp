@@ -98,6 +98,11 @@ void validate_new_address(const schema::Box& object, FieldErrors& errors) {
   validate_canonical(object.as<networking::IPAddress>().metadata.name, "metadata.name", errors);
 }
 
+void validate_address_update(const schema::Box& next, const schema::Box&, FieldErrors& errors) {
+  if (const auto& prefix = next.as<networking::IPAddress>().metadata.generateName; !prefix.empty())
+    add_invalid(errors, "metadata.generateName", prefix, schema::check_ip(prefix));
+}
+
 void warn_of_peers(const std::vector<networking::NetworkPolicyPeer>& peers, const std::string& list,
                    std::vector<std::string>& warnings) {
   for (size_t i = 0; i < peers.size(); ++i) {
@@ -142,6 +147,7 @@ const Behaviour networking::Ingress::behaviour{.validate_create = validate_new_i
                                                .cells = ingress_cells};
 const Behaviour networking::IngressClass::behaviour{.cells = ingress_class_cells};
 const Behaviour networking::IPAddress::behaviour{.validate_create = validate_new_address,
+                                                 .validate_update = validate_address_update,
                                                  .write_row = write_address_row};
 
 }  // namespace shoal

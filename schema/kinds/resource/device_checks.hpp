@@ -17,6 +17,10 @@ void validate_binding_conditions(const std::vector<std::string>& needed,
                                  const std::vector<std::string>& failed, const std::string& path,
                                  FieldErrors& errors);
 
+// Removes the statuses of devices that `next` no longer has allocated, but `old` had.
+void drop_released_devices(resource::ResourceClaimStatus& next,
+                           const resource::ResourceClaimStatus& old);
+
 // Checks the names with which constraints, configurations and results refer to requests.
 class RequestNames {
  public:

@@ -1,6 +1,7 @@
 // Claims of devices, and their allocations.
 
 #include "schema/kinds/common/addresses.hpp"
+#include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/kinds/resource/device_checks.hpp"
@@ -28,9 +29,22 @@ void validate_device_request(const resource::DeviceRequest& request, const std::
   if (!request.exactly && choices.empty()) errors.push_back(schema::required(path, one));
   if (request.exactly && !choices.empty())
     errors.push_back(schema::invalid(path, "null", one + ", but multiple fields are set"));
-  for (size_t i = 0; i < choices.size() && !request.exactly; ++i)
-    validate_label_name(choices[i].name, item_path(path, "firstAvailable", i) + ".name", errors);
+  for (size_t i = 0; i < choices.size(); ++i) {
+    const std::string place = item_path(path, "firstAvailable", i);
+    if (!request.exactly) validate_label_name(choices[i].name, place + ".name", errors);
+    add_unless_valid(errors, place + ".deviceClassName", choices[i].deviceClassName,
+                     check_long_name);
+  }
   refuse_repeated(choices, &resource::DeviceSubRequest::name, path + ".firstAvailable", errors);
+}
+
+void validate_attribute_domain(std::string_view domain, const std::string& path,
+                               FieldErrors& errors) {
+  constexpr size_t domain_max_bytes = 63;
+  if (domain.empty()) return add_invalid(errors, path, "", {"prefix must not be empty"});
+  if (domain.size() > domain_max_bytes) errors.push_back(schema::too_long(path, domain_max_bytes));
+  for (const std::string& error : check_long_name(domain))
+    add_invalid(errors, path, domain, {"prefix: " + error});
 }
 
 void validate_device_constraint(const resource::DeviceConstraint& constraint,
@@ -39,7 +53,12 @@ void validate_device_constraint(const resource::DeviceConstraint& constraint,
   for (const auto& [name, field] : {std::pair(&constraint.matchAttribute, ".matchAttribute"),
                                     {&constraint.distinctAttribute, ".distinctAttribute"}}) {
     if (!*name) continue;
-    validate_attribute_name(**name, path + field, errors);
+    const auto parts = split_at(**name, '/');
+    if (parts.size() == 2) validate_attribute_domain(parts.front(), path + field, errors);
+    if (parts.size() == 2 && parts.back().empty())
+      add_invalid(errors, path + field, "", {"name must not be empty"});
+    else if (parts.size() <= 2)
+      validate_attribute_name(std::string(parts.back()), path + field, errors);
     if (std::ranges::count(**name, '/') != 1)
       add_invalid(errors, path + field, **name,
                   {"a fully qualified name must be a domain and a name separated by a slash"});
@@ -81,7 +100,7 @@ void validate_driver_data(const std::string& json, const std::string& path, Fiel
 
 void validate_opaque(const resource::OpaqueDeviceConfiguration& opaque, const std::string& path,
                      FieldErrors& errors) {
-  validate_driver_name(opaque.driver, path + ".driver", errors);
+  validate_caseless_name(opaque.driver, path + ".driver", errors);
   validate_driver_data(opaque.parameters.text(), path + ".parameters", errors);
 }
 
@@ -94,8 +113,6 @@ bool is_uuid(std::string_view text) {
 
 template <class Device>
 void validate_device_identity(const Device& device, const std::string& path, FieldErrors& errors) {
-  validate_driver_name(device.driver, path + ".driver", errors);
-  validate_pool_name(device.pool, path + ".pool", errors);
   validate_label_name(device.device, path + ".device", errors);
   if (device.shareID && !is_uuid(*device.shareID))
     add_invalid(errors, path + ".shareID", *device.shareID,
@@ -108,8 +125,27 @@ std::string identity_of(const Device& device) {
       std::vector{device.driver, device.pool, device.device, device.shareID.value_or("")});
 }
 
+// The same rule as validate_pool_name(), in other words.
+void validate_allocated_pool(const std::string& name, const std::string& path,
+                             FieldErrors& errors) {
+  constexpr size_t name_max_bytes = 253;
+  if (name.empty()) return errors.push_back(schema::required(path));
+  if (name.size() > name_max_bytes) errors.push_back(schema::too_long(path, name_max_bytes));
+  const auto parts = split_at(name, '/');
+  for (size_t i = 0; i < parts.size() && errors.size() < schema::causes_max; ++i) {
+    const std::string segment = "segment " + std::to_string(i) + ": ";
+    if (parts[i].empty())
+      add_invalid(errors, path, name, {segment + "must not be empty"});
+    else
+      for (const std::string& error : check_long_name(parts[i]))
+        add_invalid(errors, path, parts[i], {segment + error});
+  }
+}
+
 void validate_result(const resource::DeviceRequestAllocationResult& result, const std::string& path,
                      FieldErrors& errors) {
+  validate_caseless_name(result.driver, path + ".driver", errors);
+  validate_allocated_pool(result.pool, path + ".pool", errors);
   validate_device_identity(result, path, errors);
   validate_binding_conditions(result.bindingConditions, result.bindingFailureConditions, path,
                               errors);
@@ -117,6 +153,8 @@ void validate_result(const resource::DeviceRequestAllocationResult& result, cons
 
 void validate_device_status(const resource::AllocatedDeviceStatus& device, const std::string& path,
                             FieldErrors& errors) {
+  validate_driver_name(device.driver, path + ".driver", errors);
+  validate_pool_name(device.pool, path + ".pool", errors);
   validate_device_identity(device, path, errors);
   validate_conditions(device.conditions, path + ".conditions", errors);
   if (const std::string& data = device.data.text(); !data.empty())
@@ -156,6 +194,17 @@ void validate_claim_status(const resource::ResourceClaimStatus& status, const st
 }
 
 }  // namespace
+
+void drop_released_devices(resource::ResourceClaimStatus& next,
+                           const resource::ResourceClaimStatus& old) {
+  if (!old.allocation) return;
+  std::set<std::string> released;
+  for (const auto& result : old.allocation->devices.results) released.insert(identity_of(result));
+  if (next.allocation)
+    for (const auto& result : next.allocation->devices.results) released.erase(identity_of(result));
+  std::erase_if(next.devices,
+                [&](const auto& device) { return released.contains(identity_of(device)); });
+}
 
 RequestNames::RequestNames(const resource::DeviceClaim& claim) {
   for (const auto& request : claim.requests) {

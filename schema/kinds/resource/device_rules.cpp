@@ -1,5 +1,6 @@
 // The devices that drivers publish, their classes and their taints.
 
+#include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/resource_names.hpp"
 #include "schema/kinds/common/rules.hpp"
@@ -80,7 +81,8 @@ void validate_slice(const resource::ResourceSliceSpec& spec, const std::string& 
       ", but multiple fields are set");
   if (spec.nodeSelector && spec.nodeSelector->nodeSelectorTerms.size() != 1) {
     validate_node_selector(*spec.nodeSelector, path + ".nodeSelector", errors);
-    errors.push_back(schema::invalid(path + ".nodeSelector.nodeSelectorTerms", "",
+    errors.push_back(schema::invalid(path + ".nodeSelector.nodeSelectorTerms",
+                                     spec.nodeSelector->nodeSelectorTerms.empty() ? "null" : "",
                                      "must have exactly one node selector term"));
   }
   if (!spec.sharedCounters.empty() && !spec.devices.empty())
@@ -249,11 +251,15 @@ void validate_attribute(const resource::DeviceAttribute& attribute, const std::s
 
 template <class Owner>
 void validate_counters(const Owner& owner, const std::string& path, FieldErrors& errors) {
+  if constexpr (requires { owner.counterSet; })
+    add_unless_valid(errors, path + ".counterSet", owner.counterSet, check_short_name);
+  else
+    add_unless_valid(errors, path + ".name", owner.name, check_short_name);
   if (owner.counters.size() > counters_max)
     return errors.push_back(
         schema::too_many(path + ".counters", owner.counters.size(), counters_max));
   for (const auto& [name, counter] : owner.counters)
-    add_invalid(errors, path + ".counters", name, schema::check_dns1123_label(name));
+    add_invalid(errors, path + ".counters", name, check_short_name(name));
 }
 
 void validate_device_taint(const resource::DeviceTaint& taint, const std::string& path,
@@ -277,9 +283,16 @@ void validate_taint_status(const resource::DeviceTaintRuleStatus& status, const 
 
 void validate_device_class(const resource::DeviceClassSpec& spec, const std::string& path,
                            FieldErrors& errors) {
-  if (const auto& name = spec.extendedResourceName; name && !is_extended_resource(*name))
-    add_invalid(errors, path + ".extendedResourceName", *name,
-                {"must be a valid extended resource name"});
+  if (!spec.extendedResourceName) return;
+  const std::string& name = *spec.extendedResourceName;
+  schema::FieldErrors found;
+  if (name.find('/') == name.npos)
+    found.push_back("a name must be a domain-prefixed path, such as 'example.com/my-prop'");
+  if (name.find("kubernetes.io/") != name.npos)
+    found.push_back("must not have \"kubernetes.io/\" domain");
+  if (name.starts_with("requests.")) found.push_back("must not have \"requests.\" prefix");
+  std::ranges::move(schema::check_label_key("requests." + name), std::back_inserter(found));
+  add_invalid(errors, path + ".extendedResourceName", name, found);
 }
 
 }  // namespace

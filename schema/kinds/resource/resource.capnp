@@ -216,8 +216,7 @@ struct DeviceSubRequest {
   # One alternative of a request for devices.
   name @0 :Text $Api.proto(1) $Api.always $Api.listed;
   # Name of the alternative. It is referred to as REQUEST/NAME.
-  deviceClassName @1 :Text $Api.proto(2) $Api.always $Api.required
-      $Api.format("dns1123-subdomain");
+  deviceClassName @1 :Text $Api.proto(2) $Api.always $Api.required;
   # Name of the DeviceClass that the devices belong to.
   selectors @2 :List(DeviceSelector) $Api.proto(3) $Api.max(32);
   # Further conditions that a device must meet. All must match. At most 32.
@@ -519,7 +518,7 @@ struct CapacityRequestPolicyRange {
 
 struct DeviceCounterConsumption {
   # How much a device needs of a set of counters.
-  counterSet @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("dns1123-label");
+  counterSet @0 :Text $Api.proto(1) $Api.always $Api.required;
   # Name of the set.
   counters @1 :List(Api.Entry(Counter)) $Api.proto(2) $Api.required $Api.format("dns1123-label");
   # The amount of each counter.
@@ -562,7 +561,7 @@ struct NodeAllocatableOverhead {
 
 struct CounterSet {
   # A set of counters.
-  name @0 :Text $Api.proto(1) $Api.always $Api.required $Api.format("dns1123-label");
+  name @0 :Text $Api.proto(1) $Api.always $Api.required;
   # Name of the set.
   counters @1 :List(Api.Entry(Counter)) $Api.proto(2) $Api.required $Api.format("dns1123-label");
   # The counters and how much there is of each.

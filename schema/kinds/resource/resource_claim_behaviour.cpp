@@ -73,6 +73,13 @@ void validate_allocation(const schema::Box& next, const schema::Box& old, FieldE
   names.validate_each(config, "status.allocation.devices.config", errors);
 }
 
+void prepare_claim_status(schema::Box& next, const schema::Box& old, WallTime) {
+  drop_released_devices(next.as<resource::ResourceClaim>().status,
+                        old.as<resource::ResourceClaim>().status);
+}
+
+constexpr ObjectPart resource_claim_parts[] = {{"status", prepare_claim_status, nullptr}};
+
 void write_claim_state(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& claim = object.as<resource::ResourceClaim>();
   std::vector<std::string> words;
@@ -95,6 +102,7 @@ const Cell resource_claim_cells[] = {{"State", write_claim_state}};
 
 const Behaviour resource::ResourceClaim::behaviour{.rules = resource_claim_rules,
                                                    .validate_status = validate_allocation,
+                                                   .parts = resource_claim_parts,
                                                    .cells = resource_claim_cells};
 
 }  // namespace shoal

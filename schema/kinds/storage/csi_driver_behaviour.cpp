@@ -19,6 +19,13 @@ void warn_of_driver(const schema::Box& object, std::vector<std::string>& warning
         "to prevent possible logging of tokens in volume attributes");
 }
 
+void warn_of_changed_driver(const schema::Box& next, const schema::Box& old,
+                            std::vector<std::string>& warnings) {
+  if (next.as<storage::CSIDriver>().spec.tokenRequests !=
+      old.as<storage::CSIDriver>().spec.tokenRequests)
+    warn_of_driver(next, warnings);
+}
+
 // Like Kubernetes, this reports the field with a name that it does not have.
 void validate_driver_update(const schema::Box& next, const schema::Box& old,
                             std::vector<Cause>& errors) {
@@ -30,10 +37,9 @@ void validate_driver_update(const schema::Box& next, const schema::Box& old,
 
 }  // namespace
 
-const Behaviour storage::CSIDriver::behaviour{
-    .prepare_update = count_change,
-    .validate_update = validate_driver_update,
-    .warn = warn_of_driver,
-    .warned_updates = Behaviour::WarnedUpdates::new_generation};
+const Behaviour storage::CSIDriver::behaviour{.prepare_update = count_change,
+                                              .validate_update = validate_driver_update,
+                                              .warn = warn_of_driver,
+                                              .warn_of_update = warn_of_changed_driver};
 
 }  // namespace shoal

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
@@ -149,7 +150,7 @@ void validate_attachment(const storage::VolumeAttachmentSpec& spec, const std::s
                          FieldErrors& errors) {
   constexpr const char* one =
       "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
-  validate_driver_name(spec.attacher, path + ".attacher", errors);
+  validate_caseless_name(spec.attacher, path + ".attacher", errors);
   const auto& name = spec.source.persistentVolumeName;
   if (!name && !spec.source.inlineVolumeSpec)
     errors.push_back(schema::required(path + ".source", one));
@@ -291,12 +292,20 @@ void validate_inline_volume(const core::PersistentVolumeSpec& spec, const std::s
   if (!spec.csi)
     errors.push_back(
         schema::required(path + ".csi", "has to be specified in the context of inline volumes"));
-  refuse(spec.persistentVolumeReclaimPolicy != "Retain", ".persistentVolumeReclaimPolicy",
+  const std::string& policy = spec.persistentVolumeReclaimPolicy;
+  refuse(!policy.empty() && policy != "Retain", ".persistentVolumeReclaimPolicy",
          "may only be Retain");
   refuse(spec.nodeAffinity.has_value(), ".nodeAffinity");
   refuse(!spec.storageClassName.empty(), ".storageClassName");
-  refuse(spec.volumeMode != "Filesystem", ".volumeMode",
+  refuse(spec.volumeMode && spec.volumeMode != "Filesystem", ".volumeMode",
          "may not specify volumeMode other than Filesystem");
+}
+
+// Inline volumes do not get these defaults.
+void default_stored_volume(core::PersistentVolume& volume) {
+  auto& spec = volume.spec;
+  if (spec.persistentVolumeReclaimPolicy.empty()) spec.persistentVolumeReclaimPolicy = "Retain";
+  if (!spec.volumeMode) spec.volumeMode = "Filesystem";
 }
 
 void validate_stored_volume(const core::PersistentVolumeSpec& spec, FieldErrors& errors) {
@@ -313,6 +322,13 @@ void validate_stored_volume(const core::PersistentVolumeSpec& spec, FieldErrors&
       add_invalid(errors, place, amount.to_string(), {"must be greater than zero"});
   }
   validate_class_name(spec.storageClassName, "spec.storageClassName", errors);
+  const std::string of_class = "spec.volumeAttributesClassName";
+  if (spec.volumeAttributesClassName == "")
+    errors.push_back(schema::required(of_class, "an empty string is disallowed"));
+  if (spec.volumeAttributesClassName && !spec.csi)
+    errors.push_back(
+        schema::required("spec.csi", "has to be specified when using volumeAttributesClassName"));
+  validate_class_name(spec.volumeAttributesClassName.value_or(""), of_class, errors);
   if (spec.nodeAffinity && !spec.nodeAffinity->required)
     errors.push_back(
         schema::required("spec.nodeAffinity.required", "must specify required node constraints"));
@@ -327,13 +343,6 @@ void validate_volume_spec(const core::PersistentVolumeSpec& spec, const std::str
   if (!validate_one_source(core::PersistentVolumeSpec::descriptor(), &spec, persistent_sources,
                            path, errors))
     errors.push_back(schema::required(path, "must specify a volume type"));
-  const std::string of_class = path + ".volumeAttributesClassName";
-  if (spec.volumeAttributesClassName == "")
-    errors.push_back(schema::required(of_class, "an empty string is disallowed"));
-  if (spec.volumeAttributesClassName && !spec.csi)
-    errors.push_back(schema::required(path + ".csi",
-                                      "has to be specified when using volumeAttributesClassName"));
-  validate_class_name(spec.volumeAttributesClassName.value_or(""), of_class, errors);
   if (spec.local && (!spec.nodeAffinity || is_inline))
     errors.push_back(
         schema::required(path + ".nodeAffinity", "Local volume requires node affinity"));
@@ -357,6 +366,7 @@ std::span<const schema::Rules> storage_rules() {
       rules_of<storage::VolumeAttachmentSpec, nullptr, validate_attachment>(),
       rules_of<core::PersistentVolumeClaim, nullptr, validate_claim>(),
       rules_of<core::PersistentVolumeClaimTemplate, nullptr, validate_claim_template>(),
+      rules_of<core::PersistentVolume, default_stored_volume, nullptr>(),
       rules_of<core::PersistentVolumeSpec, nullptr, validate_volume_spec>()};
   return list;
 }

@@ -23,6 +23,7 @@ void validate_migration(const schema::Box& object, FieldErrors& errors) {
 
 void validate_migration_update(const schema::Box& next, const schema::Box& old,
                                FieldErrors& errors) {
+  validate_migration(next, errors);
   const auto& spec = next.as<storagemigration::StorageVersionMigration>().spec;
   if (spec != old.as<storagemigration::StorageVersionMigration>().spec)
     errors.push_back(schema::invalid("spec", as_json(spec), "field is immutable"));
@@ -44,6 +45,9 @@ void validate_migration_status(const schema::Box& next, const schema::Box& old,
     add_invalid(errors, "status.resourceVersion", version,
                 {"resource version is not well formed: " + version});
   validate_conditions(status.conditions, "status.conditions", errors);
+  for (Cause& cause : errors)
+    if (cause.field.ends_with(".observedGeneration") && cause.message.ends_with("equal to 0"))
+      cause.message.replace(cause.message.size() - 1, 1, "zero");
   if (!before.resourceVersion.empty() && version != before.resourceVersion)
     add_invalid(errors, "status.resourceVersion", version, {"field is immutable"});
   const auto refuse_if = [&](bool wrong, const char* why) {

@@ -28,10 +28,21 @@ void append_go_text(const json::Value& value, std::string& out) {
   }
 }
 
+// Unlike RFC 7386, Kubernetes also drops the null members of objects that are inside a list.
+json::Value without_nulls(json::Value value) {
+  if (value.is_array())
+    for (json::Value& element : value.elements()) element = without_nulls(std::move(element));
+  if (!value.is_object()) return value;
+  std::erase_if(value.members(), [](const json::Member& member) { return member.value.is_null(); });
+  for (json::Member& member : value.members())
+    member.value = without_nulls(std::move(member.value));
+  return value;
+}
+
 }  // namespace
 
 json::Value apply_merge_patch(json::Value document, const json::Value& patch) {
-  if (!patch.is_object()) return patch;
+  if (!patch.is_object()) return without_nulls(patch);
   if (!document.is_object()) document = json::Value::object();
   MemberEditor members(std::move(document), patch.members().size());
   for (const json::Member& change : patch.members()) {

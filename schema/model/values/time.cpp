@@ -131,6 +131,9 @@ Status malformed(std::string_view text, std::string_view layout) {
                                            std::string(part) + "\"");
     rest.remove_prefix(*taken);
   }
+  if (!rest.empty())
+    return Status(Code::bad_request, "parsing time \"" + std::string(text) + "\": extra text: \"" +
+                                         std::string(rest) + "\"");
   return Status(Code::bad_request, words + "out of range");
 }
 

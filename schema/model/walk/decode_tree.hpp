@@ -6,6 +6,7 @@
 #include <bitset>
 #include <limits>
 #include <optional>
+#include <utility>
 
 #include "schema/base/json/writer.hpp"
 #include "schema/model/values/int_or_string.hpp"
@@ -233,14 +234,19 @@ class TreeDecoder {
     return error_.ok();
   }
 
-  // The member whose JSON type is that of the node.
+  // The member whose JSON type is that of the node. Kubernetes does not report unknown fields in
+  // it.
   bool untagged(const Struct& type, void* out, Node node, const Place& place) {
     for (const Field& field : type.fields) {
       const Kind expected = field.shape == Shape::list      ? Kind::array
                             : field.type == Type::boolean   ? Kind::boolean
                             : field.type == Type::structure ? Kind::object
                                                             : Kind::text;
-      if (node.kind() == expected) return whole(field, member(field, out), node, place, false);
+      if (node.kind() != expected) continue;
+      const Strictness outer = std::exchange(options_.strictness, Strictness::ignore);
+      const bool decoded = whole(field, member(field, out), node, place, false);
+      options_.strictness = outer;
+      return decoded;
     }
     return wrong(place, node, go_name(type));
   }

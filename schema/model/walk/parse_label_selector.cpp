@@ -109,9 +109,12 @@ class Parser {
 
     for (;;) {
       values.push_back(is_word() ? token_ : "");
+      const char* wanted = is_word()            ? "',' or ')'"
+                           : values.size() == 1 ? "',', ')' or identifier"
+                                                : "',', or identifier";
       if (is_word()) advance();
       if (token_ == ")") break;
-      if (token_ != ",") return expected("',' or ')'");
+      if (token_ != ",") return expected(wanted);
       advance();
     }
     advance();

@@ -70,7 +70,9 @@ class Validator {
       if (causes.size() >= causes_max) return;
       if (of_rules.empty() && !needs_check(field, value, old)) continue;
       const std::string place = join_path(path, field.name);
-      const bool refused = field.shape == Shape::optional && forbids(of_rules, place);
+      const bool whole_value = field.shape == Shape::optional ||
+                               (field.shape == Shape::single && field.type == Type::structure);
+      const bool refused = whole_value && forbids(of_rules, place);
       const bool limits_first = field.has_min && !field.required;
       if (!refused && limits_first) whole(field, value, old, place);
       if (!of_rules.empty()) take_those_below(place, of_rules);
