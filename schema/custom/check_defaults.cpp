@@ -17,7 +17,7 @@ Outcome check_default_value(const json::Value& schema, const Node& node) {
     std::erase_if(outcome.causes, [](const Cause& cause) {
       return cause.reason == "FieldValueTypeInvalid" && cause.field == "<nil>";
     });
-  if (!type.empty() && node.type == Node::Type::any) outcome.add(mistyped(value, type, Path()));
+  if (!type.empty() && node.type == Node::Type::any) outcome.add(wrong_type(value, type, Path()));
   return outcome;
 }
 

@@ -315,7 +315,7 @@ Outcome check_changed(Work& work, const json::Value& value, const json::Value* o
 
 }  // namespace
 
-Cause mistyped(const json::Value& value, std::string_view type, const Path& path) {
+Cause wrong_type(const json::Value& value, std::string_view type, const Path& path) {
   return mistyped(path, type, name_of(value.kind()));
 }
 

@@ -15,7 +15,7 @@ Outcome check_value(const json::Value& value, const json::Value* old, const Node
                     const Path& path);
 
 // The error for a value that does not have the type.
-Cause mistyped(const json::Value& value, std::string_view type, const Path& path);
+Cause wrong_type(const json::Value& value, std::string_view type, const Path& path);
 
 // Checks minimum, maximum, multipleOf and the range of the format. `value` must be a number.
 void check_number(const json::Value& value, const Node& node, const Path& path, Outcome& outcome);

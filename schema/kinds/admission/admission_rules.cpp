@@ -173,7 +173,7 @@ void validate_expression_warning(const admissionregistration::ExpressionWarning&
   bool in_field = false;
   char before = 0;
   for (const char c : reference.substr(0, reference.find_first_of("[\"'"))) {
-    in_field = c == '.' ? before != '.' : in_field && c != ' ';
+    in_field = c == '.' ? before != '.' : c != ' ' && (in_field || is_alphanumeric({&c, 1}));
     before = c;
     if (in_field || is_alphanumeric({&c, 1}, "._ @$+-")) continue;
     char code[8];

@@ -10,16 +10,11 @@
 namespace shoal {
 namespace {
 
-void validate_revision(const apps::ControllerRevision& revision, const std::string&,
-                       FieldErrors& errors) {
-  const std::string& data = revision.data.text();
-  if (data.empty() || data == "null")
-    errors.push_back(schema::required("data", "data is mandatory"));
-}
-
 void validate_new_revision(const schema::Box& object, FieldErrors& errors) {
   const std::string& data = object.as<apps::ControllerRevision>().data.text();
-  if (!data.empty() && data != "null" && data.front() != '{')
+  if (data.empty() || data == "null")
+    errors.push_back(schema::required("data", "data is mandatory"));
+  else if (data.front() != '{')
     errors.push_back(schema::required("data", "data must be a valid JSON object"));
 }
 
@@ -38,13 +33,10 @@ void write_controller(const schema::Box& object, const Ages& ages, json::Writer&
 }
 
 const Cell controller_revision_cells[] = {{"Controller", write_controller}};
-const schema::Rules controller_revision_rules[] = {
-    rules_of<apps::ControllerRevision, nullptr, validate_revision>()};
 
 }  // namespace
 
-const Behaviour apps::ControllerRevision::behaviour{.rules = controller_revision_rules,
-                                                    .validate_create = validate_new_revision,
+const Behaviour apps::ControllerRevision::behaviour{.validate_create = validate_new_revision,
                                                     .cells = controller_revision_cells};
 
 }  // namespace shoal
