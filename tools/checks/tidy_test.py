@@ -55,6 +55,11 @@ class Rules(unittest.TestCase):
         self.keeps(sizes.long_lines, "a.cpp", "int a = " + "b" * 91 + ";")
         self.breaks(sizes.long_lines, "a.cpp", "int a = " + "b" * 92 + ";")
 
+    def test_co_await_stands_where_the_compiler_handles_it(self):
+        self.keeps(words.awaits, "a.cpp", "if (a && b) x = co_await f(y);")
+        for code in ("co_await f({a, b});", "co_await f([a] { g(); });", "if (!co_await f()) g();", "x = a ? co_await f() : b;"):
+            self.breaks(words.awaits, "a.cpp", code)
+
     def test_includes_go_left(self):
         self.keeps(includes.direction, "storage/a.cpp", '#include "schema/base/ids.hpp"\n')
         self.breaks(includes.direction, "storage/a.cpp", '#include "actors/x.hpp"\n')

@@ -9,6 +9,7 @@ TYPE = re.compile(rf"\b(?:class|struct)\s+(?P<name>{UNNAMED}|\w+(?:Manager|Helpe
 DEBT = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X|HA" r"CK)\b")
 MACHINES = re.compile(r"/wor[k]/|\b(pypi|npmjs|crates|rubygems|docker|quay|gcr)[.](org|com|io)\b|registry[.]k8s[.]io")
 MACHINES_ALLOWED = re.compile(r"^(schema|docs|cluster-tests)/")
+UNSAFE_AWAIT = re.compile(r"(?<!operator )\bco_await\b[^;]*[{[?]|(\b(if|while|switch) \(\W*|(\?|&&|\|\|)[^;(){]*)co_await\b")
 OUTSIDE_NAMES = {"CMakeLists.txt", "README.md", "CONTRIBUTING.md", "LICENSE", "Chart.yaml", "NOTES.txt", "__init__.py"}
 
 
@@ -44,6 +45,14 @@ def machine_names(tree):
             if MACHINES.search(line):
                 yield fault(file, number, "a path or host of somebody's machine",
                             "Use a path relative to the repository, or the package manager's own defaults")
+
+
+def awaits(tree):
+    for file in tree.cpp():
+        for match in UNSAFE_AWAIT.finditer(file.code):
+            yield fault(file, file.code.count("\n", 0, match.start()) + 1,
+                        "g++ 12 miscompiles co_await in a condition, and with a lambda or a braced initializer",
+                        "Give the value a name in a statement of its own")
 
 
 def pragma_once(tree):

@@ -1,0 +1,53 @@
+#pragma once
+// Turns limits how many tasks do one kind of work at the same time. Used only on its loop, and must
+// outlive the tasks.
+
+#include <list>
+#include <set>
+#include <string>
+
+#include "actors/runtime/tasks/waits.hpp"
+
+namespace shoal {
+
+inline constexpr size_t turns_waiting_max = 4096;
+
+class Turns {
+ public:
+  Turns(std::shared_ptr<IoLoop> loop, size_t running_max)
+      : loop_(std::move(loop)), running_max_(running_max) {}
+
+  // Runs the task when it is its turn. Tasks with the same key run one at a time, in order, unless
+  // the key is empty. One with a low priority waits while a normal one of another key can run.
+  // Returns `unavailable` if too many are waiting. T is a Status or a Result.
+  enum class Priority : uint8_t { normal, low };
+  template <class T>
+  Task<T> run(std::string key, Task<T> task, Priority priority = Priority::normal) {
+    if (waiting_.size() >= turns_waiting_max)
+      co_return Status(Code::unavailable, "too many calls are waiting");
+    Turn turn(*this, std::move(key), priority);
+    co_await turn.granted;
+    co_return co_await task;
+  }
+
+ private:
+  struct Turn {
+    Turn(Turns& turns, std::string key, Priority priority);
+    ~Turn();
+    Turns& turns;
+    const std::string key;
+    const Priority priority;
+    Completion<bool> granted;
+    std::optional<std::list<Turn*>::iterator> place;  // while it waits
+  };
+  Turn* next() const;
+  void grant();
+
+  const std::shared_ptr<IoLoop> loop_;
+  const size_t running_max_;
+  std::list<Turn*> waiting_;
+  std::set<std::string> running_keys_;
+  size_t running_ = 0;
+};
+
+}  // namespace shoal
