@@ -331,3 +331,20 @@ function(shoal_capnp NAME)
   target_link_libraries(${NAME} PUBLIC ext_capnp)
   shoal_register(${NAME} TRUE)
 endfunction()
+
+# shoal_protobuf(VARIABLE): compiles every *.capnp of this folder with the schema compiler, for messages of other programs
+# that travel as protobuf. Sets the variable to the sources, for SOURCES of shoal_module. The header of a schema is
+# "<folder>/<name>.hpp".
+function(shoal_protobuf VARIABLE)
+  file(GLOB schemas RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS *.capnp)
+  list(TRANSFORM schemas PREPEND ${PROJECT_SOURCE_DIR}/ OUTPUT_VARIABLE inputs)
+  list(TRANSFORM schemas REPLACE "(.*)\\.capnp$" "${PROJECT_BINARY_DIR}/generated/\\1.hpp" OUTPUT_VARIABLE headers)
+  list(TRANSFORM headers REPLACE "hpp$" "cpp" OUTPUT_VARIABLE tables)
+  add_custom_command(
+    OUTPUT ${headers} ${tables}
+    COMMAND capnp compile -I. -o- ${schemas} | $<TARGET_FILE:capnpc-shoal> --out=${PROJECT_BINARY_DIR}/generated
+    DEPENDS ${inputs} ${PROJECT_SOURCE_DIR}/schema/api.capnp capnpc-shoal
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} COMMENT "capnpc-shoal ${schemas}" VERBATIM)
+  set_source_files_properties(${tables} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  set(${VARIABLE} ${headers} ${tables} PARENT_SCOPE)
+endfunction()

@@ -30,7 +30,7 @@ std::string hex(std::string_view bytes) {
   return text;
 }
 
-std::string print(const Box& box) {
+std::string bytes_of(const Box& box) {
   std::string out;
   print_message(box.type(), box.get(), out);
   return out;
@@ -46,7 +46,7 @@ TEST(Protobuf, random_values_survive_a_round_trip) {
   for (uint64_t seed = 0; seed < 500; ++seed) {
     const Box box = Arbitrary(seed).box(Sample::descriptor());
     Box again(Sample::descriptor());
-    ASSERT_EQ(parse_message(print(box), again.type(), again.get()), Status());
+    ASSERT_EQ(parse_message(bytes_of(box), again.type(), again.get()), Status());
     ASSERT_TRUE(schema::equal(box.type(), box.get(), again.get())) << seed << "\n"
                                                                    << json(box) << "\n"
                                                                    << json(again);
@@ -54,25 +54,25 @@ TEST(Protobuf, random_values_survive_a_round_trip) {
 }
 
 TEST(Protobuf, fields_without_a_pointer_are_printed_even_when_zero) {
-  EXPECT_EQ(hex(print(Box(Port::descriptor()))), "0a 00 10 00 1a 00 ");
-  EXPECT_EQ(hex(print(Box(Strategy::descriptor()))), "0a 00 ");
-  EXPECT_EQ(hex(print(Box(Meta::descriptor()))), "0a 00 12 00 1a 00 ");
+  EXPECT_EQ(hex(bytes_of(Box(Port::descriptor()))), "0a 00 10 00 1a 00 ");
+  EXPECT_EQ(hex(bytes_of(Box(Strategy::descriptor()))), "0a 00 ");
+  EXPECT_EQ(hex(bytes_of(Box(Meta::descriptor()))), "0a 00 12 00 1a 00 ");
 }
 
 TEST(Protobuf, scalars_with_a_format_are_small_messages) {
   Strategy strategy;
   strategy.maxSurge = api::IntOrString("25%");
-  EXPECT_EQ(hex(print(Box::of(strategy))), "0a 00 12 09 08 01 10 00 1a 03 32 35 25 ");
+  EXPECT_EQ(hex(bytes_of(Box::of(strategy))), "0a 00 12 09 08 01 10 00 1a 03 32 35 25 ");
   Meta meta;
   meta.creationTimestamp = api::Time::from_unix_s(1);
   meta.labels["a"] = "b";
-  EXPECT_EQ(hex(print(Box::of(meta))), "0a 00 12 00 1a 04 08 01 10 00 22 06 0a 01 61 12 01 62 ");
+  EXPECT_EQ(hex(bytes_of(Box::of(meta))), "0a 00 12 00 1a 04 08 01 10 00 22 06 0a 01 61 12 01 62 ");
 }
 
 TEST(Protobuf, negative_numbers_take_ten_bytes) {
   Port port;
   port.containerPort = -1;
-  EXPECT_EQ(hex(print(Box::of(port))), "0a 00 10 ff ff ff ff ff ff ff ff ff 01 1a 00 ");
+  EXPECT_EQ(hex(bytes_of(Box::of(port))), "0a 00 10 ff ff ff ff ff ff ff ff ff 01 1a 00 ");
 }
 
 TEST(Protobuf, unknown_numbers_and_groups_are_skipped) {

@@ -1,12 +1,12 @@
-// Field numbers are those of csi.proto and of the kubelet's dra/v1/api.proto.
-
 #include "node/agent/drivers/rules/calls.hpp"
 
 #include <algorithm>
 
 #include "actors/controllers/framework/ownership.hpp"
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
+#include "node/agent/drivers/rules/dra.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/codec/protobuf/typed.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::plugins {
@@ -15,12 +15,6 @@ namespace {
 using Texts = api::StringMap<std::string>;
 
 constexpr int64_t default_token_seconds = 3600;
-
-runtime::Pairs pairs_of(const Texts& texts) {
-  runtime::Pairs pairs;
-  for (const auto& [key, value] : texts) pairs.emplace_back(key, value);
-  return pairs;
-}
 
 Result<Texts> secret_of(const objects::View& view,
                         const schema::Boxed<core::SecretReference>& ref) {
@@ -51,7 +45,7 @@ Result<Texts> publish_context(const SetUpInput& in) {
   return Status(Code::timeout, "waiting for the driver's attacher; see VolumeAttachment " + name);
 }
 
-int64_t access_mode(const SetUpInput& in) {
+int32_t access_mode(const SetUpInput& in) {
   enum { single_node = 1, many_readers = 3, many_writers = 5, one_pod = 6, pods_of_one_node = 7 };
   const std::string mode = in.need.spec.accessModes.empty() ? "" : in.need.spec.accessModes[0];
   if (mode == "ReadOnlyMany") return many_readers;
@@ -65,16 +59,15 @@ std::optional<uint32_t> fs_group(const core::Pod& pod) {
   return context && context->fsGroup ? std::optional(uint32_t(*context->fsGroup)) : std::nullopt;
 }
 
-Message capability_of(const SetUpInput& in) {
-  Message capability, mount;
-  mount.text(1, in.need.spec.csi->fsType).texts(2, in.need.spec.mountOptions);
-  if (const auto group = fs_group(in.pod); group && in.plugin.applies_group)
-    mount.text(3, std::to_string(*group));
+csi::VolumeCapability capability_of(const SetUpInput& in) {
+  csi::VolumeCapability capability{.accessMode = {access_mode(in)}};
+  const auto group = in.plugin.applies_group ? fs_group(in.pod) : std::nullopt;
   if (in.need.spec.volumeMode == "Block")
-    capability.message(1, Message());
+    capability.block.emplace();
   else
-    capability.message(2, mount);
-  return capability.message(3, Message().number(1, access_mode(in)));
+    capability.mount = csi::MountAccess{in.need.spec.csi->fsType, in.need.spec.mountOptions,
+                                        group ? std::to_string(*group) : ""};
+  return capability;
 }
 
 bool is_read_only(const Need& need) {
@@ -116,12 +109,12 @@ std::string staging_path(const Use& use, const Plugin& plugin) {
 Result<Call> stage_call(const SetUpInput& in, const Texts& attachment) {
   const Use& use = in.need.use;
   const auto& source = *in.need.spec.csi;
-  SHOAL_ASSIGN(const auto secret, secret_of(in.view, source.nodeStageSecretRef));
-  Message request;
-  request.text(1, use.handle).map(2, pairs_of(attachment)).text(3, use.staging_path);
-  request.message(4, capability_of(in)).map(5, pairs_of(secret));
-  request.map(6, pairs_of(source.volumeAttributes));
-  return Call{"NodeStageVolume", request.bytes(), Progress::staged, use.staging_path};
+  csi::StageRequest request;
+  SHOAL_ASSIGN(request.secrets, secret_of(in.view, source.nodeStageSecretRef));
+  request.volumeId = use.handle, request.stagingPath = use.staging_path;
+  request.attachment = attachment, request.context = source.volumeAttributes;
+  request.capability = capability_of(in);
+  return Call{"NodeStageVolume", protobuf::print(request), Progress::staged, use.staging_path};
 }
 
 Result<Call> publish_call(const SetUpInput& in, const Texts& attachment) {
@@ -140,28 +133,39 @@ Result<Call> publish_call(const SetUpInput& in, const Texts& attachment) {
     Texts& place = in.need.driver.serviceAccountTokenInSecrets == true ? secret : context;
     SHOAL_ASSIGN(place[prefix + "serviceAccount.tokens"], tokens_as_json(in));
   }
-  Message request;
-  request.text(1, use.handle).map(2, pairs_of(attachment)).text(3, staging_path(use, in.plugin));
-  request.text(4, use.target_path).message(5, capability_of(in)).number(6, is_read_only(in.need));
-  request.map(7, pairs_of(secret)).map(8, pairs_of(context));
+  csi::PublishRequest request;
+  request.volumeId = use.handle, request.attachment = attachment;
+  request.stagingPath = staging_path(use, in.plugin), request.targetPath = use.target_path;
+  request.capability = capability_of(in), request.readOnly = is_read_only(in.need);
+  request.secrets = std::move(secret), request.context = std::move(context);
   const std::string parent = use.target_path.substr(0, use.target_path.rfind('/'));
-  return Call{"NodePublishVolume", request.bytes(), Progress::published, parent};
+  return Call{"NodePublishVolume", protobuf::print(request), Progress::published, parent};
 }
 
 Result<Call> expand_call(const SetUpInput& in) {
   const Use& use = in.need.use;
-  SHOAL_ASSIGN(const auto secret, secret_of(in.view, in.need.spec.csi->nodeExpandSecretRef));
-  const int64_t bytes = controllers::storage_in(in.need.spec.capacity).value();
-  Message request;
-  request.text(1, use.handle).text(2, use.target_path).message(3, Message().number(1, bytes));
-  request.text(4, staging_path(use, in.plugin)).message(5, capability_of(in));
-  return Call{"NodeExpandVolume", request.map(6, pairs_of(secret)).bytes()};
+  csi::ExpandRequest request;
+  SHOAL_ASSIGN(request.secrets, secret_of(in.view, in.need.spec.csi->nodeExpandSecretRef));
+  request.volumeId = use.handle, request.capability = capability_of(in);
+  request.stagingPath = staging_path(use, in.plugin), request.targetPath = use.target_path;
+  request.capacity.requiredBytes = controllers::storage_in(in.need.spec.capacity).value();
+  return Call{"NodeExpandVolume", protobuf::print(request)};
 }
 
 std::string claim_request(const Use& use) {
-  Message claim;
-  claim.text(1, use.claim_namespace).text(2, use.handle).text(3, use.claim_name);
-  return Message().message(1, claim).bytes();
+  const dra::Claim claim{use.claim_namespace, use.handle, use.claim_name};
+  return protobuf::print(dra::ClaimsRequest{.claims = {claim}});
+}
+
+// Returns the part of the response of a DRA driver that is about the claim, unless it is an error.
+template <class Response>
+auto result_for(const Use& use, std::string_view bytes)
+    -> Result<typename decltype(Response::claims)::value_type::second_type> {
+  const auto response = protobuf::parse<Response>(bytes);
+  const auto* result = response.ok() ? response->claims.get(use.handle) : nullptr;
+  if (!result) return Status(Code::unavailable, "the response does not mention the claim");
+  if (!result->error.empty()) return Status(Code::unavailable, result->error);
+  return *result;
 }
 
 }  // namespace
@@ -188,7 +192,7 @@ Result<SetUp> plan_set_up(const SetUpInput& in) {
 std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress progress,
                                  bool last) {
   auto request = [&](const std::string& path) {
-    return Message().text(1, use.handle).text(2, path).bytes();
+    return protobuf::print(csi::UndoRequest{use.handle, path});
   };
   const bool is_claim = use.driver.type == DriverType::dra;
   std::vector<Call> calls;
@@ -204,20 +208,14 @@ std::vector<Call> plan_tear_down(const Use& use, const Plugin& plugin, Progress 
 
 Result<std::vector<PreparedDevice>> read_claim_response(const Use& use, const Call& call,
                                                         std::string_view response) {
-  for (const Fields& entry : Fields(response).repeated(1)) {
-    if (entry.text(1) != use.handle) continue;
-    const Fields result = entry.message(2);
-    const std::string error = result.text(call.reaches == Progress::staged ? 2 : 1);
-    if (!error.empty()) return Status(Code::unavailable, error);
-    std::vector<PreparedDevice> devices;
-    for (const Fields& each : result.repeated(1)) {
-      auto& device = devices.emplace_back();
-      for (const Fields& name : each.repeated(1)) device.requests.emplace_back(name.bytes());
-      for (const Fields& name : each.repeated(4)) device.cdi_names.emplace_back(name.bytes());
-    }
+  std::vector<PreparedDevice> devices;
+  if (call.reaches != Progress::staged) {
+    SHOAL_TRY(result_for<dra::UnprepareResponse>(use, response));
     return devices;
   }
-  return Status(Code::unavailable, "the response does not mention the claim");
+  SHOAL_ASSIGN(const auto claim, result_for<dra::PrepareResponse>(use, response));
+  for (const dra::Device& each : claim.devices) devices.push_back({each.requests, each.cdiNames});
+  return devices;
 }
 
 }  // namespace shoal::plugins

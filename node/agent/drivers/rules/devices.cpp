@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/controllers/attach_detach/csi_volume.hpp"
+#include "node/agent/drivers/rules/sealed.hpp"
 #include "schema/model/walk/names.hpp"
 #include "storage/objects/operation.hpp"
 
@@ -10,13 +10,6 @@ namespace shoal::plugins {
 namespace {
 
 constexpr std::string_view healthy_device = "Healthy";
-
-Message device_list(const DeviceHealth& devices) {
-  Message list;
-  for (const auto& [id, healthy] : devices)
-    list.message(1, Message().text(1, id).text(2, healthy ? healthy_device : ""));
-  return list;
-}
 
 std::vector<std::string> free_devices(const DeviceLedger& ledger, const std::string& resource) {
   DeviceHealth devices = ledger.resources.at(resource).devices;
@@ -44,10 +37,9 @@ bool wants_extended_resources(const core::Pod& pod) {
   return false;
 }
 
-Result<DeviceRegistration> read_registration(std::string_view request) {
-  const Fields fields(request);
-  DeviceRegistration read{.resource = fields.text(3), .socket_name = fields.text(2)};
-  if (fields.text(1) != device_api_version)
+Result<DeviceRegistration> read_registration(const device_plugin::RegisterRequest& request) {
+  DeviceRegistration read{.resource = request.resource, .socket_name = request.socketName};
+  if (request.version != device_api_version)
     return Status(Code::invalid, "this node supports only the API version v1beta1");
   if (!is_extended_resource(read.resource))
     return Status(Code::invalid, "the resource must have a name such as example.com/device");
@@ -56,24 +48,25 @@ Result<DeviceRegistration> read_registration(std::string_view request) {
   return read;
 }
 
-DeviceHealth read_device_list(std::string_view response) {
+DeviceHealth read_device_list(const std::vector<device_plugin::Device>& list) {
   DeviceHealth devices;
-  for (const Fields& device : Fields(response).repeated(1))
-    if (!device.text(1).empty()) devices[device.text(1)] = device.text(2) == healthy_device;
+  for (const auto& [id, health] : list)
+    if (!id.empty()) devices[id] = health == healthy_device;
   return devices;
 }
 
-std::string DeviceOrder::preference_request() const {
-  Message request;
-  request.texts(1, reusable).texts(1, free).texts(2, reusable).number(3, int64_t(count));
-  return Message().message(1, request).bytes();
+device_plugin::PreferenceRequest DeviceOrder::preference_request() const {
+  device_plugin::ContainerPreference container{reusable, reusable, int32_t(count)};
+  container.available.insert(container.available.end(), free.begin(), free.end());
+  return {.containers = {container}};
 }
 
-std::vector<std::string> DeviceOrder::choose(std::string_view preference_response) const {
+std::vector<std::string> DeviceOrder::choose(const device_plugin::DeviceChoice& preference) const {
   std::vector<std::string> chosen = reusable;
   std::set<std::string_view> left(free.begin(), free.end());
-  for (const Fields& preferred : Fields(preference_response).message(1).repeated(1))
-    if (left.erase(preferred.bytes()) > 0) chosen.emplace_back(preferred.bytes());
+  for (const auto& container : preference.containers)
+    for (const std::string& id : container.ids)
+      if (left.erase(id) > 0) chosen.push_back(id);
   chosen.insert(chosen.end(), left.begin(), left.end());
   chosen.resize(std::min(count, chosen.size()));
   return chosen;
@@ -119,28 +112,27 @@ std::optional<objects::Operation> DeviceLedger::plan_capacity(const core::Node& 
 }
 
 std::string encode_devices(const DeviceLedger& ledger) {
-  Message all;
-  for (const auto& [name, resource] : ledger.resources)
-    all.message(1, device_list(resource.devices).text(2, name).number(3, resource.pre_start));
-  for (const DeviceGrant& grant : ledger.grants) {
-    Message fields;
-    fields.text(1, grant.pod).text(2, grant.container).text(3, grant.resource);
-    all.message(2, fields.texts(4, grant.ids).text(5, grant.response));
+  records::DeviceRecord record;
+  for (const auto& [name, resource] : ledger.resources) {
+    record.resources.push_back({.name = name, .preStart = resource.pre_start});
+    for (const auto& [id, healthy] : resource.devices)
+      record.resources.back().devices.push_back({id, std::string(healthy ? healthy_device : "")});
   }
-  return Message().message(1, all).text(2, controllers::sha256_hex(all.bytes())).bytes();
+  for (const DeviceGrant& grant : ledger.grants) {
+    records::GrantRecord& out = record.grants.emplace_back();
+    out.pod = grant.pod, out.container = grant.container, out.resource = grant.resource;
+    out.ids = grant.ids, out.allocation = grant.allocation;
+  }
+  return seal(record);
 }
 
-Result<DeviceLedger> decode_devices(std::string_view record) {
-  const Fields all = Fields(record).message(1);
-  if (Fields(record).text(2) != controllers::sha256_hex(all.bytes()))
-    return Status(Code::invalid, "the checksum is wrong");
+Result<DeviceLedger> decode_devices(std::string_view bytes) {
+  SHOAL_ASSIGN(const auto record, unseal<records::DeviceRecord>(bytes));
   DeviceLedger ledger;
-  for (const Fields& each : all.repeated(1))
-    ledger.resources[each.text(2)] = {read_device_list(each.bytes()), each.number(3) != 0};
-  for (const Fields& each : all.repeated(2)) {
-    ledger.grants.push_back({each.text(1), each.text(2), each.text(3), {}, each.text(5)});
-    for (const Fields& id : each.repeated(4)) ledger.grants.back().ids.emplace_back(id.bytes());
-  }
+  for (const auto& each : record.resources)
+    ledger.resources[each.name] = {read_device_list(each.devices), each.preStart};
+  for (const auto& each : record.grants)
+    ledger.grants.push_back({each.pod, each.container, each.resource, each.ids, each.allocation});
   return ledger;
 }
 

@@ -1,9 +1,9 @@
 #pragma once
-// The devices that device plugins offer on this node, and which containers have them. Message names
-// and field numbers are those of k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1. Pure.
+// The devices that device plugins offer on this node, and which containers have them. Pure.
 
 #include <set>
 
+#include "node/agent/drivers/rules/device_plugin.hpp"
 #include "node/agent/drivers/rules/plugin.hpp"
 #include "schema/kinds/core/pod.hpp"
 
@@ -21,11 +21,11 @@ struct DeviceRegistration {
   std::string resource;
   std::string socket_name;  // in the folder of the node's own socket
 };
-// Reads a RegisterRequest. Accepts any bytes. The error is for the plugin.
-Result<DeviceRegistration> read_registration(std::string_view request);
+// The error is for the plugin.
+Result<DeviceRegistration> read_registration(const device_plugin::RegisterRequest& request);
 
 using DeviceHealth = std::map<std::string, bool>;  // by the id of the device
-DeviceHealth read_device_list(std::string_view response);
+DeviceHealth read_device_list(const std::vector<device_plugin::Device>& list);
 
 // The devices of one resource that one container still needs.
 struct DeviceOrder {
@@ -35,16 +35,16 @@ struct DeviceOrder {
   std::vector<std::string> free = {};      // healthy, and of no pod
 
   bool is_possible() const { return reusable.size() + free.size() >= count; }
-  std::string preference_request() const;
+  device_plugin::PreferenceRequest preference_request() const;
   // Takes reusable devices first, then the free ones that the plugin prefers, then others.
-  std::vector<std::string> choose(std::string_view preference_response) const;
+  std::vector<std::string> choose(const device_plugin::DeviceChoice& preference) const;
 };
 
 struct DeviceGrant {
   Uid pod;
   std::string container, resource;
   std::vector<std::string> ids;
-  std::string response;  // a ContainerAllocateResponse
+  device_plugin::Allocation allocation;
   bool operator==(const DeviceGrant&) const = default;
 };
 
@@ -69,6 +69,6 @@ struct DeviceLedger {
 
 std::string encode_devices(const DeviceLedger& ledger);
 // Accepts any bytes.
-Result<DeviceLedger> decode_devices(std::string_view record);
+Result<DeviceLedger> decode_devices(std::string_view bytes);
 
 }  // namespace shoal::plugins

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "node/agent/drivers/rules/prepared.hpp"
-
 namespace shoal::plugins {
 namespace {
 
@@ -17,6 +15,12 @@ core::Container with_gpus(const std::string& name, int64_t count) {
   return container;
 }
 
+device_plugin::Allocation answer() {
+  device_plugin::Allocation allocation;
+  allocation.env["GPU"] = "0";
+  return allocation;
+}
+
 DeviceLedger four_gpus() {
   return {{{gpu, {{{"a", true}, {"b", false}, {"c", true}, {"d", true}}, true}}}};
 }
@@ -26,7 +30,7 @@ std::string grant_all(DeviceLedger& ledger, const core::Pod& pod) {
   std::string granted;
   while (const auto order = ledger.next_order(pod)) {
     if (!order->is_possible()) return granted + order->container + " waits";
-    ledger.grants.push_back({pod.metadata.uid, order->container, gpu, order->choose(""), "answer"});
+    ledger.grants.push_back({pod.metadata.uid, order->container, gpu, order->choose({}), answer()});
     granted += order->container + "=";
     for (const std::string& id : ledger.grants.back().ids) granted += id;
     granted += " ";
@@ -51,14 +55,14 @@ TEST(DeviceLedgers, share_a_device_only_with_init_containers_of_the_same_pod) {
 
 TEST(DeviceLedgers, follow_a_preference_only_for_free_devices) {
   const DeviceOrder order{"app", gpu, 3, {"r"}, {"a", "b", "c"}};
-  const Message preferred = Message().message(1, Message().texts(1, {"taken", "c", "c", "r"}));
-  EXPECT_EQ(order.choose(preferred.bytes()), (std::vector<std::string>{"r", "c", "a"}));
+  device_plugin::DeviceChoice preferred;
+  preferred.containers.emplace_back().ids = {"taken", "c", "c", "r"};
+  EXPECT_EQ(order.choose(preferred), (std::vector<std::string>{"r", "c", "a"}));
 }
 
 TEST(DeviceRegistrations, name_an_extended_resource_and_a_socket_in_the_folder) {
   const auto accepted = [](const char* version, const char* endpoint, const char* resource) {
-    return read_registration(Message().text(1, version).text(2, endpoint).text(3, resource).bytes())
-        .ok();
+    return read_registration({version, endpoint, resource}).ok();
   };
   EXPECT_TRUE(accepted("v1beta1", "gpu.sock", gpu));
   EXPECT_FALSE(accepted("v1alpha", "gpu.sock", gpu));
@@ -69,7 +73,7 @@ TEST(DeviceRegistrations, name_an_extended_resource_and_a_socket_in_the_folder) 
 
 TEST(DeviceMessages, may_be_damaged_anywhere) {
   DeviceLedger ledger = four_gpus();
-  ledger.grants.push_back({"pod", "app", gpu, {"a"}, "answer"});
+  ledger.grants.push_back({"pod", "app", gpu, {"a"}, answer()});
   const std::string record = encode_devices(ledger);
   for (size_t at = 0; at < record.size(); ++at)
     for (const int flipped : {1, 2, 8, 128, 255}) {
@@ -77,9 +81,6 @@ TEST(DeviceMessages, may_be_damaged_anywhere) {
       bytes[at] = char(bytes[at] ^ flipped);
       const auto decoded = decode_devices(bytes);
       EXPECT_TRUE(!decoded.ok() || *decoded == ledger) << at;
-      runtime::ContainerSpec spec;
-      EXPECT_TRUE(add_devices({.allocations = {{"", bytes}}}, {}, spec).ok());
-      EXPECT_FALSE(read_registration(bytes).ok());
     }
 }
 

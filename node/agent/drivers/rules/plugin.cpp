@@ -36,16 +36,14 @@ storage::CSINodeDriver entry_of(const Plugin& plugin) {
 
 }  // namespace
 
-Result<Plugin> read_plugin(std::string_view info, const std::string& socket) {
-  const Fields fields(info);
-  const std::string type = fields.text(1);
+Result<Plugin> read_plugin(const registration::PluginDescription& info, const std::string& socket) {
   const std::map<std::string_view, DriverType> types = {{"CSIPlugin", DriverType::csi},
                                                         {"DRAPlugin", DriverType::dra},
                                                         {"DevicePlugin", DriverType::device}};
-  if (!types.contains(type))
+  if (!types.contains(info.type))
     return Status(Code::invalid, "the plugin type must be CSIPlugin, DRAPlugin or DevicePlugin");
-  Plugin plugin{.driver = {types.at(type), fields.text(2)},
-                .endpoint = fields.text(3).empty() ? socket : fields.text(3)};
+  Plugin plugin{.driver = {types.at(info.type), info.name},
+                .endpoint = info.endpoint.empty() ? socket : info.endpoint};
   const bool of_devices = plugin.driver.type == DriverType::device;
   if (of_devices && !is_extended_resource(plugin.driver.name))
     return Status(Code::invalid, "the resource must have a name such as example.com/device");
@@ -54,8 +52,8 @@ Result<Plugin> read_plugin(std::string_view info, const std::string& socket) {
                   "the name of a driver must be a DNS name of at most 63 characters");
   if (!plugin.endpoint.starts_with('/'))
     return Status(Code::invalid, "the endpoint must be the absolute path of a socket");
-  for (const Fields& version : fields.repeated(4)) {
-    plugin.service = service_of(plugin.driver.type, version.bytes());
+  for (const std::string& version : info.versions) {
+    plugin.service = service_of(plugin.driver.type, version);
     if (!plugin.service.empty()) return plugin;
   }
   return Status(Code::invalid,
@@ -63,13 +61,13 @@ Result<Plugin> read_plugin(std::string_view info, const std::string& socket) {
                 "plugin must support v1beta1");
 }
 
-void read_csi_node(std::string_view info, std::string_view capabilities, Plugin& plugin) {
-  plugin.node_id = json::repair_utf8(Fields(info).text(1));
-  plugin.volumes_max = Fields(info).number(2);
-  for (const Fields& segment : Fields(info).message(3).repeated(1))
-    plugin.topology[segment.text(1)] = segment.text(2);
-  for (const Fields& capability : Fields(capabilities).repeated(1)) {
-    const int64_t type = capability.message(1).number(1);
+void read_csi_node(const csi::NodeDescription& info, const csi::NodeCapabilities& capabilities,
+                   Plugin& plugin) {
+  plugin.node_id = json::repair_utf8(info.nodeId);
+  plugin.volumes_max = info.volumesMax;
+  plugin.topology.insert(info.topology.segments.begin(), info.topology.segments.end());
+  for (const csi::NodeCapability& capability : capabilities.capabilities) {
+    const int32_t type = capability.call.type;
     plugin.stages |= type == 1;
     plugin.expands |= type == 3;
     plugin.counts_writers |= type == 5;

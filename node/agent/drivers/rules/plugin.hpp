@@ -3,16 +3,14 @@
 
 #include <map>
 
-#include "node/runtime/cri/messages/message.hpp"
+#include "node/agent/drivers/rules/csi.hpp"
+#include "node/agent/drivers/rules/registration.hpp"
 #include "schema/base/result.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/objects/view.hpp"
 
 namespace shoal::plugins {
-
-using runtime::cri::Fields;
-using runtime::cri::Message;
 
 // Stored in records.
 enum class DriverType : uint8_t { csi = 0, dra = 1, device = 2 };
@@ -40,9 +38,10 @@ struct Plugin {
 using Plugins = std::map<DriverName, Plugin>;
 
 // Reads the answer to GetInfo. The error says why this node cannot use the plugin.
-Result<Plugin> read_plugin(std::string_view info, const std::string& socket);
+Result<Plugin> read_plugin(const registration::PluginDescription& info, const std::string& socket);
 // Adds the answers to NodeGetInfo and NodeGetCapabilities.
-void read_csi_node(std::string_view info, std::string_view capabilities, Plugin& plugin);
+void read_csi_node(const csi::NodeDescription& info, const csi::NodeCapabilities& capabilities,
+                   Plugin& plugin);
 
 // Returns an error if the node has a topology label of the plugin with another value.
 Status check_topology(const core::Node& node, const Plugin& plugin);

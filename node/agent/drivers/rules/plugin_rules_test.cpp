@@ -2,6 +2,7 @@
 
 #include "node/agent/drivers/rules/ledger.hpp"
 #include "schema/base/random.hpp"
+#include "schema/codec/protobuf/typed.hpp"
 
 namespace shoal::plugins {
 namespace {
@@ -54,8 +55,9 @@ TEST(Ledger, lets_a_pod_that_never_started_unstage_what_another_has_staged) {
 TEST(Messages, damaged_bytes_never_become_another_record_or_a_path) {
   const Use original = use("p", "v");
   ASSERT_EQ(*decode_use(encode_use(original)), original);
-  const std::string info = Message().text(1, "CSIPlugin").text(2, "a.b").text(4, "1.0").bytes();
-  ASSERT_TRUE(read_plugin(info, "/socket").ok());
+  const registration::PluginDescription described{"CSIPlugin", "a.b", "", {"1.0"}};
+  const std::string info = protobuf::print(described);
+  ASSERT_TRUE(read_plugin(described, "/socket").ok());
   Random random(1);
   for (int i = 0; i < 20'000; ++i) {
     std::string bytes = i % 2 ? info : encode_use(original);
@@ -63,10 +65,9 @@ TEST(Messages, damaged_bytes_never_become_another_record_or_a_path) {
     if (i % 3 == 0) bytes.resize(random.below(bytes.size()));
     const auto record = decode_use(bytes);
     EXPECT_TRUE(!record.ok() || *record == original);
-    const auto plugin = read_plugin(bytes, "/socket");
+    const auto parsed = protobuf::parse<registration::PluginDescription>(bytes);
+    const auto plugin = parsed.ok() ? read_plugin(*parsed, "/socket") : parsed.status();
     EXPECT_TRUE(!plugin.ok() || plugin->driver.name.find('/') == std::string::npos);
-    Plugin any;
-    read_csi_node(bytes, bytes, any);
     (void)read_claim_response(original, {}, bytes);
   }
 }

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "node/runtime/cri/messages/message.hpp"
-
 namespace shoal::plugins {
 namespace {
 
@@ -15,20 +13,19 @@ bool belongs_to(const PreparedDevice& device, const std::string& request) {
 }
 
 // The variables and mounts of the pod's spec take precedence.
-void add_allocation(runtime::cri::Fields response, runtime::ContainerSpec& spec) {
-  for (const auto& variable : response.repeated(1))
-    if (!std::ranges::count(spec.env, variable.text(1), &runtime::Pairs::value_type::first))
-      spec.env.emplace_back(variable.text(1), variable.text(2));
-  for (const auto& mount : response.repeated(2))
-    if (!std::ranges::count(spec.mounts, mount.text(1), &runtime::Mount::container_path))
-      spec.mounts.push_back({mount.text(2), mount.text(1), mount.number(3) != 0});
-  for (const auto& device : response.repeated(3))
-    if (!std::ranges::count(spec.devices, device.text(1), &runtime::Mount::container_path))
+void add_allocation(const device_plugin::Allocation& allocation, runtime::ContainerSpec& spec) {
+  for (const auto& [name, value] : allocation.env)
+    if (!std::ranges::count(spec.env, name, &runtime::Pairs::value_type::first))
+      spec.env.emplace_back(name, value);
+  for (const auto& mount : allocation.mounts)
+    if (!std::ranges::count(spec.mounts, mount.containerPath, &runtime::Mount::container_path))
+      spec.mounts.push_back({mount.hostPath, mount.containerPath, mount.readOnly});
+  for (const auto& [container_path, host_path, permissions] : allocation.devices)
+    if (!std::ranges::count(spec.devices, container_path, &runtime::Mount::container_path))
       spec.devices.push_back(
-          {device.text(2), device.text(1), device.text(3).find('w') == std::string::npos});
-  for (const auto& each : response.repeated(4))
-    spec.annotations.emplace_back(each.text(1), each.text(2));
-  for (const auto& device : response.repeated(5)) spec.cdi_devices.push_back(device.text(1));
+          {host_path, container_path, permissions.find('w') == std::string::npos});
+  for (const auto& annotation : allocation.annotations) spec.annotations.push_back(annotation);
+  for (const auto& device : allocation.cdiDevices) spec.cdi_devices.push_back(device.name);
 }
 
 }  // namespace
@@ -42,7 +39,7 @@ Status add_devices(const Prepared& prepared, const core::Container& container,
     spec.devices.push_back({found->second.path, device.devicePath, found->second.read_only});
   }
   for (auto [at, end] = prepared.allocations.equal_range(container.name); at != end; ++at)
-    add_allocation(runtime::cri::Fields(at->second), spec);
+    add_allocation(at->second, spec);
   for (const auto& claim : container.resources.claims)
     for (auto [at, end] = prepared.devices.equal_range(claim.name); at != end; ++at)
       for (const auto& name : at->second.cdi_names)

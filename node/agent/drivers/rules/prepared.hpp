@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "node/agent/drivers/rules/device_plugin.hpp"
 #include "node/runtime/spec.hpp"
 #include "schema/base/status.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -23,8 +24,7 @@ struct PreparedDevice {
 struct Prepared {
   std::map<std::string, PublishedVolume> volumes;      // by the name in spec.volumes
   std::multimap<std::string, PreparedDevice> devices;  // by the name in spec.resourceClaims
-  // By the name of the container: the ContainerAllocateResponses of device plugins.
-  std::multimap<std::string, std::string> allocations;
+  std::multimap<std::string, device_plugin::Allocation> allocations;  // by the container's name
   std::set<std::string> pre_start;  // containers that need PodRequests::before_start()
 };
 

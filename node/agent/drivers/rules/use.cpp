@@ -1,6 +1,7 @@
 #include "node/agent/drivers/rules/use.hpp"
 
 #include "actors/controllers/attach_detach/csi_volume.hpp"
+#include "node/agent/drivers/rules/sealed.hpp"
 
 namespace shoal::plugins {
 
@@ -14,25 +15,24 @@ std::string Use::id() const {
 }
 
 std::string encode_use(const Use& use) {
-  Message fields;
-  fields.text(1, use.pod).number(2, int(use.driver.type)).text(3, use.driver.name);
-  fields.text(4, use.handle).text(5, use.target_path).text(6, use.staging_path);
-  fields.number(7, use.attached).text(8, use.claim_namespace).text(9, use.claim_name);
-  return Message().message(1, fields).text(2, controllers::sha256_hex(fields.bytes())).bytes();
+  records::UseRecord record;
+  record.pod = use.pod, record.handle = use.handle, record.attached = use.attached;
+  record.driverType = int32_t(use.driver.type), record.driverName = use.driver.name;
+  record.targetPath = use.target_path, record.stagingPath = use.staging_path;
+  record.claimNamespace = use.claim_namespace, record.claimName = use.claim_name;
+  return seal(record);
 }
 
-Result<Use> decode_use(std::string_view record) {
-  const Fields fields = Fields(record).message(1);
-  if (Fields(record).text(2) != controllers::sha256_hex(fields.bytes()))
-    return Status(Code::invalid, "the checksum is wrong");
-  return Use{.pod = fields.text(1),
-             .driver = {DriverType(fields.number(2)), fields.text(3)},
-             .handle = fields.text(4),
-             .target_path = fields.text(5),
-             .staging_path = fields.text(6),
-             .attached = fields.number(7) != 0,
-             .claim_namespace = fields.text(8),
-             .claim_name = fields.text(9)};
+Result<Use> decode_use(std::string_view bytes) {
+  SHOAL_ASSIGN(const auto record, unseal<records::UseRecord>(bytes));
+  return Use{.pod = record.pod,
+             .driver = {DriverType(record.driverType), record.driverName},
+             .handle = record.handle,
+             .target_path = record.targetPath,
+             .staging_path = record.stagingPath,
+             .attached = record.attached,
+             .claim_namespace = record.claimNamespace,
+             .claim_name = record.claimName};
 }
 
 }  // namespace shoal::plugins

@@ -25,6 +25,6 @@ struct Use {
 
 std::string encode_use(const Use& use);
 // Accepts any bytes.
-Result<Use> decode_use(std::string_view record);
+Result<Use> decode_use(std::string_view bytes);
 
 }  // namespace shoal::plugins

@@ -6,14 +6,17 @@
 
 #include "node/runtime/cri/messages/requests.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
+#include "schema/codec/protobuf/typed.hpp"
 
 namespace shoal::runtime::cri {
 namespace {
 
-std::string response(State state, const char* reason, const std::string& message = "") {
-  Message status;
-  status.number(3, int(state)).number(7, 128).text(10, reason).text(11, message);
-  return Message().message(1, status).map(2, {{"info", R"({"pid": 42})"}}).bytes();
+v1::ContainerStatusResponse response(State state, const char* reason,
+                                     const std::string& message = "") {
+  v1::ContainerStatusResponse out{.info = {{"info", R"({"pid": 42})"}}};
+  out.status.state = int32_t(state), out.status.exitCode = 128;
+  out.status.reason = reason, out.status.message = message;
+  return out;
 }
 
 TEST(CriResponses, an_interrupted_start_is_not_an_exit) {
@@ -35,26 +38,28 @@ TEST(CriResponses, each_handler_has_its_own_cgroup_driver) {
     "a": {"runtimeType": "io.containerd.runc.v2", "options": {"SystemdCgroup": true}},
     "b": {"runtimeType": "io.containerd.runc.v2", "options": null},
     "c": {"runtimeType": "io.containerd.kata.v2"}}}})";
-  const std::string status = Message().map(2, {{"config", config}}).bytes();
+  const v1::StatusResponse status{.info = {{"config", config}}};
   EXPECT_EQ(read_cgroup_driver(status, ""), CgroupDriver::systemd);
   EXPECT_EQ(read_cgroup_driver(status, "b"), CgroupDriver::cgroupfs);
   EXPECT_FALSE(read_cgroup_driver(status, "c"));
   EXPECT_FALSE(read_cgroup_driver(status, "unknown"));
-  EXPECT_FALSE(read_cgroup_driver("", ""));
+  EXPECT_FALSE(read_cgroup_driver({}, ""));
 }
 
 TEST(CriResponses, damaged_bytes_give_bounded_values) {
   std::mt19937 random(1);
-  const std::string good = response(State::exited, "Error", std::string(5000, 'x'));
+  const auto good = protobuf::print(response(State::exited, "Error", std::string(5000, 'x')));
+  size_t readable = 0;
   for (int round = 0; round < 5000; ++round) {
     std::string bytes = round % 8 ? good : good.substr(0, 40 + random() % 5000);
     bytes[random() % 24] = char(random());
     bytes[bytes.size() - 1 - random() % 24] = char(random());
-    EXPECT_LE(read_container(bytes).status.exit.message.size(), termination_message_bytes_max);
-    for (const auto& each : read_containers(bytes)) EXPECT_LE(each.state, State::unknown);
-    read_sandboxes(bytes), read_images(bytes), read_stats(bytes), read_problem(bytes);
-    read_used_images(bytes), read_cgroup_driver(bytes, "");
+    const auto damaged = protobuf::parse<v1::ContainerStatusResponse>(bytes);
+    if (!damaged.ok()) continue;
+    ++readable;
+    EXPECT_LE(read_container(*damaged).status.exit.message.size(), termination_message_bytes_max);
   }
+  EXPECT_GT(readable, 100u);
 }
 
 TEST(CniConfig, keeps_the_plugins_that_others_have_chained) {
@@ -73,12 +78,10 @@ TEST(CniConfig, keeps_the_plugins_that_others_have_chained) {
 TEST(UnusedImages, a_container_uses_the_images_of_its_volumes) {
   ContainerSpec spec;
   spec.mounts = {{.image = "a"}, {.host_path = "/host"}, {.image = "b"}};
-  const Message request = create_container_request(spec, {});
-  Message listed = Message().text(5, "own");
-  for (const Fields& annotation : Fields(request.bytes()).message(2).repeated(10))
-    listed.text(9, annotation.bytes());
-  EXPECT_EQ(read_used_images(Message().message(1, listed).bytes()),
-            (std::set<std::string>{"a", "b", "own"}));
+  v1::ContainerList list;
+  list.containers.emplace_back().imageRef = "own";
+  list.containers[0].annotations = create_container_request(spec, {}).config.annotations;
+  EXPECT_EQ(read_used_images(list), (std::set<std::string>{"a", "b", "own"}));
 }
 
 TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {
@@ -100,25 +103,21 @@ TEST(UnusedImages, the_least_recently_used_are_removed_until_there_is_room) {
 
 TEST(CriResponses, protections_that_a_runtime_does_not_report_are_missing) {
   using enum Protection;
-  const Protections old = read_protections("", "", {});
+  const Protections old = read_protections({}, "", {});
   EXPECT_TRUE(old.contains(default_seccomp));
   for (const auto each : {apparmor, recursive_read_only, selinux, strict_groups, user_namespace})
     EXPECT_FALSE(old.contains(each));
 
-  const std::string status =
-      Message()
-          .map(2, {{"config", R"({"enableSelinux": false})"}})
-          .message(3, Message().message(2, Message().number(1, 1).number(2, 1)))
-          .message(3, Message().text(1, "other"))
-          .message(4, Message().number(1, 1))
-          .bytes();
+  v1::StatusResponse status{.info = {{"config", R"({"enableSelinux": false})"}},
+                            .handlers = {{"", {true, true}}, {"other"}},
+                            .features = {.groupsPolicy = true}};
   const Protections recent = read_protections(status, "", {.apparmor = true, .selinux = true});
   for (const auto each : {apparmor, recursive_read_only, strict_groups, user_namespace})
     EXPECT_TRUE(recent.contains(each));
   EXPECT_FALSE(recent.contains(selinux));
   EXPECT_FALSE(read_protections(status, "other", {}).contains(user_namespace));
-  const auto unsorted = Message().message(3, Message().text(1, "runc")).bytes() + status;
-  EXPECT_EQ(read_features(unsorted).handlers.back().name, "runc");
+  status.handlers.insert(status.handlers.begin(), v1::RuntimeHandler{"runc"});
+  EXPECT_EQ(read_features(status).handlers.back().name, "runc");
 }
 
 TEST(CriRequests, a_sandbox_keeps_the_ids_of_its_user_namespace) {

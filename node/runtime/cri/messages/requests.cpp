@@ -15,151 +15,143 @@ int64_t whole_seconds(Duration duration) {
   return std::chrono::ceil<std::chrono::seconds>(duration).count();
 }
 
-Message int64_value(int64_t value) {
-  return Message().number(1, value);
+api::StringMap<std::string> map_of(const Pairs& pairs) {
+  api::StringMap<std::string> map;
+  for (const auto& [key, value] : pairs) map[key] = value;
+  return map;
 }
 
-Message security_profile(const SecurityProfile& profile, const std::string& prefix = {}) {
+v1::Profile profile_of(const SecurityProfile& profile, const std::string& prefix = {}) {
   const bool named = profile.type == SecurityProfile::Type::localhost;
-  return Message().number(1, int(profile.type)).text(2, named ? prefix + profile.name : "");
+  return {int32_t(profile.type), named ? prefix + profile.name : ""};
 }
 
-Message id_mapping(uint32_t first_id) {
-  return Message().number(1, first_id).number(3, ids_per_pod);
+std::vector<v1::IdMapping> id_mappings(uint32_t first_id) {
+  if (first_id == 0) return {};
+  return {{first_id, ids_per_pod}};
 }
 
-void add_user_namespace(Message& namespaces, uint32_t first_id) {
-  if (first_id == 0) return;
-  const Message ids = id_mapping(first_id);
-  namespaces.message(5, Message().number(1, of_pod).message(2, ids).message(3, ids));
+schema::Boxed<v1::SELinuxOptions> selinux_of(const SELinuxLabel& label) {
+  if (label == SELinuxLabel()) return {};
+  return v1::SELinuxOptions{label.user, label.role, label.type, label.level};
 }
 
-void add_selinux(Message& security, uint32_t field, const SELinuxLabel& label) {
-  if (label == SELinuxLabel()) return;
-  security.message(
-      field,
-      Message().text(1, label.user).text(2, label.role).text(3, label.type).text(4, label.level));
-}
-
-Message sandbox_security(const SandboxSpec& spec, uint32_t first_id) {
+v1::SandboxSecurity sandbox_security(const SandboxSpec& spec, uint32_t first_id) {
   const NamespaceMode own_pids = spec.share_processes ? of_pod : of_container;
-  Message namespaces;
-  namespaces.number(1, spec.host_network ? of_node : of_pod)
-      .number(2, spec.host_pid ? of_node : own_pids)
-      .number(3, spec.host_ipc ? of_node : of_pod);
-  add_user_namespace(namespaces, first_id);
+  v1::SandboxSecurity security;
+  security.namespaces.network = spec.host_network ? of_node : of_pod;
+  security.namespaces.pid = spec.host_pid ? of_node : own_pids;
+  security.namespaces.ipc = spec.host_ipc ? of_node : of_pod;
+  if (first_id != 0)
+    security.namespaces.user =
+        v1::UserNamespace{of_pod, id_mappings(first_id), id_mappings(first_id)};
   // A filter takes time to compile, and matters only if containers can reach the pause process.
   SecurityProfile seccomp;
   if (spec.share_processes) seccomp.type = SecurityProfile::Type::runtime_default;
-  Message security;
-  security.message(1, namespaces).number(6, spec.privileged).message(9, security_profile(seccomp));
-  add_selinux(security, 2, spec.selinux);
+  security.seccomp = profile_of(seccomp);
+  security.privileged = spec.privileged;
+  security.selinux = selinux_of(spec.selinux);
   return security;
 }
 
-Message port_mapping(const PortMapping& port) {
+v1::HostPort host_port(const PortMapping& port) {
   const int protocol = port.protocol == "UDP" ? 1 : port.protocol == "SCTP" ? 2 : 0;
-  return Message()
-      .number(1, protocol)
-      .number(2, port.container_port)
-      .number(3, port.host_port)
-      .text(4, port.host_ip);
+  return {protocol, port.container_port, port.host_port, port.host_ip};
 }
 
-// Log collectors and crictl expect the labels of the kubelet.
-Pairs pod_labels(Fields sandbox_metadata, const std::string& node) {
-  return {{"io.kubernetes.pod.name", sandbox_metadata.text(1)},
-          {uid_label, sandbox_metadata.text(2)},
-          {"io.kubernetes.pod.namespace", sandbox_metadata.text(3)},
-          {node_label, node}};
+api::StringMap<std::string> selector(const std::string& node, const Uid& uid) {
+  api::StringMap<std::string> labels{{node_label, node}};
+  if (!uid.empty()) labels[uid_label] = uid;
+  return labels;
 }
 
-Message linux_resources(const Resources& resources) {
-  const int64_t memory_and_swap_bytes = resources.memory_limit_bytes;
-  return Message()
-      .number(1, resources.cpu_period_us)
-      .number(2, resources.cpu_quota_us)
-      .number(3, resources.cpu_shares)
-      .number(4, resources.memory_limit_bytes)
-      .number(5, resources.oom_score_adj)
-      .number(10, memory_and_swap_bytes);
-}
-
-Message container_namespaces(const ContainerPlace& place) {
-  const Fields of_sandbox = Fields(place.sandbox_config).message(8).message(2).message(1);
-  const int64_t network = of_sandbox.number(1), ipc = of_sandbox.number(3);
-  const int64_t pids = place.target_id.empty() ? of_sandbox.number(2) : int64_t{of_target};
-  Message namespaces;
-  namespaces.number(1, network).number(2, pids).number(3, ipc).text(4, place.target_id);
-  add_user_namespace(namespaces, first_id_of(place.sandbox_config));
-  return namespaces;
+v1::LinuxResources linux_resources(const Resources& resources) {
+  v1::LinuxResources out;
+  out.cpuPeriodUs = resources.cpu_period_us;
+  out.cpuQuotaUs = resources.cpu_quota_us;
+  out.cpuShares = resources.cpu_shares;
+  out.memoryBytes = out.memoryAndSwapBytes = resources.memory_limit_bytes;
+  out.oomScoreAdj = resources.oom_score_adj;
+  return out;
 }
 
 // CRI refuses a group without a user, so the user of the image is named then.
-void add_user(Message& security, const ContainerSpec& spec) {
-  if (spec.run_as_group) security.message(12, int64_value(*spec.run_as_group));
+void add_user(v1::ContainerSecurity& security, const ContainerSpec& spec) {
+  if (spec.run_as_group) security.group = v1::Number{*spec.run_as_group};
   const std::string& name = spec.image_user;
   const char* name_end = name.data() + name.size();
   int64_t id = 0;
   if (spec.run_as_user)
-    security.message(5, int64_value(*spec.run_as_user));
+    security.user = v1::Number{*spec.run_as_user};
   else if (spec.run_as_group && std::from_chars(name.data(), name_end, id).ptr == name_end)
-    security.message(5, int64_value(id));
+    security.user = v1::Number{id};
   else if (spec.run_as_group)
-    security.text(6, name);
+    security.userName = name;
 }
 
-Message container_security(const ContainerSpec& spec, const ContainerPlace& place) {
-  // The runtime protects only the paths that the request names.
-  const std::vector<std::string> masked = {"/proc/acpi",
-                                           "/proc/asound",
-                                           "/proc/interrupts",
-                                           "/proc/kcore",
-                                           "/proc/keys",
-                                           "/proc/latency_stats",
-                                           "/proc/sched_debug",
-                                           "/proc/scsi",
-                                           "/proc/timer_list",
-                                           "/proc/timer_stats",
-                                           "/sys/devices/virtual/powercap",
-                                           "/sys/firmware"};
-  const std::vector<std::string> read_only = {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys",
-                                              "/proc/sysrq-trigger"};
-  Message security;
-  security
-      .message(1, Message().texts(1, spec.capabilities_added).texts(2, spec.capabilities_dropped))
-      .number(2, spec.privileged)
-      .message(3, container_namespaces(place))
-      .number(7, spec.read_only_root)
-      .numbers(8, {spec.groups.begin(), spec.groups.end()})
-      .number(11, spec.no_new_privileges)
-      .message(15, security_profile(spec.seccomp, place.seccomp_folder + "/"))
-      .number(17, spec.strict_groups);
-  if (!spec.unmasked_proc) security.texts(13, masked).texts(14, read_only);
-  add_selinux(security, 4, spec.selinux);
-  if (spec.apparmor) security.message(16, security_profile(*spec.apparmor));
+// The runtime protects only the paths that the request names.
+void protect_proc(v1::ContainerSecurity& security) {
+  security.maskedPaths = {"/proc/acpi",
+                          "/proc/asound",
+                          "/proc/interrupts",
+                          "/proc/kcore",
+                          "/proc/keys",
+                          "/proc/latency_stats",
+                          "/proc/sched_debug",
+                          "/proc/scsi",
+                          "/proc/timer_list",
+                          "/proc/timer_stats",
+                          "/sys/devices/virtual/powercap",
+                          "/sys/firmware"};
+  security.readOnlyPaths = {"/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys",
+                            "/proc/sysrq-trigger"};
+}
+
+v1::ContainerSecurity container_security(const ContainerSpec& spec, const ContainerPlace& place) {
+  v1::ContainerSecurity security;
+  security.capabilities = {spec.capabilities_added, spec.capabilities_dropped};
+  security.privileged = spec.privileged;
+  security.namespaces = place.sandbox.onLinux.security.namespaces;
+  security.namespaces.targetId = place.target_id;
+  if (!place.target_id.empty()) security.namespaces.pid = of_target;
+  security.readOnlyRoot = spec.read_only_root;
+  security.supplementalGroups.assign(spec.groups.begin(), spec.groups.end());
+  security.noNewPrivileges = spec.no_new_privileges;
+  security.seccomp = profile_of(spec.seccomp, place.seccomp_folder + "/");
+  security.groupsPolicy = spec.strict_groups;
+  security.selinux = selinux_of(spec.selinux);
+  if (spec.apparmor) security.apparmor = profile_of(*spec.apparmor);
+  if (!spec.unmasked_proc) protect_proc(security);
   add_user(security, spec);
   return security;
 }
 
-Message device_message(const Mount& device) {
-  const char* permissions = device.read_only ? "r" : "rwm";
-  return Message().text(1, device.container_path).text(2, device.host_path).text(3, permissions);
+v1::MountConfig mount_config(const Mount& mount, uint32_t first_id) {
+  v1::MountConfig out;
+  out.containerPath = mount.container_path;
+  // The kernel translates the owners, so files keep the IDs that the container sees.
+  out.uids = out.gids = id_mappings(first_id);
+  if (!mount.image.empty()) {
+    out.readOnly = true;
+    out.image = v1::ImageSpec{mount.image};
+    out.imageSubPath = mount.sub_path.empty() ? "" : mount.sub_path.substr(1);
+    return out;
+  }
+  out.hostPath = mount.host_path;
+  out.readOnly = mount.read_only;
+  out.propagation = int32_t(mount.propagation);
+  out.recursiveReadOnly = mount.recursive_read_only;
+  return out;
 }
 
-Message mount_message(const Mount& mount) {
-  if (!mount.image.empty())
-    return Message()
-        .text(1, mount.container_path)
-        .number(3, true)
-        .message(9, Message().text(1, mount.image))
-        .text(10, mount.sub_path.empty() ? "" : mount.sub_path.substr(1));
-  return Message()
-      .text(1, mount.container_path)
-      .text(2, mount.host_path)
-      .number(3, mount.read_only)
-      .number(5, int(mount.propagation))
-      .number(8, mount.recursive_read_only);
+api::StringMap<std::string> container_annotations(const ContainerSpec& spec) {
+  auto annotations = map_of(spec.annotations);
+  annotations[image_annotation] = spec.image;
+  if (spec.message_from_log) annotations[message_from_log_annotation] = "true";
+  for (size_t count = 0; const Mount& mount : spec.mounts)
+    if (!mount.image.empty())
+      annotations[volume_image_annotation + std::to_string(count++)] = mount.image;
+  return annotations;
 }
 
 // Returns null unless the network list has the plugin that shoal has put there.
@@ -174,141 +166,115 @@ json::Value* own_ipam(json::Value& network) {
 
 }  // namespace
 
-std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder, CgroupDriver driver, uint32_t first_id) {
-  Message metadata, dns, on_linux, config;
-  metadata.text(1, spec.name).text(2, spec.uid).text(3, spec.pod_namespace);
-  dns.texts(1, spec.resolver.servers)
-      .texts(2, spec.resolver.searches)
-      .texts(3, spec.resolver.options);
+v1::SandboxConfig sandbox_config(const SandboxSpec& spec, const std::string& node,
+                                 const std::string& log_folder, CgroupDriver driver,
+                                 uint32_t first_id) {
+  v1::SandboxConfig config;
+  config.metadata = {spec.name, spec.uid, spec.pod_namespace};
+  config.logFolder = log_folder;
+  config.dns = {spec.resolver.servers, spec.resolver.searches, spec.resolver.options};
   const auto cgroup =
       spec.cgroup_parent.empty() ? "" : shim::pod_cgroup(spec.cgroup_parent, spec.uid);
-  on_linux.text(1, cgroup_folder(driver, cgroup))
-      .message(2, sandbox_security(spec, first_id))
-      .map(3, spec.sysctls);
-  config.message(1, metadata).text(3, log_folder).message(4, dns);
-  if (!spec.host_network) config.text(2, spec.hostname.empty() ? spec.name : spec.hostname);
-  for (const PortMapping& port : spec.ports) config.message(5, port_mapping(port));
-  // The pod's own labels are left out, so that a pod cannot pose as another one.
-  config.map(6, pod_labels(Fields(metadata.bytes()), node));
+  config.onLinux = {cgroup_folder(driver, cgroup), sandbox_security(spec, first_id),
+                    map_of(spec.sysctls)};
+  if (!spec.host_network) config.hostname = spec.hostname.empty() ? spec.name : spec.hostname;
+  for (const PortMapping& port : spec.ports) config.ports.push_back(host_port(port));
+  // Log collectors and crictl expect the labels of the kubelet. The pod's own labels are left out,
+  // so that a pod cannot pose as another one.
+  config.labels = selector(node, spec.uid);
+  config.labels["io.kubernetes.pod.name"] = spec.name;
+  config.labels["io.kubernetes.pod.namespace"] = spec.pod_namespace;
   // A list of sandboxes repeats all annotations, and its size is limited.
   size_t annotation_bytes_left = 8 << 10;
-  for (const auto& annotation : spec.annotations) {
-    const size_t bytes = annotation.first.size() + annotation.second.size();
+  for (const auto& [key, value] : spec.annotations) {
+    const size_t bytes = key.size() + value.size();
     if (bytes > annotation_bytes_left) continue;
     annotation_bytes_left -= bytes;
-    config.map(7, {annotation});
+    config.annotations[key] = value;
   }
-  return config.message(8, on_linux).bytes();
+  return config;
 }
 
-uint32_t first_id_of(std::string_view sandbox_config) {
-  const Fields namespaces = Fields(sandbox_config).message(8).message(2).message(1);
-  return uint32_t(namespaces.message(5).message(2).number(1));
+uint32_t first_id_of(const v1::SandboxConfig& sandbox) {
+  const auto& user = sandbox.onLinux.security.namespaces.user;
+  return user && !user->uids.empty() ? uint32_t(user->uids.front().firstHostId) : 0;
 }
 
-std::string cgroup_of(std::string_view sandbox_config) {
-  return Fields(sandbox_config).message(8).text(1);
+v1::CreateContainerRequest create_container_request(const ContainerSpec& spec,
+                                                    const ContainerPlace& place) {
+  v1::ContainerConfig config;
+  config.metadata = {spec.name, spec.attempt};
+  config.image = {spec.image_id, spec.image};
+  config.command = spec.command, config.args = spec.args, config.workingDir = spec.working_dir;
+  for (const auto& [name, value] : spec.env) config.env.push_back({name, value});
+  config.labels = place.sandbox.labels;
+  config.labels["io.kubernetes.container.name"] = spec.name;
+  config.annotations = container_annotations(spec);
+  config.logPath =
+      spec.log_path.substr(std::min(place.sandbox.logFolder.size() + 1, spec.log_path.size()));
+  config.openStdin = spec.open_stdin, config.stdinOnce = spec.stdin_once, config.tty = spec.tty;
+  config.onLinux = {linux_resources(spec.resources), container_security(spec, place)};
+  config.onLinux.resources.cgroupFiles = map_of(place.cgroup_files);
+  for (const Mount& mount : spec.mounts)
+    config.mounts.push_back(mount_config(mount, first_id_of(place.sandbox)));
+  for (const Mount& device : spec.devices)
+    config.devices.push_back(
+        {device.container_path, device.host_path, device.read_only ? "r" : "rwm"});
+  for (const std::string& name : spec.cdi_devices) config.cdiDevices.push_back({name});
+  return {place.sandbox_id, std::move(config), place.sandbox};
 }
 
-std::string log_folder_in(std::string_view sandbox_config) {
-  return Fields(sandbox_config).text(3);
+v1::ResizeRequest resize_request(const std::string& id, const Resources& resources) {
+  return {id, linux_resources(resources)};
 }
 
-Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler) {
-  return Message().text(1, sandbox_config).text(2, handler);
+v1::Id id_request(const std::string& id) {
+  return {id};
 }
 
-Message create_container_request(const ContainerSpec& spec, const ContainerPlace& place) {
-  const Fields sandbox(place.sandbox_config);
-  Pairs labels = pod_labels(sandbox.message(1), sandbox.entry(6, node_label));
-  labels.emplace_back("io.kubernetes.container.name", spec.name);
-  Pairs annotations = spec.annotations;
-  annotations.emplace_back(image_annotation, spec.image);
-  if (spec.message_from_log) annotations.emplace_back(message_from_log_annotation, "true");
-  for (size_t count = 0; const Mount& mount : spec.mounts)
-    if (!mount.image.empty())
-      annotations.emplace_back(volume_image_annotation + std::to_string(count++), mount.image);
-  const size_t log_folder_size = std::min(sandbox.text(3).size() + 1, spec.log_path.size());
-  Message on_linux, config;
-  on_linux.message(1, linux_resources(spec.resources).map(9, place.cgroup_files))
-      .message(2, container_security(spec, place));
-  config.message(1, Message().text(1, spec.name).number(2, spec.attempt))
-      .message(2, Message().text(1, spec.image_id).text(18, spec.image))
-      .texts(3, spec.command)
-      .texts(4, spec.args)
-      .text(5, spec.working_dir)
-      .map(6, spec.env)
-      .map(9, labels)
-      .map(10, annotations)
-      .text(11, spec.log_path.substr(log_folder_size))
-      .number(12, spec.open_stdin)
-      .number(13, spec.stdin_once)
-      .number(14, spec.tty)
-      .message(15, on_linux);
-  const uint32_t first_id = first_id_of(place.sandbox_config);
-  for (const Mount& mount : spec.mounts) {
-    Message mounted = mount_message(mount);
-    // The kernel translates the owners, so files keep the IDs that the container sees.
-    if (first_id != 0) mounted.message(6, id_mapping(first_id)).message(7, id_mapping(first_id));
-    config.message(7, mounted);
-  }
-  for (const Mount& device : spec.devices) config.message(8, device_message(device));
-  for (const std::string& name : spec.cdi_devices) config.message(17, Message().text(1, name));
-  return id_request(place.sandbox_id).message(2, config).text(3, place.sandbox_config);
+v1::StopRequest stop_request(const std::string& id, Duration grace) {
+  return {id, whole_seconds(grace)};
 }
 
-Message resize_request(const std::string& id, const Resources& resources) {
-  return id_request(id).message(2, linux_resources(resources));
+v1::ExecSyncRequest exec_sync_request(const std::string& id,
+                                      const std::vector<std::string>& command, Duration timeout) {
+  return {id, command, whole_seconds(timeout)};
 }
 
-Message id_request(const std::string& id) {
-  return Message().text(1, id);
+v1::ExecRequest exec_request(const std::string& id, const StreamRequest& stream) {
+  v1::ExecRequest request;
+  request.id = id, request.command = stream.command, request.tty = stream.tty;
+  request.input = stream.in, request.out = stream.out, request.err = stream.err && !stream.tty;
+  return request;
 }
 
-Message verbose_status_request(const std::string& id) {
-  return id_request(id).number(2, true);
+v1::AttachRequest attach_request(const std::string& id, const StreamRequest& stream) {
+  v1::AttachRequest request;
+  request.id = id, request.tty = stream.tty;
+  request.input = stream.in, request.out = stream.out, request.err = stream.err && !stream.tty;
+  return request;
 }
 
-Message stop_request(const std::string& id, Duration grace) {
-  return id_request(id).number(2, whole_seconds(grace));
+v1::PortForwardRequest port_forward_request(const std::string& id, const StreamRequest& stream) {
+  return {id, std::vector<int32_t>(stream.ports.begin(), stream.ports.end())};
 }
 
-Message exec_sync_request(const std::string& id, const std::vector<std::string>& command,
-                          Duration timeout) {
-  return id_request(id).texts(2, command).number(3, whole_seconds(timeout));
+v1::FilteredRequest filtered_request(const std::string& node, const Uid& uid) {
+  return {.filter = {.labels = selector(node, uid)}};
 }
 
-std::pair<const char*, Message> stream_request(const std::string& id, const StreamRequest& s) {
-  Message request = id_request(id);
-  if (s.verb == StreamRequest::Verb::port_forward)
-    return {"PortForward", request.numbers(2, {s.ports.begin(), s.ports.end()})};
-  const bool err = s.err && !s.tty;
-  if (s.verb == StreamRequest::Verb::attach)
-    return {"Attach", request.number(2, s.in).number(3, s.tty).number(4, s.out).number(5, err)};
-  request.texts(2, s.command);
-  return {"Exec", request.number(3, s.tty).number(4, s.in).number(5, s.out).number(6, err)};
+v1::ContainerListRequest list_containers_request(const std::string& node, const Uid& uid) {
+  return {.filter = {.labels = selector(node, uid)}};
 }
 
-Message list_sandboxes_request(const Pairs& labels) {
-  return Message().message(1, Message().map(3, labels));
+v1::ImageQuery image_query(const std::string& image) {
+  return {.image = {.image = image}};
 }
 
-Message list_containers_request(const Pairs& labels) {
-  return Message().message(1, Message().map(4, labels));
-}
-
-Message list_stats_request(const Pairs& labels) {
-  return Message().message(1, Message().map(3, labels));
-}
-
-Message image_request(const std::string& image) {
-  return Message().message(1, Message().text(1, image));
-}
-
-Message pull_request(const std::string& image, const RegistryLogin& login) {
-  if (login == RegistryLogin{}) return image_request(image);
-  return image_request(image).message(2, Message().text(1, login.username).text(2, login.password));
+v1::PullRequest pull_request(const std::string& image, const RegistryLogin& login) {
+  v1::PullRequest request{.image = {.image = image}};
+  if (login != RegistryLogin{}) request.login = v1::Login{login.username, login.password};
+  return request;
 }
 
 std::string cni_config(const std::string& pod_cidr, const std::string& address_folder,

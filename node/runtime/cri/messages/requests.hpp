@@ -1,9 +1,9 @@
 #pragma once
-// Encodes requests of CRI. Message names and field numbers are those of the package runtime.v1 in
-// k8s.io/cri-api. Pure.
+// Translates the specs of the agent into requests of CRI. Pure.
 
 #include "node/runtime/cgroup_driver.hpp"
-#include "node/runtime/cri/messages/message.hpp"
+#include "node/runtime/cri/messages/cri.hpp"
+#include "node/runtime/spec.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -18,44 +18,41 @@ inline constexpr const char* message_from_log_annotation = "shoal.dev/message-fr
 // A pod with a user namespace gets this many user and group IDs of the host.
 inline constexpr uint32_t ids_per_pod = 65536;
 
-// Returns a PodSandboxConfig. The pod's cgroup is <cgroup_parent>/pod<uid>. With a user namespace,
-// root in the pod is `first_id` on the host.
-std::string sandbox_config(const SandboxSpec& spec, const std::string& node,
-                           const std::string& log_folder, CgroupDriver driver = {},
-                           uint32_t first_id = 0);
+// The pod's cgroup is <cgroup_parent>/pod<uid>. With a user namespace, root in the pod is
+// `first_id` on the host.
+v1::SandboxConfig sandbox_config(const SandboxSpec& spec, const std::string& node,
+                                 const std::string& log_folder, CgroupDriver driver = {},
+                                 uint32_t first_id = 0);
 // Returns 0 if the sandbox has no user namespace.
-uint32_t first_id_of(std::string_view sandbox_config);
-std::string cgroup_of(std::string_view sandbox_config);
-std::string log_folder_in(std::string_view sandbox_config);
-Message run_sandbox_request(const std::string& sandbox_config, const std::string& handler);
+uint32_t first_id_of(const v1::SandboxConfig& sandbox);
 
 struct ContainerPlace {
   std::string sandbox_id;
-  std::string sandbox_config;
+  v1::SandboxConfig sandbox;
   std::string target_id;       // of ContainerSpec::target
   std::string seccomp_folder;  // contains the localhost profiles
   Pairs cgroup_files = {};     // further files of the container's cgroup, with cgroup v2
 };
 // The log path of the spec must be inside the log folder of the sandbox.
-Message create_container_request(const ContainerSpec& spec, const ContainerPlace& place);
-Message resize_request(const std::string& id, const Resources& resources);
+v1::CreateContainerRequest create_container_request(const ContainerSpec& spec,
+                                                    const ContainerPlace& place);
+v1::ResizeRequest resize_request(const std::string& id, const Resources& resources);
 
-// For all requests whose only field is the id of a sandbox or container.
-Message id_request(const std::string& id);
-Message verbose_status_request(const std::string& id);
+v1::Id id_request(const std::string& id);
 // CRI counts whole seconds; durations are rounded up.
-Message stop_request(const std::string& id, Duration grace);
-Message exec_sync_request(const std::string& id, const std::vector<std::string>& command,
-                          Duration timeout);
-// Returns the method and its request.
-std::pair<const char*, Message> stream_request(const std::string& id, const StreamRequest& stream);
+v1::StopRequest stop_request(const std::string& id, Duration grace);
+v1::ExecSyncRequest exec_sync_request(const std::string& id,
+                                      const std::vector<std::string>& command, Duration timeout);
+v1::ExecRequest exec_request(const std::string& id, const StreamRequest& stream);
+v1::AttachRequest attach_request(const std::string& id, const StreamRequest& stream);
+v1::PortForwardRequest port_forward_request(const std::string& id, const StreamRequest& stream);
 
-Message list_sandboxes_request(const Pairs& labels);
-Message list_containers_request(const Pairs& labels);
-Message list_stats_request(const Pairs& labels);
+// These select the sandboxes, statistics or containers of a node; with a uid, those of one pod.
+v1::FilteredRequest filtered_request(const std::string& node, const Uid& uid);
+v1::ContainerListRequest list_containers_request(const std::string& node, const Uid& uid);
 
-Message image_request(const std::string& image);  // ImageStatus and RemoveImage
-Message pull_request(const std::string& image, const RegistryLogin& login);
+v1::ImageQuery image_query(const std::string& image);
+v1::PullRequest pull_request(const std::string& image, const RegistryLogin& login);
 
 // Returns the CNI network list for a node: a veth pair and a route for each pod, addresses from
 // `pod_cidr` that are recorded in `address_folder`, and host ports. Service meshes chain

@@ -1,24 +1,20 @@
 #pragma once
-// Decodes responses of CRI; see requests.hpp. All functions accept any bytes. Pure.
+// Translates responses of CRI into the values of the agent. All functions accept any values. Pure.
 
 #include <set>
 
 #include "node/runtime/cgroup_driver.hpp"
-#include "node/runtime/cri/messages/message.hpp"
+#include "node/runtime/cri/messages/cri.hpp"
 #include "node/runtime/protections.hpp"
 #include "node/runtime/runtime.hpp"
 
 namespace shoal::runtime::cri {
 
-// For all responses whose first field is an id or a URL.
-std::string read_id(std::string_view response);
-
 struct Sandbox {
   std::string id;
   SandboxStatus status;  // without address and containers
 };
-std::vector<Sandbox> read_sandboxes(std::string_view list);  // oldest first
-std::string read_address(std::string_view sandbox_status);
+std::vector<Sandbox> read_sandboxes(const v1::SandboxList& list);  // oldest first
 
 enum class State : uint8_t { created, running, exited, unknown };
 
@@ -27,9 +23,9 @@ struct ListedContainer {
   ContainerKey key;
   State state = State::unknown;
 };
-std::vector<ListedContainer> read_containers(std::string_view list);  // sorted by key
+std::vector<ListedContainer> read_containers(const v1::ContainerList& list);  // sorted by key
 // Returns ids or digests of the images that the listed containers run or mount.
-std::set<std::string> read_used_images(std::string_view list);
+std::set<std::string> read_used_images(const v1::ContainerList& list);
 
 struct Container {
   // Without id and termination message. Only a verbose response has the pid. If the start was
@@ -37,10 +33,10 @@ struct Container {
   ContainerStatus status;
   bool message_from_log = false;
 };
-Container read_container(std::string_view container_status);
+Container read_container(const v1::ContainerStatusResponse& response);
 
-ExecResult read_exec(std::string_view exec_sync);
-std::vector<ContainerStats> read_stats(std::string_view list);
+ExecResult read_exec(const v1::ExecSyncResponse& response);
+std::vector<ContainerStats> read_stats(const v1::StatsList& list);
 
 struct StoredImage {
   Image image;
@@ -48,19 +44,20 @@ struct StoredImage {
   bool pinned = false;
   std::vector<std::string> tags = {};
 };
-std::optional<Image> read_image(std::string_view image_status);
-std::vector<StoredImage> read_images(std::string_view list);
+std::optional<Image> read_image(const v1::ImageStatusResponse& response);
+std::vector<StoredImage> read_images(const v1::ImageListResponse& list);
 // Returns the full name of the image from the error of a pull; empty if it is not there.
 std::string read_pulled_name(std::string_view error);
-std::string read_image_folder(std::string_view image_fs_info);
-std::string read_sandbox_image(std::string_view verbose_status);  // empty if it is not reported
+std::string read_image_folder(const v1::ImageDisks& disks);
+// Returns an empty string if the runtime does not report the image.
+std::string read_sandbox_image(const v1::StatusResponse& verbose_status);
 
 // Returns the driver that containerd uses for a handler (empty: the default one). Returns nothing
 // for other runtimes, and for handlers that do not use the shim of runc.
-std::optional<CgroupDriver> read_cgroup_driver(std::string_view verbose_status,
+std::optional<CgroupDriver> read_cgroup_driver(const v1::StatusResponse& verbose_status,
                                                std::string_view handler);
 
-Features read_features(std::string_view status);
+Features read_features(const v1::StatusResponse& status);
 
 // The security modules that are enabled in the node's kernel.
 struct SecurityModules {
@@ -68,12 +65,10 @@ struct SecurityModules {
 };
 // Returns what the runtime can apply with a handler (empty: the default one). Features that a
 // runtime does not report count as missing.
-Protections read_protections(std::string_view verbose_status, std::string_view handler,
+Protections read_protections(const v1::StatusResponse& verbose_status, std::string_view handler,
                              SecurityModules kernel);
 
-// Returns the name and the version of the runtime.
-std::pair<std::string, std::string> read_version(std::string_view version);
 // Returns why the runtime or its network is not ready; empty if they are.
-std::string read_problem(std::string_view status);
+std::string read_problem(const v1::StatusResponse& status);
 
 }  // namespace shoal::runtime::cri
