@@ -6,7 +6,7 @@
 // All functions are asynchronous, never block, and can be repeated: if run_sandbox,
 // start_container, stop_container or remove_* has already taken effect for the same pod uid (and
 // container name and attempt), the answer is ok. Each call is answered exactly once, with
-// Code::unavailable if the runtime ends first. Callbacks run one at a time on a thread of the
+// Code::unavailable if the runtime ends first. Callbacks run one at a time on the loop of the
 // driver (with the simulated driver, on the thread that calls advance()). They must return quickly,
 // for example by sending a message to an actor.
 //
@@ -25,6 +25,10 @@
 #include "node/runtime/spec.hpp"
 #include "node/runtime/state.hpp"
 #include "schema/base/result.hpp"
+
+namespace shoal {
+class IoLoop;
+}
 
 namespace shoal::runtime {
 
@@ -91,6 +95,12 @@ class Runtime {
  public:
   virtual ~Runtime() = default;
   virtual Capabilities capabilities() const = 0;
+
+  // The loop on which the driver works; null if it has none. The actor "runtime" supervises it, and
+  // calls reset() on the loop when it dies. That closes the driver's connections and answers open
+  // calls with Code::unavailable. No container is affected, and no exit event is lost.
+  virtual std::shared_ptr<IoLoop> loop() const { return nullptr; }
+  virtual void reset() {}
 
   // Creates the namespaces, address and cgroup of a pod. Returns the pod's address.
   virtual void run_sandbox(SandboxSpec spec, Answer<std::string> answer) = 0;

@@ -7,7 +7,6 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
-#include <future>
 #include <map>
 #include <set>
 
@@ -124,11 +123,12 @@ class Forwarder::Impl : public std::enable_shared_from_this<Impl> {
   }
   Status listen();
   void accept();
+  void close_splices();
   void stop();
 
   const ForwarderOptions options_;
-  IoLoop loop_;
-  tcp::acceptor acceptor_{loop_.context()};
+  const std::shared_ptr<IoLoop> loop_ = options_.loop ? options_.loop : std::make_shared<IoLoop>();
+  tcp::acceptor acceptor_{loop_->context()};
   uint16_t port_ = 0;
   std::atomic<size_t> connections_{0};
   // Used on the I/O thread only:
@@ -160,7 +160,7 @@ Status Forwarder::Impl::listen() {
 
 // Returns the backends in their order, with those that refused recently at the end.
 std::vector<Backend> Forwarder::Impl::in_order() const {
-  MonoTime now = loop_.now();
+  MonoTime now = loop_->now();
   std::vector<Backend> order = backends_;
   std::ranges::stable_partition(order, [&](const Backend& backend) {
     auto dead = dead_until_.find({backend.address, backend.port});
@@ -198,29 +198,30 @@ void Forwarder::Impl::adopt(tcp::socket socket) {
                   auto self = weak.lock();
                   if (!self) return;
                   self->dead_until_[{refused.address, refused.port}] =
-                      self->loop_.now() + self->options_.dead_for;
+                      self->loop_->now() + self->options_.dead_for;
                 });
 }
 
+void Forwarder::Impl::close_splices() {
+  const auto splices = splices_;
+  for (const auto& [key, splice] : splices) splice->close();
+}
+
 void Forwarder::Impl::stop() {
-  std::promise<void> done;
-  loop_.post([this, &done] {
+  loop_->call([this] {
     stopped_ = true;
     error_code ignored;
     acceptor_.close(ignored);
-    auto splices = splices_;
-    for (const auto& [key, splice] : splices) splice->close();
-    done.set_value();
+    close_splices();
   });
-  done.get_future().wait();
-  loop_.stop();
+  if (!options_.loop) loop_->stop();
 }
 
 Result<std::unique_ptr<Forwarder>> Forwarder::start(ForwarderOptions options) {
   auto impl = std::make_shared<Impl>(std::move(options));
   SHOAL_TRY(impl->listen());
-  impl->loop_.run_in_thread("forwarder");
-  impl->loop_.post([impl] { impl->accept(); });
+  if (!impl->options_.loop) impl->loop_->run_in_thread("forwarder");
+  impl->loop_->post([impl] { impl->accept(); });
   return std::unique_ptr<Forwarder>(new Forwarder(std::move(impl)));
 }
 
@@ -234,8 +235,11 @@ uint16_t Forwarder::port() const {
 size_t Forwarder::connections() const {
   return impl_->connections_;
 }
+void Forwarder::close_connections() {
+  impl_->loop_->post([impl = impl_] { impl->close_splices(), impl->accept(); });
+}
 void Forwarder::set_backends(std::vector<Backend> backends) {
-  impl_->loop_.post([impl = impl_, backends = std::move(backends)] {
+  impl_->loop_->post([impl = impl_, backends = std::move(backends)] {
     impl->backends_ = backends;
     std::erase_if(impl->dead_until_, [&](const auto& dead) {
       Backend backend{dead.first.first, dead.first.second};

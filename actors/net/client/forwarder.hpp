@@ -1,7 +1,7 @@
 #pragma once
 // Forwarder is a TCP proxy in front of several servers. Each connection goes to the first backend
 // that accepts it. A backend that refused a connection is tried last for some time. The data is
-// passed on unchanged. Has one thread; thread safe.
+// passed on unchanged. Has one I/O loop, which it may share; thread safe.
 
 #include <cstdint>
 #include <memory>
@@ -10,6 +10,10 @@
 
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+
+namespace shoal {
+class IoLoop;
+}
 
 namespace shoal::http {
 
@@ -27,6 +31,7 @@ struct ForwarderOptions {
   Duration dead_for = std::chrono::seconds(2);  // how long a backend that refused is tried last
   size_t connections_max = 1024;
   size_t buffer_bytes = 64 * 1024;  // for each direction of a connection
+  std::shared_ptr<IoLoop> loop;     // null: the forwarder starts its own
 };
 
 class Forwarder {
@@ -36,6 +41,7 @@ class Forwarder {
   uint16_t port() const;
   void set_backends(std::vector<Backend> backends);
   size_t connections() const;
+  void close_connections();  // it keeps accepting new ones
 
  private:
   class Impl;

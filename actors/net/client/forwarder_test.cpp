@@ -4,6 +4,7 @@
 
 #include "actors/net/probe/probe.hpp"
 #include "actors/net/testing/test_server.hpp"
+#include "actors/runtime/tasks/task_group.hpp"
 
 namespace shoal::http {
 namespace {
@@ -55,6 +56,14 @@ TEST(Forwarder, carries_more_than_its_buffers_unchanged) {
   EXPECT_EQ(ask((*forwarder)->port()), big);
 }
 
+Status get(const HttpProbe& probe) {
+  return run_to_end([&](auto loop) { return probe_http(loop, probe); });
+}
+
+Status connect_to(uint16_t port) {
+  return run_to_end([&](auto loop) { return probe_tcp(loop, "127.0.0.1", port, 5s); });
+}
+
 TEST(Probe, judges_as_kubernetes_does) {
   TestServer server(
       [](Request&& request, std::shared_ptr<Exchange> exchange) {
@@ -62,18 +71,18 @@ TEST(Probe, judges_as_kubernetes_does) {
       },
       {}, true);
   auto probe = [&server](std::string path) {
-    return probe_http({.host = "127.0.0.1",
-                       .port = server.server->port(),
-                       .path = std::move(path),
-                       .timeout = std::chrono::seconds(5)});
+    return get({.host = "127.0.0.1",
+                .port = server.server->port(),
+                .path = std::move(path),
+                .timeout = std::chrono::seconds(5)});
   };
   EXPECT_TRUE(probe("/200").ok());
   EXPECT_TRUE(probe("/399").ok());
   EXPECT_EQ(probe("/400").message(), "HTTP probe failed with statuscode: 400");
-  EXPECT_TRUE(probe_tcp("127.0.0.1", server.server->port(), std::chrono::seconds(5)).ok());
+  EXPECT_TRUE(connect_to(server.server->port()).ok());
   uint16_t port = server.server->port();
   server.server.reset();
-  EXPECT_EQ(probe_tcp("127.0.0.1", port, std::chrono::seconds(5)).code(), Code::unavailable);
+  EXPECT_EQ(connect_to(port).code(), Code::unavailable);
 }
 
 TEST(Probe, repairs_the_path_and_follows_redirects_to_the_same_host) {
@@ -87,7 +96,7 @@ TEST(Probe, repairs_the_path_and_follows_redirects_to_the_same_host) {
       {}, true);
   const uint16_t port = server.server->port();
   const auto error_of = [port](const std::string& path) {
-    return probe_http({.host = "127.0.0.1", .port = port, .path = path, .timeout = 60s}).message();
+    return get({.host = "127.0.0.1", .port = port, .path = path, .timeout = 60s}).message();
   };
   const std::string own = "/?to=http://127.0.0.1:" + std::to_string(port);
   for (const std::string& path :

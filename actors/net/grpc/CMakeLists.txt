@@ -1,2 +1,2 @@
 # A gRPC client and server over HTTP/2.
-shoal_module(grpc LINKS base http_server EXTERNAL asio nghttp2 fmt)
+shoal_module(grpc LINKS base tasks EXTERNAL nghttp2)

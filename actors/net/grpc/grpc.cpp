@@ -2,7 +2,6 @@
 
 #include <netdb.h>
 #include <nghttp2/nghttp2.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -12,6 +11,8 @@
 #include <charconv>
 #include <cstring>
 #include <optional>
+
+#include "actors/runtime/tasks/waits.hpp"
 
 namespace shoal::http {
 namespace {
@@ -35,75 +36,79 @@ Status connection_broke() {
 
 class GrpcSocket {
  public:
-  explicit GrpcSocket(const GrpcCall& call)
-      : call_(call), deadline_(system_clock().mono() + call.timeout) {}
+  GrpcSocket(std::shared_ptr<IoLoop> loop, Duration timeout)
+      : loop_(std::move(loop)), deadline_(loop_->now() + timeout) {}
   ~GrpcSocket() {
     if (fd_ >= 0) close(fd_);
   }
   GrpcSocket(const GrpcSocket&) = delete;
   int fd() const { return fd_; }
 
-  Status connect() {
-    if (call_.host.starts_with('/')) {
+  Task<Status> connect(std::string host, uint16_t port) {
+    SHOAL_CO_ASSIGN(int error, begin_connect(host, port));
+    if (error == EINPROGRESS) {
+      SHOAL_CO_TRY(co_await wait(Readiness::writable));
+      socklen_t size = sizeof error;
+      getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
+    }
+    co_return error == 0 ? Status() : Status(Code::not_found, std::strerror(error));
+  }
+
+  Task<Status> send_all(std::string text) const {
+    std::string_view bytes = text;
+    while (!bytes.empty()) {
+      const ssize_t sent = send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      if (sent < 0 && errno != EAGAIN && errno != EINTR) co_return connection_broke();
+      if (sent > 0) bytes.remove_prefix(size_t(sent));
+      if (sent < 0) SHOAL_CO_TRY(co_await wait(Readiness::writable));
+    }
+    co_return Status();
+  }
+
+  // Waits before each read, so that a fast peer cannot keep the loop from other work.
+  Task<Result<std::string>> receive() const {
+    for (;;) {
+      SHOAL_CO_TRY(co_await wait(Readiness::readable));
+      std::string bytes(receive_bytes_max, '\0');
+      const ssize_t got = recv(fd_, bytes.data(), bytes.size(), 0);
+      if (got > 0) co_return bytes.erase(size_t(got));
+      if (got == 0 || (errno != EAGAIN && errno != EINTR)) co_return connection_broke();
+    }
+  }
+
+ private:
+  static constexpr size_t receive_bytes_max = 16 << 10;
+
+  Task<Status> wait(Readiness readiness) const {
+    const bool ready = co_await until_ready(loop_, fd_, readiness, deadline_);
+    if (ready && loop_->now() < deadline_) co_return Status();
+    co_return Status(Code::timeout, "context deadline exceeded");
+  }
+
+  // Returns the errno of connect(), or 0.
+  Result<int> begin_connect(const std::string& host, uint16_t port) {
+    if (host.starts_with('/')) {
       sockaddr_un address{.sun_family = AF_UNIX};
-      if (call_.host.size() >= sizeof address.sun_path)
-        return {Code::not_found, std::strerror(ENAMETOOLONG)};
-      call_.host.copy(address.sun_path, call_.host.size());
+      if (host.size() >= sizeof address.sun_path) return ENAMETOOLONG;
+      host.copy(address.sun_path, host.size());
       return connect_to(reinterpret_cast<sockaddr*>(&address), sizeof address);
     }
     addrinfo hints{}, *found = nullptr;
     hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
     hints.ai_socktype = SOCK_STREAM;
-    if (getaddrinfo(call_.host.c_str(), std::to_string(call_.port).c_str(), &hints, &found) != 0)
-      return {Code::not_found, "not an address: " + call_.host};
-    Status status = connect_to(found->ai_addr, found->ai_addrlen);
+    if (getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found) != 0)
+      return Status(Code::not_found, "not an address: " + host);
+    const int error = connect_to(found->ai_addr, found->ai_addrlen);
     freeaddrinfo(found);
-    return status;
+    return error;
   }
 
-  Status send_all(std::string_view bytes) const {
-    while (!bytes.empty()) {
-      const ssize_t sent = send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-      if (sent < 0 && errno != EAGAIN && errno != EINTR) return connection_broke();
-      if (sent < 0) SHOAL_TRY(wait(POLLOUT));
-      if (sent > 0) bytes.remove_prefix(size_t(sent));
-    }
-    return {};
-  }
-
-  Result<size_t> receive(uint8_t* buffer, size_t size) const {
-    for (;;) {
-      SHOAL_TRY(wait(POLLIN));
-      const ssize_t got = recv(fd_, buffer, size, 0);
-      if (got > 0) return size_t(got);
-      if (got == 0 || (errno != EAGAIN && errno != EINTR)) return connection_broke();
-    }
-  }
-
- private:
-  Status wait(short events) const {
-    for (;;) {
-      if (call_.cancelled && call_.cancelled()) return {Code::unavailable, "context canceled"};
-      const Duration left = std::min(deadline_ - system_clock().mono(), grpc_cancel_gap);
-      if (left <= Duration::zero()) return {Code::timeout, "context deadline exceeded"};
-      pollfd ready{fd_, events, 0};
-      if (poll(&ready, 1, int(std::chrono::ceil<std::chrono::milliseconds>(left).count())) > 0)
-        return {};
-    }
-  }
-
-  Status connect_to(const sockaddr* address, socklen_t address_size) {
+  int connect_to(const sockaddr* address, socklen_t address_size) {
     fd_ = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error = fd_ >= 0 && ::connect(fd_, address, address_size) == 0 ? 0 : errno;
-    if (error == EINPROGRESS) {
-      SHOAL_TRY(wait(POLLOUT));
-      socklen_t size = sizeof error;
-      getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
-    }
-    return error == 0 ? Status() : Status(Code::not_found, std::strerror(error));
+    return fd_ >= 0 && ::connect(fd_, address, address_size) == 0 ? 0 : errno;
   }
 
-  const GrpcCall& call_;
+  const std::shared_ptr<IoLoop> loop_;
   const MonoTime deadline_;
   int fd_ = -1;
 };
@@ -123,29 +128,37 @@ class GrpcExchange {
   ~GrpcExchange() { nghttp2_session_del(session_); }
   GrpcExchange(const GrpcExchange&) = delete;
 
-  Result<GrpcAnswer> run(const GrpcSocket& socket) {
+  Task<Result<GrpcAnswer>> run(const GrpcSocket& socket) {
     submit();
-    uint8_t buffer[16 << 10];
     while (!over_) {
-      std::string out;
-      const uint8_t* bytes = nullptr;
-      for (ssize_t size; (size = nghttp2_session_mem_send(session_, &bytes)) > 0;)
-        out.append(reinterpret_cast<const char*>(bytes), size_t(size));
-      SHOAL_TRY(socket.send_all(out));
+      SHOAL_CO_TRY(co_await socket.send_all(output()));
       if (over_) break;
-      SHOAL_ASSIGN(const size_t got, socket.receive(buffer, sizeof buffer));
-      if (nghttp2_session_mem_recv(session_, buffer, got) < 0) return connection_broke();
+      SHOAL_CO_ASSIGN(const std::string input, co_await socket.receive());
+      const auto* bytes = reinterpret_cast<const uint8_t*>(input.data());
+      if (nghttp2_session_mem_recv(session_, bytes, input.size()) < 0) co_return connection_broke();
       if (call_.on_message) deliver_messages();
       if (received_.size() > call_.answer_bytes_max + grpc_head_bytes)
-        return Status(Code::too_large, "the answer is too large");
+        co_return Status(Code::too_large, "the answer is too large");
     }
+    co_return answer();
+  }
+
+ private:
+  std::string output() {
+    std::string out;
+    const uint8_t* bytes = nullptr;
+    for (ssize_t size; (size = nghttp2_session_mem_send(session_, &bytes)) > 0;)
+      out.append(reinterpret_cast<const char*>(bytes), size_t(size));
+    return out;
+  }
+
+  Result<GrpcAnswer> answer() const {
     if (code_ && (code_ != GrpcCode::ok || call_.on_message)) return GrpcAnswer{*code_, error_, {}};
     if (!code_ || !received_.starts_with(grpc_head(received_.size() - grpc_head_bytes)))
       return Status(Code::unavailable, "the server does not speak gRPC");
     return GrpcAnswer{GrpcCode::ok, {}, received_.substr(grpc_head_bytes)};
   }
 
- private:
   void deliver_messages() {
     while (received_.size() >= grpc_head_bytes) {
       size_t size = 0;
@@ -217,11 +230,12 @@ std::string grpc_head(size_t size) {
   return {'\0', char(size >> 24), char(size >> 16), char(size >> 8), char(size)};
 }
 
-Result<GrpcAnswer> call_grpc(const GrpcCall& call) {
-  GrpcSocket socket(call);
-  SHOAL_TRY(socket.connect());
+Task<Result<GrpcAnswer>> call_grpc(std::shared_ptr<IoLoop> loop, GrpcCall call) {
+  GrpcSocket socket(std::move(loop), call.timeout);
+  SHOAL_CO_TRY(co_await socket.connect(call.host, call.port));
   if (call.on_connected) call.on_connected(socket.fd());
-  return GrpcExchange(call).run(socket);
+  GrpcExchange exchange(call);
+  co_return co_await exchange.run(socket);
 }
 
 }  // namespace shoal::http

@@ -1,12 +1,18 @@
 #pragma once
-// A client for gRPC calls without TLS. Each call blocks and has a connection of its own, so closing
-// the connection cancels the call. Thread safe. See docs/decisions/0030-cri-client.md.
+// A client for gRPC calls without TLS. Each call has a connection of its own, so destroying its
+// task cancels the call. See docs/decisions/0030-cri-client.md.
 
 #include <functional>
+#include <memory>
 #include <string>
 
+#include "actors/runtime/tasks/task.hpp"
 #include "schema/base/result.hpp"
 #include "schema/base/time.hpp"
+
+namespace shoal {
+class IoLoop;
+}
 
 namespace shoal::http {
 
@@ -29,12 +35,10 @@ struct GrpcCall {
   std::string request;  // an encoded protobuf message
   Duration timeout{};
   size_t answer_bytes_max = 16 << 20;
-  std::function<bool()> cancelled;               // checked every grpc_cancel_gap; may be null
   std::function<void(int socket)> on_connected;  // called before anything is sent; may be null
   // For a method that answers with a stream: gets each message, of at most answer_bytes_max.
   std::function<void(std::string)> on_message = {};
 };
-inline constexpr Duration grpc_cancel_gap = std::chrono::milliseconds(200);
 
 struct GrpcAnswer {
   GrpcCode code = GrpcCode::ok;
@@ -47,7 +51,7 @@ inline constexpr size_t grpc_head_bytes = 5;  // a flag for compression, and the
 std::string grpc_head(size_t size);
 
 // Returns an error only if there is no answer: not_found (cannot connect), unavailable (the
-// connection broke, the call was cancelled, or the peer does not speak gRPC), timeout, too_large.
-Result<GrpcAnswer> call_grpc(const GrpcCall& call);
+// connection broke or the peer does not speak gRPC), timeout, too_large.
+Task<Result<GrpcAnswer>> call_grpc(std::shared_ptr<IoLoop> loop, GrpcCall call);
 
 }  // namespace shoal::http

@@ -1,7 +1,6 @@
 #include "actors/net/grpc/grpc_server.hpp"
 
 #include <nghttp2/nghttp2.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -10,12 +9,12 @@
 #include <cstring>
 #include <list>
 #include <map>
-#include <vector>
 
 namespace shoal::http {
 namespace {
 
 constexpr uint32_t grpc_streams_max = 16;  // of one connection
+constexpr Duration accept_retry = 200ms;   // descriptors may have run out
 
 // The result points into both arguments, until nghttp2 has copied them.
 nghttp2_nv grpc_field(std::string_view name, std::string_view value) {
@@ -133,7 +132,14 @@ class GrpcConnection {
 
 }  // namespace
 
-Result<std::unique_ptr<GrpcServer>> GrpcServer::listen(const std::string& path, Serve serve) {
+struct GrpcServer::Client {
+  Client(int fd, const Serve& serve) : connection(fd, serve) {}
+  GrpcConnection connection;
+  Wait wait;
+};
+
+Result<std::unique_ptr<GrpcServer>> GrpcServer::listen(std::shared_ptr<IoLoop> loop,
+                                                       const std::string& path, Serve serve) {
   const auto failure = [&](int error) {
     return Status(Code::unavailable, "cannot listen at " + path + ": " + std::strerror(error));
   };
@@ -144,40 +150,44 @@ Result<std::unique_ptr<GrpcServer>> GrpcServer::listen(const std::string& path, 
   const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (fd >= 0 && bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0 &&
       ::listen(fd, int(grpc_connections_max)) == 0)
-    return std::unique_ptr<GrpcServer>(new GrpcServer(fd, std::move(serve)));
+    return std::unique_ptr<GrpcServer>(new GrpcServer(std::move(loop), fd, std::move(serve)));
   const int error = errno;
   close(fd);
   return failure(error);
 }
 
-GrpcServer::GrpcServer(int listener, Serve serve)
-    : listener_(listener), serve_(std::move(serve)), thread_([this] { run(); }) {}
+GrpcServer::GrpcServer(std::shared_ptr<IoLoop> loop, int listener, Serve serve)
+    : loop_(std::move(loop)), listener_(listener), serve_(std::move(serve)) {
+  loop_->call([this] { await_client(); });
+}
 
 GrpcServer::~GrpcServer() {
-  shutdown(listener_, SHUT_RDWR);  // the thread sees POLLHUP
-  thread_.join();
+  loop_->call([this] { accepting_ = {}, clients_.clear(); });
   close(listener_);
 }
 
-void GrpcServer::run() const {
-  pthread_setname_np(pthread_self(), "shoal-grpc");
-  std::list<GrpcConnection> connections;
-  for (;;) {
-    std::vector<pollfd> fds;
-    for (const GrpcConnection& each : connections) fds.push_back({each.fd(), POLLIN, 0});
-    fds.push_back({listener_, POLLIN, 0});
-    if (poll(fds.data(), fds.size(), -1) <= 0) continue;
-    if (fds.back().revents & POLLHUP) return;
-    auto polled = fds.begin();
-    for (auto at = connections.begin(); at != connections.end(); ++polled)
-      at = polled->revents != 0 && !at->receive() ? connections.erase(at) : std::next(at);
-    if (fds.back().revents == 0) continue;
-    if (connections.size() == grpc_connections_max) connections.pop_front();
-    if (const int fd = accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC); fd >= 0)
-      connections.emplace_back(fd, serve_);
-    else
-      std::this_thread::sleep_for(grpc_cancel_gap);  // descriptors may have run out
+void GrpcServer::await_client() {
+  accepting_ = Wait(*loop_, listener_, Readiness::readable, MonoTime::max(),
+                    [this](bool) { accept_client(); });
+}
+
+void GrpcServer::accept_client() {
+  if (clients_.size() == grpc_connections_max) clients_.pop_front();
+  const int fd = accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+  if (fd >= 0) {
+    await_bytes(clients_.emplace(clients_.end(), fd, serve_));
+    return await_client();
   }
+  accepting_ = Wait(*loop_, -1, {}, loop_->now() + accept_retry, [this](bool) { await_client(); });
+}
+
+void GrpcServer::await_bytes(std::list<Client>::iterator client) {
+  const auto receive = [this, client](bool) {
+    if (client->connection.receive()) return await_bytes(client);
+    clients_.erase(client);
+  };
+  client->wait =
+      Wait(*loop_, client->connection.fd(), Readiness::readable, MonoTime::max(), receive);
 }
 
 }  // namespace shoal::http

@@ -1,2 +1,2 @@
 # The TCP, HTTP and gRPC probes of containers.
-shoal_module(probe LINKS http_client grpc protobuf)
+shoal_module(probe LINKS http_client grpc protobuf tasks)

@@ -33,19 +33,19 @@ Status health_verdict(const GrpcAnswer& answer) {
 
 }  // namespace
 
-Status probe_grpc(const std::string& host, uint16_t port, const std::string& service,
-                  Duration timeout) {
+Task<Status> probe_grpc(std::shared_ptr<IoLoop> loop, std::string host, uint16_t port,
+                        std::string service, Duration timeout) {
   GrpcCall call{host, port, "/grpc.health.v1.Health/Check", {}, timeout, health_answer_bytes_max};
   if (!service.empty()) protobuf::Printer(call.request).bytes_field(1, service);
-  const auto answer = call_grpc(call);
-  if (answer.ok()) return health_verdict(*answer);
+  const auto answer = co_await call_grpc(loop, call);
+  if (answer.ok()) co_return health_verdict(*answer);
   const Status failure = answer.status();
   if (failure.code() == Code::not_found)
-    return unhealthy("error: failed to connect service at \"" + host + ":" + std::to_string(port) +
-                     "\": " + failure.message());
+    co_return unhealthy("error: failed to connect service at \"" + host + ":" +
+                        std::to_string(port) + "\": " + failure.message());
   if (failure.code() == Code::timeout)
-    return {Code::timeout, "timeout: health rpc did not complete in time"};
-  return unhealthy("error: health rpc probe failed: " + failure.message());
+    co_return Status(Code::timeout, "timeout: health rpc did not complete in time");
+  co_return unhealthy("error: health rpc probe failed: " + failure.message());
 }
 
 }  // namespace shoal::http

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "actors/net/probe/probe.hpp"
+#include "actors/runtime/tasks/task_group.hpp"
 
 namespace shoal::http {
 namespace {
@@ -97,9 +98,14 @@ class HealthServer {
   std::thread thread_;
 };
 
+Status check(uint16_t port, const std::string& service, Duration timeout) {
+  return run_to_end(
+      [&](auto loop) { return probe_grpc(loop, "127.0.0.1", port, service, timeout); });
+}
+
 std::string ask(const std::string& service) {
   HealthServer server;
-  return probe_grpc("127.0.0.1", server.port, service, 5s).message();
+  return check(server.port, service, 5s).message();
 }
 
 TEST(GrpcHealth, a_service_is_healthy_when_it_says_so) {
@@ -114,7 +120,7 @@ TEST(GrpcHealth, a_service_is_healthy_when_it_says_so) {
 TEST(GrpcHealth, nobody_there_and_no_answer_are_failures) {
   uint16_t free_port = 0;
   { free_port = HealthServer().port; }
-  EXPECT_EQ(probe_grpc("127.0.0.1", free_port, "", 5s).message(),
+  EXPECT_EQ(check(free_port, "", 5s).message(),
             "error: failed to connect service at \"127.0.0.1:" + std::to_string(free_port) +
                 "\": Connection refused");
   int silent = socket(AF_INET, SOCK_STREAM, 0);
@@ -125,7 +131,7 @@ TEST(GrpcHealth, nobody_there_and_no_answer_are_failures) {
   ASSERT_EQ(bind(silent, reinterpret_cast<sockaddr*>(&any), size), 0);
   ASSERT_EQ(listen(silent, 1), 0);
   getsockname(silent, reinterpret_cast<sockaddr*>(&any), &size);
-  EXPECT_EQ(probe_grpc("127.0.0.1", ntohs(any.sin_port), "", 50ms).code(), Code::timeout);
+  EXPECT_EQ(check(ntohs(any.sin_port), "", 50ms).code(), Code::timeout);
   close(silent);
 }
 

@@ -3,10 +3,10 @@
 #include "actors/net/client/client.hpp"
 #include "actors/net/client/client_connection.hpp"
 #include "actors/net/http/uri.hpp"
+#include "actors/runtime/tasks/waits.hpp"
 
 #include <charconv>
 #include <filesystem>
-#include <future>
 
 namespace shoal::http {
 
@@ -19,6 +19,14 @@ struct Head {
   std::string location;
 };
 
+struct ProbeConnection {
+  ~ProbeConnection() {
+    connection->set_events({});
+    connection->close();
+  }
+  std::shared_ptr<ClientConnection> connection;
+};
+
 // Users write paths without the first slash, and with characters that must be encoded.
 std::string target_of(std::string_view path) {
   std::string target = path.starts_with('/') ? "" : "/";
@@ -28,19 +36,17 @@ std::string target_of(std::string_view path) {
 }
 
 // Only the head matters. A container is not unhealthy because the body is long or slow.
-Result<Head> get_head(const HttpProbe& probe) {
+Task<Result<Head>> get_head(std::shared_ptr<IoLoop> loop, HttpProbe probe) {
   ClientOptions options;
   options.host = probe.host;
   options.port = probe.port;
   options.tls = probe.tls;
   options.insecure = true;
   options.connect_timeout = probe.timeout;
+  options.loop = loop;
   Client client(std::move(options));
-  auto outcome = std::make_shared<std::promise<Result<Head>>>();
-  auto answered = std::make_shared<bool>(false);
-  auto settle = [outcome, answered](Result<Head> head) {
-    if (!std::exchange(*answered, true)) outcome->set_value(std::move(head));
-  };
+  Completion<Result<Head>> head(loop);
+  const auto settle = head.callback();
   ClientRequest request;
   request.target = target_of(probe.path);
   request.headers = probe.headers;
@@ -54,7 +60,7 @@ Result<Head> get_head(const HttpProbe& probe) {
     settle(status.ok() ? Status(Code::unavailable, "the server sent no response") : status);
   };
   (void)client.stream(std::move(request), std::move(events));
-  return outcome->get_future().get();
+  co_return co_await head;
 }
 
 // Returns the target that a reference without a host means in a response to the target `base`.
@@ -94,16 +100,18 @@ bool follow_redirect(const Head& head, HttpProbe& probe) {
 
 }  // namespace
 
-Status probe_http(HttpProbe probe) {
-  const MonoTime deadline = system_clock().mono() + probe.timeout;
+Task<Status> probe_http(std::shared_ptr<IoLoop> loop, HttpProbe probe) {
+  const MonoTime deadline = loop->now() + probe.timeout;
   for (int requests = 0; requests < requests_max; ++requests) {
-    SHOAL_ASSIGN(const Head head, get_head(probe));
-    probe.timeout = deadline - system_clock().mono();
+    SHOAL_CO_ASSIGN(const Head head, co_await get_head(loop, probe));
+    probe.timeout = deadline - loop->now();
     if (follow_redirect(head, probe)) continue;
-    if (probe.any_status || (head.status >= 200 && head.status < 400)) return {};
-    return {Code::unavailable, "HTTP probe failed with statuscode: " + std::to_string(head.status)};
+    if (probe.any_status || (head.status >= 200 && head.status < 400)) co_return Status();
+    co_return Status(Code::unavailable,
+                     "HTTP probe failed with statuscode: " + std::to_string(head.status));
   }
-  return {Code::unavailable, "stopped after " + std::to_string(requests_max) + " redirects"};
+  co_return Status(Code::unavailable,
+                   "stopped after " + std::to_string(requests_max) + " redirects");
 }
 
 // OpenSSL takes the text "HTTP/" for the header of a record. Its reason depends on the version.
@@ -113,28 +121,16 @@ bool answered_without_tls(const Status& error) {
          (text.ends_with("wrong version number") || text.ends_with("record layer failure"));
 }
 
-Status probe_tcp(const std::string& host, uint16_t port, Duration timeout) {
-  auto loop = std::make_shared<IoLoop>();
-  auto outcome = std::make_shared<std::promise<Status>>();
-  auto connection = make_client_connection(loop, nullptr);
-  auto answered = std::make_shared<bool>(false);
-  auto settle = [outcome, answered](Status status) {
-    if (!std::exchange(*answered, true)) outcome->set_value(std::move(status));
-  };
-  connection->set_events({[settle] { settle(Status()); }, nullptr, settle});
-  auto future = outcome->get_future();
-  loop->run_in_thread("tcp-probe");
-  loop->post([connection, host, port] { connection->open(host, port); });
-  bool settled = future.wait_for(timeout) == std::future_status::ready;
-  std::promise<void> closed;
-  loop->post([&] {
-    connection->set_events({});
-    connection->close();
-    closed.set_value();
-  });
-  closed.get_future().wait();
-  loop->stop();
-  return settled ? future.get() : Status(Code::timeout, "no connection in time");
+Task<Status> probe_tcp(std::shared_ptr<IoLoop> loop, std::string host, uint16_t port,
+                       Duration timeout) {
+  Completion<Status> outcome(loop);
+  const auto settle = outcome.callback();
+  const ProbeConnection open{make_client_connection(loop, nullptr)};
+  open.connection->set_events({[settle] { settle(Status()); }, nullptr, settle});
+  open.connection->open(host, port);
+  const Wait deadline(*loop, -1, {}, loop->now() + timeout,
+                      [settle](bool) { settle(Status(Code::timeout, "no connection in time")); });
+  co_return co_await outcome;
 }
 
 }  // namespace shoal::http

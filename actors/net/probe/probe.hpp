@@ -4,12 +4,17 @@
 // verified, the body is cut, redirects to the same host are followed.
 
 #include <cstdint>
-#include <functional>
+#include <memory>
 #include <string>
 
 #include "actors/net/http/message.hpp"
+#include "actors/runtime/tasks/task.hpp"
 #include "schema/base/status.hpp"
 #include "schema/base/time.hpp"
+
+namespace shoal {
+class IoLoop;
+}
 
 namespace shoal::http {
 
@@ -25,14 +30,15 @@ struct HttpProbe {
   bool any_status = false;  // an answer is enough
 };
 
-// All block for at most the timeout. Ok is success; the message of a failure is fit for an Event.
-Status probe_http(HttpProbe probe);
+// All last at most the timeout. Ok is success; the message of a failure is fit for an Event.
+Task<Status> probe_http(std::shared_ptr<IoLoop> loop, HttpProbe probe);
 // Whether probe_http() has failed with this error because the server does not speak TLS.
 bool answered_without_tls(const Status& error);
-Status probe_tcp(const std::string& host, uint16_t port, Duration timeout);
+Task<Status> probe_tcp(std::shared_ptr<IoLoop> loop, std::string host, uint16_t port,
+                       Duration timeout);
 // Asks the gRPC health service whether `service` (empty: the whole server) is SERVING. The host is
 // an address; no TLS.
-Status probe_grpc(const std::string& host, uint16_t port, const std::string& service,
-                  Duration timeout);
+Task<Status> probe_grpc(std::shared_ptr<IoLoop> loop, std::string host, uint16_t port,
+                        std::string service, Duration timeout);
 
 }  // namespace shoal::http

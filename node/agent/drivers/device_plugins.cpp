@@ -15,27 +15,41 @@ constexpr const char* devices_record = "devices";
 constexpr size_t devices_record_bytes_max = 256 << 20;
 constexpr size_t plugin_error_bytes_max = 1024;  // errors end up in Events
 
-Result<std::string> call_plugin(const Jobs& jobs, const std::string& socket,
-                                const std::string& method, const std::string& request) {
-  auto response = jobs.call(socket, device_service + method, request, device_call_timeout);
-  if (response.ok()) return response;
+template <class Response>
+Task<Result<Response>> call_plugin(const Jobs& jobs, std::string socket, std::string method,
+                                   std::string request) {
+  auto response = co_await jobs.call_for<Response>(socket, device_service + method, request,
+                                                   device_call_timeout);
+  if (response.ok()) co_return std::move(response);
   const std::string why = response.status().message().substr(0, plugin_error_bytes_max);
-  return Status(Code::invalid, method + ": " + json::repair_utf8(why));
+  co_return Status(Code::invalid, method + ": " + json::repair_utf8(why));
 }
 
-Result<DeviceGrant> order_devices(const Jobs& jobs, const std::string& socket, bool has_preference,
-                                  const Uid& pod, const DeviceOrder& order) {
-  std::string preference;
+Task<Result<DeviceGrant>> order_devices(const Jobs& jobs, std::string socket, bool has_preference,
+                                        Uid pod, DeviceOrder order) {
+  using namespace device_plugin;
+  DeviceChoice preference, choice;
   if (has_preference && order.reusable.size() < order.count) {
-    SHOAL_ASSIGN(preference,
-                 call_plugin(jobs, socket, "GetPreferredAllocation", order.preference_request()));
+    const std::string request = protobuf::print(order.preference_request());
+    SHOAL_CO_ASSIGN(preference, co_await call_plugin<DeviceChoice>(
+                                    jobs, socket, "GetPreferredAllocation", request));
   }
-  const auto ids = order.choose(preference);
-  const Message request = Message().message(1, Message().texts(1, ids));
-  SHOAL_ASSIGN(const auto response, call_plugin(jobs, socket, "Allocate", request.bytes()));
-  if (Fields(response).repeated(1).empty())
-    return Status(Code::invalid, "Allocate: the answer names no container");
-  return DeviceGrant{pod, order.container, order.resource, ids, Fields(response).text(1)};
+  DeviceGrant grant{pod, order.container, order.resource, order.choose(preference)};
+  choice.containers.emplace_back().ids = grant.ids;
+  SHOAL_CO_ASSIGN(const auto response, co_await call_plugin<AllocateResponse>(
+                                           jobs, socket, "Allocate", protobuf::print(choice)));
+  if (response.containers.empty())
+    co_return Status(Code::invalid, "Allocate: the answer names no container");
+  grant.allocation = response.containers.front();
+  co_return std::move(grant);
+}
+
+// Takes the socket of each plugin, and the encoded request for it.
+Task<Status> prepare_start(const Jobs& jobs, runtime::Pairs calls) {
+  for (const auto& call : calls)
+    SHOAL_CO_TRY(co_await call_plugin<device_plugin::Empty>(jobs, call.first, "PreStartContainer",
+                                                            call.second));
+  co_return Status();
 }
 
 Status plugin_missing(const std::string& resource, Code code) {
@@ -44,8 +58,9 @@ Status plugin_missing(const std::string& resource, Code code) {
 
 }  // namespace
 
-DevicePlugins::DevicePlugins(Folders folders, std::function<void()> wake)
-    : folders_(std::move(folders)), wake_(std::move(wake)) {}
+DevicePlugins::DevicePlugins(std::shared_ptr<IoLoop> loop, Folders folders,
+                             std::function<void()> wake)
+    : loop_(std::move(loop)), folders_(std::move(folders)), wake_(std::move(wake)) {}
 
 DevicePlugins::~DevicePlugins() = default;
 
@@ -66,7 +81,7 @@ void DevicePlugins::start(MonoTime now) {
        !error && at != end; at.increment(error))
     if (at->is_socket(ignored)) std::filesystem::remove(at->path(), ignored);
   auto server = http::GrpcServer::listen(
-      folders_.device_plugins() + "/kubelet.sock",
+      loop_, folders_.device_plugins() + "/kubelet.sock",
       [this](const std::string& method, const std::string& request) -> http::GrpcAnswer {
         if (method != "/v1beta1.Registration/Register")
           return {http::GrpcCode::unimplemented, "this socket only registers device plugins"};
@@ -80,9 +95,10 @@ void DevicePlugins::start(MonoTime now) {
     log_error("device_plugins_unavailable", {{"error", server.status().message()}});
 }
 
-// Runs on the thread of the server.
+// Runs on the loop.
 Status DevicePlugins::accept(const std::string& request) {
-  SHOAL_ASSIGN(const auto plugin, read_registration(request));
+  SHOAL_ASSIGN(const auto parsed, protobuf::parse<device_plugin::RegisterRequest>(request));
+  SHOAL_ASSIGN(const auto plugin, read_registration(parsed));
   return add(plugin.resource, folders_.device_plugins() + "/" + plugin.socket_name);
 }
 
@@ -103,7 +119,7 @@ Status DevicePlugins::update(MonoTime now) {
   for (const auto& [resource, socket] : registered) {
     log_info("device_plugin_registered", {{"resource", resource}, {"socket", socket}});
     Link& link = links_[resource];
-    link.watch = std::make_unique<DeviceWatch>(socket, wake_);
+    link.watch = std::make_unique<DeviceWatch>(loop_, socket, wake_);
     link.listed = false;
   }
   for (auto& [resource, link] : links_) follow(resource, link, now);
@@ -137,7 +153,7 @@ Status DevicePlugins::prepare(Jobs& jobs, const core::Pod& pod, Prepared& prepar
   if (!order) {
     for (const DeviceGrant& grant : saved_.grants) {
       if (grant.pod != uid) continue;
-      prepared.allocations.emplace(grant.container, grant.response);
+      prepared.allocations.emplace(grant.container, grant.allocation);
       if (saved_.resources[grant.resource].pre_start) prepared.pre_start.insert(grant.container);
     }
     return {};
@@ -167,29 +183,23 @@ void DevicePlugins::allocate(Jobs& jobs, const Uid& pod, const DeviceOrder& orde
     found->second = {grant.status(), now + backoff, backoff};
   };
   Link& link = links_[order.resource];
-  link.allocating = jobs.start([&jobs, finish, pod, order, socket = link.watch->socket(),
-                                has_preference = link.has_preference]() -> Jobs::Finish {
-    return std::bind_front(finish, order_devices(jobs, socket, has_preference, pod, order));
-  });
+  link.allocating = true;
+  jobs.start(order_devices(jobs, link.watch->socket(), link.has_preference, pod, order), finish);
 }
 
 void DevicePlugins::before_start(Jobs& jobs, const StartRequest& request) const {
-  std::vector<std::pair<std::string, Message>> calls;
+  runtime::Pairs calls;
   for (const DeviceGrant& grant : saved_.grants) {
     if (grant.pod != request.pod || grant.container != request.container) continue;
     if (!saved_.resources.at(grant.resource).pre_start) continue;
     const Link& link = links_.at(grant.resource);
-    if (!link.listed) return request.done(plugin_missing(grant.resource, Code::unavailable));
-    calls.emplace_back(link.watch->socket(), Message().texts(1, grant.ids));
+    if (!link.listed)
+      return request.reply.answer(plugin_missing(grant.resource, Code::unavailable));
+    calls.emplace_back(link.watch->socket(), protobuf::print(device_plugin::DeviceIds{grant.ids}));
   }
-  const bool started = jobs.start([&jobs, calls, done = request.done]() -> Jobs::Finish {
-    Status status;
-    for (const auto& [socket, ids] : calls)
-      if (status.ok())
-        status = call_plugin(jobs, socket, "PreStartContainer", ids.bytes()).status();
-    return std::bind_front(done, status);
+  jobs.start(prepare_start(jobs, std::move(calls)), [reply = request.reply](const Status& status) {
+    reply.answer(status.ok() ? Result<Done>(Done{}) : status);
   });
-  if (!started) request.done({Code::unavailable, "too many calls wait for drivers"});
 }
 
 void DevicePlugins::release(const Uid& pod) {

@@ -20,7 +20,7 @@ inline constexpr Duration lost_devices_life = std::chrono::minutes(5);
 
 class DevicePlugins {
  public:
-  DevicePlugins(Folders folders, std::function<void()> wake);
+  DevicePlugins(std::shared_ptr<IoLoop> loop, Folders folders, std::function<void()> wake);
   ~DevicePlugins();
 
   // Reads the record, and makes running plugins register again. Call it once, before the others.
@@ -53,6 +53,7 @@ class DevicePlugins {
   void follow(const std::string& resource, Link& link, MonoTime now);
   void allocate(Jobs& jobs, const Uid& pod, const DeviceOrder& order, MonoTime now);
 
+  const std::shared_ptr<IoLoop> loop_;
   const Folders folders_;
   const std::function<void()> wake_;
   DeviceLedger ledger_, saved_;
@@ -61,7 +62,7 @@ class DevicePlugins {
   std::mutex mutex_;                   // for the following two
   std::map<std::string, std::string> registered_;  // sockets by resource, until update()
   std::set<std::string> resources_;
-  std::unique_ptr<http::GrpcServer> server_;  // the last member, because its thread uses others
+  std::unique_ptr<http::GrpcServer> server_;  // the last member, because it uses others on the loop
 };
 
 }  // namespace shoal::plugins

@@ -1,11 +1,14 @@
 #include "node/agent/drivers/device_watch.hpp"
 
 #include "actors/net/grpc/grpc.hpp"
+#include "actors/runtime/tasks/waits.hpp"
+#include "schema/codec/protobuf/typed.hpp"
 
 namespace shoal::plugins {
 namespace {
 
 constexpr Duration plugin_start_wait = std::chrono::seconds(10);
+constexpr Duration plugin_start_poll = std::chrono::milliseconds(200);
 constexpr Duration stream_life = std::chrono::hours(24 * 365 * 100);
 constexpr size_t device_list_bytes_max = 4 << 20;  // the default of gRPC
 
@@ -16,16 +19,12 @@ Status status_of(const Result<http::GrpcAnswer>& answer) {
 
 }  // namespace
 
-DeviceWatch::DeviceWatch(std::string socket, std::function<void()> wake)
-    : socket_(std::move(socket)), wake_(std::move(wake)), thread_([this] {
-        pthread_setname_np(pthread_self(), "shoal-devices");
-        const Status end = follow();
-        change([&](State& state) { state.ended = end.ok() ? "the stream ended" : end.message(); });
-      }) {}
-
-DeviceWatch::~DeviceWatch() {
-  cancelled_ = true;
-  thread_.join();
+DeviceWatch::DeviceWatch(std::shared_ptr<IoLoop> loop, std::string socket,
+                         std::function<void()> wake)
+    : loop_(std::move(loop)), socket_(std::move(socket)), wake_(std::move(wake)) {
+  task_.start(follow(), [this](const Status& end) {
+    change([&](State& state) { state.ended = end.ok() ? "the stream ended" : end.message(); });
+  });
 }
 
 DeviceWatch::State DeviceWatch::state() const {
@@ -39,31 +38,41 @@ void DeviceWatch::change(const std::function<void(State&)>& edit) {
   wake_();
 }
 
-Status DeviceWatch::follow() {
-  http::GrpcCall call{.host = socket_,
-                      .method = std::string(device_service) + "GetDevicePluginOptions",
-                      .timeout = plugin_start_wait,
-                      .answer_bytes_max = device_list_bytes_max,
-                      .cancelled = [this] { return cancelled_.load(); }};
-  auto options = http::call_grpc(call);
+Task<Status> DeviceWatch::read_options() {
+  const http::GrpcCall call{.host = socket_,
+                            .method = std::string(device_service) + "GetDevicePluginOptions",
+                            .timeout = plugin_start_wait,
+                            .answer_bytes_max = device_list_bytes_max};
+  const MonoTime deadline = loop_->now() + plugin_start_wait;
+  auto answer = co_await http::call_grpc(loop_, call);
   // A plugin may register before it listens.
-  for (Duration left = plugin_start_wait;
-       options.status().code() == Code::not_found && left > Duration::zero() && !cancelled_;
-       left -= http::grpc_cancel_gap) {
-    std::this_thread::sleep_for(http::grpc_cancel_gap);
-    options = http::call_grpc(call);
+  while (answer.status().code() == Code::not_found && loop_->now() < deadline) {
+    co_await pause_for(loop_, plugin_start_poll);
+    answer = co_await http::call_grpc(loop_, call);
   }
-  SHOAL_TRY(status_of(options));
-  change([fields = Fields(options->response)](State& state) {
-    state.pre_start = fields.number(1) != 0;
-    state.has_preference = fields.number(2) != 0;
+  SHOAL_CO_TRY(status_of(answer));
+  SHOAL_CO_ASSIGN(const auto options, protobuf::parse<device_plugin::Options>(answer->response));
+  change([&options](State& state) {
+    state.pre_start = options.preStart;
+    state.has_preference = options.hasPreference;
   });
-  call.method = std::string(device_service) + "ListAndWatch";
-  call.timeout = stream_life;
-  call.on_message = [this](const std::string& list) {
-    change([&](State& state) { state.devices = read_device_list(list); });
+  co_return Status();
+}
+
+Task<Status> DeviceWatch::follow() {
+  SHOAL_CO_TRY(co_await read_options());
+  http::GrpcCall call{.host = socket_,
+                      .method = std::string(device_service) + "ListAndWatch",
+                      .timeout = stream_life,
+                      .answer_bytes_max = device_list_bytes_max};
+  call.on_message = [this](const std::string& message) {
+    // After a malformed list, no device is known to be healthy.
+    const auto list = protobuf::parse<device_plugin::DeviceList>(message);
+    const DeviceHealth devices = list.ok() ? read_device_list(list->devices) : DeviceHealth();
+    change([&](State& state) { state.devices = devices; });
   };
-  return status_of(http::call_grpc(call));
+  const auto end = co_await http::call_grpc(loop_, call);
+  co_return status_of(end);
 }
 
 }  // namespace shoal::plugins

@@ -1,11 +1,10 @@
 #pragma once
-// DeviceWatch follows the devices of one device plugin on a thread of its own, until the plugin
+// DeviceWatch follows the devices of one device plugin on an I/O loop, until the plugin
 // ends the stream or the object is destroyed. Thread safe.
 
-#include <atomic>
 #include <mutex>
-#include <thread>
 
+#include "actors/runtime/tasks/task_group.hpp"
 #include "node/agent/drivers/rules/devices.hpp"
 
 namespace shoal::plugins {
@@ -18,23 +17,23 @@ class DeviceWatch {
     std::optional<std::string> ended;                // the reason
   };
 
-  // `wake` is called on the thread after each change of the state.
-  DeviceWatch(std::string socket, std::function<void()> wake);
-  ~DeviceWatch();
+  // `wake` is called on the loop after each change of the state.
+  DeviceWatch(std::shared_ptr<IoLoop> loop, std::string socket, std::function<void()> wake);
 
   const std::string& socket() const { return socket_; }
   State state() const;
 
  private:
-  Status follow();
+  Task<Status> read_options();
+  Task<Status> follow();
   void change(const std::function<void(State&)>& edit);
 
+  const std::shared_ptr<IoLoop> loop_;
   const std::string socket_;
   const std::function<void()> wake_;
   mutable std::mutex mutex_;
   State state_;
-  std::atomic<bool> cancelled_ = false;
-  std::thread thread_;
+  TaskGroup task_{loop_};
 };
 
 }  // namespace shoal::plugins

@@ -58,11 +58,13 @@ class DriverSync final : public node::Sync {
       : setup_(std::move(setup)),
         folders_{setup_.kubelet_dir},
         registry_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
-        devices_(folders_, wake),
+        devices_(loop_, folders_, wake),
         remove_slices_at_(setup_.clock->mono() + driver_return_wait),
-        jobs_(wake) {
+        jobs_(loop_, *setup_.pool, wake) {
+    loop_->run_in_thread("shoal-drivers");
     setup_.requests->on_request(wake);
   }
+  ~DriverSync() override { loop_->stop(); }
 
   Status run(const objects::View& view, bool verify) override;
   bool in_progress() const override { return waiting_; }
@@ -79,12 +81,12 @@ class DriverSync final : public node::Sync {
   Status start_set_up(Round& round, const core::Pod& pod, const Need& need, int64_t expand_bytes);
   Status release(Round& round, const Uid& pod);
   Status tear_down(Round& round, const Ledger::Entry& entry);
-  void start(const Use& use, bool leaving, std::function<JobResult()> job);
   void plan_node_writes(Round& round, const core::Node& node);
   Status write_one(const Round& round);
 
   const DriverSetup setup_;
   const Folders folders_;
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
   Registry registry_;
   DevicePlugins devices_;
   Ledger ledger_;
@@ -258,11 +260,12 @@ Status DriverSync::start_set_up(Round& round, const core::Pod& pod, const Need& 
   SHOAL_ASSIGN(auto plan, plan_set_up(input));
   if (const auto* own = ledger_.find(need.use); own && own->ready) plan.group.reset();
   const Operation operation{jobs_, folders_, need.use, input.plugin};
-  start(need.use, false, [operation, plan, expand_bytes] {
-    JobResult result = operation.set_up(plan);
-    result.expanded_bytes = expand_bytes;
-    return result;
-  });
+  ledger_.start(need.use, false);
+  jobs_.start(carry_out_set_up(operation, plan),
+              [this, use = need.use, expand_bytes](JobResult result) {
+                result.expanded_bytes = expand_bytes;
+                ledger_.finish(use, result, setup_.clock->mono());
+              });
   return {};
 }
 
@@ -288,16 +291,11 @@ Status DriverSync::tear_down(Round& round, const Ledger::Entry& entry) {
   const bool last = ledger_.sharing(use).size() == 1;
   const auto calls = registered ? plan_tear_down(use, operation.plugin, entry.last.progress, last)
                                 : std::vector<Call>();
-  start(use, true,
-        [operation, calls, last] { return JobResult{operation.tear_down(calls, last)}; });
-  return unfinished(&entry);
-}
-
-void DriverSync::start(const Use& use, bool leaving, std::function<JobResult()> job) {
-  const bool started = jobs_.start([this, use, job = std::move(job)] {
-    return [this, use, result = job()] { ledger_.finish(use, result, setup_.clock->mono()); };
+  ledger_.start(use, true);
+  jobs_.start(carry_out_tear_down(operation, calls, last), [this, use](const Status& status) {
+    ledger_.finish(use, {status}, setup_.clock->mono());
   });
-  if (started) ledger_.start(use, leaving);
+  return unfinished(&entry);
 }
 
 void DriverSync::plan_node_writes(Round& round, const core::Node& node) {

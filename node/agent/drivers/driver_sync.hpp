@@ -8,6 +8,9 @@
 #include "storage/objects/plan.hpp"
 #include "storage/store/outcome.hpp"
 
+namespace shoal {
+class BlockingPool;
+}
 namespace shoal::api {
 struct Tokens;
 }
@@ -27,7 +30,8 @@ struct DriverSetup {
   std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
   std::shared_ptr<const api::Tokens> tokens;
   const Clock* clock = nullptr;
-  runtime::Runtime* runtime = nullptr;  // it and the clock must outlive the Sync
+  runtime::Runtime* runtime = nullptr;  // it, the clock and the pool must outlive the Sync
+  BlockingPool* pool = nullptr;
 };
 
 node::SyncSpec driver_sync(DriverSetup setup);

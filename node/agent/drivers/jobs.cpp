@@ -16,16 +16,14 @@ Code outcome_of(http::GrpcCode code) {
 
 }  // namespace
 
-Jobs::Jobs(std::function<void()> wake)
-    : hand_in_([finished = finished_, wake = std::move(wake)](Finish finish) {
+Jobs::Jobs(std::shared_ptr<IoLoop> loop, BlockingPool& pool, std::function<void()> wake)
+    : loop_(std::move(loop)),
+      pool_(pool),
+      hand_in_([finished = finished_, wake = std::move(wake)](Finish finish) {
         std::lock_guard lock(finished->mutex);
         finished->all.push_back(std::move(finish));
         wake();
       }) {}
-
-bool Jobs::start(std::function<Finish()> job) {
-  return workers_.post("", [this, job = std::move(job)] { hand_in_(job()); });
-}
 
 void Jobs::collect() {
   std::unique_lock lock(finished_->mutex);
@@ -34,20 +32,20 @@ void Jobs::collect() {
   for (const Finish& finish : all) finish();
 }
 
-Result<std::string> Jobs::call(const std::string& socket, const std::string& method,
-                               const std::string& request, Duration timeout) const {
-  if (closed_) return Status(Code::unavailable, "the call was cancelled");
-  auto answer = http::call_grpc({.host = socket,
-                                 .method = method,
-                                 .request = request,
-                                 .timeout = timeout,
-                                 .answer_bytes_max = response_bytes_max,
-                                 .cancelled = [this] { return closed_.load(); }});
-  if (answer.status().code() == Code::not_found)
-    return Status(Code::invalid, "cannot connect to " + socket + ": " + answer.status().message());
-  if (!answer.ok()) return Status(Code::unavailable, answer.status().message());
-  if (answer->code != http::GrpcCode::ok) return Status(outcome_of(answer->code), answer->error);
-  return std::move(answer->response);
+Task<Result<std::string>> Jobs::call(std::string socket, std::string method, std::string request,
+                                     Duration timeout) const {
+  const http::GrpcCall call{.host = socket,
+                            .method = method,
+                            .request = request,
+                            .timeout = timeout,
+                            .answer_bytes_max = response_bytes_max};
+  auto answer = co_await http::call_grpc(loop_, call);
+  const Status failure = answer.status();
+  if (failure.code() == Code::not_found)
+    co_return Status(Code::invalid, "cannot connect to " + socket + ": " + failure.message());
+  if (!answer.ok()) co_return Status(Code::unavailable, failure.message());
+  if (answer->code != http::GrpcCode::ok) co_return Status(outcome_of(answer->code), answer->error);
+  co_return std::move(answer->response);
 }
 
 }  // namespace shoal::plugins

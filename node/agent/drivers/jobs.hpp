@@ -1,47 +1,61 @@
 #pragma once
-// Jobs runs the calls of drivers on other threads, and passes their results back to the thread that
-// owns it.
+// Jobs runs the calls of drivers as tasks on an I/O loop, and passes their results back to
+// the thread that owns it. The callers limit the number of their jobs.
 
-#include <atomic>
 #include <memory>
+#include <mutex>
 #include <vector>
 
-#include "node/runtime/cri/workers.hpp"
-#include "schema/base/result.hpp"
-#include "schema/base/time.hpp"
+#include "actors/runtime/tasks/task_group.hpp"
+#include "actors/runtime/tasks/waits.hpp"
+#include "schema/codec/protobuf/typed.hpp"
 
 namespace shoal::plugins {
-
-inline constexpr size_t job_threads_max = 64;
 
 class Jobs {
  public:
   using Finish = std::function<void()>;
 
   // After a call of `wake`, the owner must call collect().
-  explicit Jobs(std::function<void()> wake);
-  ~Jobs() { closed_ = true; }  // cancels all calls, and waits for the jobs
+  Jobs(std::shared_ptr<IoLoop> loop, BlockingPool& pool, std::function<void()> wake);
 
-  // Returns false if the job cannot be started now.
-  bool start(std::function<Finish()> job);
+  // collect() calls `finish` with the result. Destroying this object cancels the job.
+  template <class T, class Then>
+  void start(Task<T> job, Then finish) {
+    tasks_.start(std::move(job), [this, finish](T result) {
+      hand_in_([finish, result = std::move(result)] { finish(result); });
+    });
+  }
   // Returns a function that hands in a result from any thread. It may outlive this object.
   const std::function<void(Finish)>& hand_in() const { return hand_in_; }
-  void collect();  // runs what the jobs have returned
+  void collect();
 
-  // For jobs; blocks. Returns `unavailable` if the call may have had an effect, and `not_found` or
-  // `invalid` if it has failed for certain.
-  Result<std::string> call(const std::string& socket, const std::string& method,
-                           const std::string& request, Duration timeout) const;
+  // Returns `unavailable` if the call may have had an effect, and `not_found` or `invalid` if it
+  // has failed for certain.
+  Task<Result<std::string>> call(std::string socket, std::string method, std::string request,
+                                 Duration timeout) const;
+  template <class Response>
+  Task<Result<Response>> call_for(std::string socket, std::string method, std::string request,
+                                  Duration timeout) const {
+    SHOAL_CO_ASSIGN(const std::string bytes, co_await call(socket, method, request, timeout));
+    co_return protobuf::parse<Response>(bytes);
+  }
+  // Runs `work` in the blocking pool, after all earlier work with the same key.
+  template <class Work>
+  auto on_disk(const std::string& key, Work work) const {
+    return in_pool(loop_, pool_, {"driver-files", key}, std::move(work));
+  }
 
  private:
   struct Finished {
     std::mutex mutex;
     std::vector<Finish> all;
   };
+  const std::shared_ptr<IoLoop> loop_;
+  BlockingPool& pool_;
   std::shared_ptr<Finished> finished_ = std::make_shared<Finished>();
   std::function<void(Finish)> hand_in_;
-  std::atomic<bool> closed_ = false;
-  runtime::cri::Workers workers_{job_threads_max};
+  TaskGroup tasks_{loop_};
 };
 
 }  // namespace shoal::plugins

@@ -1,7 +1,7 @@
 #pragma once
 // Carries out the calls for one Use, and keeps its record and its folders. The record is on the
 // disk before the first call, and stays until everything is undone. Files in a volume are never
-// deleted. All functions block.
+// deleted.
 
 #include "node/agent/drivers/jobs.hpp"
 #include "node/agent/drivers/rules/ledger.hpp"
@@ -16,7 +16,7 @@ struct Folders {
   std::string records() const { return kubelet + "/shoal"; }
 };
 
-// Creates the folders that drivers expect, and reads the records. Damaged ones are logged.
+// Creates the folders that drivers expect, and reads the records. Damaged ones are logged. Blocks.
 Result<std::vector<Use>> open_folders(const Folders& folders);
 
 struct Operation {
@@ -24,9 +24,9 @@ struct Operation {
   Folders folders;
   Use use;
   Plugin plugin;
-
-  JobResult set_up(const SetUp& plan) const;
-  Status tear_down(const std::vector<Call>& calls, bool last) const;
 };
+
+Task<JobResult> carry_out_set_up(Operation operation, SetUp plan);
+Task<Status> carry_out_tear_down(Operation operation, std::vector<Call> calls, bool last);
 
 }  // namespace shoal::plugins

@@ -8,7 +8,7 @@ PodAnswer PodRequests::ask(const Uid& pod, PodRequest request) {
   if (known == requests_.end()) {
     if (request.release && restored_ && !restored_->contains(pod)) return {.released = true};
   } else if (known->second.release == request.release) {
-    known->second.notify = std::move(request.notify);
+    known->second.actor = std::move(request.actor);
     return known->second.answer;
   }
   requests_[pod] = std::move(request);
@@ -52,7 +52,8 @@ std::map<Uid, PodRequest> PodRequests::all() const {
 void PodRequests::answer(const Uid& pod, const PodAnswer& answer) {
   std::lock_guard lock(mutex_);
   PodRequest& request = requests_.at(pod);
-  if (std::exchange(request.answer, answer) != answer) request.notify();
+  if (std::exchange(request.answer, answer) != answer)
+    (void)request.actor.send(agent::ReconcilePod{});
 }
 
 void PodRequests::forget(const Uid& pod) {

@@ -1,12 +1,15 @@
 #pragma once
 // PodRequests connects the actors of pods with the Sync that calls the drivers. It survives
-// restarts of both. Thread safe; callbacks run on any thread, and must only send a message.
+// restarts of both. Thread safe.
 
 #include <functional>
 #include <mutex>
 #include <set>
 
 #include "node/agent/drivers/rules/prepared.hpp"
+#include "node/agent/parts/pod.capnp.hpp"
+#include "schema/actor/ref.hpp"
+#include "schema/actor/reply.hpp"
 
 namespace shoal::plugins {
 
@@ -27,7 +30,7 @@ struct PodRequest {
   Revision revision;     // of a view that contains the pod
   bool release = false;  // the pod's containers have ended for good
   MonoTime since;
-  std::function<void()> notify;  // called when the answer has changed
+  Ref<agent::PodMail> actor;  // is notified when the answer has changed
   PodAnswer answer = {};
 };
 
@@ -37,7 +40,7 @@ inline constexpr Duration device_call_timeout = std::chrono::seconds(30);
 struct StartRequest {
   Uid pod;
   std::string container;
-  std::function<void(Status)> done;  // is not called if the Sync restarts
+  Reply<Done> reply;
 };
 
 class PodRequests {

@@ -13,34 +13,34 @@ namespace {
 
 constexpr Duration registration_timeout = std::chrono::seconds(10);
 constexpr Duration node_info_timeout = std::chrono::minutes(1);  // drivers may ask their cloud
+constexpr const char* get_info = "/pluginregistration.Registration/GetInfo";
+constexpr const char* notify = "/pluginregistration.Registration/NotifyRegistrationStatus";
 
-Result<Plugin> examine(const Jobs& jobs, const std::string& info, const std::string& socket,
-                       const Registry::Accept& accept) {
-  SHOAL_ASSIGN(Plugin plugin, read_plugin(info, socket));
-  if (plugin.driver.type == DriverType::device) SHOAL_TRY(accept(plugin));
-  if (plugin.driver.type != DriverType::csi) return plugin;
-  auto ask = [&](const char* method) {
-    return jobs.call(plugin.endpoint, plugin.service + method, "", node_info_timeout);
-  };
-  SHOAL_ASSIGN(const auto node, ask("NodeGetInfo"));
-  SHOAL_ASSIGN(const auto capabilities, ask("NodeGetCapabilities"));
-  read_csi_node(node, capabilities, plugin);
-  SHOAL_TRY(accept(plugin));
-  return plugin;
+Task<Result<Plugin>> examine(const Jobs& jobs, Result<Plugin> described, Registry::Accept accept) {
+  SHOAL_CO_ASSIGN(Plugin plugin, described);
+  if (plugin.driver.type == DriverType::csi) {
+    SHOAL_CO_ASSIGN(const auto node,
+                    co_await jobs.call_for<csi::NodeDescription>(
+                        plugin.endpoint, plugin.service + "NodeGetInfo", "", node_info_timeout));
+    SHOAL_CO_ASSIGN(
+        const auto capabilities,
+        co_await jobs.call_for<csi::NodeCapabilities>(
+            plugin.endpoint, plugin.service + "NodeGetCapabilities", "", node_info_timeout));
+    read_csi_node(node, capabilities, plugin);
+  }
+  if (plugin.driver.type != DriverType::dra) SHOAL_CO_TRY(accept(plugin));
+  co_return std::move(plugin);
 }
 
-Result<Plugin> register_at(const Jobs& jobs, const std::string& socket,
-                           const Registry::Accept& accept) {
-  auto call = [&](const std::string& method, const Message& request) {
-    return jobs.call(socket, "/pluginregistration.Registration/" + method, request.bytes(),
-                     registration_timeout);
-  };
-  SHOAL_ASSIGN(const auto info, call("GetInfo", {}));
-  auto plugin = examine(jobs, info, socket, accept);
-  const auto notified = call("NotifyRegistrationStatus",
-                             Message().number(1, plugin.ok()).text(2, plugin.status().message()));
-  if (plugin.ok()) SHOAL_TRY(notified);
-  return plugin;
+Task<Result<Plugin>> register_at(const Jobs& jobs, std::string socket, Registry::Accept accept) {
+  SHOAL_CO_ASSIGN(const auto info, co_await jobs.call_for<registration::PluginDescription>(
+                                       socket, get_info, "", registration_timeout));
+  const auto plugin = co_await examine(jobs, read_plugin(info, socket), accept);
+  const registration::Outcome outcome{plugin.ok(), plugin.status().message()};
+  const auto notified =
+      co_await jobs.call(socket, notify, protobuf::print(outcome), registration_timeout);
+  if (plugin.ok()) SHOAL_CO_TRY(notified);
+  co_return plugin;
 }
 
 }  // namespace
@@ -73,11 +73,10 @@ void Registry::scan(Jobs& jobs, const Accept& accept, MonoTime now) {
     if (inflight_ == registrations_inflight_max) continue;
     socket.backoff = std::clamp(2 * socket.backoff, retry_min, retry_max);
     socket.retry_at = now + socket.backoff;
-    socket.busy = jobs.start([this, &jobs, identity, accept] {
-      const auto result = register_at(jobs, identity.path, accept);
-      return [this, identity, result] { finish(identity, result); };
-    });
-    inflight_ += socket.busy;
+    socket.busy = true;
+    ++inflight_;
+    jobs.start(register_at(jobs, identity.path, accept),
+               [this, identity](const Result<Plugin>& result) { finish(identity, result); });
   }
 }
 

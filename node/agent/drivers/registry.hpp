@@ -12,7 +12,7 @@ inline constexpr size_t registrations_inflight_max = 16;
 
 class Registry {
  public:
-  // Decides whether the node accepts a driver. Runs in a job.
+  // Decides whether the node accepts a driver. Runs on the loop of the jobs.
   using Accept = std::function<Status(const Plugin&)>;
 
   // `changed` is called when a driver has registered or is gone.

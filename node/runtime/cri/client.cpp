@@ -49,62 +49,65 @@ pid_t keep_open(int socket, Duration duration) {
   return error == 0 ? pid : 0;
 }
 
+// Hands the process over for reaping when its call ends, also if the call is cancelled.
+struct Keeper {
+  ~Keeper() {
+    if (pid != 0) old.push_back(pid);
+  }
+  std::vector<pid_t>& old;
+  pid_t pid = 0;
+};
+
+bool is_reaped(pid_t pid) {
+  return waitpid(pid, nullptr, WNOHANG) != 0;
+}
+
+http::GrpcCall grpc_call(const std::string& socket, std::string_view method, pid_t* keeper) {
+  const std::string service = method.find("Image") == method.npos ? "Runtime" : "Image";
+  http::GrpcCall call{.host = socket,
+                      .method = "/runtime.v1." + service + "Service/" + std::string(method)};
+  if (keeper) call.on_connected = [keeper](int fd) { *keeper = keep_open(fd, change_timeout); };
+  return call;
+}
+
 }  // namespace
 
-Result<std::string> Client::call(std::string_view method, const Message& request, Duration timeout,
-                                 const std::function<bool()>& cancelled) const {
-  return send(method, request, timeout, cancelled, {});
-}
-
 // The runtime cancels a call when the last descriptor of its connection is closed.
-Result<std::string> Client::start(std::string_view method, const Message& request) const {
-  pid_t keeper = 0;
-  auto response = send(method, request, change_timeout, {},
-                       [&](int socket) { keeper = keep_open(socket, change_timeout); });
-  if (keeper != 0 && !closed_) {
-    kill(keeper, SIGKILL);
-    TEMP_FAILURE_RETRY(waitpid(keeper, nullptr, 0));
-  }
-  return response;
+Client::Bytes Client::send_and_keep_open(std::string_view method, std::string request) {
+  Keeper keeper{old_keepers_};
+  auto response = co_await send(method, std::move(request), change_timeout, &keeper.pid);
+  if (keeper.pid != 0) kill(keeper.pid, SIGKILL);
+  co_return std::move(response);
 }
 
-Result<std::string> Client::send(std::string_view method, const Message& request, Duration timeout,
-                                 const std::function<bool()>& cancelled,
-                                 std::function<void(int socket)> on_connected) const {
-  const std::string service = method.find("Image") == method.npos ? "Runtime" : "Image";
-  const http::GrpcCall call{.host = socket_,
-                            .method = "/runtime.v1." + service + "Service/" + std::string(method),
-                            .request = request.bytes(),
-                            .timeout = timeout,
-                            .cancelled = [&] { return closed_ || (cancelled && cancelled()); },
-                            .on_connected = std::move(on_connected)};
-  if (call.cancelled()) return Status(Code::unavailable, "context canceled");
-  const MonoTime began = system_clock().mono();
-  auto answer = http::call_grpc(call);
+Client::Bytes Client::send(std::string_view method, std::string request, Duration timeout,
+                           pid_t* keeper) {
+  http::GrpcCall call = grpc_call(socket_, method, keeper);
+  call.request = std::move(request), call.timeout = timeout;
+  const MonoTime began = loop_->now();
+  auto answer = co_await http::call_grpc(loop_, std::move(call));
+  std::erase_if(old_keepers_, is_reaped);
   if (on_call_)
-    on_call_(method, system_clock().mono() - began,
-             answer.ok() && answer->code == http::GrpcCode::ok);
+    on_call_(method, loop_->now() - began, answer.ok() && answer->code == http::GrpcCode::ok);
   if (answer.status().code() == Code::not_found)
-    return Status(Code::unavailable, "cannot connect to the container runtime at " + socket_ +
-                                         ": " + answer.status().message());
-  SHOAL_TRY(answer);
+    co_return Status(Code::unavailable, "cannot connect to the container runtime at " + socket_ +
+                                            ": " + answer.status().message());
+  if (!answer.ok()) co_return answer.status();
   if (answer->code != http::GrpcCode::ok)
-    return Status(code_of(*answer), json::repair_utf8(answer->error.substr(0, error_bytes_max)));
-  if (!Fields(answer->response).well_formed())
-    return Status(Code::internal, "the container runtime sent a malformed response");
-  return std::move(answer->response);
+    co_return Status(code_of(*answer), json::repair_utf8(answer->error.substr(0, error_bytes_max)));
+  co_return std::move(answer->response);
 }
 
-Status Client::remove(std::string_view method, const Message& request) const {
-  const Status status = call(method, request, change_timeout).status();
-  return status.code() == Code::not_found ? Status() : status;
+Task<Status> Client::ignore_absence(Bytes call) {
+  const auto response = co_await call;
+  co_return response.status().code() == Code::not_found ? Status() : response.status();
 }
 
-Status Client::refresh_version() {
-  SHOAL_ASSIGN(const std::string response, call("Version", {}));
+Task<Status> Client::refresh_version() {
+  SHOAL_CO_ASSIGN(const v1::Version version, co_await call(method::version));
   std::lock_guard lock(mutex_);
-  version_ = read_version(response);
-  return {};
+  version_ = std::pair(version.runtimeName, version.runtimeVersion);
+  co_return Status();
 }
 
 std::pair<std::string, std::string> Client::version() const {

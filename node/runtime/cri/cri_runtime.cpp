@@ -2,25 +2,50 @@
 
 #include "node/runtime/cri/images.hpp"
 #include "node/runtime/cri/monitor.hpp"
-#include "node/runtime/cri/workers.hpp"
 #include "node/runtime/logs/read_log.hpp"
 
 namespace shoal::runtime {
 namespace {
 
-// Each kind of work has threads of its own, so that a hanging registry or containers that ignore
-// SIGTERM delay nothing else.
+// Each kind of work has a limit of its own, so that a hanging registry or containers that ignore
+// SIGTERM delay nothing else. A call that waits costs a socket, but no thread.
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
 constexpr size_t stops_max = 512, execs_max = 256;
+
+// Answers a call exactly once: with `unavailable` if its task is cancelled.
+template <class T>
+class PendingAnswer {
+ public:
+  explicit PendingAnswer(std::function<void(T)> answer) : answer_(std::move(answer)) {}
+  PendingAnswer(PendingAnswer&& other) : answer_(std::exchange(other.answer_, nullptr)) {}
+  ~PendingAnswer() {
+    if (answer_) answer_(Status(Code::unavailable, "the call of the runtime was cancelled"));
+  }
+  void operator()(T result) { std::exchange(answer_, nullptr)(std::move(result)); }
+
+ private:
+  std::function<void(T)> answer_;
+};
+
+// Whether a request is answered by what the node has, without a pull.
+bool settles(const ImageRequest& request, const Result<Image>& found) {
+  return found.status().code() != Code::not_found || request.policy == PullPolicy::never;
+}
 
 class CriRuntime final : public Runtime {
  public:
   CriRuntime(CriOptions options, EventSink events)
-      : options_(std::move(options)),
-        monitor_(
-            client_, pods_, [this, events](const ContainerExited& exit) { reply(events, exit); },
-            [this] { collect_images(); }) {}
-  ~CriRuntime() override { client_.close(); }
+      : options_(std::move(options)), monitor_(client_, pods_, *options_.pool, std::move(events)) {
+    start();
+    loop_->run_in_thread("shoal-cri");
+  }
+  ~CriRuntime() override {
+    loop_->call([this] { stop(); });
+    loop_->stop();
+  }
+
+  std::shared_ptr<IoLoop> loop() const override { return loop_; }
+  void reset() override { stop(), start(); }
 
   Capabilities capabilities() const override {
     const auto [name, version] = client_.version();
@@ -36,138 +61,157 @@ class CriRuntime final : public Runtime {
 
   // When many pods arrive, those that have a sandbox start their containers first.
   void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {
-    const auto job = [=, this] { reply(answer, pods_.run_sandbox(spec)); };
-    post(changes_, spec.uid, answer, job, cri::Workers::Priority::low);
+    run(changes_.run(spec.uid, pods_.run_sandbox(spec), Turns::Priority::low), answer);
   }
 
   void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
-    run(changes_, uid, done, [=, this] { return pods_.limit_sandbox(uid, limits); });
+    run(changes_.run(uid, pods_.limit_sandbox(uid, limits)), done);
   }
 
   void remove_sandbox(const Uid& uid, Done done) override {
-    run(changes_, uid, done, [=, this] { return pods_.remove_sandbox(uid); });
+    run(changes_.run(uid, remove_pod(uid)), done);
   }
 
   void ensure_image(ImageRequest request, std::function<void()> pulling,
                     Answer<Image> answer) override {
-    post(queries_, {}, answer, [=, this] {
-      if (auto image = without_pull(request)) return reply(answer, *image);
-      reply(pulling);
-      run(pulls_, request.image, answer, [=, this] {
-        if (auto image = without_pull(request)) return *image;  // another pod has pulled it
-        return images_.pull(request, [&] { return !pods_.has_sandbox(request.pod_uid); });
-      });
-    });
+    calls_.start(start_image_task(request, pulling, PendingAnswer(answer)));
   }
 
   void list_images(Answer<ImageList> answer) override {
-    run(queries_, "images", answer, [this] { return images_.list(); });
+    run(queries_.run("images", images_.list()), answer);
   }
 
   void remove_unused_images(Done done) override {
     const cri::ImagePolicy all{.threshold_percent = 0, .age_min = options_.images.age_min};
-    run(changes_, "images", done, [=, this] { return images_.collect_garbage(all); });
+    run(changes_.run("images", images_.collect_garbage(all)), done);
   }
 
   void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
-    post(changes_, uid, answer, [=, this] {
-      std::string id;
-      const Status status = pods_.start_container(uid, spec, id);
-      reply(answer, status.ok() ? Result<std::string>(pods_.public_id(id)) : status);
-      if (!id.empty()) monitor_.watch({uid, spec.name, spec.attempt}, id);
-    });
+    calls_.start(start_and_watch(uid, std::move(spec), PendingAnswer(answer)));
   }
 
   void resize_container(const ContainerKey& key, Resources resources, Done done) override {
-    run(changes_, key.pod_uid, done, [=, this] { return pods_.resize_container(key, resources); });
+    run(changes_.run(key.pod_uid, pods_.resize_container(key, resources)), done);
   }
 
   void stop_container(const ContainerKey& key, Duration grace, Done done) override {
-    run(stops_, {}, done, [=, this] { return pods_.stop_container(key, grace); });
+    run(stops_.run({}, pods_.stop_container(key, grace)), done);
   }
 
   void remove_container(const ContainerKey& key, Done done) override {
-    run(changes_, key.pod_uid, done, [=, this] { return pods_.remove_container(key); });
+    run(changes_.run(key.pod_uid, pods_.remove_container(key)), done);
   }
 
-  // Containers are watched after the answer, so that an exit always follows a list that lacks it.
   void list(Answer<std::vector<SandboxStatus>> answer) override {
-    post(queries_, "list", answer, [=, this] {
-      const auto all = pods_.list();
-      reply(answer, all);
-      if (!all.ok()) return;
-      for (const SandboxStatus& pod : *all)
-        for (const ContainerStatus& each : pod.containers)
-          if (each.state == ContainerState::running)
-            monitor_.watch({pod.uid, each.name, each.attempt}, cri::Pods::own_id(each.id));
-    });
+    run(queries_.run("list", list_and_watch()), answer);
   }
 
   void exec_sync(const ContainerKey& key, std::vector<std::string> command, Duration timeout,
                  Answer<ExecResult> answer) override {
-    run(execs_, {}, answer, [=, this] { return pods_.exec_sync(key, command, timeout); });
+    run(execs_.run({}, pods_.exec_sync(key, std::move(command), timeout)), answer);
   }
 
   void stream_url(StreamRequest request, Answer<std::string> answer) override {
-    run(queries_, {}, answer, [=, this] { return pods_.stream_url(request); });
+    run(queries_.run({}, pods_.stream_url(std::move(request))), answer);
   }
 
   void read_log(const ContainerKey&, const std::string& log_path, uint64_t offset,
                 Answer<LogChunk> answer) override {
-    run(log_reads_, {}, answer, [=] { return read_log_chunk(log_path, offset); });
+    const auto read = [=] { return read_log_chunk(log_path, offset); };
+    run(log_reads_.run({}, in_pool(loop_, *options_.pool, {"container-logs"}, read)), answer);
   }
 
   void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override {
-    run(queries_, "stats", answer, [=, this] { return pods_.stats(uid); });
+    run(queries_.run("stats", pods_.stats(uid)), answer);
   }
 
  private:
-  template <class Callback, class... Value>
-  void reply(const Callback& callback, const Value&... value) {
-    std::lock_guard lock(replying_);
-    callback(value...);
+  template <class T>
+  void run(Task<T> task, std::function<void(T)> answer) {
+    calls_.start(std::move(task), PendingAnswer(std::move(answer)));
   }
 
-  template <class Callback>
-  void post(cri::Workers& workers, const std::string& key, const Callback& refused,
-            std::function<void()> job, cri::Workers::Priority priority = {}) {
-    if (!workers.post(key, std::move(job), priority))
-      reply(refused, Status(Code::unavailable, "too many calls wait for the container runtime"));
+  void start() {
+    monitor_.start();
+    calls_.start(collect_images_regularly());
   }
 
-  // Answers with the result of `job`.
-  template <class Callback, class Job>
-  void run(cri::Workers& workers, const std::string& key, const Callback& answer, Job job) {
-    post(workers, key, answer, [this, answer, job = std::move(job)] { reply(answer, job()); });
+  void stop() {
+    calls_.cancel();
+    image_tasks_.clear();
+    monitor_.stop();
   }
 
-  // Returns the answer to the request, or nothing if the image must be pulled.
-  std::optional<Result<Image>> without_pull(const ImageRequest& request) {
-    if (request.policy == PullPolicy::always) return std::nullopt;
-    auto image = images_.find(request.image);
-    const bool missing = image.status().code() == Code::not_found;
-    if (missing && request.policy != PullPolicy::never) return std::nullopt;
-    return image;
+  Task<Status> remove_pod(Uid uid) {
+    SHOAL_CO_TRY(co_await pods_.remove_sandbox(uid));
+    image_tasks_.erase(uid);
+    co_return Status();
   }
 
-  void collect_images() {
-    const MonoTime now = system_clock().mono();
-    if (now - collected_ < options_.images.age_min) return;
-    collected_ = now;
-    pulls_.post("garbage collection", [this] { (void)images_.collect_garbage(options_.images); });
+  // An exit is reported by a later job of the loop, so it follows the answer.
+  Task<> start_and_watch(Uid uid, ContainerSpec spec, PendingAnswer<Result<std::string>> answer) {
+    const ContainerKey key{uid, spec.name, spec.attempt};
+    std::string id;
+    const Status status = co_await changes_.run(uid, pods_.start_container(uid, spec, id));
+    if (!id.empty()) monitor_.watch(key, id);
+    if (!status.ok()) co_return answer(status);
+    answer(pods_.public_id(id));
   }
 
-  // The threads of a member use only members above it, which are destroyed later.
+  // Likewise, an exit always follows a list that lacks it.
+  Task<Result<std::vector<SandboxStatus>>> list_and_watch() {
+    SHOAL_CO_ASSIGN(auto all, co_await pods_.list());
+    for (const SandboxStatus& pod : all)
+      for (const ContainerStatus& each : pod.containers)
+        if (each.state == ContainerState::running)
+          monitor_.watch({pod.uid, each.name, each.attempt}, cri::Pods::own_id(each.id));
+    co_return std::move(all);
+  }
+
+  Task<> start_image_task(ImageRequest request, std::function<void()> pulling,
+                          PendingAnswer<Result<Image>> answer) {
+    std::erase_if(image_tasks_, [](const auto& each) { return each.second.empty(); });
+    TaskGroup& of_pod = image_tasks_.try_emplace(request.pod_uid, loop_).first->second;
+    co_return of_pod.start(find_or_pull(request, pulling), std::move(answer));
+  }
+
+  Task<Result<Image>> find_or_pull(ImageRequest request, std::function<void()> pulling) {
+    if (request.policy != PullPolicy::always) {
+      const auto found = co_await queries_.run("", images_.find(request.image));
+      if (settles(request, found)) co_return found;
+    }
+    const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
+    if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
+    pulling();
+    co_return co_await pulls_.run(request.image, pull(request));
+  }
+
+  Task<Result<Image>> pull(ImageRequest request) {
+    if (request.policy != PullPolicy::always) {
+      const auto found = co_await images_.find(request.image);  // another pod may have pulled it
+      if (settles(request, found)) co_return found;
+    }
+    co_return co_await images_.pull(request);
+  }
+
+  Task<> collect_images_regularly() {
+    const Duration period = std::max(options_.images.age_min, cri::monitor_period);
+    for (;;) {
+      co_await pause_for(loop_, period);
+      (void)co_await images_.collect_garbage(options_.images);
+    }
+  }
+
   const CriOptions options_;
-  std::recursive_mutex replying_;
-  MonoTime collected_ = system_clock().mono();
-  cri::Client client_{options_.socket, options_.on_call};
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
+  cri::Client client_{loop_, options_.socket, options_.on_call};
   cri::Pods pods_{client_, options_};
   cri::Images images_{client_, options_};
-  cri::Workers pulls_{pulls_max};
   cri::Monitor monitor_;
-  cri::Workers queries_{queries_max}, changes_{changes_max}, log_reads_{log_reads_max};
-  cri::Workers stops_{stops_max}, execs_{execs_max};
+  Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
+  Turns stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
+  std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
+  TaskGroup calls_{loop_};
 };
 
 }  // namespace

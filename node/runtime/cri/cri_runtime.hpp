@@ -10,6 +10,7 @@
 #include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
 #include "node/runtime/runtime.hpp"
+#include "schema/actor/blocking.hpp"
 
 namespace shoal::runtime {
 
@@ -18,6 +19,7 @@ inline constexpr const char* cni_config_name = "90-shoal.conflist";
 
 // All paths are absolute.
 struct CriOptions {
+  BlockingPool* pool = nullptr;  // for files; must outlive the runtime
   std::string socket;
   std::string node;
   std::string pods_dir;
@@ -29,7 +31,7 @@ struct CriOptions {
   Duration pull_timeout = 600s;
   cri::ImagePolicy images;
   CgroupDriver cgroup_driver = CgroupDriver::cgroupfs;
-  // Called after each call of containerd, on any thread. May be null.
+  // Called after each call of containerd, on the loop. May be null.
   std::function<void(std::string_view method, Duration took, bool ok)> on_call = {};
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Images finds, pulls and removes images. Calls block. Thread safe.
+// Images finds, pulls and removes images. Its tasks run on the client's loop.
 
 #include "node/runtime/cri/client.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
@@ -8,22 +8,22 @@ namespace shoal::runtime::cri {
 
 class Images {
  public:
-  Images(const Client& client, const CriOptions& options) : client_(client), options_(options) {}
+  Images(Client& client, const CriOptions& options) : client_(client), options_(options) {}
 
   // Returns not_found if the node does not have the image. Counts as a use of the image.
-  Result<Image> find(const std::string& name);
+  Task<Result<Image>> find(std::string name);
   // Returns the errors of Runtime::ensure_image.
-  Result<Image> pull(const ImageRequest& request, const std::function<bool()>& cancelled);
+  Task<Result<Image>> pull(ImageRequest request);
   // Removes unused images if their file system is fuller than the policy allows.
-  Status collect_garbage(const ImagePolicy& policy);
-  Result<ImageList> list() const;
+  Task<Status> collect_garbage(ImagePolicy policy);
+  Task<Result<ImageList>> list();
 
  private:
-  Result<ImageDisk> measure();
+  Task<Result<Image>> pull_as(std::string image, RegistryLogin login);
+  Task<Result<ImageDisk>> measure();
 
-  const Client& client_;
+  Client& client_;
   const CriOptions& options_;
-  std::mutex mutex_;
   std::map<std::string, MonoTime> last_used_;
 };
 

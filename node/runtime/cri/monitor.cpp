@@ -1,7 +1,5 @@
 #include "node/runtime/cri/monitor.hpp"
 
-#include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -9,27 +7,47 @@
 #include "node/runtime/host/log_files.hpp"
 
 namespace shoal::runtime::cri {
+namespace {
 
-Monitor::Monitor(const Client& client, const Pods& pods, EventSink exits,
-                 std::function<void()> tick)
+constexpr size_t questions_max = 4;
+
+// Takes the log path of each container by id, and returns the ids of those that must reopen it. The
+// runtime writes to a renamed file until then. If the file is missing, an earlier rotation was
+// interrupted. Blocks.
+std::vector<std::string> rotate_logs(const Pairs& logs) {
+  std::vector<std::string> ids;
+  for (const auto& [id, path] : logs) {
+    struct stat file;
+    if (stat(path.c_str(), &file) != 0 ||
+        (uint64_t(file.st_size) >= log_file_bytes_max && rotate_log(path)))
+      ids.push_back(id);
+  }
+  return ids;
+}
+
+}  // namespace
+
+Monitor::Monitor(Client& client, Pods& pods, BlockingPool& pool, EventSink exits)
     : client_(client),
       pods_(pods),
+      pool_(pool),
       exits_(std::move(exits)),
-      tick_(std::move(tick)),
-      wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       healthy_at_(system_clock().mono()),
-      thread_([this] { run(); }) {}
+      questions_(client.loop(), questions_max),
+      tasks_(client.loop()) {}
 
-Monitor::~Monitor() {
-  ending_ = true;
-  eventfd_write(wake_.get(), 1);
-  thread_.join();
+void Monitor::start() {
+  tasks_.start(check_regularly());
+  for (const auto& [id, container] : watched_) ask(id);
+}
+
+void Monitor::stop() {
+  tasks_.cancel();
+  for (auto& [id, container] : watched_) container = {.key = container.key};
 }
 
 void Monitor::watch(const ContainerKey& key, const std::string& id) {
-  std::lock_guard lock(mutex_);
-  added_[id] = key;
-  eventfd_write(wake_.get(), 1);
+  if (watched_.try_emplace(id, Watched{.key = key}).second) ask(id);
 }
 
 std::string Monitor::problem() const {
@@ -37,71 +55,55 @@ std::string Monitor::problem() const {
   return system_clock().mono() - healthy_at_ > runtime_outage_max ? problem_ : "";
 }
 
-void Monitor::run() {
-  pthread_setname_np(pthread_self(), "shoal-cri-exits");
-  for (MonoTime next_tick = system_clock().mono(); !ending_; wait(next_tick)) {
-    const MonoTime now = system_clock().mono();
-    if (now >= next_tick) {
-      check_health();
-      check_containers();
-      tick_();
-      next_tick = system_clock().mono() + monitor_period;
-    }
-    // The time limit keeps a hanging runtime from delaying the next health check.
-    for (auto at = watched_.begin(); at != watched_.end() && system_clock().mono() < next_tick;) {
-      auto& [id, container] = *at;
-      const bool finished = container.due && container.due <= now && is_finished(id, container);
-      at = finished ? watched_.erase(at) : std::next(at);
-    }
-  }
-}
-
-void Monitor::wait(MonoTime until) {
-  std::vector<pollfd> fds;
-  for (const auto& [id, container] : watched_) {
-    fds.push_back({container.process.get(), POLLIN, 0});
-    until = std::min(until, container.due.value_or(until));
-  }
-  fds.push_back({wake_.get(), POLLIN, 0});
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - system_clock().mono());
-  poll(fds.data(), fds.size(), std::max(int(left.count()), 0));
-  const MonoTime now = system_clock().mono();
-  auto fd = fds.begin();
-  for (auto& [id, container] : watched_) {
-    if ((fd++)->revents == 0) continue;
-    container.process.reset();
-    container.due = now + container.pause;
-  }
-  eventfd_t drained;
-  eventfd_read(wake_.get(), &drained);
+std::optional<Features> Monitor::features() const {
   std::lock_guard lock(mutex_);
-  for (auto& [id, key] : std::exchange(added_, {}))
-    watched_.try_emplace(id, Watched{.key = std::move(key), .due = now});
+  return features_;
 }
 
-// Asks for the container's status. Returns true if it needs no further watching.
-bool Monitor::is_finished(const std::string& id, Watched& container) {
+void Monitor::ask(const std::string& id) {
+  Watched& container = watched_.at(id);
+  if (std::exchange(container.asking, true)) return;
+  container.wait = {};
   const auto detail = container.process_known ? Pods::Detail::brief : Pods::Detail::with_pid;
-  const auto status = pods_.inspect(container.key, id, detail);
-  if (status.status().code() == Code::not_found) return true;
-  if (status.ok() && status->state == ContainerState::exited) {
-    exits_({container.key, status->exit, status->id});
-    return true;
-  }
+  tasks_.start(questions_.run({}, pods_.inspect(container.key, id, detail)),
+               [this, id](const Result<ContainerStatus>& status) { answered(id, status); });
+}
+
+void Monitor::answered(const std::string& id, const Result<ContainerStatus>& status) {
+  Watched& container = watched_.at(id);
+  container.asking = false;
+  const bool exited = status.ok() && status->state == ContainerState::exited;
+  if (exited) exits_({container.key, status->exit, status->id});
+  if (exited || status.status().code() == Code::not_found) return (void)watched_.erase(id);
   const bool runs = status.ok() && status->state == ContainerState::running;
   if (runs && !std::exchange(container.process_known, true)) {
     container.log_path = status->log_path;
     container.process.reset(int(syscall(SYS_pidfd_open, pid_t(status->pid), 0)));
   }
-  container.due.reset();
-  if (container.process) return false;
-  container.due = system_clock().mono() + container.pause;
-  container.pause = std::min(container.pause * 3 / 2, monitor_period);
-  return false;
+  if (!container.process) return ask_after_pause(id);
+  container.wait = Wait(*client_.loop(), container.process.get(), Readiness::readable,
+                        MonoTime::max(), [this, id](bool) { ask_after_pause(id); });
 }
 
-void Monitor::check_health() {
-  const auto status = client_.call("Status", {});
+// The runtime learns of an exit a little later than this process.
+void Monitor::ask_after_pause(const std::string& id) {
+  Watched& container = watched_.at(id);
+  container.process.reset();
+  IoLoop& loop = *client_.loop();
+  container.wait = Wait(loop, -1, {}, loop.now() + container.pause, [this, id](bool) { ask(id); });
+  container.pause = std::min(container.pause * 3 / 2, monitor_period);
+}
+
+Task<> Monitor::check_regularly() {
+  for (;;) {
+    const auto status = co_await client_.status(false);
+    note_health(status);
+    if (!watched_.empty()) co_await check_containers();
+    co_await pause_for(client_.loop(), monitor_period);
+  }
+}
+
+void Monitor::note_health(const Result<v1::StatusResponse>& status) {
   std::lock_guard lock(mutex_);
   problem_ = status.ok() ? read_problem(*status)
                          : "container runtime is down: " + status.status().message();
@@ -109,33 +111,24 @@ void Monitor::check_health() {
   if (status.ok()) features_ = read_features(*status);
 }
 
-std::optional<Features> Monitor::features() const {
-  std::lock_guard lock(mutex_);
-  return features_;
-}
-
-void Monitor::check_containers() {
-  if (watched_.empty()) return;
-  const auto all = pods_.containers();
-  if (!all.ok()) return;
+Task<> Monitor::check_containers() {
+  const auto all = co_await pods_.containers(Uid());
+  if (!all.ok()) co_return;
   std::set<std::string> running;
   for (const ListedContainer& each : *all)
     if (each.state == State::running) running.insert(each.id);
-  for (auto& [id, container] : watched_) {
-    if (!running.contains(id))
-      container.due = system_clock().mono();
-    else if (!container.log_path.empty())
-      rotate(id, container.log_path);
+  Pairs logs;
+  for (const auto& each : watched_) {
+    if (!running.contains(each.first))
+      ask(each.first);
+    else if (!each.second.log_path.empty())
+      logs.emplace_back(each.first, each.second.log_path);
   }
-}
-
-// The runtime writes to the renamed file until it has reopened the log. If the file is missing, an
-// earlier rotation was interrupted.
-void Monitor::rotate(const std::string& id, const std::string& log_path) const {
-  struct stat file;
-  if (stat(log_path.c_str(), &file) != 0 ||
-      (uint64_t(file.st_size) >= log_file_bytes_max && rotate_log(log_path)))
-    (void)client_.call("ReopenContainerLog", id_request(id));
+  auto rotating = in_pool(client_.loop(), pool_, {"cri-files", "log rotation"},
+                          std::bind_front(rotate_logs, logs));
+  const auto rotated = co_await rotating;
+  for (const std::string& id : rotated)
+    (void)co_await client_.call(method::reopen_log, id_request(id));
 }
 
 }  // namespace shoal::runtime::cri

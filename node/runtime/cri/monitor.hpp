@@ -1,11 +1,11 @@
 #pragma once
-// Monitor has a thread that reports the exits of containers, rotates their logs, and checks the
-// health of the runtime. containerd 1.6 sends no events over CRI, so the monitor waits on a pidfd
-// for each container, and asks for the exit code when the process has ended. A periodic list finds
-// the exits that this misses. Thread safe.
+// Monitor reports the exits of containers, rotates their logs, and checks the health of the
+// runtime. containerd 1.6 sends no events over CRI, so the monitor waits on a pidfd for each
+// container, and asks for the exit code when the process has ended. A periodic list finds the exits
+// that this misses. Used only on the client's loop, except for problem() and features().
 
-#include <thread>
-
+#include "actors/runtime/tasks/task_group.hpp"
+#include "actors/runtime/tasks/turns.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/host/files.hpp"
 
@@ -17,10 +17,11 @@ inline constexpr Duration runtime_outage_max = 30s;
 
 class Monitor {
  public:
-  // Both functions are called on the monitor's thread; `tick` once in each monitor_period.
-  Monitor(const Client& client, const Pods& pods, EventSink exits, std::function<void()> tick);
-  ~Monitor();
+  Monitor(Client& client, Pods& pods, BlockingPool& pool, EventSink exits);
 
+  // After stop(), start() asks again for all containers that were watched, so no exit is lost.
+  void start();
+  void stop();
   // Reports the exit of the container, also if that has already happened or been reported.
   void watch(const ContainerKey& key, const std::string& id);
   // Returns why the runtime has been unhealthy for more than runtime_outage_max, or nothing.
@@ -32,32 +33,32 @@ class Monitor {
     ContainerKey key;
     std::string log_path;
     shim::Fd process;
-    bool process_known = false;   // the runtime was asked for the pid
-    std::optional<MonoTime> due;  // when to ask for the status next
-    Duration pause = 5ms;         // between two such questions; grows up to monitor_period
+    bool process_known = false;  // the runtime was asked for the pid
+    bool asking = false;
+    Wait wait;             // for the end of the process, or for the next question
+    Duration pause = 5ms;  // between two questions; grows up to monitor_period
   };
 
-  void run();
-  void wait(MonoTime until);
-  bool is_finished(const std::string& id, Watched& container);
-  void check_health();
-  void check_containers();
-  void rotate(const std::string& id, const std::string& log_path) const;
+  void ask(const std::string& id);
+  void answered(const std::string& id, const Result<ContainerStatus>& status);
+  void ask_after_pause(const std::string& id);
+  Task<> check_regularly();
+  void note_health(const Result<v1::StatusResponse>& status);
+  Task<> check_containers();
 
-  const Client& client_;
-  const Pods& pods_;
+  Client& client_;
+  Pods& pods_;
+  BlockingPool& pool_;
   const EventSink exits_;
-  const std::function<void()> tick_;
-  const shim::Fd wake_;
-  std::map<std::string, Watched> watched_;  // by id; only the thread uses it
+  std::map<std::string, Watched> watched_;  // by id
 
-  mutable std::mutex mutex_;
-  std::map<std::string, ContainerKey> added_;
+  mutable std::mutex mutex_;  // for the following three
   std::string problem_;
   std::optional<Features> features_;
   MonoTime healthy_at_;
-  std::atomic<bool> ending_ = false;
-  std::thread thread_;
+
+  Turns questions_;
+  TaskGroup tasks_;
 };
 
 }  // namespace shoal::runtime::cri

@@ -1,43 +1,42 @@
 #pragma once
-// Pods implements the operations of Runtime on sandboxes and containers as blocking sequences of
-// CRI calls. Thread safe, but the caller must not create or remove parts of the same pod
-// concurrently.
+// Pods implements the operations of Runtime on sandboxes and containers as sequences of CRI calls.
+// Its tasks run on the client's loop. The caller must not create or remove parts of the same pod
+// concurrently, and must not list concurrently.
 
 #include <map>
 
+#include "actors/runtime/tasks/waits.hpp"
 #include "node/runtime/cri/client.hpp"
-#include "node/runtime/cri/cri_runtime.hpp"
-#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/cri/pod_files.hpp"
 
 namespace shoal::runtime::cri {
 
 class Pods {
  public:
-  Pods(Client& client, const CriOptions& options) : client_(client), options_(options) {}
+  Pods(Client& client, const CriOptions& options)
+      : client_(client), options_(options), files_(std::make_shared<const PodFiles>(options)) {}
 
-  // sandboxes.cpp
-  Result<std::string> run_sandbox(const SandboxSpec& spec);
-  Status limit_sandbox(const Uid& uid, const Resources& limits) const;
-  Status remove_sandbox(const Uid& uid);
-  bool has_sandbox(const Uid& uid) const;  // does not ask the runtime
-  Result<std::vector<SandboxStatus>> list();
+  Task<Result<std::string>> run_sandbox(SandboxSpec spec);
+  Task<Status> limit_sandbox(Uid uid, Resources limits);
+  Task<Status> remove_sandbox(Uid uid);
+  Task<bool> has_sandbox(Uid uid);  // does not ask the runtime
+  Task<Result<std::vector<SandboxStatus>>> list();
 
-  // containers.cpp
   // Sets `id` as soon as the container exists, even if its start fails afterwards.
-  Status start_container(const Uid& uid, ContainerSpec spec, std::string& id);
-  Status stop_container(const ContainerKey& key, Duration grace) const;
-  Status resize_container(const ContainerKey& key, const Resources& resources);
-  Status remove_container(const ContainerKey& key);
-  Result<ExecResult> exec_sync(const ContainerKey& key, const std::vector<std::string>& command,
-                               Duration timeout) const;
-  Result<std::string> stream_url(const StreamRequest& request) const;
-  Result<std::vector<ContainerStats>> stats(const Uid& uid) const;
+  Task<Status> start_container(Uid uid, ContainerSpec spec, std::string& id);
+  Task<Status> stop_container(ContainerKey key, Duration grace);
+  Task<Status> resize_container(ContainerKey key, Resources resources);
+  Task<Status> remove_container(ContainerKey key);
+  Task<Result<ExecResult>> exec_sync(ContainerKey key, std::vector<std::string> command,
+                                     Duration timeout);
+  Task<Result<std::string>> stream_url(StreamRequest request);
+  Task<Result<std::vector<ContainerStats>>> stats(Uid uid);
 
-  // Returns the node's containers; with a uid, those of one pod.
-  Result<std::vector<ListedContainer>> containers(const Uid& uid = {}) const;
+  // Returns the containers of one pod. With an empty uid, returns those of the node.
+  Task<Result<std::vector<ListedContainer>>> containers(Uid uid);
   enum class Detail : uint8_t { brief, with_pid };
-  Result<ContainerStatus> inspect(const ContainerKey& key, const std::string& id,
-                                  Detail detail = Detail::brief) const;
+  Task<Result<ContainerStatus>> inspect(ContainerKey key, std::string id,
+                                        Detail detail = Detail::brief);
 
   // Convert between the runtime's ids and ContainerStatus::id.
   std::string public_id(const std::string& id) const {
@@ -52,35 +51,28 @@ class Pods {
     std::map<std::pair<std::string, State>, ContainerStatus> containers;
   };
 
-  Pairs labels(const Uid& uid) const;
-  Result<std::vector<Sandbox>> sandboxes(const Uid& uid = {}) const;
-  Result<std::string> ready_sandbox(const Uid& uid) const;
-  Result<std::string> address(const std::string& sandbox_id) const;
-  Status check_cgroup_driver(std::string_view verbose_status, const std::string& handler) const;
-  // Returns what the runtime offers, or an error if that is less than what is required.
-  Result<Protections> protections(std::string_view verbose_status, const std::string& handler,
-                                  const std::vector<Requirement>& requirements) const;
-  Status check_protections(const Uid& uid, ContainerSpec& spec) const;
-  Result<uint32_t> free_ids() const;
-  Result<std::string> store_config(const SandboxSpec& spec);
-  Result<std::string> create_sandbox(const SandboxSpec& spec);
-  Status add_containers(Sandbox& sandbox, const std::vector<ListedContainer>& all, Listed& next);
-  Result<std::string> find(const ContainerKey& key) const;
-  Result<std::string> create_container(const Uid& uid, ContainerSpec spec, std::string target_id);
-  Status add_own_mounts(const Uid& uid, ContainerSpec& spec) const;
-  std::string folder(const Uid& uid) const { return options_.pods_dir + "/" + uid + "/cri"; }
-  std::string stored_config(const Uid& uid) const;
+  // Calls a function of PodFiles in the blocking pool. The calls for one pod keep their order, also
+  // if the task of an earlier one was cancelled.
+  template <class Function, class... Arguments>
+  auto on_disk(const Uid& pod, Function function, Arguments... arguments) {
+    return in_pool(client_.loop(), *options_.pool, {"cri-files", pod},
+                   [=, files = files_] { return std::invoke(function, *files, arguments...); });
+  }
+  Task<Result<RuntimeFacts>> runtime_facts();
+  Task<Result<std::vector<Sandbox>>> sandboxes(Uid uid);
+  Task<Result<std::string>> ready_sandbox(Uid uid);
+  Task<Result<std::string>> address(std::string sandbox_id);
+  Task<Result<std::string>> create_sandbox(SandboxSpec spec);
+  Task<Status> add_address(Sandbox& sandbox, Listed& next);
+  Task<Status> add_container(Sandbox& sandbox, const ListedContainer& container, Listed& next);
+  Task<Result<std::string>> find(ContainerKey key);
+  Task<Result<std::string>> create_container(Uid uid, ContainerSpec spec, std::string target_id);
 
   Client& client_;
   const CriOptions& options_;
-  const shim::CgroupLayout cgroups_ = shim::host_cgroups();
-  std::mutex ids_mutex_;  // held from the choice of a pod's IDs until its config is stored
-  std::mutex listed_mutex_;
+  const std::shared_ptr<const PodFiles> files_;
   Listed listed_;
+  std::set<std::string> resized_;  // ids whose entries in listed_ are out of date
 };
-
-// Writes a file of the driver atomically and creates its folder.
-Status write_driver_file(const std::string& folder, const std::string& name,
-                         std::string_view content, unsigned mode);
 
 }  // namespace shoal::runtime::cri

@@ -1,10 +1,8 @@
 #include "node/runtime/process/process_driver.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <spawn.h>
-#include <sys/eventfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -33,31 +31,22 @@ bool any_runs(const SandboxStatus& pod) {
 }  // namespace
 
 ProcessDriver::ProcessDriver(ProcessOptions options, std::string isolation, EventSink events)
-    : options_(std::move(options)),
-      isolation_(std::move(isolation)),
-      events_(std::move(events)),
-      wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+    : options_(std::move(options)), isolation_(std::move(isolation)), events_(std::move(events)) {
   adopt();
-  thread_ = std::thread([this] { run(); });
+  loop_->run_in_thread("shoal-shims");
 }
 
 ProcessDriver::~ProcessDriver() {
-  {
-    std::lock_guard lock(mutex_);
-    ending_ = true;
-  }
-  eventfd_write(wake_.get(), 1);
-  thread_.join();
+  ending_ = true;
+  loop_->stop();
+  ++reconnects_;
   for (auto& [uid, pod] : pods_) pod.link.fail_all();
 }
 
 bool ProcessDriver::post(std::function<void()> job) {
-  {
-    std::lock_guard lock(mutex_);
-    if (ending_ || jobs_.size() >= process_queue_max) return false;
-    jobs_.push_back(std::move(job));
-  }
-  eventfd_write(wake_.get(), 1);
+  if (ending_ || jobs_waiting_ >= process_queue_max) return false;
+  ++jobs_waiting_;
+  loop_->post([this, job = std::move(job)] { --jobs_waiting_, job(); });
   return true;
 }
 
@@ -67,58 +56,51 @@ void ProcessDriver::adopt() {
   for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error)) {
     Uid uid = entry.path().filename();
     struct stat there;
-    if (stat(folder(uid).c_str(), &there) == 0) pods_[uid].link.connect(folder(uid));
+    if (stat(folder(uid).c_str(), &there) != 0) continue;
+    pods_[uid].link.connect(folder(uid));
+    await(uid);
   }
 }
 
-void ProcessDriver::run() {
-  for (;;) {
-    std::deque<std::function<void()>> jobs;
-    bool ending = false;
-    {
-      std::lock_guard lock(mutex_);
-      jobs.swap(jobs_);
-      ending = ending_;
+// A removal keeps its connection, because it takes a lost one for the end of the shim.
+void ProcessDriver::reconnect() {
+  ++reconnects_;
+  std::vector<Uid> uids;
+  for (const auto& [uid, pod] : pods_) uids.push_back(uid);
+  for (const Uid& uid : uids) {
+    Pod& pod = pods_.at(uid);
+    if (pod.link.connected() && !pod.removing) {
+      pod.link.fail_all();
+      pod.link.connect(folder(uid));
     }
-    // Jobs that were posted before the end are still carried out; they get the answer
-    // "unavailable".
-    for (auto& job : jobs) job();
-    if (ending) return;  // the last wake-up may already have been consumed
-    poll_once();
+    await(uid);
   }
+  list([this](const Result<std::vector<SandboxStatus>>& all) {
+    if (!all.ok()) return;
+    for (const SandboxStatus& pod : *all)
+      for (const ContainerStatus& each : pod.containers)
+        if (each.state == ContainerState::exited) exited(pod.uid, each);
+  });
 }
 
-void ProcessDriver::poll_once() {
-  std::vector<pollfd> fds{{wake_.get(), POLLIN, 0}};
-  std::vector<Uid> owners{{}};
-  MonoTime deadline = MonoTime::max();
-  for (auto& [uid, pod] : pods_) {
-    int fd = pod.link.connected() ? pod.link.fd() : pod.starter.get();
-    if (fd < 0) continue;
-    short events = pod.link.wants_to_write() ? POLLIN | POLLOUT : POLLIN;
-    fds.push_back({fd, events, 0}), owners.push_back(uid);
-    deadline = std::min(deadline, pod.link.next_deadline());
-  }
-  MonoTime now = system_clock().mono();
-  int timeout = -1;
-  if (deadline != MonoTime::max())
-    timeout = int(std::clamp<int64_t>((deadline - now) / 1ms + 1, 0, 60'000));
-  if (poll(fds.data(), fds.size(), timeout) < 0) return;
-  eventfd_t drained;
-  eventfd_read(wake_.get(), &drained);
-  now = system_clock().mono();
-  for (size_t i = 1; i < fds.size(); ++i) {
-    auto at = pods_.find(owners[i]);
-    if (at == pods_.end()) continue;
-    Pod& pod = at->second;
-    if (fds[i].revents != 0) {
-      if (!pod.link.connected())
-        shim_started(at->first, pod);
-      else if (!pod.link.move([&](const auto& status) { exited(owners[i], status); }))
-        link_lost(owners[i], pod);
-    }
-    if (auto again = pods_.find(owners[i]); again != pods_.end()) again->second.link.expire(now);
-  }
+// Call this after each change of a pod's link or starter.
+void ProcessDriver::await(const Uid& uid) {
+  const auto at = pods_.find(uid);
+  if (at == pods_.end()) return;
+  const ShimLink& link = at->second.link;
+  at->second.wait = Wait(*loop_, link.connected() ? link.fd() : at->second.starter.get(),
+                         link.wants_to_write() ? Readiness::either : Readiness::readable,
+                         link.next_deadline(), [this, uid](bool ready) { serve(uid, ready); });
+}
+
+void ProcessDriver::serve(const Uid& uid, bool ready) {
+  Pod& pod = pods_.at(uid);
+  if (ready && pod.starter)
+    shim_started(uid, pod);
+  else if (ready && !pod.link.move([&](const auto& status) { exited(uid, status); }))
+    link_lost(uid, pod);
+  if (const auto at = pods_.find(uid); at != pods_.end()) at->second.link.expire(loop_->now());
+  await(uid);
 }
 
 void ProcessDriver::exited(const Uid& uid, const ContainerStatus& status) {
@@ -193,6 +175,7 @@ void ProcessDriver::run_sandbox(const SandboxSpec& spec, Reply reply) {
     if (!start_shim(spec.uid, pod, error)) return reply(Status(Code::internal, error));
   }
   pod.after_start.push_back(send);
+  await(spec.uid);
 }
 
 void ProcessDriver::ask(const Uid& uid, shim::Verb verb, const std::string& payload,
@@ -201,7 +184,8 @@ void ProcessDriver::ask(const Uid& uid, shim::Verb verb, const std::string& payl
   if (at == pods_.end())
     return reply(Status(Code::not_found, "pod " + uid + " has no sandbox on this node"));
   ShimLink& link = at->second.link;
-  link.ask(verb, payload, system_clock().mono() + timeout, std::move(reply));
+  link.ask(verb, payload, loop_->now() + timeout, std::move(reply));
+  await(uid);
 }
 
 void ProcessDriver::start_container(const Uid& uid, const ContainerSpec& spec, Reply reply) {
@@ -278,17 +262,27 @@ void ProcessDriver::list(Answer<std::vector<SandboxStatus>> answer) {
   struct Gathering {
     std::vector<SandboxStatus> all;
     Answer<std::vector<SandboxStatus>> answer;
+    bool interrupted = false;
     ~Gathering() {
+      if (interrupted)
+        answer(Status(Code::unavailable, "the connections to the shims were closed"));
+      else
+        finish();
+    }
+    void finish() {
       std::sort(all.begin(), all.end(), [](auto& a, auto& b) { return a.uid < b.uid; });
       answer(std::move(all));
     }
   };
   auto gathering = std::make_shared<Gathering>();
   gathering->answer = std::move(answer);
+  const uint64_t reconnects_before = reconnects_;
   std::vector<Uid> uids;
   for (const auto& [uid, pod] : pods_) uids.push_back(uid);
   for (const Uid& uid : uids)
-    ask(uid, shim::Verb::list, {}, options_.request_timeout, [this, uid, gathering](auto result) {
+    ask(uid, shim::Verb::list, {}, options_.request_timeout, [=, this](auto result) {
+      // The shim is alive, but its records would say that its containers are lost.
+      gathering->interrupted |= reconnects_ != reconnects_before;
       SandboxStatus status;
       bool known = result.ok() ? shim::decode(*result, status)
                                : read_records(folder(uid), system_clock().wall(), status);

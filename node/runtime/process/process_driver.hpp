@@ -1,12 +1,11 @@
 #pragma once
-// ProcessDriver is the thread of the process runtime. It polls the sockets of the shims, starts
-// shims, and carries out the calls to the runtime. All private members belong to this thread; only
-// post() is thread safe.
+// ProcessDriver starts shims, keeps the connections to them, and carries out the calls to the
+// process runtime. It is used only on its loop; only post() and the const functions are thread
+// safe.
 
-#include <deque>
-#include <mutex>
-#include <thread>
+#include <atomic>
 
+#include "actors/runtime/tasks/waits.hpp"
 #include "node/runtime/process/shim_link.hpp"
 
 namespace shoal::runtime {
@@ -19,9 +18,11 @@ class ProcessDriver {
 
   // Returns false if process_queue_max jobs are already waiting.
   bool post(std::function<void()> job);
+  const std::shared_ptr<IoLoop>& loop() const { return loop_; }
 
-  // The following functions must be called on the driver's thread.
   using Reply = ShimLink::Reply;
+  // Replaces the connections, and reports the exits that have happened meanwhile.
+  void reconnect();
   void run_sandbox(const SandboxSpec& spec, Reply reply);
   void remove_sandbox(const Uid& uid, Done done);
   void start_container(const Uid& uid, const ContainerSpec& spec, Reply reply);
@@ -36,6 +37,7 @@ class ProcessDriver {
     ShimLink link;
     shim::Fd starter;  // pidfd of the program that starts the shim; the shim itself keeps running
     int starter_pid = 0;
+    Wait wait;  // for the link or the starter
     std::vector<std::function<void()>> after_start;
     bool removing = false;
     // The shim is of an older version and cannot start a container of this pod.
@@ -44,8 +46,8 @@ class ProcessDriver {
 
   void start_as(const Uid& uid, std::vector<std::string> forms, Reply reply);
   void adopt();
-  void run();
-  void poll_once();
+  void await(const Uid& uid);
+  void serve(const Uid& uid, bool ready);
   bool start_shim(const Uid& uid, Pod& pod, std::string& error);
   void shim_started(const Uid& uid, Pod& pod);
   void link_lost(const Uid& uid, Pod& pod);
@@ -55,12 +57,11 @@ class ProcessDriver {
   const ProcessOptions options_;
   const std::string isolation_;
   const EventSink events_;
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
   std::map<Uid, Pod> pods_;
-  std::mutex mutex_;
-  std::deque<std::function<void()>> jobs_;  // under mutex_
-  bool ending_ = false;                     // under mutex_
-  shim::Fd wake_;
-  std::thread thread_;
+  uint64_t reconnects_ = 0;
+  std::atomic<size_t> jobs_waiting_ = 0;
+  std::atomic<bool> ending_ = false;
 };
 
 }  // namespace shoal::runtime

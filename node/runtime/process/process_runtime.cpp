@@ -26,7 +26,11 @@ class ProcessRuntime final : public Runtime {
  public:
   ProcessRuntime(ProcessOptions options, std::string isolation, EventSink events)
       : isolation_(isolation),
+        pool_(*options.pool),
         driver_(std::move(options), std::move(isolation), std::move(events)) {}
+
+  std::shared_ptr<IoLoop> loop() const override { return driver_.loop(); }
+  void reset() override { driver_.reconnect(); }
 
   Capabilities capabilities() const override {
     bool root = isolation_ == "root";
@@ -94,11 +98,12 @@ class ProcessRuntime final : public Runtime {
 
   void read_log(const ContainerKey&, const std::string& log_path, uint64_t offset,
                 Answer<LogChunk> answer) override {
-    post([=] { answer(read_log_chunk(log_path, offset)); }, answer);
+    read(
+        "container-logs", [=] { return read_log_chunk(log_path, offset); }, answer);
   }
 
   void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override {
-    post([=, this] { answer(read_stats(uid)); }, answer);
+    read("container-stats", std::bind_front(read_stats, uid, driver_.folder(uid)), answer);
   }
 
  private:
@@ -119,14 +124,23 @@ class ProcessRuntime final : public Runtime {
     if (!driver_.post(std::move(job))) refused(busy());
   }
 
+  // Runs `work` in the pool, and answers on the loop.
+  template <class Work, class T>
+  void read(const char* kind, Work work, Answer<T> answer) {
+    const auto job = [work, answer, loop = driver_.loop()] {
+      loop->post([answer, result = work()] { answer(result); });
+    };
+    if (!pool_.post({kind}, job).ok()) answer(busy());
+  }
+
   void send(const Uid& uid, shim::Verb verb, std::string payload, Done done) {
     auto reply = [done](Result<std::string> result) { done(result.status()); };
     post([=, this] { driver_.ask(uid, verb, payload, driver_.request_timeout(), reply); }, done);
   }
 
-  Result<std::vector<ContainerStats>> read_stats(const Uid& uid) const {
+  static Result<std::vector<ContainerStats>> read_stats(const Uid& uid, const std::string& folder) {
     SandboxSpec spec;
-    if (!read_sandbox_spec(driver_.folder(uid), spec))
+    if (!read_sandbox_spec(folder, spec))
       return Status(Code::not_found, "pod " + uid + " has no sandbox on this node");
     std::vector<ContainerStats> all;
     if (spec.cgroup_parent.empty()) return all;
@@ -157,6 +171,7 @@ class ProcessRuntime final : public Runtime {
 
   const shim::CgroupLayout layout_ = shim::host_cgroups();
   const std::string isolation_;
+  BlockingPool& pool_;
   ProcessDriver driver_;
 };
 

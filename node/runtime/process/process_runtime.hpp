@@ -1,6 +1,6 @@
 #pragma once
 // The process runtime runs containers as processes of this machine, with one shoal-shim for each
-// pod. It has one thread and a connection to each shim. It does not start containers itself and
+// pod. It has one I/O loop and a connection to each shim. It does not start containers itself and
 // holds none of their descriptors, so pods are not affected when this process dies. The shim's
 // files are in <pods_dir>/<uid>/shim/; the rest of <pods_dir>/<uid>/ belongs to the caller.
 //
@@ -13,10 +13,12 @@
 #include <vector>
 
 #include "node/runtime/runtime.hpp"
+#include "schema/actor/blocking.hpp"
 
 namespace shoal::runtime {
 
 struct ProcessOptions {
+  BlockingPool* pool = nullptr;  // reads logs and cgroups; must outlive the runtime
   std::string shim_path;  // empty: "shoal-shim" beside this process's executable
   std::string pods_dir;   // absolute; made (0700) if it is not there
   // Folders that are hidden from containers, in addition to pods_dir.
@@ -24,11 +26,11 @@ struct ProcessOptions {
   Duration request_timeout = 30s;  // for answers of a shim; exec adds the timeout of the command
 };
 
-// Limit of calls that wait for the driver's thread. Further calls get Code::unavailable.
+// Limit of calls that wait for the driver's loop. Further calls get Code::unavailable.
 inline constexpr size_t process_queue_max = 64 << 10;
 
-// Checks what this machine supports (a few ms), finds running shims, and starts the thread.
-// Destroying the runtime ends the thread; all pods keep running.
+// Checks what this machine supports (a few ms), finds running shims, and starts the loop.
+// Destroying the runtime ends the loop; all pods keep running.
 Result<std::unique_ptr<Runtime>> open_process_runtime(ProcessOptions options, EventSink events);
 
 // Returns the path of a program in the same folder as this process's executable.

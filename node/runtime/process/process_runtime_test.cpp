@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "actors/runtime/services/io_loop.hpp"
 #include "node/runtime/host/log_files.hpp"
 #include "node/runtime/process/runtime_fixture.hpp"
 
@@ -244,6 +245,25 @@ TEST_F(RealShims, nothing_starts_without_a_protection_that_it_requires) {
   spec.requirements = {{Protection::apparmor, "appArmorProfile"}};
   EXPECT_EQ(start("u1", spec).code(), Code::invalid);
   EXPECT_TRUE(list().at(0).containers.empty());
+}
+
+TEST_F(RealShims, a_reset_loses_no_exit_and_takes_no_container_for_lost) {
+  ASSERT_TRUE(run(sandbox("a")).ok());
+  ASSERT_TRUE(start("a", shell("exec sleep 1000")).ok());
+  ASSERT_TRUE(start("a", shell("exec sleep 1000", "other")).ok());
+  const pid_t other = pid_t(list().at(0).containers.at(1).pid);
+  std::promise<Code> listed;
+  runtime_->loop()->call([&] {
+    runtime_->list([&](const auto& all) { listed.set_value(all.status().code()); });
+    runtime_->loop()->post([&] {
+      kill(other, SIGKILL);
+      while (kill(other, 0) == 0) std::this_thread::yield();
+      runtime_->reset();
+    });
+  });
+  EXPECT_EQ(listed.get_future().get(), Code::unavailable);
+  EXPECT_EQ(exit_of("other").code, 137);
+  EXPECT_EQ(list().at(0).containers.at(0).state, ContainerState::running);
 }
 
 }  // namespace

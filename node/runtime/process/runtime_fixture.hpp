@@ -11,6 +11,7 @@
 #include <fstream>
 #include <future>
 
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/host/files.hpp"
 #include "node/runtime/process/process_runtime.hpp"
@@ -35,8 +36,10 @@ class RealShims : public testing::Test {
       EXPECT_FALSE(std::filesystem::exists(root + "/" + name_)) << "a cgroup is left behind";
   }
   void open() {
-    ProcessOptions options{
-        .shim_path = SHOAL_SHIM, .pods_dir = dir_ + "/pods", .hidden_paths = {"/var/lib"}};
+    ProcessOptions options{.pool = pool_.get(),
+                           .shim_path = SHOAL_SHIM,
+                           .pods_dir = dir_ + "/pods",
+                           .hidden_paths = {"/var/lib"}};
     auto opened = open_process_runtime(options, [this](const ContainerExited& exited) {
       std::lock_guard lock(mutex_);
       exits_.push_back(exited);
@@ -123,6 +126,7 @@ class RealShims : public testing::Test {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<ContainerExited> exits_;
+  std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(4);
   std::unique_ptr<Runtime> runtime_;
 };
 

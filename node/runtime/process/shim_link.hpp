@@ -1,7 +1,7 @@
 #pragma once
 // ShimLink is a connection to a pod's shim. It sends requests and matches the answers by their id.
-// It belongs to the driver's thread, which polls its descriptor. Every request is answered exactly
-// once: by the shim, by its deadline, or with Code::unavailable when the connection ends.
+// It belongs to the driver's loop, which waits for its descriptor. Every request is answered
+// exactly once: by the shim, by its deadline, or with Code::unavailable when the connection ends.
 
 #include <functional>
 #include <map>
