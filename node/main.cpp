@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "node/agent/eviction/shutdown.hpp"
+#include "node/agent/resources/eviction/shutdown.hpp"
 #include "node/daemon/fsync.hpp"
 #include "node/daemon/real_environment.hpp"
 #include "node/guard/decide.hpp"

@@ -171,10 +171,37 @@ class Kills(ContainerTest):
         self.cluster.wait_ready("new")
 
     def test_actors(self):
+        probe = {"httpGet": {"port": 80, "path": "/hostname"}, "periodSeconds": 1, "timeoutSeconds": 60, "failureThreshold": 1}
+        self.start("web", "exec httpd -f -p 80 -h /etc", {"readinessProbe": probe})
+        before = self.cluster.wait_ready("web")["status"]
         with self.undisturbed():
-            for path in ("pods/default/counter", "pods/default/go", "agent", "resources", "static-pods"):
+            for path in ("pods/default/counter", "pods/default/counter/containers/app", "pods/default/go",
+                         "pods/default/counter/containers/app/liveness", "pods/default/web/containers/app/readiness",
+                         "runtime", "prober", "agent", "resources", "static-pods"):
                 self.cluster.shoal("kill", f"n1/{path}")
             self.meanwhile()
+        self.assertEqual(before, self.cluster.wait_ready("web")["status"])
+
+    def test_actors_while_a_hook_runs_and_while_a_container_stops(self):
+        def hook(name):
+            return {"exec": {"command": ["sh", "-c", f"echo {name} >> /v/calls; until test -e /v/{name}; do sleep 0.1; done"]}}
+
+        def kill_after(call, *paths):
+            until(call, lambda: (self.shared / "calls").exists() and call in (self.shared / "calls").read_text())
+            for path in paths:
+                self.cluster.shoal("kill", f"n1/{path}")
+            (self.shared / call).touch()
+
+        self.start("hooks", "trap 'echo term >> /v/calls' TERM; until test -e /v/term; do sleep 0.1; done",
+                   {"lifecycle": {"postStart": hook("start"), "preStop": hook("stop")}}, terminationGracePeriodSeconds=999)
+        kill_after("start", "pods/default/hooks/containers/app")
+        self.cluster.wait_ready("hooks")
+        self.cluster.api.call("DELETE", PODS + "/hooks")
+        kill_after("stop", "pods/default/hooks/containers/app", "pods/default/hooks")
+        kill_after("term", "pods/default/hooks/containers/app", "runtime")
+        until("the end of the pod", lambda: not self.cluster.api.get(PODS)["items"])
+        calls = (self.shared / "calls").read_text().split()
+        self.assertEqual(["start", "stop"], [call for call in calls if call != "term"])
 
     def test_the_whole_node(self):
         self.cluster.create(pod("reboots"))

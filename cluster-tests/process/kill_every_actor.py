@@ -39,7 +39,9 @@ def pod(name, node, *command, restart="Always"):
 
 def deployment(replicas, *command):
     labels = {"app": "kept"}
-    container = {"name": "main", "image": "none", "command": list(command)}
+    probe = {"exec": {"command": ["true"]}, "periodSeconds": 2, "timeoutSeconds": 60, "failureThreshold": 1}
+    container = {"name": "main", "image": "none", "command": list(command),
+                 "readinessProbe": probe, "livenessProbe": probe}
     template = {"metadata": {"labels": labels},
                 "spec": {"terminationGracePeriodSeconds": 1, "containers": [container]}}
     return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "kept"},
@@ -129,8 +131,9 @@ class KillEveryActor(unittest.TestCase):
         found = {}
         for one in self.api.get(PODS)["items"]:
             starts = [c["restartCount"] for c in one["status"].get("containerStatuses", [])]
+            ready = [c for c in one["status"]["conditions"] if c["type"] == "Ready"]
             meta = one["metadata"]
-            found[meta["name"]] = (meta["uid"], one["spec"]["nodeName"], starts)
+            found[meta["name"]] = (meta["uid"], one["spec"]["nodeName"], starts, ready)
         return found
 
     def actors(self):
@@ -185,6 +188,7 @@ class KillEveryActor(unittest.TestCase):
         times = {path: self.kill_actor(path) for path in victims}
         until("a write after the last kill", lambda: writer.last > time.monotonic() - 1)
         writer.stop()
+        self.assertLessEqual({"runtime", "prober", "main", "readiness", "liveness"}, {path.rsplit("/", 1)[1] for path in times})
         slowest = max(times, key=times.get)
         print(f"{len(times)} actors killed, the slowest back after {times[slowest] * 1000:.0f} ms: "
               f"{slowest}; {len(writer.acknowledged)} writes acknowledged in {writer.attempts} attempts, "

@@ -1,13 +1,17 @@
 #pragma once
-// The interface of a node's agent, and what the agent needs from the process. There is one
-// AgentSetup for each node that this process hosts: the real one and any number of simulated ones.
+// The interface of a node's agent. There is one AgentSetup for each node that this process hosts:
+// the real one and any number of simulated ones.
 // An agent consists of these actors:
 //
 //   <node>/agent                    AgentActor: finds this node's pods, writes their status
 //   <node>/registrar                RegistrarActor: maintains the Node object and its Lease
 //   <node>/resources                ResourcesActor: measures a real node, and evicts pods
 //   <node>/static-pods              StaticPodsActor: runs the manifests of a folder
-//   <node>/pods/<namespace>/<name>  PodActor: manages the containers, probes and volumes of a pod
+//   <node>/pods/<namespace>/<name>  PodActor: decides for one pod; below its path are the actors of
+//                                   its containers and probes (pod/pod_children.hpp)
+//   <node>/runtime                  supervises the I/O loop of the container runtime's driver
+//   <node>/host-ports               supervises the proxies for host ports, if the runtime has none
+//   <node>/prober                   ProberActor: sends the requests of probes and hooks
 //
 // Those of a simulated node are below <host>/simulated/<node>/. Killing any of them does not affect
 // containers: the next incarnation asks the runtime which containers are running, and continues.
@@ -16,185 +20,16 @@
 // sink, fill in AgentSetup, add agent_children(...) to the tree, and send Changed whenever the
 // replica has applied changes of watched_resources().
 
-#include <functional>
-#include <memory>
-#include <optional>
-#include <string>
-#include <utility>
-#include <vector>
-
-#include "node/agent/host_ports.hpp"
-#include "node/agent/write_permits.hpp"
-#include "node/runtime/runtime.hpp"
+#include "node/agent/parts/agent.capnp.hpp"
+#include "node/agent/parts/setup.hpp"
 #include "schema/actor/actor_spec.hpp"
-#include "schema/actor/reply.hpp"
-#include "schema/base/executor.hpp"
-#include "schema/model/values/quantity.hpp"
-#include "storage/log/transaction.hpp"
-#include "storage/objects/plan.hpp"
-#include "storage/objects/view.hpp"
-#include "storage/store/outcome.hpp"
 #include "storage/store/resources.hpp"
 
-namespace shoal::api {
-struct Tokens;
-}
-namespace shoal::plugins {
-class PodRequests;
-struct Prepared;
-}  // namespace shoal::plugins
-
 namespace shoal::agent {
-
-inline constexpr size_t status_writes_inflight_max = 64;  // for each node
-// Minimum time between two writes for the same pod.
-inline constexpr Duration status_write_gap = 200ms;
-// Average time between two checks for pods of this node. After a quiet period, a real node may
-// check reconcile_burst times without waiting.
-inline constexpr Duration reconcile_gap = 20ms;
-inline constexpr int reconcile_burst = 16;
-inline constexpr size_t log_readers_max = 64;  // simultaneous readers for each node
-inline constexpr size_t pods_per_node_max = 4096;
 
 // The kinds whose changes the agent must be notified of: pods, nodes, and objects that configure
 // pods.
 store::Resources watched_resources();
-
-// The resources and properties of a node, as measured by the caller.
-struct NodeFacts {
-  std::string hostname;  // empty: the node's name
-  std::string internal_ip;
-  uint16_t kubelet_port = 0;  // 0: the kubelet API is served only through nodes/proxy
-  api::Quantity cpu = api::Quantity::of(1);
-  api::Quantity memory = api::Quantity::bytes(1 << 30);
-  api::Quantity ephemeral_storage = api::Quantity::bytes(0);
-  int64_t pods = 110;
-  // Reserved for the system. Allocatable resources are the capacity minus these.
-  api::Quantity reserved_cpu, reserved_memory, reserved_storage;
-  uint32_t user = 0;  // whom containers run as that name nobody
-  std::string machine_id, system_uuid, boot_id, kernel_version, os_image;
-  std::string architecture = "amd64";                       // as named by Go
-  std::vector<std::pair<std::string, std::string>> labels;  // in addition to the well-known labels
-  struct Taint {
-    std::string key, value, effect;
-  };
-  std::vector<Taint> taints;  // of a new Node object; afterwards, they belong to administrators
-  std::string provider_id;    // is set if the Node object has none
-};
-// Measures this machine, from /proc, /etc/os-release and uname. Reads files, so call it only once.
-NodeFacts measure_node(const std::string& disk_path);
-
-// A probe over the network. It is answered exactly once, on any thread; ok means success.
-struct NetworkProbe {
-  enum class Protocol : uint8_t { tcp, http, grpc } protocol = Protocol::tcp;
-  std::string host;
-  uint16_t port = 0;
-  bool tls = false;
-  std::string path;
-  std::vector<std::pair<std::string, std::string>> headers;
-  bool any_status = false;  // HTTP: an answer is enough
-  std::string service;      // gRPC: of the health protocol; may be empty
-  Duration timeout = 1s;
-};
-using Prober = std::function<void(NetworkProbe, std::function<void(Status)>)>;
-// Returns a prober that runs each probe on a blocking thread. The numbers of running and waiting
-// probes are limited. An answer must not call the prober. Probes that run while the prober is
-// destroyed get no answer.
-Prober make_prober();
-// Returns a prober that succeeds immediately, on the caller's thread. For simulated pods, which
-// have no network.
-Prober always_answering();
-
-class NodeShutdown;
-class PolicyGate;
-class StaticPods;
-struct Machine;
-struct PodMeasures;
-
-struct AgentSetup {
-  NodeName node;  // name of the Node object
-  // For a simulated node: the name of the node whose process simulates it. Both die together.
-  NodeName hosted_by;
-  std::shared_ptr<WritePermits> write_permits;  // null: only the limit for each node applies
-  // Returns the newest state of this process's replica. May be called from any thread.
-  std::function<objects::View()> view;
-  // Replies when this replica has applied everything that was committed at the time of the call.
-  // The agent retries after an error. Null: the view is always up to date.
-  std::function<void(Reply<Done>)> catch_up;
-  // Proposes a transaction unchanged. The reply is its outcome, sent once after this replica has
-  // applied it.
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
-  // Issues the service account tokens in the volumes of pods. Null: such volumes cannot be created.
-  std::shared_ptr<const api::Tokens> tokens;
-  std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
-  std::shared_ptr<runtime::Runtime> runtime;
-  // Only for the simulated runtime: SimulatedRuntime::advance. Its `wake` must be
-  // agent_wake(agent).
-  std::function<void()> advance;
-  Prober prober;
-  Prober hook_prober;               // httpGet hooks, which may take long and must not delay probes
-  OpenPort open_port;               // hostPort; null: none is opened
-  std::vector<uint16_t> own_ports;  // TCP ports of shoald, which no pod gets as a hostPort
-  // Told what becomes an Event of a pod, or of the Node when the namespace is empty. Any thread,
-  // never in the way. Null: nobody listens.
-  std::function<void(const std::string& namespace_, const std::string& pod, const Uid&,
-                     objects::Report)>
-      record_event;
-  std::shared_ptr<PodMeasures> measures;  // null without a metrics registry
-  // Runs file operations for volumes. Null: no volumes are written, and mounts have no source
-  // (simulated runtime).
-  std::shared_ptr<Executor> files;
-  // Applies fsGroup to persistent volumes, which can take minutes. Required with `files`.
-  std::shared_ptr<Executor> changing_groups;
-  // Null for simulated nodes, which are never under pressure. With it come two more executors:
-  // counting files can take minutes, and must delay neither volumes nor quick measurements.
-  std::shared_ptr<const Machine> machine;
-  std::shared_ptr<Executor> measuring, counting_files;
-  std::shared_ptr<Executor> measuring_volumes;  // only for statistics; a volume may hang
-  std::shared_ptr<NodeShutdown> shutdown;       // required with `machine`
-  std::shared_ptr<Executor> generating_keys;    // for certificates of pods; null: they get none
-  std::shared_ptr<StaticPods> static_pods;      // null for simulated nodes
-
-  NodeFacts facts;
-  // An absolute path; volumes and logs are in <pods_dir>/<uid>/{volumes,logs}.
-  std::string pods_dir;
-  std::string cgroup_parent;  // "/shoal/kubepods"; empty: no cgroups
-  // Whether processes of this lease-bound pod may start. `unavailable` means that it has no lease
-  // now; other errors are for the user. Any thread. Null: there are no processes to fence.
-  std::function<Status(const Uid&)> check_lease;
-  // The IPv4 range for addresses of pods. With root, this is the node's --pod-cidr, which is also
-  // written to Node.spec.podCIDR. Without root, it is 127.N.0.0/16, where N is the number of the
-  // node; each pod has its own address on which its programs can listen. If empty, pods use the
-  // node's address.
-  std::string pod_cidr;
-  bool publish_pod_cidr = true;             // false for loopback ranges
-  std::string volumes_dir;                  // contains the folders of local-path volumes
-  bool routes_services = false;             // pods of this node can reach cluster IPs
-  std::shared_ptr<PolicyGate> policy_gate;  // null: this node enforces no NetworkPolicies
-  std::string cluster_domain = "cluster.local";
-  std::string cluster_dns;  // the name server of pods; empty: they use node_resolver
-  runtime::Resolver node_resolver;
-  uint64_t seed = 1;  // for uids of the Node and Lease objects
-};
-
-// Messages to the agent.
-struct Changed {  // the replica has applied changes; may be repeated or lost
-  Revision revision;
-};
-struct RuntimeExit {
-  runtime::ContainerExited exited;
-};
-struct RuntimeDue {  // the simulated runtime must be advanced
-  MonoTime at;
-};
-struct PodStatusReport;  // from pod actors
-struct PodGone;
-struct ReadLog;  // log_reader.hpp
-
-using AgentMail =
-    std::variant<Changed, RuntimeExit, RuntimeDue, std::shared_ptr<const PodStatusReport>,
-                 std::shared_ptr<const PodGone>, std::shared_ptr<const ReadLog>>;
-using AgentRef = Ref<AgentMail>;
 
 AgentRef make_agent();
 runtime::EventSink agent_events(AgentRef agent);

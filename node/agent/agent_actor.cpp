@@ -5,7 +5,9 @@
 #include "actors/cluster/rules/join_token.hpp"
 #include "node/agent/certificates/trust_bundles.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
-#include "node/agent/node_object.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "node/agent/resources/node_object.hpp"
+#include "node/agent/static_pods/manifest.hpp"
 #include "node/agent/volumes/claims/claimed_volume.hpp"
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -45,7 +47,7 @@ store::Resources watched_resources() {
 }
 
 AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
-    : Actor(context), parts_(std::move(parts)), runtime_status_(setup().measures) {
+    : Actor(context), parts_(std::move(parts)) {
   admission_.reserve_ports(setup().own_ports);
 }
 
@@ -69,17 +71,18 @@ void AgentActor::on(const Changed&) {
 // The first change is handled immediately. Later changes within a short time are handled together.
 void AgentActor::check_soon() {
   if (std::exchange(reconcile_due_, true)) return;
-  Duration since = context().now() - looked_;
+  Duration since = context().now() - reconciled_;
   (void)context().later(
-      looked_ == MonoTime() ? Duration::zero() : std::max(reconcile_gap - since, Duration::zero()),
+      reconciled_ == MonoTime() ? Duration::zero()
+                                : std::max(reconcile_gap - since, Duration::zero()),
       [this] {
         reconcile_due_ = false;
         const Duration credit = reconcile_gap * (setup().advance ? 0 : reconcile_burst);
         const MonoTime now = context().now();
-        looked_ = std::clamp(looked_ + reconcile_gap, now - credit, now);
+        reconciled_ = std::clamp(reconciled_ + reconcile_gap, now - credit, now);
         reconcile();
       },
-      "look");
+      "reconcile");
 }
 
 void AgentActor::reconcile() {
@@ -88,7 +91,7 @@ void AgentActor::reconcile() {
   const objects::View view = setup().view();
   const auto& snapshot = view.snapshot();
   NodeEpoch epoch = snapshot.node_epoch(setup().node);
-  if (!adopted_ || epoch != epoch_) return adopt(epoch);
+  if (adopted_ != epoch) return adopt(epoch);
   bring_pods(view);
   see_references(snapshot);
   check_node(snapshot);
@@ -186,7 +189,7 @@ void AgentActor::kill_orphan(const Uid& uid) {
 void AgentActor::finish_adoption(NodeEpoch epoch) {
   epoch_ = epoch;
   adopting_ = false;
-  adopted_ = true;
+  adopted_ = epoch;
   seen_.clear();
   parts_->table->adopt(epoch);
   (void)parts_->registrar.send(AgentReady{epoch});
@@ -238,7 +241,7 @@ void AgentActor::relist() {
       runtime_status.erase(entry.uid);
     }
     // A sandbox without an actor was still being created when its actor died.
-    if (!runtime_status.empty()) adopted_ = false;
+    if (!runtime_status.empty()) adopted_.reset();
     check_soon();
   });
   setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
@@ -431,12 +434,12 @@ void AgentActor::on(const RuntimeDue& m) {
 }
 
 // The actor of the pod is finished. It must be stopped, because another pod may have the same name.
-void AgentActor::on(const std::shared_ptr<const PodGone>& m) {
-  auto entry = parts_->table->find(m->id);
-  if (!entry || entry->uid != m->uid) return;
-  if (!stopping_.insert(m->id).second) return;
+void AgentActor::on(const PodGone& m) {
+  auto entry = parts_->table->find(m.id);
+  if (!entry || entry->uid != m.uid) return;
+  if (!stopping_.insert(m.id).second) return;
   auto reply =
-      reply_here<Done>(runtime_timeout, [this, id = m->id, uid = m->uid](const Result<Done>&) {
+      reply_here<Done>(runtime_timeout, [this, id = m.id, uid = m.uid](const Result<Done>&) {
         stopping_.erase(id);
         admission_.forget(id);  // the pod's actor may have noticed the deletion first
         parts_->table->erase(id);
@@ -444,7 +447,7 @@ void AgentActor::on(const std::shared_ptr<const PodGone>& m) {
         seen_.erase(id);
         check_soon();
       });
-  parts_->pods.send_unbounded(StopChild{m->id, reply});
+  parts_->pods.send_unbounded(StopChild{m.id, reply});
 }
 
 }  // namespace shoal::agent

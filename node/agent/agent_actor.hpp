@@ -1,37 +1,35 @@
 #pragma once
 // AgentActor manages the pods of this node. After a notification, it finds the pods that are bound
 // to the node with an index of the replica, and starts an actor for each. Before the node may
-// report Ready, the agent begins to stop pods that should not run here any more. It also writes the
-// status of pods. Writes are limited in number and guarded by the node's epoch.
+// report Ready, the agent begins to stop pods that should not run here any more. Its parts write
+// the status of pods and read their logs.
 
-#include <deque>
 #include <map>
 #include <set>
 
-#include "node/agent/admission.hpp"
-#include "node/agent/log_reader.hpp"
-#include "node/agent/node_parts.hpp"
-#include "node/agent/pod_actor.hpp"
-#include "node/agent/pod_measures.hpp"
+#include "node/agent/agent.hpp"
+#include "node/agent/logs/log_readers.hpp"
+#include "node/agent/parts/node_parts.hpp"
+#include "node/agent/pod/pod_actor.hpp"
+#include "node/agent/resources/admission.hpp"
+#include "node/agent/status_writer.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::agent {
 
 inline constexpr Duration relist_every = 30s;
 
-class AgentActor final
-    : public Actor<AgentActor, Changed, RuntimeExit, RuntimeDue,
-                   std::shared_ptr<const PodStatusReport>, std::shared_ptr<const PodGone>,
-                   std::shared_ptr<const ReadLog>> {
+class AgentActor final : public Actor<AgentActor, AgentMail> {
  public:
   AgentActor(Context& context, std::shared_ptr<const NodeParts> parts);
   Status start() override;
   void on(const Changed& m);
   void on(const RuntimeExit& m);
   void on(const RuntimeDue& m);
-  void on(const std::shared_ptr<const PodStatusReport>& m);
-  void on(const std::shared_ptr<const PodGone>& m);
-  void on(const std::shared_ptr<const ReadLog>& m);
+  void on(const PodStatusReport& m) { status_writer_.add(m); }
+  void on(const PermitGranted& m) { status_writer_.add_permit(m.permit); }
+  void on(const PodGone& m);
+  void on(const ReadLog& m) { log_readers_.add(m); }
 
  private:
   using RuntimeStatusPtr = std::shared_ptr<const runtime::SandboxStatus>;
@@ -41,7 +39,6 @@ class AgentActor final
     std::vector<std::string> references;  // keys of the objects that configure the pod
   };
 
-  // agent_actor.cpp: managing pods
   void check_soon();
   void reconcile();
   void catch_up();
@@ -63,22 +60,13 @@ class AgentActor final
   void see_references(const store::Snapshot& snapshot);
   void check_node(const store::Snapshot& snapshot);
 
-  // log_reader.cpp: one step of a log reader
-  void read_log(const std::shared_ptr<void>& session);
-
-  // agent_writes.cpp: writing status
-  void write_next();
-  bool has_spare_permit();
-  void write(const PodStatusReport& report);
-  Result<std::optional<log::Transaction>> plan(const PodStatusReport& report);
-
   const AgentSetup& setup() const { return *parts_->setup; }
 
   std::shared_ptr<const NodeParts> parts_;
   NodeEpoch epoch_;
+  std::optional<NodeEpoch> adopted_;  // the epoch under which the pods were taken over
   bool caught_up_ = false;
   bool adopting_ = false;
-  bool adopted_ = false;
   std::set<Uid> orphans_;       // pods that are being killed because they should not run here
   std::map<Uid, RuntimeStatusPtr>
       found_;  // pods found by the last adoption whose actors have not started yet
@@ -86,7 +74,7 @@ class AgentActor final
   std::map<Uid, store::ObjectPtr> before_start_;
   bool reconcile_due_ = false;
   std::optional<MonoTime> relisted_;
-  MonoTime looked_{};
+  MonoTime reconciled_{};
   std::map<std::string, Seen, std::less<>> seen_;  // by "<namespace>/<name>"
   // Key of a ConfigMap or Secret -> its last known revision.
   std::map<std::string, Revision> references_;
@@ -95,13 +83,9 @@ class AgentActor final
   Admission admission_;
   std::set<std::string> mirrors_;   // mirror pods, which have no actors
   std::set<std::string> stopping_;  // pods whose actors are being stopped
-  std::deque<std::shared_ptr<const PodStatusReport>> waiting_;
-  size_t inflight_ = 0;
-  std::vector<WritePermits::Permit> permits_;  // one for each write in flight
-  bool awaits_permit_ = false;
-  ReportGauge runtime_status_;
-  size_t log_readers_ = 0;
   std::optional<TimerId> due_;
+  StatusWriter status_writer_{context(), *parts_, adopted_};
+  LogReaders log_readers_{context(), setup()};
 };
 
 }  // namespace shoal::agent

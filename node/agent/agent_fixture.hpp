@@ -16,6 +16,11 @@
 
 namespace shoal::agent {
 
+struct CollectedLog : LogSink {
+  bool write(std::string more) override { return text += more, true; }
+  std::string text;
+};
+
 // Thread safe, because real agents propose from their own threads.
 class Replica {
  public:

@@ -2,7 +2,6 @@
 // events for each seed.
 
 #include "node/agent/agent_world.hpp"
-#include "node/agent/log_reader.hpp"
 #include "storage/objects/operation.hpp"
 
 namespace shoal::agent {
@@ -326,7 +325,9 @@ TEST_P(Shuffled, a_node_stays_ready_when_its_registrar_or_its_agent_is_killed) {
 TEST_P(Shuffled, any_actor_killed_at_any_time_changes_nothing) {
   for (const char* path :
        {"n1/simulated/sim-1/agent", "n1/simulated/sim-1/registrar",
-        "n1/simulated/sim-1/pods/default/web", "n1/simulated/sim-1/pods", "n1/simulated/sim-1"}) {
+        "n1/simulated/sim-1/pods/default/web", "n1/simulated/sim-1/pods/default/web/containers/app",
+        "n1/simulated/sim-1/pods/default/web/containers/app/readiness", "n1/simulated/sim-1/pods",
+        "n1/simulated/sim-1"}) {
     World w(GetParam());
     w.create("web", "    readinessProbe: {exec: {command: [ok]}, periodSeconds: 1}\n");
     for (int i = 0; i < 6; ++i) {
@@ -478,14 +479,14 @@ TEST(Logs, errors_have_the_messages_of_the_kubelet) {
   w.create("web");
   w.pass(1s);
   auto ask = [&](std::string pod, std::string container, bool previous) {
-    auto read = std::make_shared<ReadLog>();
     auto got = std::make_shared<std::string>("nothing");
-    read->namespace_ = "default", read->pod = pod, read->container = container;
-    read->options.previous = previous;
-    read->sink = [](std::string) { return true; };
-    read->done = Reply<Done>([got](Result<Done> r) { *got = r.status().message(); });
-    (void)w.replica.agents[0].send(std::shared_ptr<const ReadLog>(read));
-    read.reset();
+    (void)w.replica.agents[0].send(
+        ReadLog{"default",
+                pod,
+                container,
+                {.previous = previous},
+                std::make_shared<CollectedLog>(),
+                Reply<Done>([got](Result<Done> r) { *got = r.status().message(); })});
     w.pass(1s);
     return *got;
   };
@@ -512,7 +513,7 @@ TEST(WritePermits, hold_back_the_status_of_all_nodes_and_outlast_killed_agents) 
   only.reset();
   run_for(*w.system, w.clock, 3s);
   EXPECT_EQ(w.replica.phase("sim-1") + w.replica.phase("sim-2"), "RunningRunning");
-  EXPECT_TRUE(w.permits->take([](auto) {}));
+  EXPECT_TRUE(w.permits->take({}));
 }
 
 }  // namespace

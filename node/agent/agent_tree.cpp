@@ -1,10 +1,12 @@
 // Creates the actors of a node.
 
+#include "actors/runtime/services/service.hpp"
 #include "node/agent/agent_actor.hpp"
-#include "node/agent/machine/machine.hpp"
+#include "node/agent/pod/prober_actor.hpp"
 #include "node/agent/registrar_actor.hpp"
-#include "node/agent/resources_actor.hpp"
-#include "node/agent/static_pods_actor.hpp"
+#include "node/agent/resources/machine/machine.hpp"
+#include "node/agent/resources/resources_actor.hpp"
+#include "node/agent/static_pods/static_pods_actor.hpp"
 #include "node/runtime/simulated/simulated_runtime.hpp"
 
 namespace shoal::agent {
@@ -28,6 +30,8 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   parts->runtime_name = setup->runtime->capabilities().name;
   parts->runs_images = setup->runtime->capabilities().images;
   parts->table = std::make_shared<PodTable>(setup->pod_cidr);
+  parts->resources = std::make_shared<ResourceState>();
+  if (!setup->advance) parts->prober = make_ref<ProberActor>();
   if (setup->machine)
     for (const auto& [pod, eviction] : setup->machine->recorded_evictions())
       parts->resources->evict(pod, eviction);
@@ -37,6 +41,13 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   if (parts->setup->static_pods) parts->static_pods = make_ref<StaticPodsActor>();
   std::shared_ptr<const NodeParts> shared = parts;
   std::vector<ActorSpec> children;
+  if (runtime::Runtime* runtime = parts->setup->runtime.get(); runtime->loop())
+    children.push_back(
+        loop_service("runtime", "RuntimeDriver", runtime->loop(), [runtime] { runtime->reset(); }));
+  if (parts->prober) children.push_back(worker<ProberActor>("prober", parts->prober));
+  if (HostPorts* ports = parts->setup->host_ports.get())
+    children.push_back(loop_service("host-ports", "HostPorts", ports->loop(),
+                                    [ports] { ports->close_connections(); }));
   // If a pod crashes its actor repeatedly, only that actor is degraded.
   children.push_back(
       supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, parts->pods));
@@ -47,21 +58,6 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   if (parts->static_pods)
     children.push_back(worker<StaticPodsActor>("static-pods", parts->static_pods, shared));
   return children;
-}
-
-void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
-                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
-                     std::optional<Rejection> rejection, LastSeen last_seen) {
-  const std::string id = name.id();
-  auto entry = parts->table->find(id);
-  PodRef ref = entry ? entry->ref : make_ref<PodActor>(pod_letters_max);
-  // Add the entry first, because the actor reads it when it starts.
-  parts->table->put(id, {name.uid, ref, std::move(rejection),
-                         entry ? entry->allocation : Allocation(), std::move(last_seen)});
-  auto spec = worker<PodActor>(id, ref, parts, std::make_shared<const PodName>(std::move(name)),
-                               std::move(runtime_status));
-  spec.shutdown(Shutdown::kill());
-  parts->pods.send_unbounded(StartChild{std::move(spec), {}});
 }
 
 ActorSpec simulated_node(std::shared_ptr<const AgentSetup> setup, AgentRef agent) {
@@ -79,8 +75,8 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->node = std::move(node);
   setup->advance = [runtime] { runtime->advance(); };
   setup->runtime = std::move(runtime);
-  setup->prober = setup->hook_prober = always_answering();
-  setup->open_port = nullptr;
+  setup->host_ports = nullptr;
+  setup->pool = nullptr;
   setup->files = nullptr;
   setup->pods_dir = "/nonexistent/" + setup->node;
   setup->cgroup_parent.clear();

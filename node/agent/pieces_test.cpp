@@ -4,11 +4,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/agent/address_pool.hpp"
-#include "node/agent/host_ports.hpp"
-#include "node/agent/log_text.hpp"
-#include "node/agent/node_object.hpp"
-#include "node/agent/pod_actor.hpp"
+#include "node/agent/lifecycle/probing.hpp"
+#include "node/agent/logs/log_text.hpp"
+#include "node/agent/parts/address_pool.hpp"
+#include "node/agent/parts/host_ports.hpp"
+#include "node/agent/resources/node_object.hpp"
+#include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -143,12 +144,16 @@ core::Container container_with_ports() {
   return container;
 }
 
+NetworkCheck request_of(const core::Probe& probe) {
+  return plan_probe(container_with_ports(), probe, "10.0.0.9").check.network.value();
+}
+
 TEST(Probes, ports_are_found_by_name) {
   core::Probe probe;
   probe.tcpSocket.emplace().port = api::IntOrString("admin");
-  EXPECT_EQ(network_probe(container_with_ports(), probe, "10.0.0.9").port, 9000);
+  EXPECT_EQ(request_of(probe).port, 9000);
   probe.tcpSocket->port = api::IntOrString("other");
-  EXPECT_EQ(network_probe(container_with_ports(), probe, "10.0.0.9").port, 0);
+  EXPECT_EQ(request_of(probe).port, 0);
 }
 
 TEST(Probes, are_what_was_asked_for) {
@@ -158,19 +163,19 @@ TEST(Probes, are_what_was_asked_for) {
   get.port = api::IntOrString(80), get.path = "/healthz", get.scheme = "HTTPS";
   get.httpHeaders.resize(1);
   get.httpHeaders[0].name = "Host", get.httpHeaders[0].value = "web";
-  auto asked = network_probe(container_with_ports(), probe, "10.0.0.9");
-  EXPECT_EQ(asked.protocol, NetworkProbe::Protocol::http);
+  auto asked = request_of(probe);
+  EXPECT_EQ(asked.protocol, NetworkCheck::Protocol::http);
   EXPECT_EQ(asked.host, "10.0.0.9");
   EXPECT_EQ(asked.port, 80);
   EXPECT_TRUE(asked.tls);
   EXPECT_EQ(asked.path, "/healthz");
   EXPECT_EQ(asked.headers.at(0).second, "web");
-  EXPECT_EQ(asked.timeout, 3s);
+  EXPECT_EQ(plan_probe({}, probe, "").timeout, 3s);
   core::Probe grpc;
   grpc.grpc.emplace().port = 50051;
   grpc.grpc->service = "orders";
-  asked = network_probe(container_with_ports(), grpc, "10.0.0.9");
-  EXPECT_EQ(asked.protocol, NetworkProbe::Protocol::grpc);
+  asked = request_of(grpc);
+  EXPECT_EQ(asked.protocol, NetworkCheck::Protocol::grpc);
   EXPECT_EQ(asked.port, 50051);
   EXPECT_EQ(asked.service, "orders");
 }
@@ -205,14 +210,15 @@ TEST(HostPorts, forward_to_the_pod_that_holds_them) {
     close(fd);
     return connected;
   };
-  HostPorts ports;
-  auto opener = make_port_opener("127.0.0.1");
+  HostPorts ports("127.0.0.1");
   for (int twice = 0; twice < 2; ++twice)
-    EXPECT_EQ(ports.open(opener, "u1", host_ports_of(spec), "127.0.0.1"), Status());
+    EXPECT_EQ(ports.open("u1", host_ports_of(spec), "127.0.0.1"), Status());
   EXPECT_TRUE(connects());
-  EXPECT_TRUE(ports.open(opener, "u2", host_ports_of(spec), "127.0.0.1")
+  EXPECT_TRUE(ports.open("u2", host_ports_of(spec), "127.0.0.1")
                   .message()
                   .starts_with("cannot listen on host port " + std::to_string(port.hostPort)));
+  ports.close_connections();
+  EXPECT_TRUE(connects());
   ports.close("u1");
   EXPECT_FALSE(connects());
   spec.hostNetwork = true;

@@ -8,13 +8,12 @@
 #include <future>
 #include <thread>
 
-#include "actors/runtime/services/thread_executor.hpp"
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "node/agent/agent_fixture.hpp"
-#include "node/agent/log_reader.hpp"
-#include "node/agent/machine/machine.hpp"
-#include "node/agent/node_shutdown.hpp"
+#include "node/agent/resources/machine/machine.hpp"
+#include "node/agent/resources/node_shutdown.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 
@@ -30,7 +29,8 @@ class RealPods : public testing::Test {
     std::filesystem::permissions(dir_, std::filesystem::perms::owner_all);
     replica_.make_namespaces(now());
     AgentRef agent = make_agent();
-    runtime::ProcessOptions options{.shim_path = SHOAL_SHIM, .pods_dir = dir_ + "/pods"};
+    runtime::ProcessOptions options{
+        .pool = pool_.get(), .shim_path = SHOAL_SHIM, .pods_dir = dir_ + "/pods"};
     auto runtime = runtime::open_process_runtime(options, agent_events(agent));
     ASSERT_TRUE(runtime.ok()) << runtime.status().to_string();
     auto setup = std::make_shared<AgentSetup>();
@@ -40,9 +40,8 @@ class RealPods : public testing::Test {
       replica_.propose(std::move(t), r);
     };
     setup->runtime = std::move(*runtime);
-    setup->prober = setup->hook_prober = make_prober();
-    setup->files = make_thread_executor("files");
-    setup->changing_groups = make_thread_executor("fsgroup");
+    setup->files = make_serial_executor(*pool_, "files");
+    setup->changing_groups = make_serial_executor(*pool_, "fsgroup");
     setup->facts = measure_node(dir_);
     setup->facts.internal_ip = "127.0.0.1";
     setup->pods_dir = dir_ + "/pods";
@@ -89,16 +88,13 @@ class RealPods : public testing::Test {
     return future.get();
   }
   std::string log(const std::string& pod, LogOptions options = {}) {
-    auto text = std::make_shared<std::string>();
+    auto log = std::make_shared<CollectedLog>();
     auto done = std::make_shared<std::promise<Status>>();
     auto future = done->get_future();
-    auto ask = std::make_shared<ReadLog>();
-    ask->namespace_ = "default", ask->pod = pod, ask->options = options;
-    ask->sink = [text](const std::string& more) { return *text += more, true; };
-    ask->done = Reply<Done>([done](const Result<Done>& r) { done->set_value(r.status()); });
-    (void)replica_.agents[0].send(std::shared_ptr<const ReadLog>(std::move(ask)));
+    const Reply<Done> reply([done](const Result<Done>& r) { done->set_value(r.status()); });
+    (void)replica_.agents[0].send(ReadLog{"default", pod, "", options, log, reply});
     EXPECT_TRUE(future.get().ok());
-    return *text;
+    return log->text;
   }
   void create(const std::string& yaml) {
     Status status = replica_.create<core::Pod>("default", yaml, now());
@@ -107,6 +103,7 @@ class RealPods : public testing::Test {
 
   std::string name_, dir_;
   Replica replica_;
+  std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(16);
   std::shared_ptr<runtime::Runtime> runtime_;
   std::unique_ptr<System> system_;
   std::shared_ptr<NodeShutdown> shutdown_ = std::make_shared<NodeShutdown>();

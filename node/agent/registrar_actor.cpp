@@ -1,7 +1,7 @@
 #include "node/agent/registrar_actor.hpp"
 
-#include "node/agent/node_object.hpp"
-#include "node/agent/node_writes.hpp"
+#include "node/agent/parts/node_writes.hpp"
+#include "node/agent/resources/node_object.hpp"
 #include "storage/objects/key.hpp"
 
 namespace shoal::agent {

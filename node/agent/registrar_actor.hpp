@@ -4,13 +4,13 @@
 // here under the current epoch. Its writes are guarded by that epoch, so a node that was declared
 // dead cannot report Ready too early.
 
-#include "node/agent/node_parts.hpp"
+#include "node/agent/parts/node_parts.hpp"
 #include "schema/actor/actor.hpp"
 #include "storage/objects/plan.hpp"
 
 namespace shoal::agent {
 
-class RegistrarActor final : public Actor<RegistrarActor, AgentReady, NodeChanged> {
+class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
  public:
   RegistrarActor(Context& context, std::shared_ptr<const NodeParts> parts);
   Status start() override;

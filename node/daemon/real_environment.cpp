@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "node/daemon/data_directory.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/hosting/agents.hpp"
@@ -34,11 +35,14 @@ void follow_feature_level(const Options& options, uint32_t level) {
 }  // namespace
 
 RealEnvironment::RealEnvironment(Options options)
-    : options_(std::move(options)), running_page_(open_running_page()) {}
+    : options_(std::move(options)),
+      running_page_(open_running_page()),
+      pool_(make_blocking_pool(ThreadCounts::of_this_machine().blocking_max)) {}
 
 SystemOptions RealEnvironment::system_options() {
   SystemOptions system;
   system.threads = ThreadCounts::of_this_machine();
+  system.blocking_pool = pool_.get();
   system.running_page = running_page_.get();
   return system;
 }
@@ -84,6 +88,7 @@ std::string RealEnvironment::pod_range(const std::string& assigned) const {
 Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& setup,
                                                              const agent::AgentRef& agent) {
   if (options_.runtime == RuntimeChoice::simulated) return std::vector<ActorSpec>();
+  setup.pool = pool_.get();
   return open_containers(options_, setup, agent);
 }
 

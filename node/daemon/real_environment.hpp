@@ -6,6 +6,7 @@
 #include "actors/runtime/supervision/running_page.hpp"
 #include "node/options/options.hpp"
 #include "node/services/environment.hpp"
+#include "schema/actor/blocking.hpp"
 
 namespace shoal::node {
 
@@ -34,6 +35,7 @@ class RealEnvironment final : public Environment {
  private:
   const Options options_;
   const std::unique_ptr<RunningPage> running_page_;  // null without a guard
+  const std::unique_ptr<BlockingPool> pool_;
 };
 
 }  // namespace shoal::node

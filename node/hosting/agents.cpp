@@ -6,17 +6,17 @@
 #include <set>
 
 #include "actors/routing/node_label.hpp"
-#include "actors/runtime/services/thread_executor.hpp"
+#include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/agent/drivers/pod_requests.hpp"
-#include "node/agent/eviction/shutdown.hpp"
 #include "node/agent/lifecycle/qos.hpp"
 #include "node/agent/lifecycle/resolver.hpp"
-#include "node/agent/machine/machine.hpp"
-#include "node/agent/node_shutdown.hpp"
-#include "node/agent/pod_measures.hpp"
-#include "node/agent/policy_gate.hpp"
-#include "node/agent/static_pods/static_pods.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/policy_gate.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "node/agent/resources/eviction/shutdown.hpp"
+#include "node/agent/resources/machine/machine.hpp"
+#include "node/agent/resources/node_shutdown.hpp"
 #include "node/fencing/lease_actor.hpp"
 #include "node/hosting/pod_folders.hpp"
 #include "node/runtime/cri/cri_runtime.hpp"
@@ -80,11 +80,14 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
   shim::write_file("/proc/self/oom_score_adj", "-999");
   if (options.runtime == RuntimeChoice::process)
     return runtime::open_process_runtime(
-        {.pods_dir = setup.pods_dir, .hidden_paths = {options.data_dir, options.volumes_path()}},
+        {.pool = setup.pool,
+         .pods_dir = setup.pods_dir,
+         .hidden_paths = {options.data_dir, options.volumes_path()}},
         std::move(events));
   const ContainerOptions& containers = options.containers;
   return runtime::open_cri_runtime(
-      {.socket = containers.socket,
+      {.pool = setup.pool,
+       .socket = containers.socket,
        .node = setup.node,
        .pods_dir = setup.pods_dir,
        .logs_dir = containers.pod_logs_dir,
@@ -138,9 +141,9 @@ Status manage_resources(const Options& options, agent::AgentSetup& setup) {
   machine.pods_limits.pids_limit = pids - reserved.pids;
   if (options.runtime == RuntimeChoice::cri) machine.reserve_folder = cri_folder(options);
   setup.machine = std::make_shared<const agent::Machine>(std::move(machine));
-  setup.measuring = make_thread_executor("shoal-measure");
-  setup.counting_files = make_thread_executor("shoal-count");
-  setup.measuring_volumes = make_thread_executor("shoal-vol-stats");
+  setup.measuring = make_serial_executor(*setup.pool, "measuring");
+  setup.counting_files = make_serial_executor(*setup.pool, "counting-files");
+  setup.measuring_volumes = make_serial_executor(*setup.pool, "measuring-volumes");
   setup.shutdown = std::make_shared<agent::NodeShutdown>();
   return {};
 }
@@ -195,15 +198,14 @@ Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::Ag
   if (options.runtime == RuntimeChoice::cri)
     setup.drivers = std::make_shared<plugins::PodRequests>();
   if (options.manage_network) setup.own_ports = options.own_ports();
-  setup.prober = agent::make_prober();
-  setup.hook_prober = agent::make_prober();
   // Without networks of their own, the nodes of a local cluster share the machine's ports.
   bool own_network = setup.runtime->capabilities().pod_network;
   if (!setup.runtime->capabilities().images)
-    setup.open_port = agent::make_port_opener(own_network ? "0.0.0.0" : setup.facts.internal_ip);
-  setup.files = make_thread_executor("shoal-files");
-  setup.changing_groups = make_thread_executor("shoal-fsgroup");
-  setup.generating_keys = make_thread_executor("shoal-pod-keys");
+    setup.host_ports =
+        std::make_shared<agent::HostPorts>(own_network ? "0.0.0.0" : setup.facts.internal_ip);
+  setup.files = make_serial_executor(*setup.pool, "pod-files");
+  setup.changing_groups = make_serial_executor(*setup.pool, "changing-groups");
+  setup.generating_keys = make_serial_executor(*setup.pool, "pod-keys");
   setup.cgroup_parent = machine_of(options).pods_cgroup;
   SHOAL_TRY(manage_resources(options, setup));
   setup.static_pods = std::make_shared<agent::StaticPods>(options.pod_manifest_path);

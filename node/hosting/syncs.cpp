@@ -5,8 +5,8 @@
 #include <future>
 
 #include "node/agent/drivers/driver_sync.hpp"
-#include "node/agent/node_writes.hpp"
-#include "node/agent/policy_gate.hpp"
+#include "node/agent/parts/node_writes.hpp"
+#include "node/agent/parts/policy_gate.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/ingress/acme/issuer.hpp"
 #include "node/ingress/ingress_sync.hpp"
@@ -94,7 +94,7 @@ SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, cons
     return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
   };
   return plugins::driver_sync({agent.node, folder, agent.drivers, plan, agent.propose, agent.tokens,
-                               &clock, agent.runtime.get()});
+                               &clock, agent.runtime.get(), agent.pool});
 }
 
 }  // namespace

@@ -2,7 +2,7 @@
 // One measurement of a node and its pods, and the formats in which a kubelet reports it. Figures
 // that shoal does not measure are omitted. Pure.
 
-#include "node/agent/eviction/victims.hpp"
+#include "node/agent/resources/eviction/victims.hpp"
 #include "node/kubelet_api/cgroup_counters.hpp"
 #include "node/runtime/runtime.hpp"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "node/agent/eviction/policy/policy.hpp"
+#include "node/agent/resources/eviction/policy/policy.hpp"
 #include "node/runtime/cgroup_driver.hpp"
 #include "schema/base/ipv4.hpp"
 #include "schema/base/log/logging.hpp"

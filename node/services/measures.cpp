@@ -8,7 +8,7 @@
 #include <cstdio>
 #include <ctime>
 
-#include "node/agent/node_object.hpp"
+#include "node/agent/resources/node_object.hpp"
 #include "node/options/options.hpp"
 
 // Statistics of the heap, if it is jemalloc.

@@ -6,8 +6,7 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/net/client/proxy.hpp"
 #include "actors/net/http/exchange.hpp"
-#include "node/agent/log_query.hpp"
-#include "node/agent/log_reader.hpp"
+#include "node/agent/logs/log_query.hpp"
 #include "node/identity/credentials.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -20,13 +19,15 @@ constexpr Duration log_stream_max = std::chrono::hours(4);
 
 // The response starts with the first chunk, so that earlier errors can still be reported with a
 // status code.
-struct LogStream {
+struct LogStream : agent::LogSink {
+  explicit LogStream(std::shared_ptr<http::Exchange> to) : exchange(std::move(to)) {}
   std::shared_ptr<http::Exchange> exchange;
   bool started = false;
   void start() {
     if (!std::exchange(started, true)) exchange->start(200, {{"content-type", "text/plain"}});
   }
-  bool write(std::string text) {
+  bool ready() const override { return exchange->buffered() < 256 * 1024; }
+  bool write(std::string text) override {
     start();
     return text.empty() ? !exchange->closed() : exchange->write(Bytes::copy(text));
   }
@@ -42,17 +43,13 @@ void read_here(const agent::AgentRef& agent, const api::Call& call, WallTime now
                std::shared_ptr<http::Exchange> exchange) {
   auto options = agent::log_options(call.query, now);
   if (!options.ok()) return api::respond(*exchange, api::status_answer(options.status(), {}));
-  auto stream = std::make_shared<LogStream>(LogStream{std::move(exchange)});
-  auto ask = std::make_shared<agent::ReadLog>();
-  ask->namespace_ = call.target.namespace_;
-  ask->pod = call.target.name;
-  ask->container = api::query_value(call.query, "container");
-  ask->options = std::move(*options);
-  ask->sink = [stream](std::string text) { return stream->write(std::move(text)); };
-  ask->ready = [stream] { return stream->exchange->buffered() < 256 * 1024; };
-  ask->done = Reply<Done>([stream](Result<Done> result) { stream->end(result.status()); });
-  if (agent.send(std::shared_ptr<const agent::ReadLog>(ask)) != Delivery::accepted)
-    ask->done.answer(Status(Code::too_many_requests, "this node's agent is busy; try again"));
+  const auto stream = std::make_shared<LogStream>(std::move(exchange));
+  const Reply<Done> done([stream](Result<Done> result) { stream->end(result.status()); });
+  const std::string container(api::query_value(call.query, "container"));
+  const agent::ReadLog ask{
+      call.target.namespace_, call.target.name, container, *options, stream, done};
+  if (agent.send(ask) != Delivery::accepted)
+    done.answer(Status(Code::too_many_requests, "this node's agent is busy; try again"));
 }
 
 runtime::StreamRequest stream_request(const api::PodSession& session, const Uid& uid) {

@@ -24,11 +24,7 @@ core::ContainerStateTerminated terminated(const PodInput& input,
   core::ContainerStateTerminated t;
   t.exitCode = exit.code;
   t.signal = exit.signal;
-  t.reason = exit.oom_killed     ? "OOMKilled"
-             : exit.start_failed ? "StartError"
-             : exit.lost         ? "ContainerStatusUnknown"
-             : exit.code == 0    ? "Completed"
-                                 : "Error";
+  t.reason = reason_of(exit);
   t.message = exit.message;
   t.startedAt = time_of(exit.started);
   t.finishedAt = time_of(exit.finished);
@@ -141,6 +137,14 @@ void set_from_run(const PodInput& input, const ContainerFacts& c, bool pod_initi
 }
 
 }  // namespace
+
+const char* reason_of(const runtime::Exit& exit) {
+  return exit.oom_killed     ? "OOMKilled"
+         : exit.start_failed ? "StartError"
+         : exit.lost         ? "ContainerStatusUnknown"
+         : exit.code == 0    ? "Completed"
+                             : "Error";
+}
 
 std::string container_id(const std::string& runtime, const Uid& uid, const std::string& container,
                          uint32_t attempt) {

@@ -6,6 +6,7 @@
 
 namespace shoal::agent {
 
+const char* reason_of(const runtime::Exit& exit);  // such as OOMKilled
 core::ContainerStatus container_status(const PodInput& input, const ContainerFacts& container,
                                        const std::string& phase, bool pod_initialized);
 

@@ -52,7 +52,7 @@ struct ContainerFacts {
   // Its postStart hook is done, and it has passed its startup probe, if it has them.
   bool started() const;
   bool ready() const;
-  const ProbeMemory& probe(ProbeKind kind) const {
+  const ProbeVerdict& probe(ProbeKind kind) const {
     return memory->probes[static_cast<size_t>(kind)];
   }
 };

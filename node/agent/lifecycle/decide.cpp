@@ -206,14 +206,10 @@ class Decision {
 
   void probe(const ContainerFacts& c, ProbeKind kind) {
     const auto* probe = probe_of(*c.spec, kind);
-    const auto& memory = c.probe(kind);
-    if (!probe || memory.underway) return;
-    auto seconds = [](int32_t n) { return std::chrono::seconds(n); };
-    MonoTime due = memory.tried ? *memory.tried + seconds(std::max(probe->periodSeconds, 1))
-                                : c.memory->running_since.value_or(in_.mono) +
-                                      seconds(std::max(probe->initialDelaySeconds, 0));
-    if (due > in_.mono) return requeue_in(due - in_.mono);
-    out_.probes.push_back({c.spec->name, kind});
+    if (!probe) return;
+    const MonoTime first_at = c.memory->running_since.value_or(in_.mono) +
+                              controllers::bounded_seconds(probe->initialDelaySeconds);
+    out_.probes.push_back({c.spec->name, kind, c.current->attempt, first_at, c.probe(kind)});
   }
 
   const PodInput& in_;

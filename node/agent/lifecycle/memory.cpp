@@ -131,19 +131,6 @@ PodMemory remember(const core::Pod& pod, const runtime::SandboxStatus* runtime_s
   return memory;
 }
 
-void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success) {
-  memory.underway = false;
-  if (success) {
-    memory.failures = 0;
-    if (++memory.successes >= std::max(probe.successThreshold, 1))
-      memory.passed = true, memory.failed = false;
-  } else {
-    memory.successes = 0;
-    if (++memory.failures >= std::max(probe.failureThreshold, 1))
-      memory.passed = false, memory.failed = true;
-  }
-}
-
 runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,
                                        const std::string& container, uint32_t attempt,
                                        const std::string& image, WallTime at) {

@@ -8,16 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "node/agent/lifecycle/probing.hpp"
 #include "node/runtime/state.hpp"
 #include "schema/base/status.hpp"
 #include "schema/base/time.hpp"
 #include "schema/kinds/core/pod.hpp"
 
 namespace shoal::agent {
-
-enum class ProbeKind : uint8_t { startup, readiness, liveness };
-inline constexpr size_t probe_kinds = 3;
-inline constexpr size_t probe_message_bytes_max = 256;
 
 // Why the node does not take a pod that was bound to it.
 struct Rejection {
@@ -32,16 +29,6 @@ struct Eviction {
   Duration grace = 1s;
   enum class Cause : uint8_t { own_limit, node_pressure, shutdown } cause = Cause::own_limit;
   bool for_shutdown() const { return cause == Cause::shutdown; }
-};
-
-struct ProbeMemory {
-  bool underway = false;
-  bool passed = false;  // the current result, after a threshold was reached
-  // FailureThreshold was reached, and successThreshold has not been reached since.
-  bool failed = false;
-  int32_t successes = 0;  // consecutive ones
-  int32_t failures = 0;
-  std::optional<MonoTime> tried;  // start of the last attempt
 };
 
 // The image for the next attempt of a container.
@@ -65,13 +52,14 @@ struct ContainerMemory {
   ImageMemory image;
   std::optional<MonoTime> running_since;
   std::optional<MonoTime> ended;  // the backoff starts here
-  std::array<ProbeMemory, probe_kinds> probes;
+  std::array<ProbeVerdict, probe_kinds> probes;
   std::optional<Duration> stop_sent;  // the grace of the last stop
   bool replacing = false;             // that stop makes room for another image or size
   bool post_start_running = false;    // the container is not reported as started before its end
   std::string post_start_error;       // why its postStart hook failed, which ends the container
   bool resizing = false;              // a resize is in progress, or waits to be retried
   std::string resize_error;
+  bool exit_logged = false;
   // Starts that failed, in a row, of this attempt.
   uint32_t start_failures = 0;
   std::optional<MonoTime> start_failed;
@@ -111,9 +99,6 @@ void note_ephemeral(PodMemory& memory, const core::Pod& pod);
 
 ContainerMemory* find_memory(PodMemory& memory, const std::string& container);
 const ContainerMemory* find_memory(const PodMemory& memory, const std::string& container);
-
-// Records the result of a probe.
-void note_probe(ProbeMemory& memory, const core::Probe& probe, bool success);
 
 // Update the runtime's list with events that happened after it was created.
 runtime::ContainerStatus& note_started(runtime::SandboxStatus& runtime_status,

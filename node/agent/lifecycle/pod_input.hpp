@@ -59,6 +59,9 @@ struct StopContainer {
 struct RunProbe {
   std::string container;
   ProbeKind kind = ProbeKind::startup;
+  uint32_t attempt = 0;
+  MonoTime first_at{};  // the end of the initial delay
+  ProbeVerdict verdict;
   bool operator==(const RunProbe&) const = default;
 };
 
@@ -71,7 +74,7 @@ struct PodActions {
   std::vector<StopContainer> stop;
   std::vector<StartContainer> remove;  // records of earlier attempts
   std::vector<StartContainer> resize;
-  std::vector<RunProbe> probes;
+  std::vector<RunProbe> probes;  // all that should be running, not only new ones
   std::optional<Duration> requeue_after;
 };
 

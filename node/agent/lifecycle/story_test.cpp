@@ -34,7 +34,6 @@ namespace shoal::agent {
 namespace {
 
 constexpr WallTime begin{1'800'000'000s};
-const char* const kinds[] = {"startup", "readiness", "liveness"};
 
 std::string seconds(Duration d) {
   return fmt::format("{}s",
@@ -188,8 +187,11 @@ class Story {
     words >> name >> kind >> verdict;
     size_t index = kind == "startup" ? 0 : kind == "readiness" ? 1 : 2;
     auto* memory = find_memory(memory_, name);
-    note_probe(memory->probes[index], *probe_of(spec_of(name), ProbeKind(index)), verdict == "ok");
-    memory->probes[index].tried = mono();
+    ProbeStreak& streak = streaks_[{name, memory->attempt, index}];
+    streak.verdict = memory->probes[index];
+    streak.add(plan_probe(spec_of(name), *probe_of(spec_of(name), ProbeKind(index)), ""),
+               verdict == "ok");
+    memory->probes[index] = streak.verdict;
   }
 
   std::string show() {
@@ -203,7 +205,8 @@ class Story {
     for (const auto& each : a.remove) out += fmt::format("forget {} {}\n", each.name, each.attempt);
     for (const auto& each : a.start) out += fmt::format("start {} {}\n", each.name, each.attempt);
     for (const auto& each : a.probes)
-      out += fmt::format("probe {} {}\n", each.container, kinds[size_t(each.kind)]);
+      out += fmt::format("probe {} {}{}\n", each.container, name_of(each.kind),
+                         each.first_at > mono() ? " in " + seconds(each.first_at - mono()) : "");
     if (a.remove_sandbox) out += "remove sandbox\n";
     if (a.delete_object) out += "delete the object\n";
     if (a.gone) out += "gone\n";
@@ -261,6 +264,7 @@ class Story {
 
   core::Pod pod_;
   PodMemory memory_;
+  std::map<std::tuple<std::string, uint32_t, size_t>, ProbeStreak> streaks_;
   std::optional<runtime::SandboxStatus> runtime_status_;
   Duration passed_{};
   Duration clock_set_{};

@@ -1,2 +1,2 @@
 # Pods that a node runs from files, and their mirror pods in the API.
-shoal_module(static_pods LINKS registry authorization objects agent_lifecycle yaml shim_host EXTERNAL fmt xxhash)
+shoal_module(static_pods LINKS agent_pod registry authorization objects agent_lifecycle yaml shim_host EXTERNAL fmt xxhash)

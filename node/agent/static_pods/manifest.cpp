@@ -86,14 +86,6 @@ Result<core::Pod> parse_static_pod(std::string_view manifest, const NodeName& no
   return std::move(pod);
 }
 
-bool is_static_uid(const Uid& uid) {
-  return uid.size() == 32 && uid.find('-') == uid.npos;
-}
-
-bool is_mirror_pod(const core::Pod& pod) {
-  return pod.metadata.annotations.contains(mirror_annotation);
-}
-
 bool mirrors(const core::Pod& stored, const core::Pod& pod) {
   const std::string* hash = stored.metadata.annotations.get(mirror_annotation);
   return hash && *hash == pod.metadata.uid && stored.spec.nodeName == pod.spec.nodeName &&

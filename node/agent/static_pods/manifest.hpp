@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "node/agent/lifecycle/static_pod.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "storage/objects/plan.hpp"
 
@@ -11,9 +12,7 @@ namespace shoal::agent {
 // Returns the pod with defaults and the status Pending. Its name ends with that of the node, and
 // its uid is a hash of the content. Accepts any bytes; the error says what is wrong.
 Result<core::Pod> parse_static_pod(std::string_view manifest, const NodeName& node);
-bool is_static_uid(const Uid& uid);
 
-bool is_mirror_pod(const core::Pod& pod);
 // Whether `stored` shows this version of the static pod, and is not being deleted.
 bool mirrors(const core::Pod& stored, const core::Pod& pod);
 

@@ -1,0 +1,67 @@
+#include "node/agent/logs/log_query.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "actors/access/request/errors.hpp"
+#include "actors/apiserver/rest/connect.hpp"
+#include "schema/model/values/time.hpp"
+
+namespace shoal::agent {
+namespace {
+
+std::optional<int64_t> number(const api::Query& query, std::string_view name) {
+  auto text = api::query_value(query, name);
+  int64_t value = 0;
+  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return value;
+}
+
+}  // namespace
+
+Result<LogOptions> log_options(const api::Query& query, WallTime now) {
+  LogOptions options;
+  options.follow = api::is_true(api::query_value(query, "follow"));
+  options.previous = api::is_true(api::query_value(query, "previous"));
+  options.timestamps = api::is_true(api::query_value(query, "timestamps"));
+  options.tail_lines = number(query, "tailLines");
+  options.limit_bytes = number(query, "limitBytes");
+  if (auto since = number(query, "sinceSeconds"))
+    options.since = now - std::chrono::seconds(std::clamp<int64_t>(*since, 0, INT32_MAX));
+  auto time = api::query_value(query, "sinceTime");
+  if (time.empty()) return options;
+  if (options.since)
+    return api::bad_request("at most one of `sinceTime` or `sinceSeconds` may be specified");
+  auto since = api::Time::parse(time);
+  if (!since.ok()) return api::bad_request("sinceTime: " + since.status().message());
+  options.since =
+      WallTime(std::chrono::seconds(std::clamp<int64_t>(since->unix_s(), 0, UINT32_MAX)));
+  return options;
+}
+
+bool has_container(const core::Pod& pod, std::string_view name) {
+  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers})
+    for (const auto& each : *list)
+      if (each.name == name) return true;
+  for (const auto& each : pod.spec.ephemeralContainers)
+    if (each.name == name) return true;
+  return false;
+}
+
+Status check_log_query(const core::Pod& pod, const api::Query& query) {
+  std::vector<Cause> causes;
+  const auto check = [&](std::string_view name, int64_t least, const char* why) {
+    const auto value = number(query, name);
+    if (value && *value < least)
+      causes.push_back(api::field_invalid(std::string(name), std::to_string(*value), why));
+  };
+  check("tailLines", 0, "must be greater than or equal to 0");
+  check("limitBytes", 1, "must be greater than 0");
+  check("sinceSeconds", 1, "must be greater than 0");
+  const std::string& name = pod.metadata.name;
+  if (!causes.empty()) return api::invalid({"", "", "PodLogOptions"}, name, std::move(causes));
+  return api::check_container(pod, api::query_value(query, "container"));
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,155 @@
+#include "node/agent/logs/log_readers.hpp"
+
+#include <fmt/format.h>
+
+#include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/agent/logs/log_query.hpp"
+#include "node/agent/parts/static_pods.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration read_timeout = 10s;
+
+const core::ContainerStatus* find_status(const core::Pod& pod, const std::string& name) {
+  for (const auto* list : {&pod.status.containerStatuses, &pod.status.initContainerStatuses,
+                           &pod.status.ephemeralContainerStatuses})
+    for (const auto& each : *list)
+      if (each.name == name) return &each;
+  return nullptr;
+}
+
+// The container and attempt that are meant, and the path of the log.
+struct LogPlace {
+  Uid pod;  // in the API; the runtime has another uid for a static pod
+  runtime::ContainerKey key;
+  std::string path;
+};
+
+Result<LogPlace> find_log(const AgentSetup& setup, const objects::View& view, const ReadLog& ask) {
+  auto pod = view.get<core::Pod>(ask.namespace_, ask.pod);
+  if (!pod) return Status(Code::not_found, fmt::format("pods \"{}\" not found", ask.pod));
+  std::string name = ask.container.empty() ? pod->spec.containers.front().name : ask.container;
+  if (!has_container(*pod, name))
+    return Status(Code::bad_request,
+                  fmt::format("container {} is not valid for pod {}", name, ask.pod));
+  const auto* status = find_status(*pod, name);
+  if (!status || status->containerID.empty())
+    return Status(
+        Code::bad_request,
+        fmt::format(
+            "container \"{}\" in pod \"{}\" is waiting to start: {}", name, ask.pod,
+            status && status->state.waiting ? status->state.waiting->reason : "ContainerCreating"));
+  auto attempt = static_cast<uint32_t>(status->restartCount);
+  // While a container waits for its restart, the previous run is the one that has just ended.
+  const auto& last = status->lastState.terminated;
+  const bool earlier = ask.options.previous &&
+                       !(status->state.waiting && last && last->containerID == status->containerID);
+  if (earlier && attempt == 0)
+    return Status(
+        Code::bad_request,
+        fmt::format("previous terminated container \"{}\" in pod \"{}\" not found", name, ask.pod));
+  if (earlier) --attempt;
+  LogPlace place;
+  place.pod = pod->metadata.uid;
+  const Uid uid = setup.static_pods ? setup.static_pods->runtime_uid(place.pod) : place.pod;
+  place.key = {uid, name, attempt};
+  place.path = log_path(setup.pods_dir, uid, name, attempt);
+  return place;
+}
+
+// Whether the container is running according to the pod's status.
+bool may_grow(const objects::View& view, const ReadLog& ask, const LogPlace& place) {
+  auto pod = view.get<core::Pod>(ask.namespace_, ask.pod);
+  if (!pod || pod->metadata.uid != place.pod || ask.options.previous) return false;
+  const auto* status = find_status(*pod, place.key.name);
+  return status && status->state.running &&
+         status->restartCount == static_cast<int32_t>(place.key.attempt);
+}
+
+enum class Handover : uint8_t { complete, reader_busy, reader_gone };
+
+}  // namespace
+
+struct LogReaders::Session {
+  Handover deliver();
+
+  ReadLog ask;
+  LogPlace place;
+  LogText text;
+  uint64_t offset = 0;
+  std::string text_out{};   // read, and not handed over yet
+  size_t handed_over = 0;   // bytes of text_out
+  bool last_round = false;  // the container has ended: read once more, for what came before that
+  bool over = false;        // nothing more will be read
+  Duration pause{};         // before the next read
+  decltype(runtime::LogChunk::read_deleted) read_deleted{};
+};
+
+// In pieces, so that a long tail waits for its reader like everything else. While a log is quiet,
+// an empty piece starts the response and finds out whether the reader is still there.
+Handover LogReaders::Session::deliver() {
+  if (text_out.empty() && pause > Duration::zero() && !ask.sink->write({}))
+    return Handover::reader_gone;
+  while (handed_over < text_out.size()) {
+    if (!ask.sink->ready()) return Handover::reader_busy;
+    std::string piece = text_out.substr(handed_over, log_piece_bytes_max);
+    handed_over += piece.size();
+    if (!ask.sink->write(std::move(piece))) return Handover::reader_gone;
+  }
+  text_out.clear();
+  handed_over = 0;
+  return Handover::complete;
+}
+
+void LogReaders::add(const ReadLog& ask) {
+  auto place = find_log(setup_, setup_.view(), ask);
+  if (!place.ok()) return ask.done.answer(place.status());
+  if (readers_ >= log_readers_max)
+    return ask.done.answer(Status(Code::unavailable, "too many readers of logs on this node"));
+  ++readers_;
+  auto session = std::make_shared<Session>(Session{ask, std::move(*place), LogText(ask.options)});
+  read(session);
+}
+
+void LogReaders::read(const std::shared_ptr<Session>& session) {
+  auto again = [this, session](Duration d) {
+    (void)context_.later(
+        d, [this, session] { read(session); }, "read_log");
+  };
+  auto end = [this, session](Result<Done> result) {
+    --readers_;
+    session->ask.done.answer(std::move(result));
+  };
+  Handover delivered = session->deliver();
+  if (delivered == Handover::reader_busy) return again(log_reader_gap);
+  if (delivered == Handover::reader_gone || session->over) return end(Done{});
+  if (Duration pause = std::exchange(session->pause, {}); pause > Duration::zero())
+    return again(pause);
+  auto answer = reply_here<runtime::LogChunk>(
+      context_, read_timeout, [this, session, end](const Result<runtime::LogChunk>& chunk) {
+        if (!chunk.ok()) return end(chunk.status());
+        session->offset = chunk->next_offset;
+        session->read_deleted = chunk->read_deleted;
+        session->text.feed(chunk->bytes, session->text_out);
+        if (chunk->at_end) {
+          session->text.caught_up(session->text_out);
+          session->over = !session->ask.options.follow || session->last_round;
+          session->last_round = !may_grow(setup_.view(), session->ask, session->place);
+          session->pause = log_follow_gap;
+        }
+        session->over = session->over || session->text.limit_reached();
+        read(session);
+      });
+  // A pod is often deleted right after it has written its last lines.
+  setup_.runtime->read_log(
+      session->place.key, session->place.path, session->offset,
+      [answer, read_deleted = session->read_deleted, offset = session->offset,
+       files = setup_.files](Result<runtime::LogChunk> chunk) {
+        if (chunk.status().code() != Code::not_found || !read_deleted)
+          return answer.answer(std::move(chunk));
+        files->post([answer, read_deleted, offset] { answer.answer(read_deleted(offset)); });
+      });
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,31 @@
+#pragma once
+// LogReaders is the part of AgentActor that streams the logs of containers; see ReadLog in
+// schema/messages/agent.capnp. Each reader has one read in progress at a time, which starts the
+// next.
+
+#include "node/agent/logs/log_text.hpp"
+#include "node/agent/parts/setup.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+
+inline constexpr Duration log_follow_gap = 200ms;        // between two checks for new lines
+inline constexpr Duration log_reader_gap = 20ms;         // until a busy reader is asked again
+inline constexpr size_t log_piece_bytes_max = 64 << 10;  // of one call of the sink
+
+class LogReaders {
+ public:
+  // Both arguments must outlive this object.
+  LogReaders(Context& context, const AgentSetup& setup) : context_(context), setup_(setup) {}
+  void add(const ReadLog& ask);
+
+ private:
+  struct Session;
+  void read(const std::shared_ptr<Session>& session);
+
+  Context& context_;
+  const AgentSetup& setup_;
+  size_t readers_ = 0;
+};
+
+}  // namespace shoal::agent

@@ -1,0 +1,34 @@
+#include "node/agent/parts/write_permits.hpp"
+
+#include <utility>
+
+namespace shoal::agent {
+
+WritePermits::Permit WritePermits::take(AgentRef agent) {
+  std::lock_guard lock(mutex_);
+  if (free_ > 0 && waiting_.empty()) return issue();
+  waiting_.push_back(std::move(agent));
+  return nullptr;
+}
+
+WritePermits::Permit WritePermits::issue() {
+  --free_;
+  return {this, [self = shared_from_this()](void*) { self->give_back(); }};
+}
+
+void WritePermits::give_back() {
+  std::unique_lock lock(mutex_);
+  ++free_;
+  if (std::exchange(granting_, true)) return;
+  while (free_ > 0 && !waiting_.empty()) {
+    auto next = std::move(waiting_.front());
+    waiting_.pop_front();
+    auto permit = issue();
+    lock.unlock();
+    std::exchange(next, {}).send_unbounded(PermitGranted{std::move(permit)});
+    lock.lock();
+  }
+  granting_ = false;
+}
+
+}  // namespace shoal::agent

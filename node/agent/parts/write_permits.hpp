@@ -1,0 +1,36 @@
+#pragma once
+// WritePermits limits the status writes of all simulated nodes of a process together. Thousands of
+// agents would otherwise overflow the queue of the proposer, and then use all CPU time to plan
+// writes that it refuses. Thread safe; must be owned by a shared_ptr.
+
+#include <deque>
+#include <memory>
+#include <mutex>
+
+#include "node/agent/parts/agent.capnp.hpp"
+#include "schema/actor/ref.hpp"
+
+namespace shoal::agent {
+
+using AgentRef = Ref<AgentMail>;
+
+class WritePermits : public std::enable_shared_from_this<WritePermits> {
+ public:
+  using Permit = std::shared_ptr<void>;  // returned when its last copy is destroyed
+
+  explicit WritePermits(size_t permits) : free_(permits) {}
+  // Returns a permit if one is free. Otherwise returns null, and sends PermitGranted to the agent
+  // later, in the order of the requests. An agent may have only one request waiting.
+  Permit take(AgentRef agent);
+
+ private:
+  Permit issue();
+  void give_back();
+
+  std::mutex mutex_;
+  size_t free_;
+  std::deque<AgentRef> waiting_;
+  bool granting_ = false;  // avoids recursion when a receiver returns its permit at once
+};
+
+}  // namespace shoal::agent

@@ -1,0 +1,244 @@
+#include "node/agent/pod/container_actor.hpp"
+
+#include <fmt/format.h>
+
+#include "node/agent/drivers/pod_requests.hpp"
+#include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration hook_time_max = std::chrono::hours(1);
+constexpr Duration http_hook_time_max = std::chrono::minutes(1);
+constexpr Duration grace_after_hook = 2s;  // whatever the hook left of the grace period
+
+Result<CheckOutcome> outcome_of(const Result<runtime::ExecResult>& result) {
+  const Status error = result.status();
+  if (error.code() == Code::unavailable || error.code() == Code::timeout) return error;
+  if (!result.ok()) return CheckOutcome{.message = error.message()};
+  if (result->timed_out) return CheckOutcome{.message = "command timed out"};
+  if (result->exit_code == 0) return CheckOutcome{.success = true};
+  return CheckOutcome{.message = result->output.substr(0, probe_message_bytes_max)};
+}
+
+}  // namespace
+
+void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
+                       Reply<CheckOutcome> reply) const {
+  if (!check.error.empty()) return reply.answer(CheckOutcome{.message = check.error});
+  if (!check.network)
+    return node->setup->runtime->exec_sync(
+        key(attempt), check.command, timeout,
+        [reply](const Result<runtime::ExecResult>& result) { reply.answer(outcome_of(result)); });
+  if (!node->prober) return reply.answer(CheckOutcome{.success = true});
+  if (node->prober.send(RunNetworkCheck{*check.network, timeout, reply}) != Delivery::accepted)
+    reply.answer(Status(Code::unavailable, "too many probes are waiting on this node"));
+}
+
+ContainerActor::ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
+                               std::shared_ptr<ContainerJournal> journal)
+    : Actor(context),
+      container_(std::move(container)),
+      journal_(std::move(journal)),
+      events_(context, setup(), *container_->pod) {}
+
+Status ContainerActor::start() {
+  if (journal_->start) prepare_devices();
+  do_due_work();
+  return {};
+}
+
+void ContainerActor::on(const ForgetAttempts&) {
+  *journal_ = {.serials = journal_->serials};
+}
+
+// An order is repeated if the pod's actor has restarted.
+void ContainerActor::on(const StartAttempt& m) {
+  const uint32_t attempt = m.launch->spec.attempt;
+  if (journal_->start && journal_->start->launch->spec.attempt == attempt) return;
+  if (journal_->started != attempt) on(ForgetAttempts{});
+  journal_->start = std::make_unique<StartAttempt>(m);
+  prepare_devices();
+}
+
+void ContainerActor::prepare_devices() {
+  if (!journal_->start->prepare_devices) return launch();
+  const auto prepared = [this, planned = journal_->start->launch](const Result<Done>& ready) {
+    if (!ready.ok()) return launched(planned, StartStep::devices, ready.status());
+    if (journal_->start && journal_->start->launch == planned) launch();
+  };
+  setup().drivers->before_start({container_->pod->uid, container_->name,
+                                 reply_here<Done>(2 * plugins::device_call_timeout, prepared)});
+}
+
+void ContainerActor::launch() {
+  const LaunchPtr planned = journal_->start->launch;
+  const auto report = [this, planned, back = context().reentry()](StartStep step,
+                                                                  Result<std::string> id) {
+    back.post([=, this] { launched(planned, step, id); }, "launched");
+  };
+  const auto answer = [report](const Result<std::string>& id) {
+    report(id.status().code() == Code::bad_request ? StartStep::create : StartStep::run, id);
+  };
+  const Uid& uid = container_->pod->uid;
+  if (!setup().files || planned->spec.mounts.empty())
+    return setup().runtime->start_container(uid, planned->spec, answer);
+  setup().files->post([=, runtime = setup().runtime, pin = container_->node->runs_images,
+                       folder = pod_folder(setup().pods_dir, uid)] {
+    runtime::ContainerSpec spec = planned->spec;
+    Status status = check_persistent_folders(planned->volumes);
+    if (status.ok()) status = prepare_sub_paths(spec, folder, pin);
+    if (!status.ok()) return report(StartStep::mounts, status);
+    runtime->start_container(uid, std::move(spec), answer);
+  });
+}
+
+void ContainerActor::launched(const LaunchPtr& planned, StartStep step,
+                              const Result<std::string>& id) {
+  if (!journal_->start || journal_->start->launch != planned) return;
+  const auto order = std::move(journal_->start);
+  const runtime::ContainerSpec& spec = planned->spec;
+  const std::string& field = container_->field;
+  if (setup().measures && step >= StartStep::create)
+    setup().measures->container(field.starts_with("spec.init"), id.ok());
+  if (!id.ok()) {
+    events_.record_problem("Failed", "Error: " + id.status().message(), field);
+    if (setup().logs_pods())
+      log_warning("container_start_failed", {{"pod", container_->pod->text()},
+                                             {"container", spec.name},
+                                             {"attempt", spec.attempt},
+                                             {"error", id.status().message()}});
+    return container_->pod_actor.send_unbounded(StartFailed{spec.name, step, id.status()});
+  }
+  if (std::exchange(journal_->started, spec.attempt) != spec.attempt) {
+    events_.record(false, "Created", "Container created", field);
+    events_.record(false, "Started", "Container started", field);
+    if (setup().logs_pods())
+      log_info("container_started", {{"pod", container_->pod->text()},
+                                     {"container", spec.name},
+                                     {"attempt", spec.attempt},
+                                     {"image", spec.image}});
+    journal_->post_start = plan_run(order->post_start, spec.attempt, hook_time_max);
+  }
+  container_->pod_actor.send_unbounded(ContainerStarted{
+      spec.name, spec.attempt, *id, spec.image, spec.resources, journal_->post_start != nullptr});
+  do_due_work();
+}
+
+// The time that the hook takes counts against the grace period.
+void ContainerActor::on(const StopAttempt& m) {
+  const MonoTime end = context().now() + m.grace;
+  const bool stopping = journal_->stop && journal_->stop->attempt == m.attempt;
+  if (stopping && m.first && journal_->stop->end <= end) return;
+  if (setup().logs_pods())
+    log_info("container_stopping", {{"pod", container_->pod->text()},
+                                    {"container", container_->name},
+                                    {"attempt", m.attempt},
+                                    {"grace_ms", m.grace}});
+  journal_->stop = std::make_unique<ContainerJournal::Stop>(
+      ContainerJournal::Stop{++journal_->serials, m.attempt, m.grace, end});
+  journal_->pre_stop = stopping ? nullptr : plan_run(m.pre_stop, m.attempt, m.grace);
+  if (!journal_->pre_stop) send_stop(m.grace);
+  do_due_work();
+}
+
+void ContainerActor::send_stop(Duration grace) {
+  journal_->stop->retry_at.reset();
+  setup().runtime->stop_container(container_->key(journal_->stop->attempt), grace,
+                                  [self = self(), serial = journal_->stop->serial](Status status) {
+                                    self.send_unbounded(StopAnswered{serial, std::move(status)});
+                                  });
+}
+
+void ContainerActor::on(const StopAnswered& m) {
+  if (m.status.ok() || !journal_->stop || journal_->stop->serial != m.serial) return;
+  (void)container_->pod_actor.send(StopFailed{});
+  if (m.status.code() == Code::not_found) return journal_->stop.reset();
+  journal_->stop->retry_at = context().now() + runtime_retry;
+  do_due_work();
+}
+
+std::unique_ptr<ContainerJournal::HookRun> ContainerActor::plan_run(
+    std::shared_ptr<const Hook> hook, uint32_t attempt, Duration timeout) {
+  if (!hook) return nullptr;
+  if (hook->check && hook->check->network) timeout = std::min(timeout, http_hook_time_max);
+  const MonoTime now = context().now(), due = now + std::min(hook->sleep, timeout);
+  return std::make_unique<HookRun>(
+      HookRun{++journal_->serials, attempt, std::move(hook), now + timeout, due});
+}
+
+void ContainerActor::do_due_work() {
+  const MonoTime now = context().now();
+  const auto& stop = journal_->stop;
+  MonoTime next = MonoTime::max();
+  for (const auto* run : {&journal_->post_start, &journal_->pre_stop}) {
+    if (*run && (*run)->due <= now) continue_hook(**run);
+    if (*run) next = std::min(next, (*run)->due);
+  }
+  // The container may not have received SIGTERM yet, so it keeps a short grace period.
+  if (stop && stop->retry_at && *stop->retry_at <= now)
+    send_stop(std::max(stop->end - now, std::min(stop->grace, grace_after_hook)));
+  if (stop && stop->retry_at) next = std::min(next, *stop->retry_at);
+  if (timer_) context().cancel(*std::exchange(timer_, std::nullopt));
+  if (next != MonoTime::max())
+    timer_ = context().later(
+        next - now, [this] { do_due_work(); }, "due");
+}
+
+void ContainerActor::continue_hook(HookRun& run) {
+  if (!run.hook->check) return hook_ended(run, {.success = true});
+  if (run.awaited) return hook_ended(run, {.message = "no answer in time"});
+  run.awaited = true;
+  run.due = run.deadline + runtime_timeout;
+  const Reply<CheckOutcome> reply([self = self(), serial = run.serial](Result<CheckOutcome> r) {
+    self.send_unbounded(HookAnswered{serial, r.status(), r.ok() ? *r : CheckOutcome()});
+  });
+  container_->run(*run.hook->check, run.attempt, run.deadline - context().now(), reply);
+}
+
+// If the runtime or the prober has restarted, the hook is repeated: it runs at least once.
+void ContainerActor::on(const HookAnswered& m) {
+  for (const auto* run : {&journal_->post_start, &journal_->pre_stop}) {
+    if (!*run || (*run)->serial != m.serial) continue;
+    const MonoTime retry_at = context().now() + runtime_retry;
+    if (m.error.code() == Code::unavailable && retry_at < (*run)->deadline)
+      (*run)->awaited = false, (*run)->due = retry_at;
+    else
+      hook_ended(**run, m.error.ok() ? m.outcome : CheckOutcome{.message = m.error.message()});
+  }
+  do_due_work();
+}
+
+// The Events omit the reason, which may hold secrets: they are read by more people than the status.
+void ContainerActor::hook_ended(const HookRun& run, const CheckOutcome& outcome) {
+  if (outcome.success && outcome.without_tls) {
+    const NetworkCheck& request = *run.hook->check->network;
+    events_.record(true, "LifecycleHTTPFallback",
+                   fmt::format("The HTTPS lifecycle hook for {}:{} got an HTTP response, and "
+                               "succeeded without TLS",
+                               request.host, request.port));
+  }
+  if (&run == journal_->pre_stop.get()) {
+    journal_->pre_stop.reset();
+    if (!outcome.success)
+      events_.record(true, "FailedPreStopHook", "PreStopHook failed", container_->field);
+    return send_stop(std::max(journal_->stop->end - context().now(), grace_after_hook));
+  }
+  PostStartEnded ended{container_->name, run.attempt};
+  if (!outcome.success) {
+    const PodName& pod = *container_->pod;
+    ended.error = fmt::format("{} for Container \"{}\" in Pod \"{}_{}({})\" failed - error: {}",
+                              run.hook->description, container_->name, pod.name, pod.namespace_,
+                              pod.uid, outcome.message);
+    events_.record(true, "FailedPostStartHook", "PostStartHook failed", container_->field);
+  }
+  journal_->post_start.reset();
+  container_->pod_actor.send_unbounded(std::move(ended));
+}
+
+}  // namespace shoal::agent

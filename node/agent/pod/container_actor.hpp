@@ -1,0 +1,82 @@
+#pragma once
+// ContainerActor carries out the orders of its pod's actor for one container: it starts an attempt,
+// runs its hooks, and stops it. It decides nothing. Its restart does not disturb the container,
+// because a start can be repeated, and the journal prevents a second hook or stop signal.
+
+#include "node/agent/pod/pod_events.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+
+// The container that an actor of a container or a probe works for.
+struct PodContainer {
+  std::shared_ptr<const NodeParts> node;
+  std::shared_ptr<const PodName> pod;
+  PodRef pod_actor;
+  std::string name;
+  std::string field;  // see field_of()
+
+  runtime::ContainerKey key(uint32_t attempt) const { return {pod->uid, name, attempt}; }
+  // Runs one try of a probe or a hook. An error says nothing about the container.
+  void run(const Check& check, uint32_t attempt, Duration timeout, Reply<CheckOutcome> reply) const;
+};
+
+// The orders that are in progress. It outlives the incarnations of the actor, which use it one at a
+// time.
+struct ContainerJournal {
+  struct HookRun {
+    uint64_t serial;
+    uint32_t attempt;
+    std::shared_ptr<const Hook> hook;
+    MonoTime deadline;
+    MonoTime due;          // of the next try, of the end of a sleep, or of giving up on an answer
+    bool awaited = false;  // a try is in progress
+  };
+  struct Stop {
+    uint64_t serial;
+    uint32_t attempt;
+    Duration grace;
+    MonoTime end;
+    std::optional<MonoTime> retry_at = {};
+  };
+
+  uint64_t serials = 0;
+  std::optional<uint32_t> started;  // the last attempt whose start has succeeded
+  std::unique_ptr<StartAttempt> start;
+  std::unique_ptr<HookRun> post_start, pre_stop;
+  std::unique_ptr<Stop> stop;
+};
+
+class ContainerActor final : public Actor<ContainerActor, ContainerMail> {
+ public:
+  ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
+                 std::shared_ptr<ContainerJournal> journal);
+  Status start() override;
+  void on(const StartAttempt& m);
+  void on(const StopAttempt& m);
+  void on(const ForgetAttempts&);
+  void on(const HookAnswered& m);
+  void on(const StopAnswered& m);
+
+ private:
+  using HookRun = ContainerJournal::HookRun;
+  using LaunchPtr = std::shared_ptr<const Launch>;
+
+  void prepare_devices();
+  void launch();
+  void launched(const LaunchPtr& launch, StartStep step, const Result<std::string>& id);
+  std::unique_ptr<HookRun> plan_run(std::shared_ptr<const Hook> hook, uint32_t attempt,
+                                    Duration timeout);
+  void do_due_work();
+  void continue_hook(HookRun& run);
+  void hook_ended(const HookRun& run, const CheckOutcome& outcome);
+  void send_stop(Duration grace);
+  const AgentSetup& setup() const { return *container_->node->setup; }
+
+  const std::shared_ptr<const PodContainer> container_;
+  const std::shared_ptr<ContainerJournal> journal_;
+  PodEvents events_;
+  std::optional<TimerId> timer_;
+};
+
+}  // namespace shoal::agent

@@ -1,0 +1,125 @@
+#include "node/agent/pod/local_pod.hpp"
+
+#include "node/agent/volumes/volume_writer.hpp"
+#include "schema/kinds/core/core.hpp"
+
+namespace shoal::agent {
+
+LocalPod::LocalPod(Context& context, const NodeParts& node, const PodName& name,
+                   std::function<void()> reconcile)
+    : context(context),
+      node(node),
+      name(name),
+      reconcile(std::move(reconcile)),
+      events(context, *node.setup, name) {}
+
+std::string LocalPod::folder() const {
+  return pod_folder(setup().pods_dir, name.uid);
+}
+
+void LocalPod::create_memory(const core::Pod& pod) {
+  memory =
+      remember(pod, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
+}
+
+void LocalPod::refresh_memory() {
+  refresh(memory, runtime_status ? &*runtime_status : nullptr, context.wall(), context.now());
+}
+
+void LocalPod::ask_runtime() {
+  if (!std::exchange(asking_, true)) list_sandboxes();
+}
+
+void LocalPod::list_sandboxes() {
+  using All = std::vector<runtime::SandboxStatus>;
+  auto answer = reply_here<All>(context, runtime_timeout, [this](Result<All> all) {
+    if (!all.ok())
+      return (void)context.later(
+          runtime_retry, [this] { list_sandboxes(); }, "ask_runtime");
+    asking_ = false;
+    runtime_status.reset();
+    for (auto& each : *all)
+      if (each.uid == name.uid) runtime_status = std::move(each);
+    reconcile();
+  });
+  runtime().list([answer](Result<All> all) { answer.answer(std::move(all)); });
+}
+
+void LocalPod::happened() {
+  last_operation_ = context.now();
+  reconcile();
+}
+
+void LocalPod::requeue_in(Duration delay) {
+  if (timer_ && timer_->first <= context.now() + delay) return;
+  if (timer_) context.cancel(*timer_);
+  timer_ = context.later(
+      delay,
+      [this] {
+        timer_.reset();
+        reconcile();
+      },
+      "reconcile");
+}
+
+Places LocalPod::places() const {
+  return {.pods_dir = setup().pods_dir,
+          .cgroup_parent = setup().cgroup_parent,
+          .node_ip = setup().facts.internal_ip,
+          .pod_ip = ip(),
+          .cluster_domain = setup().cluster_domain,
+          .node_user = setup().facts.user,
+          .cluster_dns = setup().cluster_dns,
+          .node_resolver = setup().node_resolver,
+          .node_memory_bytes = setup().facts.memory.value()};
+}
+
+Sources LocalPod::sources(const objects::View& view) const {
+  Sources s;
+  s.config_map = [&view, this](const std::string& object) {
+    return view.get<core::ConfigMap>(name.namespace_, object).value;
+  };
+  s.secret = [&view, this](const std::string& object) {
+    return view.get<core::Secret>(name.namespace_, object).value;
+  };
+  s.services = [&view](const std::string& namespace_) {
+    std::vector<std::shared_ptr<const core::Service>> all;
+    for (auto& service : view.list<core::Service>(namespace_))
+      all.push_back(std::move(service.value));
+    return all;
+  };
+  const auto& facts = setup().facts;
+  s.routes_services = setup().routes_services;
+  s.node_ip = facts.internal_ip;
+  s.pod_ip = ip();
+  s.node_cpu = facts.cpu - facts.reserved_cpu;
+  s.node_memory = facts.memory - facts.reserved_memory;
+  s.node_storage = facts.ephemeral_storage - facts.reserved_storage;
+  return s;
+}
+
+PodInput LocalPod::input(const core::Pod* pod) const {
+  PodInput in;
+  in.pod = pod;
+  in.runtime_status = runtime_status ? &*runtime_status : nullptr;
+  in.memory = &memory;
+  in.now = context.wall();
+  in.mono = context.now();
+  if (auto entry = node.table->find(name.id()); entry && entry->uid == name.uid)
+    in.rejection = entry->rejection, in.allocation = entry->allocation;
+  in.node_ip = setup().facts.internal_ip;
+  in.runtime_name = node.runtime_name;
+  in.volumes_error = volumes_error;
+  in.config_errors = config_errors;
+  return in;
+}
+
+const core::Container* LocalPod::find_container(const core::Pod& pod,
+                                                const std::string& container) const {
+  for (const auto* list : {&pod.spec.containers, &pod.spec.initContainers, &memory.ephemeral})
+    for (const auto& each : *list)
+      if (each.name == container) return &each;
+  return nullptr;
+}
+
+}  // namespace shoal::agent

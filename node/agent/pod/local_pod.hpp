@@ -1,0 +1,71 @@
+#pragma once
+// LocalPod is what the parts of a PodActor share: which pod it is, the runtime's state of it, and
+// the memory that decide() reads. It also schedules the next reconciliation. Used only by that
+// actor.
+
+#include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/agent/pod/pod_events.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+
+using PodPtr = objects::Typed<core::Pod>;
+
+class LocalPod {
+ public:
+  // The context, the parts and the name must outlive this object.
+  LocalPod(Context& context, const NodeParts& node, const PodName& name,
+           std::function<void()> reconcile);
+
+  const AgentSetup& setup() const { return *node.setup; }
+  runtime::Runtime& runtime() const { return *node.setup->runtime; }
+  runtime::ContainerKey key(const std::string& container, uint32_t attempt) const {
+    return {name.uid, container, attempt};
+  }
+  std::string folder() const;
+  std::string ip() const { return runtime_status ? runtime_status->ip : ""; }
+  bool may_have_sandbox() const { return runtime_status || memory.sandbox_starting; }
+  const core::Container* find_container(const core::Pod& pod, const std::string& container) const;
+
+  PodInput input(const core::Pod* pod) const;
+  Places places() const;
+  Sources sources(const objects::View& view) const;
+  void create_memory(const core::Pod& pod);
+  void refresh_memory();
+
+  void requeue_in(Duration delay);
+  void happened();  // the runtime has completed an operation; reconciles
+  // Lists the runtime's pods, unless that is in progress. Nothing is decided until it has answered.
+  void ask_runtime();
+  bool asks_runtime() const { return asking_; }
+  // Whether the runtime has completed an operation after this time.
+  bool has_changed_since(MonoTime time) const { return last_operation_ >= time; }
+
+  // Returns a callback that runs `then` in the actor, on whichever thread it is called.
+  template <class T>
+  std::function<void(T)> here(std::function<void(T)> then, std::string_view what) const {
+    return [back = context.reentry(), then = std::move(then), what](T value) {
+      back.post([then, value = std::move(value)] { then(value); }, what);
+    };
+  }
+
+  Context& context;
+  const NodeParts& node;
+  const PodName& name;
+  const std::function<void()> reconcile;
+  PodEvents events;
+  std::optional<runtime::SandboxStatus> runtime_status;
+  PodMemory memory;
+  // Each reconciliation finds these anew; see PodInput.
+  std::vector<std::pair<std::string, std::string>> config_errors;
+  std::string volumes_error;
+
+ private:
+  void list_sandboxes();
+
+  bool asking_ = false;
+  MonoTime last_operation_{};
+  std::optional<TimerId> timer_;
+};
+
+}  // namespace shoal::agent

@@ -1,0 +1,64 @@
+#pragma once
+// PodActor manages one pod of this node. It collects the Pod object, the state of the runtime and
+// its own memory, calls decide(), has its parts and the actors of its containers carry out the
+// resulting actions, and reports the pod's status if it has changed. After a restart, it asks the
+// runtime for the current state and continues; containers are not affected.
+
+#include "node/agent/pod/pod_containers.hpp"
+#include "node/agent/pod/pod_limits.hpp"
+#include "node/agent/pod/pod_reporter.hpp"
+#include "node/agent/pod/pod_sandbox.hpp"
+
+namespace shoal::agent {
+
+class PodActor final : public Actor<PodActor, PodMail> {
+ public:
+  PodActor(Context& context, std::shared_ptr<PodFamily> family,
+           std::shared_ptr<const runtime::SandboxStatus> runtime_status);
+  Status start() override;
+  void on(const ReconcilePod& m);
+  void on(const PodExit& m) { containers_.exited(m.exited); }
+  void on(const PodRuntimeStatus& m);
+  void on(const ContainerStarted& m) { containers_.started(m); }
+  void on(const StartFailed& m) { containers_.start_failed(m); }
+  void on(const PostStartEnded& m) { containers_.post_start_ended(m); }
+  void on(const StopFailed&);
+  void on(const ProbeChanged& m) { containers_.probe_changed(m); }
+  void on(const ProbeRestarted& m);
+
+ private:
+  void reconcile();
+  PodPtr own_pod(const objects::View& view) const;
+  void note_deletion(const core::Pod* pod, const objects::View& view);
+  std::unique_ptr<const core::Pod> removed_in_absence(const objects::View& view) const;
+  bool stop_removed_pod(const objects::View& view);
+  void prepare(const PodPtr& pod, const objects::View& view);
+  void carry_out(const PodActions& actions, const core::Pod* pod, const objects::View& view);
+  void start_what_may_start(const PodActions& actions, const core::Pod& pod,
+                            const objects::View& view);
+  void report_gone();
+
+  const std::shared_ptr<PodFamily> family_;
+  LocalPod pod_;
+  PodChildren children_{pod_, *family_};
+  PodDrivers drivers_{pod_, family_->actor};
+  PodVolumes volumes_{pod_, drivers_};
+  PodLimits limits_{pod_};
+  PodSandbox sandbox_{pod_, family_->actor};
+  PodContainers containers_{pod_, children_, volumes_, drivers_};
+  PodReporter reporter_{pod_};
+
+  bool remembered_ = false;  // the memory was initialized
+  bool exists_ = false;      // the object, at the last reconciliation
+  bool lease_bound_ = false;
+  bool deletion_noted_ = false;
+  bool gone_ = false;
+  std::unique_ptr<const core::Pod> removed_;  // stands in for the object while the pod is stopped
+};
+
+// Enters the pod in the table and starts its actor, unless it has one already.
+void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name,
+                     std::shared_ptr<const runtime::SandboxStatus> runtime_status,
+                     std::optional<Rejection> rejection, LastSeen last_seen = {});
+
+}  // namespace shoal::agent

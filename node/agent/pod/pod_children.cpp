@@ -1,0 +1,127 @@
+#include "node/agent/pod/pod_children.hpp"
+
+#include <algorithm>
+
+#include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/pod/probe_actor.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr size_t probe_letters_max = 16;
+
+std::string id_of(const PodContainer& container) {
+  return container.pod->id() + "/containers/" + container.name;
+}
+
+std::string id_of(const PodContainer& container, ProbeKind kind) {
+  return id_of(container) + "/" + name_of(kind);
+}
+
+}  // namespace
+
+PodChildren::PodChildren(LocalPod& pod, PodFamily& family) : pod_(pod), family_(family) {
+  for (auto& child : family_.children)
+    for (auto& probe : child.probes) probe.uncertain = true;
+}
+
+PodFamily::Child* PodChildren::find(const std::string& container) const {
+  for (auto& child : family_.children)
+    if (child.container->name == container) return &child;
+  return nullptr;
+}
+
+Ref<ContainerMail> PodChildren::actor_of(const std::string& container) const {
+  const auto* child = find(container);
+  return child ? child->actor : Ref<ContainerMail>();
+}
+
+void PodChildren::start(const core::Pod& pod) {
+  if (family_.children.size() >= pod_.memory.containers.size()) return;
+  family_.children.reserve(pod_.memory.containers.size());
+  for (const auto* list :
+       {&pod.spec.initContainers, &pod.spec.containers, &std::as_const(pod_.memory.ephemeral)})
+    for (const core::Container& spec : *list)
+      if (!find(spec.name)) start_child(pod, spec);
+}
+
+void PodChildren::start_child(const core::Pod& pod, const core::Container& spec) {
+  const auto start = [this](ActorSpec actor) {
+    actor.shutdown(Shutdown::kill());
+    pod_.node.pods.send_unbounded(StartChild{std::move(actor), {}});
+  };
+  auto& child = family_.children.emplace_back();
+  child.container = std::make_shared<const PodContainer>(
+      PodContainer{family_.node, family_.name, family_.actor, spec.name, field_of(pod, spec.name)});
+  child.actor = make_ref<ContainerActor>();
+  start(worker<ContainerActor>(id_of(*child.container), child.actor, child.container,
+                               std::make_shared<ContainerJournal>()));
+  for (size_t i = 0; i < probe_kinds; ++i) {
+    if (!probe_of(spec, ProbeKind(i))) continue;
+    child.probes[i].actor = make_ref<ProbeActor>(probe_letters_max);
+    start(worker<ProbeActor>(id_of(*child.container, ProbeKind(i)), child.probes[i].actor,
+                             child.container, ProbeKind(i)));
+  }
+}
+
+void PodChildren::forget_attempts() const {
+  for (const auto& child : family_.children) child.actor.send_unbounded(ForgetAttempts{});
+}
+
+ProbeMail PodChildren::order_for(const RunProbe* run, const core::Pod* pod) const {
+  if (!run) return StopProbing{};
+  const core::Container& spec = *pod_.find_container(*pod, run->container);
+  auto plan =
+      std::make_shared<const ProbePlan>(plan_probe(spec, *probe_of(spec, run->kind), pod_.ip()));
+  return StartProbing{run->attempt, std::move(plan), run->first_at, run->verdict};
+}
+
+void PodChildren::run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod) {
+  for (auto& child : family_.children)
+    for (size_t i = 0; i < probe_kinds; ++i) {
+      PodFamily::Probe& probe = child.probes[i];
+      if (!probe.actor) continue;
+      const auto at = std::ranges::find_if(wanted, [&](const RunProbe& run) {
+        return run.kind == ProbeKind(i) && run.container == child.container->name;
+      });
+      const RunProbe* run = at == wanted.end() ? nullptr : &*at;
+      const auto attempt = run ? std::optional(run->attempt) : std::nullopt;
+      if (probe.attempt == attempt && !probe.uncertain) continue;
+      probe.attempt = attempt;
+      probe.uncertain = probe.actor.send(order_for(run, pod)) != Delivery::accepted;
+      if (probe.uncertain) pod_.requeue_in(runtime_retry);
+    }
+}
+
+void PodChildren::probe_restarted(const ProbeRestarted& m) {
+  if (auto* child = find(m.container)) child->probes[size_t(m.kind)].uncertain = true;
+}
+
+// A later pod with the same name needs the ids, so this waits until the actors have ended.
+bool PodChildren::retire() {
+  family_.retiring = !family_.children.empty();
+  if (!family_.retiring || stops_in_flight_ > 0) return !family_.retiring;
+  stop_failed_ = false;
+  for (const auto& child : family_.children) {
+    for (size_t i = 0; i < probe_kinds; ++i)
+      if (child.probes[i].actor) stop_child(id_of(*child.container, ProbeKind(i)));
+    stop_child(id_of(*child.container));
+  }
+  return false;
+}
+
+void PodChildren::stop_child(std::string id) {
+  ++stops_in_flight_;
+  const auto stopped = [this](const Result<Done>& result) {
+    stop_failed_ |= !result.ok() && result.status().code() != Code::not_found;
+    if (--stops_in_flight_ > 0) return;
+    if (stop_failed_) return pod_.requeue_in(runtime_retry);
+    family_.children = std::vector<PodFamily::Child>();
+    family_.retiring = false;
+    pod_.reconcile();
+  };
+  pod_.node.pods.send_unbounded(
+      StopChild{std::move(id), reply_here<Done>(pod_.context, runtime_timeout, stopped)});
+}
+
+}  // namespace shoal::agent

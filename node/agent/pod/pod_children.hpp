@@ -1,0 +1,65 @@
+#pragma once
+// PodChildren keeps an actor for each container and each probe of a pod, from the start of its
+// sandbox until the pod has ended:
+//
+//   pods/<namespace>/<name>/containers/<container>
+//   pods/<namespace>/<name>/containers/<container>/<startup, readiness or liveness>
+//
+// Their supervisor is "pods", like that of the pod's actor. A pod therefore needs no supervisors of
+// its own, and the restart of one of its actors affects none of the others.
+
+#include "node/agent/pod/container_actor.hpp"
+#include "node/agent/pod/local_pod.hpp"
+
+namespace shoal::agent {
+
+// The part of a pod's actor that outlives its incarnations, which use it one at a time.
+struct PodFamily {
+  struct Probe {
+    Ref<ProbeMail> actor;             // null: the container has no such probe
+    std::optional<uint32_t> attempt;  // of the last order; nothing: idle
+    bool uncertain = false;           // one of the two actors has restarted since
+  };
+  struct Child {
+    std::shared_ptr<const PodContainer> container;
+    Ref<ContainerMail> actor;
+    std::array<Probe, probe_kinds> probes;
+  };
+
+  std::shared_ptr<const NodeParts> node;
+  std::shared_ptr<const PodName> name;
+  PodRef actor;
+  std::vector<Child> children = {};
+  bool retiring = false;
+};
+
+class PodChildren {
+ public:
+  PodChildren(LocalPod& pod, PodFamily& family);
+
+  // Starts the actors that are missing.
+  void start(const core::Pod& pod);
+  Ref<ContainerMail> actor_of(const std::string& container) const;  // null if it has none
+  void forget_attempts() const;
+  // Makes exactly these probes run. The pod may be null if there are none.
+  void run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod);
+  void probe_restarted(const ProbeRestarted& m);
+
+  // Begins or continues to stop all actors. Returns true if none is left; otherwise the pod is
+  // reconciled again later.
+  bool retire();
+  bool retiring() const { return family_.retiring; }
+
+ private:
+  PodFamily::Child* find(const std::string& container) const;
+  void start_child(const core::Pod& pod, const core::Container& spec);
+  ProbeMail order_for(const RunProbe* run, const core::Pod* pod) const;
+  void stop_child(std::string id);
+
+  LocalPod& pod_;
+  PodFamily& family_;
+  uint32_t stops_in_flight_ = 0;
+  bool stop_failed_ = false;
+};
+
+}  // namespace shoal::agent

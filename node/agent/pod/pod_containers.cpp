@@ -1,0 +1,254 @@
+#include "node/agent/pod/pod_containers.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "node/agent/lifecycle/containers.hpp"
+#include "node/agent/lifecycle/images.hpp"
+#include "node/agent/lifecycle/qos.hpp"
+#include "node/agent/lifecycle/resize.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration resize_retry = 5s;
+
+// For the status of the container.
+const char* reason_for(StartStep failed) {
+  constexpr const char* reasons[] = {"PreStartHookError", "CreateContainerConfigError",
+                                     "CreateContainerError", "RunContainerError"};
+  return reasons[size_t(failed)];
+}
+
+}  // namespace
+
+bool PodContainers::prepare(const StartContainer& start, const core::Pod& pod,
+                            const objects::View& view) {
+  const auto* container = pod_.find_container(pod, start.name);
+  const auto* memory = find_memory(pod_.memory, start.name);
+  if (!container || !memory) return false;
+  if (pod_.setup().files && volumes_.plans().size() != pod.spec.volumes.size()) {
+    // After a restart, the actor must write the volumes again to know their paths. It continues
+    // when that is done.
+    if (!volumes_.writing()) pod_.config_errors.emplace_back(start.name, pod_.volumes_error);
+    return false;
+  }
+  if (memory->image.name == container->image && memory->image.found) return true;
+  request_image(pod, *container, view);
+  return false;
+}
+
+void PodContainers::start(const StartContainer& start, const core::Pod& pod,
+                          const objects::View& view) {
+  const core::Container& container = *pod_.find_container(pod, start.name);
+  ContainerMemory& memory = *find_memory(pod_.memory, start.name);
+  const objects::ReadCheck reads;
+  auto spec = container_spec(pod, container, start.attempt, pod_.places(), pod_.sources(view),
+                             volumes_.plans(), *memory.image.found);
+  if (!reads.ok()) spec = reads.status();
+  const Status status = spec.ok() ? drivers_.add_devices(container, *spec) : spec.status();
+  if (!status.ok()) return (void)pod_.config_errors.emplace_back(start.name, status.message());
+  set_image_ids(memory.image, spec->mounts);
+  if (const auto before = before_resize(pod); before && !pod_.input(&pod).allocation.covers(pod)) {
+    const core::Container& admitted = *pod_.find_container(*before, start.name);
+    spec->resources = resources_of(admitted);
+    spec->resources.oom_score_adj =
+        oom_score_of(*before, admitted, pod_.setup().facts.memory.value());
+  }
+  memory.starting = true;
+  StartAttempt order{std::make_shared<const Launch>(Launch{std::move(*spec), volumes_.plans()}),
+                     drivers_.wants_call_before_start(start.name)};
+  if (const auto& hooks = container.lifecycle; hooks && hooks->postStart)
+    order.post_start = std::make_shared<Hook>(plan_hook(container, *hooks->postStart, pod_.ip()));
+  children_.actor_of(start.name).send_unbounded(std::move(order));
+}
+
+void PodContainers::end_start(ContainerMemory& memory) {
+  memory.starting = false;
+  for (auto& exit : std::exchange(early_exits_, {}))
+    if (exit.key.name != memory.name)
+      early_exits_.push_back(std::move(exit));
+    else if (pod_.runtime_status)
+      note_exit(*pod_.runtime_status, exit);
+}
+
+void PodContainers::started(const ContainerStarted& m) {
+  auto* memory = find_memory(pod_.memory, m.container);
+  if (!memory) return;  // the order came from an earlier incarnation
+  const auto image = std::exchange(memory->image, {}).found;
+  memory->start_failures = 0;
+  memory->start_failed.reset();
+  memory->start_error.clear();
+  if (pod_.runtime_status) {
+    auto& run =
+        note_started(*pod_.runtime_status, m.container, m.attempt, m.image, pod_.context.wall());
+    run.id = m.id;
+    if (pod_.node.runs_images) run.resources = m.resources;
+    if (image) run.image_digest = image->digest;
+  }
+  pod_.refresh_memory();
+  memory->post_start_running = m.post_start_running;
+  end_start(*memory);
+  pod_.happened();
+}
+
+void PodContainers::start_failed(const StartFailed& m) {
+  auto* memory = find_memory(pod_.memory, m.container);
+  if (!memory) return;
+  if (m.error.code() == Code::unavailable || m.error.code() == Code::not_found) {
+    // The runtime or the sandbox is gone. The container is not at fault, so there is no backoff.
+    auto retry = [this, name = m.container] {
+      end_start(*find_memory(pod_.memory, name));
+      pod_.ask_runtime();
+    };
+    return (void)pod_.context.later(runtime_retry, retry, "retry");
+  }
+  memory->image = {};
+  ++memory->start_failures;
+  memory->start_failed = pod_.context.now();
+  memory->start_error = m.error.message();
+  memory->start_reason = reason_for(m.step);
+  end_start(*memory);
+  pod_.happened();
+}
+
+void PodContainers::exited(const runtime::ContainerExited& exited) {
+  if (!pod_.runtime_status || exited.key.pod_uid != pod_.name.uid) return;
+  if (const auto* memory = find_memory(pod_.memory, exited.key.name); memory && memory->starting) {
+    std::erase_if(early_exits_, [&](const auto& each) { return each.key == exited.key; });
+    return early_exits_.push_back(exited);
+  }
+  note_exit(*pod_.runtime_status, exited);
+  pod_.happened();
+}
+
+ContainerMemory* PodContainers::memory_of(const std::string& container, uint32_t attempt) const {
+  auto* memory = find_memory(pod_.memory, container);
+  return memory && memory->attempt == attempt ? memory : nullptr;
+}
+
+void PodContainers::post_start_ended(const PostStartEnded& m) {
+  auto* memory = memory_of(m.container, m.attempt);
+  if (!memory) return;
+  memory->post_start_running = false;
+  memory->post_start_error = m.error;
+  pod_.reconcile();
+}
+
+void PodContainers::probe_changed(const ProbeChanged& m) {
+  auto* memory = memory_of(m.container, m.attempt);
+  if (!memory) return;
+  memory->probes[size_t(m.kind)] = m.verdict;
+  pod_.reconcile();
+}
+
+void PodContainers::stop(const StopContainer& stop, const core::Pod* pod) {
+  auto* memory = find_memory(pod_.memory, stop.name);
+  if (!memory) return;
+  StopAttempt order{stop.attempt, stop.grace, !std::exchange(memory->stop_sent, stop.grace)};
+  if (const auto* container = pod ? pod_.find_container(*pod, stop.name) : nullptr) {
+    if (stop.why.empty() && !pod_.memory.stopping_since)
+      pod_.memory.stopping_since = pod_.context.now();
+    memory->replacing = stop.why == definition_changed;
+    if (order.first)
+      pod_.events.record(false, "Killing",
+                         stop.why.empty() ? "Stopping container " + stop.name
+                                          : fmt::format("Container {} {}", stop.name, stop.why),
+                         field_of(*pod, stop.name));
+    const auto& hooks = container->lifecycle;
+    if (order.first && hooks && hooks->preStop && stop.grace > Duration::zero())
+      order.pre_stop = std::make_shared<Hook>(plan_hook(*container, *hooks->preStop, pod_.ip()));
+  }
+  children_.actor_of(stop.name).send_unbounded(std::move(order));
+}
+
+void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
+  find_memory(pod_.memory, resize.name)->resizing = true;
+  const runtime::Resources resources = resources_of(*pod_.find_container(pod, resize.name));
+  auto resized = [this, resize, resources](const Status& status) {
+    find_memory(pod_.memory, resize.name)->resize_error = status.message();
+    if (status.ok() && pod_.runtime_status)
+      for (auto& run : pod_.runtime_status->containers)
+        if (run.name == resize.name && run.attempt == resize.attempt) run.resources = resources;
+    auto over = [this, resize] {
+      find_memory(pod_.memory, resize.name)->resizing = false, pod_.reconcile();
+    };
+    (void)pod_.context.later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
+    pod_.happened();
+  };
+  pod_.runtime().resize_container(pod_.key(resize.name, resize.attempt), resources,
+                                  pod_.here<Status>(resized, "resized"));
+}
+
+void PodContainers::remove(const StartContainer& remove) {
+  auto done = pod_.here<Status>(
+      [this, remove](const Status& status) {
+        if (pod_.runtime_status && (status.ok() || status.code() == Code::not_found))
+          note_removed(*pod_.runtime_status, remove.name, remove.attempt);
+      },
+      "forgotten");
+  pod_.runtime().remove_container(pod_.key(remove.name, remove.attempt), done);
+}
+
+void PodContainers::request_image(const core::Pod& pod, const core::Container& container,
+                                  const objects::View& view) {
+  ImageMemory& memory = find_memory(pod_.memory, container.name)->image;
+  std::vector<std::string> unusable;
+  auto request =
+      image_request(pod, next_image(pod, container, memory), pod_.sources(view), unusable);
+  if (!unusable.empty() && pod_.node.runs_images)
+    pod_.events.record_problem(
+        "FailedToRetrieveImagePullSecret",
+        fmt::format("Unable to retrieve some image pull secrets ({}); attempting to "
+                    "pull the image may not succeed.",
+                    fmt::join(unusable, ", ")));
+  const std::string field = field_of(pod, container.name), image = container.image;
+  auto pulling = pod_.here<std::string>(
+      [this, field](const std::string& name) {
+        pod_.events.record(false, "Pulling", "Pulling image \"" + name + "\"", field);
+      },
+      "pulling");
+  auto answered = pod_.here<Result<runtime::Image>>(
+      [this, field, image, name = container.name,
+       began = pod_.context.now()](const Result<runtime::Image>& answer) {
+        ImageMemory& current = find_memory(pod_.memory, name)->image;
+        if (current.name != image || !current.requested) return;  // the pod has changed since
+        note_image(current, answer, pod_.context.now());
+        if (pod_.runtime_status) report_image(current, answer, pod_.context.now() - began, field);
+        pod_.reconcile();
+      },
+      "image");
+  pod_.runtime().ensure_image(
+      std::move(request), [pulling, reference = memory.reference] { pulling(reference); },
+      answered);
+}
+
+void PodContainers::report_image(const ImageMemory& image, const Result<runtime::Image>& answer,
+                                 Duration took, const std::string& field) {
+  if (!image.error.ok()) {
+    const auto problem = image_problem(image, pod_.context.now());
+    if (problem.reason == "ErrImagePull")
+      pod_.events.record(
+          true, "Failed",
+          fmt::format("Failed to pull image \"{}\": {}", image.reference, problem.message), field);
+    else
+      pod_.events.record_problem(
+          problem.reason == "ErrImageNeverPull" ? "ErrImageNeverPull" : "InspectFailed",
+          problem.message, field);
+    return pod_.events.record_problem("Failed", "Error: " + problem.reason, field);
+  }
+  const auto ms = took / 1ms;
+  const auto time = ms < 1000 ? fmt::format("{}ms", ms) : fmt::format("{}s", double(ms) / 1000);
+  pod_.events.record(
+      false, "Pulled",
+      answer->pulled ? fmt::format("Successfully pulled image \"{0}\" in {1} ({1} including "
+                                   "waiting). Image size: {2} bytes.",
+                                   image.reference, time, answer->bytes)
+                     : fmt::format("Container image \"{}\" already present on machine and can be "
+                                   "accessed by the pod",
+                                   image.reference),
+      field);
+}
+
+}  // namespace shoal::agent

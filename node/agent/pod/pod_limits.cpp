@@ -1,0 +1,95 @@
+#include "node/agent/pod/pod_limits.hpp"
+
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/qos.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/resources/machine/machine.hpp"
+#include "node/agent/resources/resource_state.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::agent {
+
+void PodLimits::enforce(const PodPtr& pod) {
+  if (!pod_.setup().cgroup_parent.empty()) limit_sandbox(*pod);
+  if (!pod_.setup().machine) return;
+  if (pod_.runtime_status && !std::exchange(rank_recorded_, true))
+    pod_.setup().files->post([machine = pod_.setup().machine, pod] { machine->record_rank(*pod); });
+  const bool ended = is_terminal(pod->status.phase);
+  if (const auto evicted = pod_.node.resources->evicted(pod_.name.uid); evicted && !ended) {
+    if (!pod_.memory.eviction) begin_eviction(evicted->eviction);
+    pod_.memory.eviction = evicted->eviction;
+  }
+  if (!ended && !pod_.memory.eviction) return check_storage(pod);
+  if (pod_.memory.eviction && pod_.memory.eviction->for_shutdown()) return;
+  if (pod_.may_have_sandbox() || std::exchange(released_, true)) return;
+  pod_.setup().files->post([pod, resources = pod_.node.resources,
+                            logs = pod_.memory.eviction || pod->status.reason == "Evicted",
+                            folder = pod_.folder()] {
+    release_storage(folder, logs);
+    resources->mark_released(pod->metadata.uid);
+  });
+}
+
+void PodLimits::begin_eviction(const Eviction& eviction) {
+  log_info("pod_evicted", {{"pod", pod_.name.text()}, {"reason", eviction.message}});
+  // A shutdown is not recorded: if the API has not learned of it, the pod starts again.
+  if (eviction.for_shutdown()) return;
+  pod_.setup().measuring->post([machine = pod_.setup().machine, uid = pod_.name.uid, eviction] {
+    machine->record_eviction(uid, eviction);
+  });
+  pod_.events.record(true, "Evicted", eviction.message);
+}
+
+// Without a leader, the pod's status cannot be written, and the machine must not wait for that.
+void PodLimits::finish_shutdown(const core::Pod& pod, bool waits_for_drivers) {
+  if (!pod_.memory.eviction || !pod_.memory.eviction->for_shutdown()) return;
+  const PodInput in = pod_.input(&pod);
+  const bool done =
+      is_terminal(pod.status.phase)
+          ? !pod_.may_have_sandbox() && !waits_for_drivers
+          : pod_.memory.report_failed && is_terminal(phase_of(in, facts_of(in)).phase);
+  if (done) pod_.node.resources->mark_released(pod_.name.uid);
+}
+
+void PodLimits::limit_sandbox(const core::Pod& pod) {
+  const auto wanted =
+      pod_.memory.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
+  if (std::exchange(applied_, wanted) == wanted || !wanted) return;
+  const auto limited = [this, began = pod_.context.now()](const Status& status) {
+    if (pod_.setup().measures)
+      pod_.setup().measures->cgroup_update.observe(pod_.context.now() - began);
+    if (status.ok()) return;
+    applied_.reset();
+    pod_.events.record_problem("FailedCreatePodContainer",
+                               "unable to ensure pod container exists: " + status.message());
+  };
+  pod_.runtime().limit_sandbox(pod_.name.uid, *wanted, pod_.here<Status>(limited, "limited"));
+}
+
+void PodLimits::check_storage(const PodPtr& pod) {
+  if (!pod_.runtime_status || measuring_ || !has_storage_limit(*pod)) return;
+  if (measured_ == MonoTime()) measured_ = pod_.context.now();
+  if (const Duration left = measured_ + measure_gap - pod_.context.now(); left > Duration::zero())
+    return pod_.requeue_in(left);
+  measuring_ = true;
+  const auto judge = [this](const PodUsage& usage) {
+    measuring_ = false;
+    measured_ = pod_.context.now();
+    const auto exceeded = exceeded_storage_limit(usage);
+    if (exceeded && !pod_.memory.eviction) pod_.node.resources->evict(pod_.name.uid, *exceeded);
+    pod_.reconcile();
+  };
+  pod_.runtime().stats(pod_.name.uid, [pod, done = pod_.here<PodUsage>(judge, "measured"),
+                                       machine = pod_.setup().machine,
+                                       executor = pod_.setup().counting_files](const auto& stats) {
+    executor->post([pod, done, machine, stats] {
+      PodUsage usage{pod.value};
+      add_stats(usage, stats);
+      machine->measure_files(usage);
+      done(std::move(usage));
+    });
+  });
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,187 @@
+#include "node/agent/pod/pod_reporter.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "node/agent/lifecycle/container_status.hpp"
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/lifecycle/status.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "schema/base/log/logging.hpp"
+#include "schema/kinds/core/node.hpp"
+#include "storage/objects/pod_move.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration report_timeout = 10s;
+
+// Whether the status contains a problem that users should see without delay.
+bool has_trouble(const core::PodStatus& status) {
+  for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses})
+    for (const auto& each : *list)
+      if (each.state.waiting && !each.state.waiting->message.empty()) return true;
+  return false;
+}
+
+bool says_ready(const core::PodStatus& status) {
+  return std::ranges::any_of(status.conditions, [](const auto& condition) {
+    return condition.type == "Ready" && condition.status == "True";
+  });
+}
+
+// Whether the stored status already says that the attempt has ended.
+bool says_ended(const core::PodStatus& status, const runtime::ContainerStatus& run) {
+  for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses,
+                           &status.ephemeralContainerStatuses})
+    for (const auto& each : *list)
+      if (each.name == run.name)
+        return uint32_t(each.restartCount) == run.attempt && !each.containerID.empty() &&
+               !each.state.running;
+  return false;
+}
+
+}  // namespace
+
+void PodReporter::begin(const core::Pod& pod) {
+  logged_ready_ = says_ready(pod.status);
+  logged_end_ = is_terminal(pod.status.phase);
+  if (!pod.status.startTime.is_zero()) return;
+  starting_since_ = pod_.context.now();
+  if (!pod_.setup().logs_pods() || logged_end_ || pod_.context.generation() > 1) return;
+  const auto rejection = pod_.input(&pod).rejection;
+  if (rejection)
+    log_info("pod_rejected", {{"pod", pod_.name.text()},
+                              {"uid", pod_.name.uid},
+                              {"reason", rejection->reason},
+                              {"message", rejection->message}});
+  else
+    log_info("pod_admitted", {{"pod", pod_.name.text()}, {"uid", pod_.name.uid}});
+}
+
+// This also finds the exits that only a relist has shown.
+void PodReporter::log_exits(const core::Pod* pod) {
+  if (!pod_.setup().logs_pods() || !pod_.runtime_status) return;
+  for (const runtime::ContainerStatus& run : pod_.runtime_status->containers) {
+    if (run.state != runtime::ContainerState::exited) continue;
+    auto* memory = find_memory(pod_.memory, run.name);
+    if (!memory || memory->attempt != run.attempt || std::exchange(memory->exit_logged, true))
+      continue;
+    if (pod && says_ended(pod->status, run)) continue;
+    log_info("container_exited", {{"pod", pod_.name.text()},
+                                  {"container", run.name},
+                                  {"attempt", run.attempt},
+                                  {"exit_code", run.exit.code},
+                                  {"reason", reason_of(run.exit)}});
+  }
+}
+
+void PodReporter::log_status(const core::PodStatus& status) {
+  if (const bool ready = says_ready(status); std::exchange(logged_ready_, ready) != ready) {
+    if (ready)
+      log_info("pod_ready", {{"pod", pod_.name.text()}});
+    else
+      log_info("pod_unready", {{"pod", pod_.name.text()}});
+  }
+  if (is_terminal(status.phase) && !std::exchange(logged_end_, true))
+    log_info("pod_finished",
+             {{"pod", pod_.name.text()}, {"phase", status.phase}, {"reason", status.reason}});
+}
+
+// A controller marks the pods of a node that is not ready. Overwriting that would make their
+// endpoints flap, and would cancel their early replacement.
+void PodReporter::wait_for_ready_node(const core::Pod& pod, core::PodStatus& status) {
+  const auto stored = std::ranges::find(pod.status.conditions, "Ready", &core::PodCondition::type);
+  if (stored == pod.status.conditions.end() || stored->reason != objects::node_not_ready_reason)
+    return;
+  const auto next = std::ranges::find(status.conditions, "Ready", &core::PodCondition::type);
+  if (next == status.conditions.end() || is_terminal(status.phase)) return;
+  const auto node = pod_.setup().view().get<core::Node>("", pod_.setup().node);
+  const auto fails = [](const auto& one) { return one.type == "Ready" && one.status != "True"; };
+  if (!node || std::ranges::none_of(node->status.conditions, fails)) return;
+  *next = *stored;
+  pod_.requeue_in(status_write_gap);
+}
+
+void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
+  if (in_flight_) return;
+  const PodInput in = pod_.input(&pod);
+  core::PodStatus status = status_of(in);
+  wait_for_ready_node(pod, status);
+  if (in.rejection && !is_terminal(pod.status.phase))
+    pod_.events.record_problem(in.rejection->reason.c_str(), in.rejection->message);
+  record_problems(pod, status);
+  if (pod_.setup().logs_pods()) log_status(status);
+  if (starting_since_ && status.phase == "Running" && pod_.setup().measures)
+    pod_.setup().measures->pod_start.observe(pod_.context.now() -
+                                             *std::exchange(starting_since_, {}));
+  if (status == pod.status) return;
+  bool starting =
+      pod.status.startTime.is_zero() && status.phase == "Pending" && !has_trouble(status);
+  bool often = reported_ && !is_terminal(status.phase);
+  const bool urgent = address_is_urgent && status.podIP != pod.status.podIP;
+  if ((starting || often) && !urgent && pod_.context.now() < report_after_)
+    return pod_.requeue_in(report_after_ - pod_.context.now());
+  send(std::make_shared<const core::PodStatus>(std::move(status)), pod.metadata.resourceVersion);
+}
+
+void PodReporter::request_deletion() {
+  if (!in_flight_) send(nullptr, "");
+}
+
+void PodReporter::store_locally(const core::PodStatus* status) {
+  if (status)
+    pod_.setup().static_pods->set_status(pod_.name.uid, *status);
+  else
+    pod_.setup().static_pods->erase(pod_.name.uid);
+  (void)pod_.node.static_pods.send(StaticPodsChanged{});
+  report_after_ = pod_.context.now() + status_write_gap;
+  pod_.requeue_in(Duration::zero());
+}
+
+void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::string based_on) {
+  reported_ = true;
+  if (is_static_uid(pod_.name.uid)) return store_locally(status.get());
+  in_flight_ = true;
+  auto reply =
+      reply_here<Done>(pod_.context, report_timeout, [this, remove = !status](Result<Done> result) {
+        in_flight_ = false;
+        report_after_ = pod_.context.now() + status_write_gap;
+        pod_.memory.report_failed = !result.ok() && result.status().code() != Code::conflict;
+        // The pause prevents a busy loop if the deletion has changed nothing.
+        if (result.ok()) return remove ? pod_.requeue_in(status_write_gap) : pod_.reconcile();
+        // The write failed because the object has changed or there is no leader. The next check
+        // uses the current state.
+        pod_.requeue_in(result.status().code() == Code::conflict ? Duration(10ms)
+                                                                 : Duration(500ms));
+      });
+  (void)pod_.node.agent.send(PodStatusReport{pod_.name.namespace_, pod_.name.name, pod_.name.uid,
+                                             std::move(status), std::move(based_on),
+                                             std::move(reply)});
+}
+
+void PodReporter::record_problems(const core::Pod& pod, const core::PodStatus& status) {
+  for (const auto& [container, why] : pod_.config_errors)
+    if (!why.empty())
+      pod_.events.record_problem("Failed", "Error: " + why, field_of(pod, container));
+  for (const auto* list : {&status.initContainerStatuses, &status.containerStatuses})
+    for (const auto& each : *list) {
+      if (!each.state.waiting) continue;
+      if (each.state.waiting->reason == "ImagePullBackOff") {
+        const std::string field = field_of(pod, each.name);
+        const std::string& image = pod_.find_container(pod, each.name)->image;
+        pod_.events.record_problem("BackOff", "Back-off pulling image \"" + image + "\"", field,
+                                   false);
+        pod_.events.record_problem("Failed", "Error: ImagePullBackOff", field);
+      }
+      if (each.state.waiting->reason == "CrashLoopBackOff")
+        pod_.events.record_problem(
+            "BackOff",
+            fmt::format("Back-off restarting failed container {} in pod {}_{}({})", each.name,
+                        pod_.name.name, pod_.name.namespace_, pod_.name.uid),
+            field_of(pod, each.name));
+    }
+}
+
+}  // namespace shoal::agent

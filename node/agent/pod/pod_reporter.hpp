@@ -1,0 +1,41 @@
+#pragma once
+// PodReporter is the part of a pod's actor that reports on the pod: its status to the agent, its
+// problems as Events, and its transitions in the log.
+
+#include "node/agent/pod/local_pod.hpp"
+
+namespace shoal::agent {
+
+// The first status report may be delayed this long, so that a pod that starts quickly needs only
+// one write.
+inline constexpr Duration first_report_delay = 1s;
+
+class PodReporter {
+ public:
+  explicit PodReporter(LocalPod& pod)
+      : pod_(pod), report_after_(pod.context.now() + first_report_delay) {}
+
+  // Call this when the incarnation sees the pod for the first time.
+  void begin(const core::Pod& pod);
+  void log_exits(const core::Pod* pod);
+  // With `address_is_urgent`, a new address is reported without delay.
+  void report(const core::Pod& pod, bool address_is_urgent);
+  void request_deletion();
+
+ private:
+  void log_status(const core::PodStatus& status);
+  void record_problems(const core::Pod& pod, const core::PodStatus& status);
+  void wait_for_ready_node(const core::Pod& pod, core::PodStatus& status);
+  // Without a status, the pod's object is deleted.
+  void send(std::shared_ptr<const core::PodStatus> status, std::string based_on);
+  void store_locally(const core::PodStatus* status);
+
+  LocalPod& pod_;
+  bool in_flight_ = false;
+  bool reported_ = false;
+  bool logged_ready_ = false, logged_end_ = false;
+  MonoTime report_after_;
+  std::optional<MonoTime> starting_since_;  // until a new pod runs
+};
+
+}  // namespace shoal::agent

@@ -1,0 +1,132 @@
+#include "node/agent/pod/pod_volumes.hpp"
+
+#include "actors/access/auth/tokens.hpp"
+#include "node/agent/certificates/trust_bundles.hpp"
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/volumes/mounts.hpp"
+#include "node/agent/volumes/persistent_folder.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration outdated_volume_retry = 30s;
+constexpr int64_t default_token_seconds = 3600;
+
+// Creates nothing and stays outside of the pod's folder, so it may overlap with the pod's cleanup.
+Status change_groups(const std::vector<VolumePlan>& plans, const std::weak_ptr<void>& wanted) {
+  for (const auto& plan : plans) {
+    const Status status = prepare_persistent_folder(plan, [&] { return wanted.expired(); });
+    if (!status.ok()) return {status.code(), "volume \"" + plan.name + "\": " + status.message()};
+  }
+  return {};
+}
+
+}  // namespace
+
+void PodVolumes::write(const core::Pod& pod, const objects::View& view) {
+  if (!pod_.setup().files || pod.spec.volumes.empty()) {
+    if (state_ == State::ready) return;
+    // Without an executor, no files are written. Mounts still need the name of their volume.
+    for (const auto& volume : pod.spec.volumes) plans_.emplace_back().name = volume.name;
+    state_ = State::ready;
+    return;
+  }
+  bool ended = !pod.metadata.deletionTimestamp.is_zero() || is_terminal(pod.status.phase);
+  if (ended || pod_.memory.eviction) return wanted_.reset();
+  if (state_ == State::writing) return;
+  if (certificates_.renew(pod, view)) stale_ = true;
+  if (!is_due()) return;
+  auto plans = plan(pod, view);
+  if (!plans.ok()) {
+    pod_.volumes_error = plans.status().message();
+    return;
+  }
+  state_ = State::writing;
+  stale_ = false;
+  plans_ = *plans;
+  retry_at_.reset();
+  for (auto& plan : plans_) {
+    plan.files.clear();
+    if (plan.outdated.empty()) continue;
+    pod_.events.record_problem("FailedMount", plan.outdated);
+    retry_at_ = pod_.context.now() + outdated_volume_retry;
+  }
+  send(std::move(*plans));
+}
+
+bool PodVolumes::is_due() {
+  auto left = tokens_.until_renewal(pod_.context.wall());
+  if (retry_at_) left = *retry_at_ - pod_.context.now();
+  if (left) {
+    if (*left > Duration::zero()) pod_.requeue_in(*left);
+    if (*left <= Duration::zero()) stale_ = true;
+  }
+  return stale_ || (state_ != State::ready && !retry_at_);
+}
+
+Result<std::vector<VolumePlan>> PodVolumes::plan(const core::Pod& pod, const objects::View& view) {
+  Sources given = pod_.sources(view);
+  given.plan_claim = [&](const core::Pod&, const core::Volume& volume, VolumePlan& planned) {
+    return drivers_.plan_claim(pod, volume, view, planned);
+  };
+  given.token = [&](const core::ServiceAccountTokenProjection& wanted) {
+    return token(pod, view, wanted);
+  };
+  given.volumes_exist = pod_.runtime_status && pod_.runtime_status->ready;
+  given.runs_images = pod_.node.runs_images;
+  given.credentials = [&](const auto& wanted) { return certificates_.credentials(pod, wanted); };
+  given.trust_bundle = [&](const auto& wanted) { return trust_bundle_text(view, wanted); };
+  const objects::ReadCheck reads;  // an optional source that cannot be read is not missing
+  auto plans = plan_volumes(pod, given);
+  if (!reads.ok()) plans = reads.status();
+  return plans;
+}
+
+void PodVolumes::send(std::vector<VolumePlan> plans) {
+  auto done = pod_.here<Status>(
+      [this, began = pod_.context.now()](const Status& status) {
+        if (pod_.setup().measures)
+          pod_.setup().measures->volumes_written(pod_.context.now() - began, status.ok());
+        written(status);
+      },
+      "volumes");
+  wanted_ = std::make_shared<bool>();
+  pod_.setup().files->post([plans = std::move(plans), done, wanted = std::weak_ptr(wanted_),
+                            executor = pod_.setup().changing_groups, tmpfs = pod_.node.runs_images,
+                            folder = pod_.folder()]() mutable {
+    const auto changes = split_off_group_changes(plans);
+    Status status = tmpfs ? mount_memory_volumes(plans, folder) : Status();
+    if (status.ok()) status = write_volumes(plans, folder);
+    if (!status.ok() || changes.empty()) return done(status);
+    executor->post([changes, wanted, done] { done(change_groups(changes, wanted)); });
+  });
+}
+
+void PodVolumes::written(const Status& status) {
+  state_ = status.ok() ? State::ready : State::missing;
+  if (status.ok()) backoff_ = {};
+  if (status.ok() || !wanted_) return pod_.reconcile();
+  pod_.volumes_error = status.message();
+  pod_.events.record_problem("FailedMount", pod_.volumes_error);
+  backoff_ = std::clamp<Duration>(2 * backoff_, 1s, outdated_volume_retry);
+  retry_at_ = pod_.context.now() + backoff_;
+  pod_.requeue_in(backoff_);
+}
+
+Result<std::string> PodVolumes::token(const core::Pod& pod, const objects::View& view,
+                                      const core::ServiceAccountTokenProjection& wanted) {
+  const WallTime now = pod_.context.wall();
+  const int64_t seconds = wanted.expirationSeconds.value_or(default_token_seconds);
+  if (pod_.setup().tokens) tokens_.see_signing_key(pod_.setup().tokens->signing_key_id());
+  return tokens_.get(wanted.audience, seconds, now, [&]() -> Result<VolumeToken> {
+    if (!pod_.setup().tokens) return Status(Code::unavailable, "this node issues no tokens");
+    SHOAL_ASSIGN(auto issued, api::issue_pod_token(*pod_.setup().tokens, view, pod, wanted.audience,
+                                                   seconds, now, pod_.context.random().next()));
+    return VolumeToken{std::move(issued.token), issued.expires};
+  });
+}
+
+}  // namespace shoal::agent

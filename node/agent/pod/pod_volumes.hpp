@@ -1,0 +1,46 @@
+#pragma once
+// PodVolumes is the part of a pod's actor that writes its volumes: before the sandbox is created,
+// again when their sources have changed, and once after a restart of the actor.
+
+#include "node/agent/lifecycle/pod_tokens.hpp"
+#include "node/agent/pod/pod_certificates.hpp"
+#include "node/agent/pod/pod_drivers.hpp"
+
+namespace shoal::agent {
+
+class PodVolumes {
+ public:
+  PodVolumes(LocalPod& pod, const PodDrivers& drivers)
+      : pod_(pod), drivers_(drivers), certificates_(pod) {}
+
+  void write(const core::Pod& pod, const objects::View& view);
+  void mark_stale() { stale_ = true; }
+  // Call this when drivers have provided paths that the plans lack. No container starts without
+  // them.
+  void forget_plans() { plans_.clear(), stale_ = true; }
+
+  bool ready() const { return state_ == State::ready; }
+  bool writing() const { return state_ == State::writing; }
+  const std::vector<VolumePlan>& plans() const { return plans_; }  // without the content of files
+
+ private:
+  bool is_due();
+  Result<std::vector<VolumePlan>> plan(const core::Pod& pod, const objects::View& view);
+  void send(std::vector<VolumePlan> plans);
+  void written(const Status& status);
+  Result<std::string> token(const core::Pod& pod, const objects::View& view,
+                            const core::ServiceAccountTokenProjection& wanted);
+
+  LocalPod& pod_;
+  const PodDrivers& drivers_;
+  PodCertificates certificates_;
+  PodTokens tokens_;
+  std::vector<VolumePlan> plans_;
+  enum class State : uint8_t { missing, writing, ready } state_ = State::missing;
+  bool stale_ = false;
+  Duration backoff_{};
+  std::optional<MonoTime> retry_at_;  // set while a volume cannot be updated
+  std::shared_ptr<void> wanted_;      // releasing it cancels a change of their group
+};
+
+}  // namespace shoal::agent

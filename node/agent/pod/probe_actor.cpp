@@ -1,0 +1,103 @@
+#include "node/agent/pod/probe_actor.hpp"
+
+#include "node/agent/parts/pod_measures.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::agent {
+namespace {
+
+// For Events and metrics.
+std::string title_of(ProbeKind kind) {
+  std::string title = name_of(kind);
+  title[0] = char(toupper(title[0]));
+  return title;
+}
+
+}  // namespace
+
+ProbeActor::ProbeActor(Context& context, std::shared_ptr<const PodContainer> container,
+                       ProbeKind kind)
+    : Actor(context),
+      container_(std::move(container)),
+      kind_(kind),
+      events_(context, setup(), *container_->pod) {}
+
+Status ProbeActor::start() {
+  if (context().generation() > 1)
+    container_->pod_actor.send_unbounded(ProbeRestarted{container_->name, kind_});
+  return {};
+}
+
+// An order is repeated if the pod's actor has restarted. This actor then has the newer verdict.
+void ProbeActor::on(const StartProbing& m) {
+  reported_ = m.verdict;
+  if (plan_ && attempt_ == m.attempt) return report();
+  on(StopProbing{});
+  plan_ = m.plan;
+  attempt_ = m.attempt;
+  streak_ = {m.verdict};
+  probe_at(m.first_at);
+}
+
+void ProbeActor::on(const StopProbing&) {
+  ++orders_;
+  plan_.reset();
+  if (timer_) context().cancel(*std::exchange(timer_, std::nullopt));
+}
+
+void ProbeActor::probe_at(MonoTime time) {
+  const auto due = [this, order = orders_] {
+    if (order == orders_) probe();
+  };
+  timer_ = context().later(std::max(time - context().now(), Duration::zero()), due, "probe");
+}
+
+void ProbeActor::probe() {
+  const MonoTime next = context().now() + plan_->period;
+  // A startup probe that has passed only waits until the pod's actor knows that.
+  if (kind_ == ProbeKind::startup && streak_.verdict.passed) return report(), probe_at(next);
+  const auto ended = [this, order = orders_, next](const Result<CheckOutcome>& outcome) {
+    if (order != orders_) return;
+    if (outcome.ok())
+      count(*outcome);
+    else  // this says nothing about the container, so it does not count
+      events_.record_problem("Unhealthy",
+                             title_of(kind_) + " probe errored and resulted in unknown state: " +
+                                 outcome.status().message(),
+                             container_->field);
+    report();
+    probe_at(next);
+  };
+  container_->run(plan_->check, attempt_, plan_->timeout,
+                  reply_here<CheckOutcome>(plan_->timeout + 3 * runtime_timeout, ended));
+}
+
+void ProbeActor::count(const CheckOutcome& outcome) {
+  const PodName& pod = *container_->pod;
+  if (setup().measures)
+    setup().measures->probe(pod.uid, {container_->name, title_of(kind_), outcome.success});
+  if (!outcome.success)
+    events_.record(true, "Unhealthy", title_of(kind_) + " probe failed: " + outcome.message,
+                   container_->field);
+  const ProbeVerdict before = streak_.verdict;
+  streak_.add(*plan_, outcome.success);
+  if (streak_.verdict == before || !setup().logs_pods()) return;
+  // The output of a command may contain secrets.
+  if (!outcome.success)
+    log_info("probe_failed", {{"pod", pod.text()},
+                              {"container", container_->name},
+                              {"probe", name_of(kind_)},
+                              {"error", plan_->check.network ? outcome.message : ""}});
+  else if (before.failed)
+    log_info("probe_recovered",
+             {{"pod", pod.text()}, {"container", container_->name}, {"probe", name_of(kind_)}});
+}
+
+// If the pod's mailbox is full, the next try reports again.
+void ProbeActor::report() {
+  if (streak_.verdict == reported_) return;
+  const ProbeChanged changed{container_->name, kind_, attempt_, streak_.verdict};
+  if (container_->pod_actor.send(changed) == Delivery::accepted) reported_ = streak_.verdict;
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,164 @@
+// Tests of the actors of containers and probes, with a simulated runtime.
+
+#include "node/agent/agent_world.hpp"
+#include "schema/base/log/logging.hpp"
+
+namespace shoal::agent {
+namespace {
+
+using Texts = std::vector<std::string>;
+const std::string web_actor = "n1/simulated/sim-1/pods/default/web";
+const std::string app_actor = web_actor + "/containers/app";
+
+class PodActors : public testing::TestWithParam<uint64_t> {
+ protected:
+  Texts paths_below_web() {
+    Texts paths;
+    for (const auto& actor : w.system->tree())
+      if (actor.path.starts_with(web_actor + "/"))
+        paths.push_back(actor.path.substr(web_actor.size() + 1));
+    return paths;
+  }
+  void kill(const std::string& path) { ASSERT_TRUE(w.system->kill(path).ok()) << path; }
+  core::ContainerStatus app() { return w.replica.pod("web")->status.containerStatuses.at(0); }
+  bool app_runs() {
+    return w.list().at(0).containers.at(0).state == runtime::ContainerState::running;
+  }
+  auto events(const std::string& reason) {
+    return std::ranges::count_if(
+        w.reported, [&](const auto& line) { return line.find("web " + reason) != line.npos; });
+  }
+
+  World w{GetParam()};
+};
+INSTANTIATE_TEST_SUITE_P(Seeds, PodActors, testing::Range<uint64_t>(1, 6));
+
+TEST_P(PodActors, exist_until_the_pod_has_ended) {
+  w.create("web",
+           "    livenessProbe: {tcpSocket: {port: 80}}\n"
+           "  initContainers: [{name: init, image: any}]\n  restartPolicy: Never\n",
+           "shoal.dev/simulated-exit-after-ms: '2000'");
+  w.pass(1s);
+  EXPECT_EQ(paths_below_web(),
+            (Texts{"containers/app", "containers/app/liveness", "containers/init"}));
+  w.pass(5s);
+  EXPECT_EQ(w.replica.phase("web"), "Succeeded");
+  EXPECT_EQ(paths_below_web(), Texts());
+}
+
+TEST_P(PodActors, of_a_successor_with_the_same_name_are_new) {
+  w.create("web", "    readinessProbe: {tcpSocket: {port: 80}}\n");
+  w.pass(1s);
+  ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall(), 0).ok());
+  w.create("web", "    startupProbe: {tcpSocket: {port: 80}}\n");
+  w.pass(3s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+  EXPECT_EQ(paths_below_web(), (Texts{"containers/app", "containers/app/startup"}));
+}
+
+// With these thresholds, a verdict that is lost makes the pod unready for seconds.
+TEST_P(PodActors, recover_without_a_write_of_the_status) {
+  const std::string probe = "{exec: {command: [ok]}, periodSeconds: 1, failureThreshold: 1";
+  w.create("web", "    startupProbe: " + probe + "}\n    livenessProbe: " + probe +
+                      "}\n    readinessProbe: " + probe + ", successThreshold: 3}\n");
+  w.pass(5s);
+  ASSERT_TRUE(w.replica.is_ready("web"));
+  const auto version = w.replica.pod("web")->metadata.resourceVersion;
+  for (const char* below : {"", "/startup", "/readiness", "/liveness"}) {
+    kill(app_actor + below);
+    w.pass(1500ms);
+    kill(app_actor + below), kill(web_actor);
+    w.pass(1500ms);
+  }
+  EXPECT_EQ(w.replica.pod("web")->metadata.resourceVersion, version);
+  EXPECT_EQ(events("Started"), 1);
+}
+
+TEST_P(PodActors, a_killed_probe_continues) {
+  w.create("web", "    livenessProbe: {exec: {command: [ok]}, periodSeconds: 1}\n",
+           "shoal.dev/simulated-probe-code: '1'");
+  w.pass(500ms);
+  kill(app_actor + "/liveness");
+  w.pass(3s);
+  EXPECT_EQ(app().restartCount, 1);
+}
+
+TEST_P(PodActors, a_probe_keeps_its_count_when_the_actor_of_the_pod_is_killed) {
+  w.create("web",
+           "    readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1, successThreshold: 4}\n");
+  w.pass(2500ms);
+  ASSERT_FALSE(w.replica.is_ready("web"));
+  kill(web_actor);
+  w.pass(1s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+}
+
+TEST_P(PodActors, a_killed_container_actor_finishes_the_start_and_the_hooks_on_time) {
+  w.create("web",
+           "    lifecycle: {postStart: {sleep: {seconds: 2}}, preStop: {sleep: {seconds: 3}}}\n",
+           "shoal.dev/simulated-start-ms: '1000'");
+  w.pass(200ms);
+  kill(app_actor);
+  w.pass(1800ms);
+  kill(app_actor);
+  w.pass(900ms);
+  EXPECT_FALSE(w.replica.is_ready("web"));
+  w.pass(700ms);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+  EXPECT_EQ(events("Started"), 1);
+
+  ASSERT_TRUE(w.replica.remove("default", "web", w.clock.wall()).ok());
+  w.pass(1s);
+  kill(app_actor);
+  w.pass(1s);
+  kill(web_actor);
+  w.pass(800ms);
+  EXPECT_TRUE(app_runs());
+  w.pass(700ms);
+  EXPECT_EQ(w.replica.phase("web"), "gone");
+}
+
+TEST_P(PodActors, an_exit_may_overtake_the_result_of_its_start) {
+  w.create("web", "",
+           "shoal.dev/simulated-start-ms: '500', shoal.dev/simulated-exit-after-ms: '200'");
+  w.pass(1s);  // the second attempt is starting
+  ASSERT_TRUE(w.system->suspend(app_actor).ok());
+  w.pass(1s);
+  EXPECT_EQ(events("BackOff"), 0) << "the exit waits for the start";
+  ASSERT_TRUE(w.system->resume(app_actor).ok());
+  w.pass(1s);
+  EXPECT_EQ(app().restartCount, 1);
+  ASSERT_TRUE(app().state.waiting);
+  EXPECT_EQ(app().state.waiting->reason, "CrashLoopBackOff");
+}
+
+TEST_P(PodActors, log_each_transition_once) {
+  Texts lines;
+  const LogListener listener([&](std::string_view line) {
+    if (line.find(" pod=") == line.npos) return;
+    line.remove_prefix(line.find("event=") + 6);
+    lines.emplace_back(line.substr(0, std::min(line.find(" uid="), line.find(" actor="))));
+  });
+  w.create(
+      "web",
+      "    livenessProbe: {exec: {command: [ok]}, initialDelaySeconds: 1, failureThreshold: 1}\n"
+      "  restartPolicy: Never\n",
+      "shoal.dev/simulated-probe-code: '1'");
+  w.pass(5s);
+  kill(web_actor);
+  w.create("big", "    resources: {requests: {cpu: '100'}}\n");
+  w.pass(5s);
+  const std::string app = " pod=default/web container=app";
+  EXPECT_EQ(
+      lines,
+      (Texts{"pod_admitted pod=default/web", "container_started" + app + " attempt=0 image=any",
+             "pod_ready pod=default/web", "probe_failed" + app + " probe=liveness",
+             "container_stopping" + app + " attempt=0 grace_ms=5000",
+             "container_exited" + app + " attempt=0 exit_code=143 reason=Error",
+             "pod_unready pod=default/web", "pod_finished pod=default/web phase=Failed",
+             "pod_stopped pod=default/web", "pod_rejected pod=default/big",
+             "pod_finished pod=default/big phase=Failed reason=OutOfcpu"}));
+}
+
+}  // namespace
+}  // namespace shoal::agent

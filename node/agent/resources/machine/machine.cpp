@@ -1,0 +1,339 @@
+#include "node/agent/resources/machine/machine.hpp"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+
+#include "node/agent/lifecycle/qos.hpp"
+#include "node/agent/lifecycle/runtime_specs.hpp"
+#include "node/agent/lifecycle/static_pod.hpp"
+#include "node/agent/volumes/remove_tree.hpp"
+#include "node/agent/volumes/volume_writer.hpp"
+#include "node/disk_reserve/disk_reserve.hpp"
+#include "node/runtime/cgroups/pod_cgroups.hpp"
+#include "node/runtime/host/files.hpp"
+
+namespace shoal::agent {
+namespace {
+
+using Cause = Eviction::Cause;
+
+constexpr const char* eviction_file = "/evicted";
+constexpr const char* rank_file = "rank";
+
+int64_t number_after(const std::string& text, std::string_view label) {
+  const size_t at = text.find(label);
+  return at == text.npos ? 0 : std::atoll(text.c_str() + at + label.size());
+}
+
+// Returns the device. File systems that allocate inodes on demand report none.
+dev_t add_disk(const std::string& folder, Signal bytes, Signal inodes, Levels& levels) {
+  struct statvfs disk;
+  struct stat file;
+  if (statvfs(folder.c_str(), &disk) != 0 || stat(folder.c_str(), &file) != 0) return 0;
+  if (disk.f_blocks > 0)
+    levels.of[bytes] = {int64_t(disk.f_bavail * disk.f_frsize),
+                        int64_t(disk.f_blocks * disk.f_frsize)};
+  if (disk.f_files > 0) levels.of[inodes] = {int64_t(disk.f_favail), int64_t(disk.f_files)};
+  return file.st_dev;
+}
+
+// A pod can change its files during the walk, so no path is resolved twice. The walk follows no
+// symbolic links and stays on one file system. Hard links count once.
+struct DiskWalk {
+  static constexpr int depth_max = 256;
+  // Deeper folders could hide anything, so they count as more than any limit or request.
+  static constexpr int64_t unmeasurable = int64_t{1} << 46;
+  DiskUsage usage;
+  std::optional<dev_t> device;
+  std::set<ino_t> linked;
+
+  void add(int parent, const char* name, int depth) {
+    struct stat file;
+    if (fstatat(parent, name, &file, AT_SYMLINK_NOFOLLOW) != 0) return;
+    if (!device) device = file.st_dev;
+    const bool is_folder = S_ISDIR(file.st_mode);
+    if (is_folder ? file.st_dev != device : file.st_nlink > 1 && !linked.insert(file.st_ino).second)
+      return;
+    usage.bytes += file.st_blocks * 512;
+    ++usage.inodes;
+    if (!is_folder) return;
+    if (depth == depth_max) return void(usage = {unmeasurable, unmeasurable});
+    shim::Fd fd(openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    DIR* folder = fd ? fdopendir(fd.get()) : nullptr;
+    if (!folder) return;
+    fd.release();
+    while (const dirent* entry = readdir(folder))
+      if (std::strcmp(entry->d_name, ".") != 0 && std::strcmp(entry->d_name, "..") != 0)
+        add(dirfd(folder), entry->d_name, depth + 1);
+    closedir(folder);
+  }
+};
+
+DiskUsage usage_below(const std::string& folder, std::optional<dev_t> only_on = {}) {
+  DiskWalk walk{.device = only_on};
+  walk.add(AT_FDCWD, folder.c_str(), 0);
+  return walk.usage;
+}
+
+// Returns the folders of the writable layers that containerd has mounted, by container id.
+std::map<std::string, std::string> mounted_layers() {
+  constexpr std::string_view option = ",upperdir=";
+  std::map<std::string, std::string> layers;
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string source, target, rest;
+       mounts >> source >> target && std::getline(mounts, rest);) {
+    const size_t at = rest.find(option), begin = at + option.size();
+    if (at != rest.npos && target.ends_with("/rootfs"))
+      layers.emplace(std::filesystem::path(target).parent_path().filename(),
+                     rest.substr(begin, rest.find_first_of(", ", begin) - begin));
+  }
+  return layers;
+}
+
+// With containerd's own figure, a pod that has just filled the disk would look innocent.
+void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
+  const auto layers = mounted_layers();
+  if (layers.empty()) return;
+  for (auto& [name, container] : usage.containers) {
+    const auto folder = layers.find(container.id);
+    if (folder == layers.end())
+      usage.layers_outdated |= !container.id.empty();  // it has just stopped
+    else if (const DiskUsage layer = usage_below(folder->second, only_on); layer.inodes > 0)
+      container.layer = layer;
+  }
+}
+
+std::vector<std::string> folders_in(const std::string& folder) {
+  std::vector<std::string> names;
+  std::error_code error, ignored;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end;
+       at.increment(error))
+    if (at->is_directory(ignored)) names.push_back(at->path().filename());
+  return names;
+}
+
+// Finds the containers of a pod without the runtime. They are named by their cgroups.
+PodUsage containers_in_cgroups(const Machine& machine, const Uid& uid) {
+  PodUsage usage;
+  for (const std::string& cgroup : machine.container_cgroups(uid)) {
+    const std::string name = cgroup.substr(cgroup.rfind('/') + 1);
+    const std::string id = name.substr(name.rfind('-') + 1);  // systemd: cri-containerd-ID.scope
+    usage.containers[cgroup].id = id.substr(0, id.find('.'));
+  }
+  return usage;
+}
+
+// Stopping the pod is not enough, because another one may be filling the disk.
+void kill_and_delete_files(const Machine& machine, const Uid& pod) {
+  const auto layers = mounted_layers();
+  const auto containers = containers_in_cgroups(machine, pod).containers;
+  for (int waits_left = 200; const auto& [cgroup, container] : containers)
+    while (kill_cgroup(machine.layout, cgroup) > 0 && waits_left-- > 0) usleep(10'000);
+  std::error_code error;
+  for (const auto& [cgroup, container] : containers) {
+    if (!layers.contains(container.id)) continue;
+    for (std::filesystem::directory_iterator at(layers.at(container.id), error), end;
+         !error && at != end; at.increment(error))
+      remove_tree(at->path());
+  }
+  const std::string folder = pod_folder(machine.pods_dir, pod);
+  release_storage(folder, true);
+  // Containers can write to these files. The runtime still needs them to remove the pod.
+  for (std::filesystem::directory_iterator at(folder + "/cri", error), end; !error && at != end;
+       at.increment(error))
+    if (std::error_code ignored; at->path().filename() != "config")
+      std::filesystem::resize_file(at->path(), 0, ignored);
+}
+
+}  // namespace
+
+int64_t pid_capacity() {
+  return std::min(std::atoll(shim::read_file("/proc/sys/kernel/pid_max").c_str()),
+                  std::atoll(shim::read_file("/proc/sys/kernel/threads-max").c_str()));
+}
+
+std::optional<VolumeUsage> measure_volume(const std::string& path) {
+  Levels disk, parent;
+  const dev_t device = add_disk(path + "/.", Signal::node_bytes, Signal::node_inodes, disk);
+  if (device == 0) return {};
+  VolumeUsage volume{{}, disk.of[Signal::node_bytes], disk.of[Signal::node_inodes]};
+  struct statvfs own;
+  if (add_disk(path + "/..", Signal::node_bytes, Signal::node_inodes, parent) == device)
+    volume.used = usage_below(path + "/.");
+  else if (statvfs(path.c_str(), &own) == 0)
+    volume.used = {int64_t((own.f_blocks - own.f_bfree) * own.f_frsize),
+                   int64_t(own.f_files - own.f_ffree)};
+  return volume;
+}
+
+Levels Machine::levels(const std::string& image_folder) const {
+  Levels all;
+  shim::CgroupUsage pods;
+  if (!pods_cgroup.empty()) pods = cgroup_usage(layout, cgroup_folder(driver, pods_cgroup));
+  const auto add = [&](Signal signal, Level level, int64_t limit, uint64_t used) {
+    if (limit > 0) level.available = std::min(level.available, limit - int64_t(used));
+    if (level.capacity > 0)
+      all.of[signal] = {std::max<int64_t>(level.available, 0), level.capacity};
+  };
+  const std::string memory = shim::read_file("/proc/meminfo");
+  add(Signal::memory,
+      {number_after(memory, "MemAvailable:") << 10, number_after(memory, "MemTotal:") << 10},
+      pods_limits.memory_limit_bytes, pods.working_set_bytes);
+  const int64_t pids = pid_capacity(),
+                threads = number_after(shim::read_file("/proc/loadavg"), "/");
+  add(Signal::pids, {pids - threads, pids}, pods_limits.pids_limit, pods.pids);
+  const dev_t node = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, all);
+  const dev_t images = add_disk(image_folder, Signal::image_bytes, Signal::image_inodes, all);
+  all.separate_image_disk = node != images;
+  return all;
+}
+
+Status Machine::configure_cgroups(const std::vector<std::shared_ptr<const core::Pod>>& pods) const {
+  if (pods_cgroup.empty() || pods.empty()) return {};
+  std::map<std::string, api::Quantity> requests = {{pods_cgroup, {}}};
+  for (const auto& pod : pods)
+    requests[cgroup_parent_of(*pod, pods_cgroup)] += pod_request(pod->spec, "cpu");
+  Status result;
+  for (const auto& [cgroup, cpu] : requests) {
+    const auto limits = cgroup == pods_cgroup ? pods_limits : cgroup_limits(cpu, {}, {});
+    if (auto set = ensure_cgroup(layout, cgroup_folder(driver, cgroup), limits); !set.ok())
+      result = set;
+  }
+  return result;
+}
+
+// On a full disk, the file stays empty.
+void Machine::record_eviction(const Uid& pod, const Eviction& eviction) const {
+  const std::string path = pod_folder(pods_dir, pod) + eviction_file;
+  const char* cause = eviction.cause == Cause::own_limit ? "limit\n" : "pressure\n";
+  if (mknod(path.c_str(), S_IFREG | 0600, 0) == 0) shim::write_file(path, cause + eviction.message);
+}
+
+std::map<Uid, Eviction> Machine::recorded_evictions() const {
+  std::map<Uid, Eviction> all;
+  for (const Uid& pod : folders_in(pods_dir)) {
+    const std::string path = pod_folder(pods_dir, pod) + eviction_file;
+    if (struct stat file; stat(path.c_str(), &file) != 0) continue;
+    const std::string text = shim::read_file(path), message = text.substr(text.find('\n') + 1);
+    all[pod] = {
+        .message = message.empty() ? "The node was low on resource: ephemeral-storage. " : message,
+        .cause = text.starts_with("limit\n") ? Cause::own_limit : Cause::node_pressure};
+  }
+  return all;
+}
+
+void Machine::record_rank(const core::Pod& pod) const {
+  const int64_t priority = pod.spec.priority.value_or(0),
+                request = pod_request(pod.spec, "ephemeral-storage").value();
+  if (priority == 0 && request == 0) return;
+  shim::write_record(pod_folder(pods_dir, pod.metadata.uid), rank_file,
+                     std::to_string(priority) + " " + std::to_string(request) + "\n", false);
+}
+
+std::optional<Uid> Machine::evict_from_full_disk() const {
+  Levels disk;
+  const dev_t device = add_disk(pods_dir, Signal::node_bytes, Signal::node_inodes, disk);
+  const auto [available, capacity] = disk.of[Signal::node_bytes];
+  const int64_t threshold = Thresholds(policy.hard)[Signal::node_bytes].of(capacity);
+  if (pods_cgroup.empty() || available >= std::min<int64_t>(threshold, node::disk_reserve_bytes))
+    return {};
+  std::map<EvictionRank, Uid> candidates;
+  for (const Uid& pod : folders_in(pods_dir)) {
+    if (is_static_uid(pod)) continue;
+    PodUsage usage = containers_in_cgroups(*this, pod);
+    measure_layers(usage, device);
+    int64_t bytes = 0;
+    for (const char* part : {empty_dir_volumes, "logs/.", "cri"})
+      bytes += usage_below(pod_folder(pods_dir, pod) + "/" + part, device).bytes;
+    for (const auto& [cgroup, container] : usage.containers) bytes += container.layer.bytes;
+    int32_t priority = 0;
+    int64_t request = 0;
+    std::ifstream(pod_folder(pods_dir, pod) + "/" + rank_file) >> priority >> request;
+    if (bytes > threshold) candidates.emplace(eviction_rank(priority, request - bytes), pod);
+  }
+  if (candidates.empty()) return {};
+  const Uid victim = candidates.begin()->second;
+  const Eviction eviction{.cause = Cause::node_pressure};
+  record_eviction(victim, eviction);
+  kill_and_delete_files(*this, victim);
+  record_eviction(victim, eviction);  // in case the disk had no room for the record
+  return victim;
+}
+
+void Machine::keep_reserve() const {
+  if (!reserve_folder.empty() && shim::make_folders(reserve_folder, 0700))
+    node::keep_disk_reserve(reserve_folder);
+}
+
+void Machine::release_reserve() const {
+  if (!reserve_folder.empty()) node::release_disk_reserve(reserve_folder);
+}
+
+std::vector<std::string> Machine::container_cgroups(const Uid& pod) const {
+  std::vector<std::string> all;
+  if (pods_cgroup.empty()) return all;
+  for (const char* qos : {"", burstable_cgroup, best_effort_cgroup, lease_bound_cgroup}) {
+    const std::string parent = cgroup_folder(driver, shim::pod_cgroup(pods_cgroup + qos, pod));
+    for (const std::string& name : folders_in(layout.pids + parent))
+      all.push_back(parent + "/" + name);
+  }
+  return all;
+}
+
+std::string Machine::network_counters(const Uid& pod) const {
+  for (const std::string& cgroup : container_cgroups(pod))
+    if (pid_t pid = 0; std::ifstream(layout.pids + cgroup + "/cgroup.procs") >> pid)
+      return shim::read_file("/proc/" + std::to_string(pid) + "/net/dev");
+  return {};
+}
+
+void Machine::measure_cgroup(PodUsage& usage) const {
+  if (pods_cgroup.empty()) return;
+  const auto cgroup =
+      shim::pod_cgroup(cgroup_parent_of(*usage.pod, pods_cgroup), usage.pod->metadata.uid);
+  const shim::CgroupUsage used = cgroup_usage(layout, cgroup_folder(driver, cgroup));
+  usage.memory_bytes = std::max(usage.memory_bytes, int64_t(used.working_set_bytes));
+  usage.pids = int64_t(used.pids);
+}
+
+void Machine::measure_files(PodUsage& usage) const {
+  const core::PodSpec& spec = usage.pod->spec;
+  const std::string folder = pod_folder(pods_dir, usage.pod->metadata.uid);
+  for (const auto& volume : spec.volumes)
+    if (volume.emptyDir)
+      usage.volumes[volume.name] = usage_below(volume_path({.name = volume.name}, folder));
+  measure_layers(usage);
+  usage.runtime_files = usage_below(folder + "/cri");
+  const auto add_logs = [&](const auto& containers) {
+    for (const auto& each : containers)
+      usage.containers[each.name].logs = usage_below(folder + "/logs/" + each.name);
+  };
+  add_logs(spec.initContainers), add_logs(spec.containers), add_logs(spec.ephemeralContainers);
+}
+
+void add_stats(PodUsage& usage, const Result<std::vector<runtime::ContainerStats>>& stats) {
+  if (!stats.ok()) return;
+  for (const runtime::ContainerStats& each : *stats) {
+    if (!each.running) {
+      usage.stopped_layers.bytes += int64_t(each.layer_bytes);
+      usage.stopped_layers.inodes += int64_t(each.layer_inodes);
+      usage.layers_outdated |= each.layer_outdated;
+      continue;
+    }
+    ContainerUsage& container = usage.containers[each.name];
+    container.id = each.id;
+    container.memory_bytes += int64_t(each.memory_working_set_bytes);
+    container.layer = {int64_t(each.layer_bytes), int64_t(each.layer_inodes)};
+    usage.memory_bytes += int64_t(each.memory_working_set_bytes);
+  }
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,226 @@
+#include "node/agent/resources/resources_actor.hpp"
+
+#include "node/agent/lifecycle/pod_phase.hpp"
+#include "node/agent/parts/pod_measures.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "node/agent/resources/eviction/shutdown.hpp"
+#include "node/agent/resources/machine/machine.hpp"
+#include "node/agent/resources/node_object.hpp"
+#include "node/agent/resources/node_shutdown.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration measure_node_every = 1s;
+constexpr Duration check_shutdown_every = 250ms;
+constexpr Duration list_images_every = 10s;
+constexpr Duration image_call_timeout = 30s;
+constexpr Duration pod_stats_timeout = 5s;  // afterwards, pods are ranked without the runtime
+constexpr Duration release_timeout = 30s;   // after the grace period of an evicted pod
+constexpr Duration reserve_delay = 2s;      // likewise
+constexpr Duration layers_wait_max = 15s;   // containerd measures layers every 10 seconds
+
+}  // namespace
+
+Status ResourcesActor::start() {
+  if (const auto before = parts_->resources->report())
+    report_ = *before;
+  else if (const auto node = setup().view().get<core::Node>("", setup().node))
+    report_ = report_in(node->status);
+  for (const auto& condition : report_.pressures) history_.resume(condition, context().now());
+  publish();
+  list_images();
+  check_shutdown();
+  on(MeasureNode{});
+  return {};
+}
+
+ResourcesActor::Pods ResourcesActor::active_pods() const {
+  Pods pods = setup().static_pods ? setup().static_pods->all() : Pods();
+  for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
+    if (pod && !is_terminal(pod->status.phase) && parts_->table->find_uid(pod->metadata.uid))
+      pods.push_back(std::move(pod.value));
+  return pods;
+}
+
+void ResourcesActor::list_images() {
+  using runtime::ImageList;
+  auto answer = reply_here<ImageList>(image_call_timeout, [this](Result<ImageList> list) {
+    (void)context().later(
+        list_images_every, [this] { list_images(); }, "list images");
+    if (!list.ok()) return;
+    image_folder_ = list->folder;
+    report_.images = node_images(std::move(*list));
+    publish();
+  });
+  setup().runtime->list_images(
+      [answer](Result<ImageList> list) { answer.answer(std::move(list)); });
+}
+
+void ResourcesActor::publish() {
+  if (const auto before = parts_->resources->report(); before && *before == report_) return;
+  parts_->resources->set_report(report_);
+  (void)parts_->registrar.send(NodeChanged{});
+}
+
+void ResourcesActor::on(const MeasureNode&) {
+  // Only a measurement that begins after the victim is gone can justify another eviction.
+  if (victim_) {
+    const auto state = parts_->resources->evicted(victim_->uid);
+    if (!state || state->released || context().now() > victim_->killed + release_timeout)
+      victim_.reset(), shortage_.reset();
+  }
+  await_victim();
+  setup().measuring->post([this, back = context().reentry(), machine = setup().machine,
+                           pods = active_pods(), folder = image_folder_] {
+    back.post([this, levels = machine->levels(folder),
+               cgroups = machine->configure_cgroups(pods)] { measured(levels, cgroups); },
+              "measured");
+  });
+}
+
+void ResourcesActor::measured(const Levels& levels, const Status& cgroups) {
+  send_later(measure_node_every, MeasureNode{});
+  if (!cgroups.ok() && cgroups.message() != cgroup_error_)
+    warn("FailedNodeAllocatableEnforcement", cgroups.message());
+  cgroup_error_ = cgroups.message();
+  const bool was_short = shortage_.has_value();
+  shortage_ = history_.observe(setup().machine->policy, levels, context().now());
+  report_.pressures = history_.conditions();
+  publish();
+  manage_reserve();
+  if (!shortage_) uncertain_since_.reset();
+  if (!shortage_) return void(images_removed_ = false);
+  const Signal signal = shortage_->signal;
+  if (!was_short)
+    warn("EvictionThresholdMet", std::string("Attempting to reclaim ") + resource_of(signal));
+  // A hard threshold ends the grace period that a soft one has granted.
+  if (victim_ && shortage_->grace_max < victim_->grace) victim_.reset();
+  if (!victim_ && reclaiming_.insert(signal).second) reclaim(signal);
+}
+
+// Pods that were evicted for their own limits, or before a restart, also make room.
+void ResourcesActor::await_victim() {
+  if (victim_) return;
+  if (const auto next = parts_->resources->next_to_await())
+    victim_ = {next->first, context().now() + next->second, next->second};
+}
+
+// The reserve is released only when the victim can no longer fill the space.
+void ResourcesActor::manage_reserve() {
+  const auto machine = setup().machine;
+  if (victim_ && context().now() > victim_->killed + reserve_delay) {
+    has_reserve_ = false;
+    setup().measuring->post([machine] { machine->release_reserve(); });
+  } else if (!shortage_ && !std::exchange(has_reserve_, true)) {
+    setup().measuring->post([machine] { machine->keep_reserve(); });
+  }
+}
+
+// Unused images go first. The next measurement shows whether that was enough.
+void ResourcesActor::reclaim(Signal signal) {
+  const bool images_help =
+      signal >= Signal::image_bytes || (is_disk(signal) && !shortage_->separate_image_disk);
+  if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
+  auto done = reply_here<Done>(image_call_timeout,
+                               [this, signal](const Result<Done>&) { reclaiming_.erase(signal); });
+  setup().runtime->remove_unused_images([done](const Status&) { done.answer(Done{}); });
+}
+
+void ResourcesActor::collect_stats(Signal signal) {
+  using Stats = std::vector<runtime::ContainerStats>;
+  Pods pods = active_pods();
+  std::erase_if(pods, [](const auto& pod) { return is_critical(*pod); });
+  if (pods.empty()) reclaiming_.erase(signal);
+  const auto all = std::make_shared<std::vector<PodUsage>>();
+  for (const auto& pod : pods) {
+    auto answer = reply_here<Stats>(pod_stats_timeout,
+                                    [=, this, count = pods.size()](const Result<Stats>& stats) {
+                                      add_stats(all->emplace_back(PodUsage{pod}), stats);
+                                      if (all->size() == count)
+                                        measure_pods(signal, std::move(*all));
+                                    });
+    setup().runtime->stats(pod->metadata.uid,
+                           [answer](Result<Stats> stats) { answer.answer(std::move(stats)); });
+  }
+}
+
+void ResourcesActor::measure_pods(Signal signal, std::vector<PodUsage> pods) {
+  Executor& executor = is_disk(signal) ? *setup().counting_files : *setup().measuring;
+  executor.post([=, this, back = context().reentry(), machine = setup().machine]() mutable {
+    for (PodUsage& pod : pods)
+      is_disk(signal) ? machine->measure_files(pod) : machine->measure_cgroup(pod);
+    back.post([this, signal, pods] { evict_one(signal, pods); }, "evict");
+  });
+}
+
+void ResourcesActor::evict_one(Signal signal, std::vector<PodUsage> pods) {
+  reclaiming_.erase(signal);
+  await_victim();
+  if (victim_ || !shortage_ || shortage_->signal != signal) return;
+  std::erase_if(pods, [&](const PodUsage& each) {
+    const auto before = parts_->resources->evicted(each.pod->metadata.uid);
+    return before && (before->released || before->eviction.grace <= shortage_->grace_max);
+  });
+  const PodUsage* chosen = choose_victim(*shortage_, pods);
+  const PodRef actor = chosen ? parts_->table->find_uid(chosen->pod->metadata.uid) : PodRef();
+  if (!actor) return;
+  if (is_uncertain(*shortage_, pods, *chosen)) {
+    if (!uncertain_since_) uncertain_since_ = context().now();
+    if (context().now() < *uncertain_since_ + layers_wait_max) return;
+  }
+  uncertain_since_.reset();
+  parts_->resources->evict(chosen->pod->metadata.uid, eviction_for(*shortage_, *chosen));
+  if (setup().measures) setup().measures->evictions.with({name_of(shortage_->signal)}).add();
+  images_removed_ = false;
+  await_victim();
+  (void)actor.send(ReconcilePod{});
+}
+
+// After a restart of shoald, its replica lacks recent pods until it has caught up with the leader.
+bool ResourcesActor::knows_pods() const {
+  return parts_->table->adopted() && (!setup().static_pods || setup().static_pods->loaded());
+}
+
+// Includes pods that have ended because of the shutdown, but still have a sandbox or volumes.
+ResourcesActor::Pods ResourcesActor::pods_to_shut_down() const {
+  Pods pods = setup().static_pods ? setup().static_pods->all() : Pods();
+  for (auto& pod : setup().view().by_index<core::Pod>("node", setup().node))
+    if (pod && !is_mirror_pod(*pod)) pods.push_back(std::move(pod.value));
+  std::erase_if(pods, [this](const auto& pod) {
+    const auto state = parts_->resources->evicted(pod->metadata.uid);
+    return state ? state->released : is_terminal(pod->status.phase);
+  });
+  return pods;
+}
+
+void ResourcesActor::check_shutdown() {
+  (void)context().later(
+      check_shutdown_every, [this] { check_shutdown(); }, "check shutdown");
+  const auto began = setup().shutdown->began();
+  if (!began) return;
+  report_.shutting_down = true;
+  publish();
+  const Duration elapsed = context().now() - *began;
+  const Duration grace_max = setup().machine->policy.shutdown_grace_max;
+  if (!knows_pods() && elapsed < shutdown_group_time_max(grace_max)) return;
+  const Pods pods = pods_to_shut_down();
+  for (auto& [uid, eviction] : shutdown_victims(pods, elapsed, grace_max)) {
+    const PodRef actor = parts_->table->find_uid(uid);
+    if (!actor || parts_->resources->evicted(uid)) continue;
+    parts_->resources->evict(uid, std::move(eviction));
+    (void)actor.send(ReconcilePod{});
+  }
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  const bool reported = !node || !is_ready(*node) || elapsed > shutdown_cleanup_max;
+  if (pods.empty() && reported) setup().shutdown->finish();
+}
+
+void ResourcesActor::warn(const char* reason, std::string message) {
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  if (node && setup().record_event)
+    setup().record_event("", setup().node, node->metadata.uid,
+                         {true, reason, std::move(message), {}});
+}
+
+}  // namespace shoal::agent

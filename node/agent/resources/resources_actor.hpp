@@ -1,0 +1,55 @@
+#pragma once
+// ResourcesActor measures a real node. It tells the registrar about pressure and images, maintains
+// the cgroups of the QoS classes, and evicts one pod at a time while a resource is scarce. See
+// docs/reference/node-resources.md. It also stops all pods when the machine shuts down.
+
+#include "node/agent/parts/node_parts.hpp"
+#include "node/agent/resources/resource_state.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+
+class ResourcesActor final : public Actor<ResourcesActor, ResourcesMail> {
+ public:
+  ResourcesActor(Context& context, std::shared_ptr<const NodeParts> parts)
+      : Actor(context), parts_(std::move(parts)) {}
+  Status start() override;
+  void on(const MeasureNode&);
+
+ private:
+  using Pods = std::vector<std::shared_ptr<const core::Pod>>;
+  struct Victim {
+    Uid uid;
+    MonoTime killed;  // the end of its grace period
+    Duration grace;
+  };
+
+  Pods active_pods() const;
+  void list_images();
+  void publish();
+  void measured(const Levels& levels, const Status& cgroups);
+  void await_victim();
+  void manage_reserve();
+  void reclaim(Signal signal);
+  void collect_stats(Signal signal);
+  void measure_pods(Signal signal, std::vector<PodUsage> pods);
+  void evict_one(Signal signal, std::vector<PodUsage> pods);
+  bool knows_pods() const;
+  Pods pods_to_shut_down() const;
+  void check_shutdown();
+  void warn(const char* reason, std::string message);
+  const AgentSetup& setup() const { return *parts_->setup; }
+
+  std::shared_ptr<const NodeParts> parts_;
+  PressureHistory history_;
+  NodeReport report_;
+  std::string image_folder_, cgroup_error_;
+  std::optional<Shortage> shortage_;  // according to the last measurement
+  std::set<Signal> reclaiming_;       // images are being removed, or pods measured, for these
+  bool images_removed_ = false;       // since the last eviction for the current shortage
+  bool has_reserve_ = false;
+  std::optional<Victim> victim_;
+  std::optional<MonoTime> uncertain_since_;  // the choice of a victim waits for sizes of layers
+};
+
+}  // namespace shoal::agent

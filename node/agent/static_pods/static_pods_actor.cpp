@@ -1,0 +1,155 @@
+#include "node/agent/static_pods/static_pods_actor.hpp"
+
+#include "node/agent/parts/node_writes.hpp"
+#include "node/agent/pod/pod_actor.hpp"
+#include "node/agent/static_pods/manifest.hpp"
+#include "schema/base/json/parse.hpp"
+
+namespace shoal::agent {
+namespace {
+
+constexpr Duration scan_manifests_every = 1s;
+constexpr Duration repeat_warnings_every = 60s;
+constexpr size_t warning_bytes_max = 1000;
+
+}  // namespace
+
+Status StaticPodsActor::start() {
+  if (pods().folder().empty())
+    pods().mark_loaded();
+  else
+    scan();
+  return {};
+}
+
+void StaticPodsActor::on(const StaticPodsChanged&) {
+  if (!pods().loaded()) return adopt();
+  if (scanned_) keep_pods({});
+  keep_mirrors();
+}
+
+void StaticPodsActor::scan() {
+  const auto scanned = [this](const Result<Manifests>& manifests) {
+    (void)context().later(
+        scan_manifests_every, [this] { scan(); }, "scan");
+    if (manifests.ok())
+      see_files(*manifests);
+    else
+      warn("InvalidStaticPod", pods().folder() + ": " + manifests.status().message());
+    on(StaticPodsChanged{});
+  };
+  setup().files->post([scanned, back = context().reentry(), folder = pods().folder()] {
+    back.post([scanned, manifests = read_manifests(folder)] { scanned(manifests); }, "scanned");
+  });
+}
+
+void StaticPodsActor::see_files(const Manifests& manifests) {
+  scanned_ = true;
+  std::erase_if(files_, [&](const auto& file) { return !manifests.contains(file.first); });
+  for (const auto& [name, text] : manifests) {
+    File& file = files_[name];
+    if (text.ok() && *text != file.text) {
+      auto pod = parse_static_pod(file.text = *text, setup().node);
+      file.error = pod.status();
+      if (pod.ok()) file.pod = std::move(*pod);
+    }
+    if (const Status error = text.ok() ? file.error : text.status(); !error.ok())
+      warn("InvalidStaticPod", pods().folder() + "/" + name + ": " + error.message());
+  }
+}
+
+void StaticPodsActor::adopt() {
+  if (!scanned_ || std::exchange(adopting_, true)) return;
+  using All = std::vector<runtime::SandboxStatus>;
+  auto answer = reply_here<All>(runtime_timeout, [this](Result<All> all) {
+    adopting_ = false;
+    if (!all.ok()) return;
+    // The agent may still wait for a leader, and a new pod must not get an address that is in use.
+    for (const auto& each : *all) parts_->table->hold_address(each.uid, each.ip);
+    std::erase_if(*all, [](const auto& each) { return !is_static_uid(each.uid); });
+    keep_pods(*all);
+    pods().mark_loaded();
+  });
+  setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
+}
+
+// All versions of a pod have the same id, so a new one starts only when the old one is gone.
+void StaticPodsActor::keep_pods(const std::vector<runtime::SandboxStatus>& found) {
+  std::map<std::string, const core::Pod*> wanted;
+  for (const auto& [name, file] : files_)
+    if (file.pod && !wanted.emplace(PodName::of(*file.pod).id(), &*file.pod).second)
+      warn("InvalidStaticPod", pods().folder() + "/" + name + ": another file defines this pod");
+  const auto is_wanted = [&](const PodName& name) {
+    return wanted.contains(name.id()) && wanted[name.id()]->metadata.uid == name.uid;
+  };
+  const auto add = [&](core::Pod pod, bool has_sandbox) {
+    const auto stored = setup().view().get<core::Pod>(pod.metadata.namespace_, pod.metadata.name);
+    if (!pods().loaded() && stored) resume_status(pod, *stored, has_sandbox);
+    pods().add(std::move(pod));
+  };
+  for (const auto& pod : pods().all()) {
+    if (is_wanted(PodName::of(*pod)) || !pod->metadata.deletionTimestamp.is_zero()) continue;
+    pods().terminate(pod->metadata.uid, api::Time::from_unix_ns(to_unix_ns(context().wall())));
+    if (const auto actor = parts_->table->find_uid(pod->metadata.uid))
+      (void)actor.send(ReconcilePod{});
+  }
+  for (const auto& sandbox : found) {
+    const PodName name{sandbox.pod_namespace, sandbox.name, sandbox.uid};
+    if (parts_->table->find(name.id())) continue;
+    // Without an object, the actor removes the pod.
+    if (is_wanted(name)) add(*wanted[name.id()], true);
+    start_pod_actor(parts_, name, std::make_shared<const runtime::SandboxStatus>(sandbox), {});
+  }
+  for (const auto& [id, pod] : wanted) {
+    if (parts_->table->find(id)) continue;
+    add(*pod, false);
+    start_pod_actor(parts_, PodName::of(*pod), nullptr, {});
+  }
+}
+
+void StaticPodsActor::keep_mirrors() {
+  const objects::View view = setup().view();
+  const auto node = view.get<core::Node>("", setup().node);
+  if (writes_ > 0 || !node || !parts_->table->adopted()) return;
+  std::set<std::pair<std::string, std::string>> handled;
+  const auto keep = [&](const core::Pod* pod, const meta::ObjectMeta& name) {
+    if (!handled.emplace(name.namespace_, name.name).second) return;
+    if (const Status status = write_mirror(pod, name, node->metadata, view); !status.ok())
+      warn("FailedMirrorPod", name.namespace_ + "/" + name.name + ": " + status.message());
+  };
+  for (const auto& pod : pods().all())
+    if (pod->metadata.deletionTimestamp.is_zero()) keep(pod.get(), pod->metadata);
+  for (const auto& stored : view.by_index<core::Pod>("node", setup().node))
+    if (stored && is_mirror_pod(*stored)) keep(nullptr, stored->metadata);
+}
+
+Status StaticPodsActor::write_mirror(const core::Pod* pod, const meta::ObjectMeta& name,
+                                     const meta::ObjectMeta& node, const objects::View& view) {
+  const auto stored = view.get<core::Pod>(name.namespace_, name.name);
+  if (pod && stored && mirrors(*stored, *pod)) pods().set_mirror(name.uid, stored->metadata.uid);
+  SHOAL_ASSIGN(const auto operation, plan_mirror(pod, stored.value.get(), node));
+  if (!operation) return {};
+  SHOAL_ASSIGN(auto transaction, plan_as_node(setup(), *parts_->table->adopted(), view, *operation,
+                                              context().wall(), context().random().next()));
+  if (!transaction) return {};
+  ++writes_;
+  // A failed write is repeated after the next scan or relist.
+  auto answer = reply_here<store::Outcome>(write_timeout, [this](Result<store::Outcome> outcome) {
+    --writes_;
+    if (outcome.ok() && outcome->committed()) keep_mirrors();
+  });
+  setup().propose(std::move(*transaction), answer);
+  return {};
+}
+
+void StaticPodsActor::warn(const char* reason, const std::string& message) {
+  const MonoTime now = context().now();
+  std::erase_if(warned_,
+                [&](const auto& each) { return now - each.second > repeat_warnings_every; });
+  const auto node = setup().view().get<core::Node>("", setup().node);
+  const std::string text = json::repair_utf8(message.substr(0, warning_bytes_max));
+  if (node && setup().record_event && warned_.emplace(text, now).second)
+    setup().record_event("", setup().node, node->metadata.uid, {true, reason, text, {}});
+}
+
+}  // namespace shoal::agent

@@ -1,0 +1,44 @@
+#pragma once
+// StaticPodsActor starts a PodActor for each manifest in a folder, whether or not the cluster has a
+// leader, and maintains the mirror pods of its node. See docs/reference/static-pods.md.
+
+#include "node/agent/parts/node_parts.hpp"
+#include "node/agent/parts/static_pods.hpp"
+#include "node/agent/static_pods/manifest_files.hpp"
+#include "schema/actor/actor.hpp"
+
+namespace shoal::agent {
+
+class StaticPodsActor final : public Actor<StaticPodsActor, StaticPodsMail> {
+ public:
+  StaticPodsActor(Context& context, std::shared_ptr<const NodeParts> parts)
+      : Actor(context), parts_(std::move(parts)) {}
+  Status start() override;
+  void on(const StaticPodsChanged&);
+
+ private:
+  struct File {
+    std::string text;
+    Status error;                  // of that text
+    std::optional<core::Pod> pod;  // the last valid version
+  };
+
+  void scan();
+  void see_files(const Manifests& manifests);
+  void adopt();
+  void keep_pods(const std::vector<runtime::SandboxStatus>& found);
+  void keep_mirrors();
+  Status write_mirror(const core::Pod* pod, const meta::ObjectMeta& name,
+                      const meta::ObjectMeta& node, const objects::View& view);
+  void warn(const char* reason, const std::string& message);
+  const AgentSetup& setup() const { return *parts_->setup; }
+  StaticPods& pods() const { return *setup().static_pods; }
+
+  std::shared_ptr<const NodeParts> parts_;
+  std::map<std::string, File> files_;  // by name
+  bool scanned_ = false, adopting_ = false;
+  size_t writes_ = 0;                       // in flight
+  std::map<std::string, MonoTime> warned_;  // by message
+};
+
+}  // namespace shoal::agent
