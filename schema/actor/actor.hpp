@@ -40,11 +40,6 @@ bool encodes_messages();
 
 namespace detail {
 void encode_and_decode(const mail::Type& type, const void* message, void* copy);
-
-template <class... Arms>
-struct MailOf : std::type_identity<std::variant<Arms...>> {};
-template <mail::GeneratedMailbox Mail>
-struct MailOf<Mail> : std::type_identity<Mail> {};
 }  // namespace detail
 
 // Creates a reply whose result is passed to `then`, in the actor of `context`. `then` is called
@@ -79,10 +74,10 @@ class ActorBase {
   virtual void stopped() {}
 };
 
-template <class Self, class... Arms>
+template <class Self, mail::GeneratedMailbox Messages>
 class Actor : public ActorBase {
  public:
-  using Mail = typename detail::MailOf<Arms...>::type;
+  using Mail = Messages;
   explicit Actor(Context& context) : context_(context) {}
 
   void receive(const Letter& letter) final {
@@ -111,14 +106,10 @@ class Actor : public ActorBase {
  private:
   void call_handler(const Mail& message) {
     const auto on = [this](const auto& arm) { static_cast<Self*>(this)->on(arm); };
-    if constexpr (mail::GeneratedMailbox<Mail>) {
-      if (encodes_messages()) {
-        Mail copy;
-        detail::encode_and_decode(mail::Described<Mail>::type, &message, &copy);
-        return std::visit(on, std::as_const(copy));
-      }
-    }
-    std::visit(on, message);
+    if (!encodes_messages()) return std::visit(on, message);
+    Mail copy;
+    detail::encode_and_decode(mail::Described<Mail>::type, &message, &copy);
+    std::visit(on, std::as_const(copy));
   }
 
   Context& context_;

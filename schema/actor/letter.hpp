@@ -35,10 +35,7 @@ template <class Mail>
 struct MailLetter final : Letter {
   explicit MailLetter(Mail m) : mail(std::move(m)) {}
   std::string render() const override {
-    if constexpr (mail::GeneratedMailbox<Mail>)
-      return detail::render(mail::Described<Mail>::type, &mail);
-    else
-      return Letter::render();
+    return detail::render(mail::Described<Mail>::type, &mail);
   }
   Mail mail;
 };
