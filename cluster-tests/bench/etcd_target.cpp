@@ -1,4 +1,5 @@
-// Writes over etcd's gRPC API: one Put a write, over HTTP/2 without TLS, as its own client does it.
+// Writes through etcd's gRPC API, with one Put for each write. Like etcd's own client, it uses
+// HTTP/2 without TLS.
 
 #include <nghttp2/nghttp2.h>
 #include <poll.h>
@@ -25,7 +26,7 @@ void append_varint(std::string& out, uint64_t value) {
   out += static_cast<char>(value);
 }
 
-// gRPC's frame around etcdserverpb.PutRequest{key = 1, value = 2}.
+// Returns etcdserverpb.PutRequest{key = 1, value = 2} in a gRPC frame.
 std::string put_request(const std::string& key, const std::string& value) {
   std::string message = "\x0a";
   append_varint(message, key.size());
@@ -41,7 +42,7 @@ std::string put_request(const std::string& key, const std::string& value) {
 struct Put {
   std::string body;
   size_t sent = 0;
-  bool acknowledged = false;  // grpc-status 0 came
+  bool acknowledged = false;  // grpc-status 0 was received
   std::function<void(bool)> done;
 };
 

@@ -17,7 +17,7 @@ double milliseconds(Steady::duration time) {
   return std::chrono::duration<double, std::milli>(time).count();
 }
 
-// Latencies of the writes that began and ended while it was open.
+// Records the latencies of the writes that begin and end within the measured period.
 class Record {
  public:
   void open(Steady::time_point from, Steady::time_point to) {
@@ -50,11 +50,11 @@ class Record {
   Steady::time_point from_ = Steady::time_point::max();
   Steady::time_point to_;
   std::vector<float> took_;
-  size_t total_ = 0;  // acknowledged, also before and after
+  size_t total_ = 0;  // all acknowledged writes, also outside the period
   size_t failed_ = 0;
 };
 
-// One closed loop: the next write begins when the last one is answered.
+// A closed-loop client: it sends the next write when the previous one is answered.
 class Client : public std::enable_shared_from_this<Client> {
  public:
   Client(int number, const LoadOptions& load, Target& target, Record& record,
@@ -72,7 +72,7 @@ class Client : public std::enable_shared_from_this<Client> {
     target_.write(number_, random_.below(load_.keys),
                   [self = shared_from_this(), began](bool acknowledged) {
                     self->record_.add(began, Steady::now(), acknowledged);
-                    if (acknowledged) self->next();  // one that fails ends its client
+                    if (acknowledged) self->next();  // a client stops at its first failure
                   });
   }
 
@@ -100,7 +100,7 @@ std::string run_load(const LoadOptions& load, Target& target) {
   for (auto& client : clients) client->next();
   target.run_for(std::chrono::duration_cast<Duration>(warm_up + time));
   ending = true;
-  target.run_for(std::chrono::milliseconds(300));  // what is under way
+  target.run_for(std::chrono::milliseconds(300));  // let pending writes finish
   return record.text(load);
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// What every load of bench/store has in common: closed-loop clients, each with one write under way,
-// and what their writes took. A Target hands writes over and says when each is acknowledged.
+// The load generator of bench/store. It runs closed-loop clients, each with one pending write, and
+// measures their latencies. A Target sends the writes to one kind of server.
 
 #include <atomic>
 #include <cstdint>
@@ -16,20 +16,20 @@ namespace shoal::bench {
 
 struct LoadOptions {
   std::string address;   // host:port of the server
-  std::string data_dir;  // of the node, for shoal: its key and cluster
-  std::string node;      // its name
+  std::string data_dir;  // shoal only: contains the node's key and cluster ID
+  std::string node;      // shoal only: the node's name
   int clients = 1;
-  int connections = 1;  // for etcd
+  int connections = 1;  // etcd only
   double seconds = 3;
   double warm_up_s = 0.5;
   size_t value_bytes = 256;
-  uint64_t keys = 100'000;  // written at random
+  uint64_t keys = 100'000;  // each write picks one of this many keys at random
 };
 
 class Target {
  public:
   virtual ~Target() = default;
-  // `done` comes once, from the target's own thread. Called from that thread, or before it runs.
+  // Calls `done` once, on the target's thread. Call write() on that thread, or before it starts.
   virtual void write(int client, uint64_t key, std::function<void(bool acknowledged)> done) = 0;
   virtual void run_for(Duration time) = 0;  // blocks
 };
@@ -40,7 +40,7 @@ Result<std::unique_ptr<Target>> connect_etcd(const LoadOptions& load);
 // {"clients":..,"writes":..,"total":..,"failed":..,"rate":..,"p50_ms":..,"p99_ms":..,"max_ms":..}
 std::string run_load(const LoadOptions& load, Target& target);
 
-// A key as both servers are given it, and a value that does not compress.
+// Both servers get the same keys and values. The values cannot be compressed.
 std::string key_text(uint64_t key);
 std::string value_of(const LoadOptions& load);
 

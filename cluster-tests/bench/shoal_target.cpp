@@ -1,4 +1,4 @@
-// Writes over shoal's client link: one transaction with one unconditional put for each.
+// Writes through shoal's client link. Each write is a transaction with one unconditional put.
 
 #include <thread>
 

@@ -1,4 +1,4 @@
-// shoal-store-load: closed-loop single-key writes to one server; the client of bench/store.
+// shoal-store-load is the client of bench/store. It sends single-key writes to one server.
 
 #include <cstdio>
 #include <cstdlib>
@@ -52,7 +52,7 @@ int main(int argc, char** argv) {
     return 1;
   }
   std::puts(shoal::bench::run_load(load, **target).c_str());
-  // What never was answered must not keep the program: nobody waits for it any more.
+  // Exit without waiting for writes that were never answered.
   std::fflush(stdout);
   std::_Exit(0);
 }

@@ -1,7 +1,7 @@
-// Preloaded into a process: its time of day is off by SHOAL_CLOCK_OFF_BY seconds, or by the number
-// in the file that SHOAL_CLOCK_FILE names, which may change while the process runs: eight digits
-// with a sign before them. Monotonic time is true, as on a machine whose clock was set wrongly.
-// Calls nothing that may allocate: a heap asks for the time before it is ready.
+// A library for LD_PRELOAD that shifts the wall clock of a process by SHOAL_CLOCK_OFF_BY seconds.
+// Alternatively, SHOAL_CLOCK_FILE names a file with the offset as a sign and eight digits; this
+// file may change while the process runs. Monotonic time is not affected. The library never
+// allocates memory, because the allocator asks for the time before it is initialized.
 #include <fcntl.h>
 #include <pthread.h>
 #include <sys/mman.h>
@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t file_bytes = 9;
 
-// The text of the file; it is mapped once and followed from then on.
+// Maps the file into memory, so that later changes are seen without a system call.
 const volatile char* map_file() {
   const char* path = getenv("SHOAL_CLOCK_FILE");
   const int file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
@@ -66,7 +66,7 @@ extern "C" int gettimeofday(timeval* out, void*) noexcept {
   return 0;
 }
 
-// The kernel waits by its own clock, which is true.
+// Converts the deadline, because the kernel waits by the real clock.
 extern "C" int pthread_cond_timedwait(pthread_cond_t* cond, pthread_mutex_t* mutex,
                                       const timespec* until) {
   timespec due = *until;

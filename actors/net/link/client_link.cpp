@@ -24,7 +24,7 @@ class RealClientLink final : public ClientLink {
     link.key = options.key;
     link.client = true;
     LinkCallbacks callbacks;
-    callbacks.on_frame = [](const NodeName&, const Frame&) {};  // shoald only answers
+    callbacks.on_frame = [](const NodeName&, const Frame&) {};  // shoald sends only answers
     callbacks.on_up = [opened](const NodeName&, LinkClass) { opened->finish({}); };
     callbacks.on_down = [opened](const NodeName&, LinkClass, LinkDown why,
                                  const std::string& text) {

@@ -23,8 +23,8 @@ inline constexpr std::string_view admin_target = "admin";  // the Frame::target 
 
 struct ClientLinkOptions {
   NodeName node;
-  std::string cluster;  // the cluster's id
-  NodeKey key;          // the node's
+  std::string cluster;  // the ID of the cluster
+  NodeKey key;          // the key of the node
   std::string host;     // the address at which the node listens for other nodes
   uint16_t port = 0;
 };

@@ -66,7 +66,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   const KeyPin& pin() const { return pin_; }
   const std::string& remote() const { return remote_; }
-  // When it was made, in the order of all connections of this process.
+  // Returns when the connection was created, so that connections can be ordered.
   asio::steady_timer::time_point began() const { return began_; }
 
  private:

@@ -15,7 +15,7 @@ inline constexpr Duration handshake_grace = std::chrono::seconds(1);
 
 struct Handshake {
   std::string_view source;  // the IP address
-  bool silent = false;      // it has not even begun TLS
+  bool silent = false;      // the client has not begun the TLS handshake
   Duration age{};
 };
 

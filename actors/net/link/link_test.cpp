@@ -161,7 +161,7 @@ TEST(Link, idle_connections_do_not_keep_a_member_out) {
     ASSERT_EQ(::connect(idle.back(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
               0);
   }
-  p.b.links->remember(p.a.address());  // a does not know where b is, so only b can connect
+  p.b.links->remember(p.a.address());  // a does not know b's address, so only b can connect
   p.both_up("control");
   for (const int socket : idle) ::close(socket);
 }
@@ -426,7 +426,7 @@ TEST(Link, whoever_knows_a_true_address_connects) {
     p.b.open(p.pins);
     Node& knows = greater_name_knows ? p.b : p.a;
     Node& moved = greater_name_knows ? p.a : p.b;
-    moved.links->remember({knows.options.name, "127.0.0.1", 1});  // where nobody listens
+    moved.links->remember({knows.options.name, "127.0.0.1", 1});  // nobody listens on this port
     knows.links->remember(moved.address());
     knows.await("up " + moved.options.name + " control");
   }

@@ -1,8 +1,8 @@
 #pragma once
-// The real Links: TLS 1.3 over TCP, one io thread. Both sides prove their long-lived key; whose key
-// it is, the layer above says. Both nodes of a pair connect when there is no connection, the one
-// with the smaller name first (peer.hpp). When a control connection ends, both ask the other's port
-// at once whether anybody listens there.
+// RealLinks implements Links with TLS 1.3 over TCP, on one I/O thread. Each side proves that it has
+// its long-lived key, and the caller maps keys to node names. When two nodes have no connection,
+// both try to connect, the one with the smaller name first (peer.hpp). When a control connection
+// closes, both check at once whether the other's port still accepts connections.
 
 #include <functional>
 #include <memory>
@@ -31,20 +31,22 @@ struct LinkOptions {
   link::SuspicionOptions suspicion;
   Duration silence_max = 3s;    // without a message for this long, the control connection is closed
   Duration handshake_max = 5s;  // for TLS and Hello together
-  Duration reconnect_first = 2ms;  // doubles ...
-  Duration reconnect_max = 1s;     // ... up to this
-  Duration second_waits = 500ms;   // so much longer, of two nodes, the one with the greater name
+  Duration reconnect_first = 2ms;  // first delay before a reconnect; it then doubles
+  Duration reconnect_max = 1s;     // longest delay before a reconnect
+  Duration second_waits = 500ms;   // extra delay of the node with the greater name
   size_t frame_bytes_max = size_t{64} << 20;
   size_t control_queue_bytes_max = size_t{8} << 20;  // data waiting to be sent, for each peer
   size_t bulk_queue_bytes_max = size_t{32} << 20;
   size_t control_window_bytes = size_t{4} << 20;  // data sent but not handled by the peer yet
   size_t bulk_window_bytes = size_t{8} << 20;
-  // Connections that have not identified themselves yet (handshake_slots.hpp). Those from the
-  // addresses of members have the same number of slots for themselves.
+  // The maximum number of connections that have not identified themselves yet
+  // (handshake_slots.hpp). Connections from the addresses of members have a separate pool of this
+  // size.
   size_t strangers_max = 64;
-  size_t joins_per_second_max = 10;  // members that return have the same number for themselves
-  size_t clients_max = 64;           // connected programs of this node (client_link.hpp)
-  // This is such a program. `name` and `key` are those of its node, and it does not listen.
+  size_t joins_per_second_max = 10;  // returning members have a separate limit of this size
+  size_t clients_max = 64;           // connections of programs on this node (client_link.hpp)
+  // Set for the links of such a program. It uses the `name` and `key` of its node and does not
+  // listen.
   bool client = false;
   std::function<void(const std::string&)> log = [](const std::string&) {};
   metrics::Registry* metrics = nullptr;  // may be null

@@ -63,7 +63,7 @@ void Peer::suggest(const PeerAddress& address) {
   connect_now();
 }
 
-// The known address and the suggested one take turns.
+// Alternates between the known address and the suggested one.
 const PeerAddress& Peer::next_address(Line& l) const {
   if (address_.port == 0) return suggested_;
   return suggested_.port != 0 && l.dials++ % 2 ? suggested_ : address_;
@@ -74,7 +74,7 @@ void Peer::connect_now() {
     Line& l = line(lane);
     if (context_.options.client && lane == LinkClass::bulk) continue;
     if (l.lane.up() || (l.dialing && l.greeted)) continue;
-    // What is under way goes to an address that may be wrong now.
+    // The pending attempt may use an outdated address.
     if (auto dialing = std::exchange(l.dialing, nullptr))
       dialing->close(Connection::CloseReason::local, "new address");
     l.wait = {};
@@ -89,7 +89,7 @@ bool Peer::accepts(LinkClass lane, const Connection& offered) const {
   if (!dials_first()) return true;
   const Line& l = line(lane);
   if (l.dialing && l.greeted) return false;
-  // The peer offered it before it had the connection that is there now.
+  // Refuse a connection that is older than the current one.
   return !l.lane.up() || offered.began() > l.up_since;
 }
 
@@ -169,7 +169,7 @@ void Peer::answered(LinkClass lane, const Bytes& message) {
   if (answer.ok() && std::holds_alternative<Refusal>(*answer)) {
     const auto& refusal = std::get<Refusal>(*answer);
     text = refusal.text;
-    // Another connection of the two nodes is kept, or will be tried later: no failure.
+    // This is not a failure: the peer keeps another connection, or a later attempt succeeds.
     if (refusal.reason == RefusalReason::busy && !context_.options.client) {
       line(lane).tries_at_once = 0;
       return connection->close(Connection::CloseReason::local, text);
@@ -225,7 +225,7 @@ void Peer::adopt(LinkClass lane, std::shared_ptr<Connection> connection) {
   }
   const auto dialing = std::exchange(l.dialing, nullptr);
   if (dialing == connection)
-    l.dials = l.dialed == suggested_ ? 1 : 0;  // the address that was right is the next to try
+    l.dials = l.dialed == suggested_ ? 1 : 0;  // next time, try this address first
   else if (dialing)
     dialing->close(Connection::CloseReason::local, "the peer connected first");
   l.up_since = asio::steady_timer::clock_type::now();
@@ -269,7 +269,7 @@ void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& 
                                                            : LinkDown::closed;
   // First find out whether the port still answers, because an election may depend on it.
   if (forgotten_ || !has_address()) {
-    // nobody to ask
+    // There is no port to check.
   } else if (dials_first()) {
     l.tries_at_once = tries_at_once_max;
     dial(lane);
@@ -284,8 +284,9 @@ void Peer::lost(LinkClass lane, Connection::CloseReason why, const std::string& 
   fail_pending(lane, "the link to " + name_ + " went down");
 }
 
-// The side that connects later asks the port at once all the same. Refused: nobody listens there.
-// Accepted and reset: the listener is ending and is asked again. Accepted and kept: somebody lives.
+// Checks the peer's port without delay, on the side that has to wait before it reconnects. If the
+// connection is refused, the process is dead. If it is accepted and then reset, the process is
+// exiting, and the check is repeated. If it stays open, the process is alive.
 void Peer::probe() {
   if (!wants_evidence()) return;
   --probes_left_;

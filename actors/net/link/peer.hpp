@@ -1,12 +1,13 @@
 #pragma once
-// Peer: everything about one other node: its two lanes, when to connect and where, evidence of its
-// death, and the requests that wait for its answers. On the io thread, except send().
+// Peer holds the state for one other node: its two lanes, its addresses and reconnect timers,
+// evidence of its death, and the requests that wait for its answers. Only send() may be called from
+// another thread than the I/O thread.
 //
-// A node that has no connection to a peer connects, whatever its name is: the address it knows may
-// be right when the peer's knowledge is not. Both may do so at once, and exactly one connection
-// must survive. The node with the smaller name decides: it refuses the peer's connection when its
-// own has already sent a Hello (accepts()), and gives its own up otherwise. The node with the
-// greater name accepts whatever it is offered, and begins later, so that this is rare.
+// Both nodes of a pair try to connect, because only one of them may know the other's current
+// address. If they do so at the same time, exactly one connection must survive. The node with the
+// smaller name decides: it refuses the peer's connection if it has already sent a Hello on its own
+// (accepts()), and closes its own otherwise. The node with the greater name accepts every
+// connection. It also waits longer before it connects, which makes such collisions rare.
 
 #include <map>
 #include <memory>
@@ -37,9 +38,9 @@ class Peer : public std::enable_shared_from_this<Peer> {
  public:
   Peer(PeerContext context, NodeName name);
   ~Peer();
-  // Both connect at once if there is no connection; one that works is kept.
+  // Sets the address and starts to connect. An established connection is kept.
   void set_address(const PeerAddress& address);
-  void suggest(const PeerAddress& address);  // another place to try, besides the known address
+  void suggest(const PeerAddress& address);  // adds an address to try besides the known one
   void forget();
   void reconnect();  // closes both connections, as if they were lost
   // Whether a connection that this peer offers is to be adopted.
@@ -61,13 +62,13 @@ class Peer : public std::enable_shared_from_this<Peer> {
     Lane lane;
     asio::steady_timer retry;
     std::shared_ptr<Connection> dialing;
-    PeerAddress dialed;    // where to
-    bool greeted = false;  // `dialing` has sent its Hello: the peer may have accepted it
+    PeerAddress dialed;    // the address of the latest attempt
+    bool greeted = false;  // `dialing` has sent its Hello, so the peer may have accepted it
     asio::steady_timer::time_point up_since{};
     uint32_t dials = 0;
     Duration wait{};
-    int tries_at_once = 0;           // left, after a loss
-    std::set<std::string> failures;  // since the last connection: each is reported once
+    int tries_at_once = 0;           // remaining reconnects without delay after a lost connection
+    std::set<std::string> failures;  // reported since the last connection, to suppress repeats
   };
   struct Pending {
     LinkClass lane;

@@ -5,7 +5,7 @@
 namespace shoal::link {
 namespace {
 
-// The address may be an old one that nobody will ever use again.
+// The retries slow down to this interval, because the address may be obsolete.
 constexpr Duration scout_wait_max = std::chrono::seconds(10);
 
 }  // namespace

@@ -1,6 +1,7 @@
 #pragma once
-// PeerDiscovery: finds out which member listens at an address, by the key it proves. Tries until
-// somebody known answers. On the io thread; keeps itself alive until then or until end().
+// PeerDiscovery identifies the member that listens at an address by its key. It retries until a
+// known member answers or end() is called, and keeps itself alive until then. It is used only on
+// the I/O thread.
 
 #include <memory>
 
@@ -10,7 +11,7 @@ namespace shoal::link {
 
 class PeerDiscovery : public std::enable_shared_from_this<PeerDiscovery> {
  public:
-  // Tells context.on_found.
+  // The result is reported to context.on_found.
   PeerDiscovery(PeerContext context, PeerAddress place)
       : context_(std::move(context)), place_(std::move(place)), retry_(context_.io) {}
   void look();
@@ -25,7 +26,7 @@ class PeerDiscovery : public std::enable_shared_from_this<PeerDiscovery> {
   asio::steady_timer retry_;
   std::shared_ptr<Connection> connection_;
   Duration wait_{};
-  std::string last_failure_;  // logged once
+  std::string last_failure_;  // suppresses repeated log lines
   bool ended_ = false;
 };
 

@@ -81,7 +81,7 @@ class Impl final : public RealLinks {
   using Guest = std::shared_ptr<Connection>;
   struct Slot {
     std::string source;     // the IP address
-    bool reserved = false;  // for the addresses of members
+    bool reserved = false;  // belongs to the pool for the addresses of members
   };
   PeerContext context() {
     return {io_,
@@ -127,7 +127,7 @@ class Impl final : public RealLinks {
   std::map<NodeName, std::string> member_hosts_;
   PerSecond joins_, returns_;
   PerSecond log_lines_{log_lines_per_second_max};
-  std::shared_ptr<PeerDiscovery> discovery_;  // for the newest place without a name
+  std::shared_ptr<PeerDiscovery> discovery_;  // for the latest address whose node is unknown
   mutable std::mutex mutex_;
   std::map<NodeName, std::shared_ptr<Peer>> peers_;
   bool ending_ = false;

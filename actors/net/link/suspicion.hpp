@@ -1,8 +1,8 @@
 #pragma once
-// Decides when the silence of a peer is suspicious. Each side sends something in every `interval`,
-// at least a heartbeat. The usual delay of these messages is measured, and a peer is suspected if
-// it is silent for longer than that explains. Pure: times are arguments. One object for each
-// control connection.
+// Decides when the silence of a peer is suspicious. Each side sends at least one message in every
+// `interval`. Suspicion tracks the mean and the deviation of the gaps between messages, and
+// suspects the peer after an unusually long gap. Pure: times are arguments. Each control connection
+// has its own object.
 
 #include "schema/base/time.hpp"
 
@@ -11,8 +11,8 @@ namespace shoal::link {
 struct SuspicionOptions {
   Duration interval = 100ms;  // a heartbeat is sent if nothing else was sent for this long
   Duration floor = 300ms;     // a peer is never suspected earlier
-  Duration ceiling = 2s;      // tolerated delay, as a multiple of its mean deviation
-  double deviations = 6;      // number of standard deviations of the delay that are tolerated
+  Duration ceiling = 2s;      // a peer is always suspected after this much silence
+  double deviations = 6;      // tolerated excess over the mean gap, in mean deviations
 };
 
 class Suspicion {

@@ -1,7 +1,7 @@
-// What a replicated write costs without the network and the API: three members in this process,
-// each with its own databases on disk, proposer, raft actor and applier; messages are encoded,
-// handed over and decoded. CLIENTS writers of 256 bytes at the leader, each with one write under
-// way. By hand, in Release.
+// Measures the cost of a replicated write without the network and the API. Three members run in
+// this process, each with its own databases on disk, proposer, Raft actor and applier. Their
+// messages are still encoded and decoded. CLIENTS clients write 256 bytes at the leader, each with
+// one pending write. Run it by hand in a Release build.
 
 #include <fmt/format.h>
 #include <stdlib.h>
@@ -47,7 +47,7 @@ struct Node : replica::PeerSender {
     if (decoded.ok())
       (void)all_[message.to.value - 1]->raft.send(replica::PeerMessage{std::move(*decoded)});
   }
-  // All live, and at rest nothing is measured.
+  // Heartbeats do not matter here: no member fails, and the idle state is not measured.
   void set_repeated_heartbeats(std::vector<raft::RepeatedHeartbeat> repeated_heartbeats,
                                MonoTime until) override {}
   void renew_repeated_heartbeats(MonoTime until) override {}

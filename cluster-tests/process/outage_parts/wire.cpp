@@ -22,8 +22,8 @@ constexpr size_t read_bytes = 16 * 1024;
 constexpr size_t answer_bytes_max = 1 << 20;
 constexpr int64_t ns_per_ms = 1'000'000;
 
-// Where the body ends, once all of it is there; npos before. Only what our servers send is
-// understood: a Content-Length, or chunks.
+// Returns the end of the response, or npos if it is incomplete. Supports only Content-Length and
+// chunked encoding.
 size_t end_of_answer(const std::string& answer) {
   size_t head = answer.find("\r\n\r\n");
   if (head == std::string::npos) return head;

@@ -1,6 +1,6 @@
 #pragma once
-// Wire: one blocking connection of the outage writer, plain or TLS, with a deadline for every step.
-// Not thread safe. Times are nanoseconds of CLOCK_MONOTONIC.
+// Wire is one blocking connection of the outage writer, with or without TLS. Every operation has a
+// deadline. Times are nanoseconds of CLOCK_MONOTONIC. Not thread safe.
 
 #include <cstdint>
 #include <memory>
@@ -18,7 +18,7 @@ struct Target {
   uint16_t port = 0;
 };
 
-struct Trust {  // files of PEM; empty: plain TCP
+struct Trust {  // paths of PEM files; empty for plain TCP
   std::string ca, certificate, key;
 };
 
@@ -29,7 +29,7 @@ class Wire {
   ~Wire();
   Wire(const Wire&) = delete;
 
-  // Each returns false when it failed or the deadline passed; the connection is closed then.
+  // connect() and exchange() close the connection and return false on an error or a timeout.
   bool connect(const Target& target, int64_t deadline_ns);
   // Sends a request and reads one HTTP/1.1 response: its status, and all its bytes.
   bool exchange(const std::string& request, int64_t deadline_ns, int& status, std::string& answer);
@@ -42,9 +42,9 @@ class Wire {
   bool open_socket(const Target& target, int64_t deadline_ns);
   bool handshake(int64_t deadline_ns);
   bool write_all(const std::string& bytes, int64_t deadline_ns);
-  // Adds what came to `bytes`.
+  // Appends the received data to `bytes`.
   bool read_more(std::string& bytes, int64_t deadline_ns);
-  // After an operation of OpenSSL that did not finish: waits for what it needs.
+  // Waits until an unfinished OpenSSL operation can continue.
   bool wait_for_tls(int result, int64_t deadline_ns);
 
   ssl_ctx_st* context_ = nullptr;

@@ -1,16 +1,16 @@
-// outage-writer: writes one number after another, each once, as fast as --every-us allows, until
-// its standard input ends; then prints what became of each try. The client of
-// cluster-tests/process/outage, for shoal and for etcd alike.
+// outage-writer is the client of cluster-tests/process/outage, for both shoal and etcd. It writes
+// consecutive numbers, as fast as --every-us allows, until its standard input ends. Then it prints
+// the result of each attempt.
 //
 //   outage-writer --target HOST:PORT ... [--ca F --certificate F --key F] --path P --body B
 //                 --revision KEY [--method M] [--type T] [--first N] [--every-us U] [--try-ms T]
-//                 [--progress F]   an existing file of 8 bytes: how many writes were acknowledged
+//                 [--progress F]   an existing file of 8 bytes that counts acknowledged writes
 //
-// In the body %n is the number and %b its nine digits in base64. It keeps one connection, at first
-// to the first target. When that breaks, or a try is not answered in time, it goes on to the next
-// target after a pause of 2 ms; a try that failed is not repeated: the next one is another number.
-// What is printed, a line each: "w NUMBER START_NS END_NS STATUS REVISION", and for a connection
-// "c TARGET START_NS END_NS".
+// In the body, %n stands for the number and %b for its nine digits in base64. The writer keeps one
+// connection, initially to the first target. If it breaks or an attempt times out, the writer
+// pauses for 2 ms and connects to the next target. A failed number is never written again. The
+// output has one line "w NUMBER START_NS END_NS STATUS REVISION" for each write, and one line "c
+// TARGET START_NS END_NS" for each connection.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -35,7 +35,7 @@ namespace {
 constexpr int64_t us = 1000;
 constexpr int64_t ms = 1000 * us;
 constexpr int64_t pause_after_failure = 2 * ms;
-constexpr int refusals_in_row_max = 10;  // then the next target is asked
+constexpr int refusals_in_row_max = 10;  // then the writer moves to the next target
 constexpr size_t log_bytes_max = size_t{256} << 20;
 
 struct WriterOptions {

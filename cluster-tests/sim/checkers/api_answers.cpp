@@ -9,17 +9,17 @@
 namespace shoal::sim {
 namespace {
 
-using Place = std::optional<Revision>;  // nothing: no place explains the answer
+using Place = std::optional<Revision>;  // empty if no revision explains the answer
 
 constexpr int success = 200, gone = 410, too_many = 429;
-constexpr size_t lost_races = 8;  // after so many a write may be answered Conflict
+constexpr size_t lost_races = 8;  // a write may get Conflict after this many concurrent changes
 
 class Judge {
  public:
   Judge(const ApiHistory& history, Violations& violations)
       : history_(history), violations_(violations) {}
 
-  // The place of the answer in the order of revisions; `earliest` when it has none.
+  // Returns the revision at which the call took effect, or `earliest` if it had no effect.
   Revision place(const ApiCall& call, Revision earliest) {
     earliest_ = earliest;
     if (call.request.verb == ApiVerb::remove_collection) return of_removed(call);
@@ -40,7 +40,7 @@ class Judge {
     return earliest_;
   }
 
-  // A write to one object that is in the history.
+  // Checks a write to one object that appears in the history.
   Revision of_change(const ApiCall& call, const std::vector<ApiHistory::Change>& made) {
     if (made.size() > 1) return wrong("api_writes_happen", call, "it happened more than once");
     const auto& now = history_.of(made[0].key)[made[0].place];
@@ -62,7 +62,7 @@ class Judge {
     return now.revision;
   }
 
-  // The answer says that the object was in some state, and that nothing was written.
+  // Checks an answer that reports the state of an object without having written it.
   Revision of_state(const ApiCall& call) {
     const auto& request = call.request;
     const bool read = is_read(request.verb);
@@ -75,7 +75,7 @@ class Judge {
     return wrong(checker, call, "no state of the object explains it");
   }
 
-  // The object of the request, and its namespace.
+  // Returns the state of the request's object and of its namespace at a revision.
   std::pair<const std::optional<ApiObject>&, NamespaceState> state(const ApiCall& call,
                                                                    Revision at) const {
     const auto& [namespace_, name] = std::tie(call.request.namespace_, call.request.name);
@@ -83,7 +83,7 @@ class Judge {
             state_of_namespace(history_.at(store::namespace_key(namespace_), at))};
   }
 
-  // The earliest revision in [from, newest] at which the state explains the answer.
+  // Returns the earliest revision in [from, newest] whose state explains the answer.
   Place explained(const ApiCall& call, Revision from) {
     if (explains(call, from)) return from;
     const auto key = config_map_key(call.request.namespace_, call.request.name);
@@ -104,7 +104,7 @@ class Judge {
       return false;
     if (!answer.object || !effect.after) return !answer.object == !effect.after;
     auto shown = *effect.after;
-    if (!before) shown.uid = answer.object->uid;  // a create that is tried out
+    if (!before) shown.uid = answer.object->uid;  // a create with dry run
     return *answer.object == shown;
   }
 
@@ -131,7 +131,7 @@ class Judge {
     return std::max(earliest_, answer.revision);
   }
 
-  // The answer is what the request asks for of these objects.
+  // Returns whether the answer is the page of `state` that the request asks for.
   static bool is_page(const ApiRequest& request, const ApiAnswer& answer,
                       const std::vector<ApiObject>& state) {
     std::vector<ApiObject> selected;
@@ -139,13 +139,13 @@ class Judge {
       if (selects(request, object) && object.name > request.after) selected.push_back(object);
     const bool full = request.limit && selected.size() > request.limit;
     if (full) selected.resize(request.limit);
-    // With a selector nobody looks whether anything follows.
+    // With a selector, the server may return a token although no matching object follows.
     const bool goes_on = !answer.token.empty();
     return answer.items == selected && (goes_on == full || (goes_on && !request.color.empty()));
   }
 
-  // Not one step: each object that it selects must have been gone, or out of the selection, at some
-  // moment of the call.
+  // Checks a deletecollection, which is not atomic: each selected object must have been deleted or
+  // unselected at some moment during the call.
   Revision of_removed(const ApiCall& call) {
     Revision last = earliest_;
     for (const auto& change : history_.made_by(call.id)) {
@@ -201,7 +201,8 @@ void api_answers_explained(std::vector<ApiCall> calls, const ApiHistory& history
   std::stable_sort(calls.begin(), calls.end(),
                    [](const auto& a, const auto& b) { return a.asked < b.asked; });
   Judge judge(history, violations);
-  using Proved = std::pair<Duration, Revision>;  // from this moment on, at least this revision
+  // A time, and the revision known to be committed by then.
+  using Proved = std::pair<Duration, Revision>;
   std::priority_queue<Proved, std::vector<Proved>, std::greater<>> answers;
   Revision earliest;
   for (const auto& call : calls) {

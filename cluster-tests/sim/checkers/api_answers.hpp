@@ -1,16 +1,19 @@
 #pragma once
-// Judges every answer that the API gave, by the store's order of revisions:
-//   api_reads_are_fresh   a read without resourceVersion shows the state at a revision between its
-//                         call and its answer, and never less than an earlier answer proved
-//   api_reads_are_real    a read with resourceVersion shows a state that was, not older than asked
-//   api_writes_happen     what was acknowledged is in the history, once, exactly as asked for
-//   api_refusals_are_true 404, 409 and "unchanged" are true of a state between call and answer, and
-//                         what was refused did not happen
-//   api_order             a write comes after all that was acknowledged before it was sent
-//   api_answers_expected  the answer is one that the request can have
-// and namespaces_end_empty: a namespace is deleted after everything in it.
-// Each answer is given the earliest place in that order which explains it, so one pass in the order
-// of the calls decides. Pure.
+// Checks every answer of the API against the store's order of revisions:
+//
+//   api_reads_are_fresh    a read without resourceVersion returns the state at a revision between
+//                          its call and its answer, and no older state than an earlier answer
+//   api_reads_are_real     a read with resourceVersion returns a state that existed and that is
+//                          not older than requested
+//   api_writes_happen      an acknowledged write is in the history exactly once, as requested
+//   api_refusals_are_true  404, 409 and "unchanged" are true for some state during the call, and
+//                          a refused write has no effect
+//   api_order              a write follows all writes that were acknowledged before it was sent
+//   api_answers_expected   the status is possible for the request
+//   namespaces_end_empty   a namespace is deleted only after all objects in it
+//
+// Each answer is assigned the earliest revision that explains it, so one pass over the calls is
+// enough. Pure.
 
 #include <string>
 #include <vector>
@@ -25,11 +28,11 @@ struct ApiCall {
   uint64_t id = 0;
   ApiRequest request;
   ApiAnswer answer;
-  std::string node;  // that was asked
+  std::string node;  // the node that received the request
   Duration asked{0};
   Duration answered{0};  // ignored without an answer
-  Revision newest;       // that any replica had applied when the answer came
-  Revision horizon;      // below it history was gone then
+  Revision newest;       // the newest revision on any replica at the time of the answer
+  Revision horizon;      // history below this revision had been compacted by then
 };
 
 void namespaces_end_empty(const ApiHistory& history, Violations& violations);

@@ -1,5 +1,4 @@
-// The judge of the API's answers can see: each kind of violation is shown to it once, beside an
-// answer that is right.
+// Tests the checker of API answers with each kind of violation and a similar correct answer.
 
 #include "cluster-tests/sim/checkers/api_answers.hpp"
 
@@ -13,14 +12,14 @@ namespace {
 constexpr const char* namespace_ = "east";
 constexpr const char* name = "a";
 
-// Builds a history by what requests did, and holds answers against it.
+// Builds a history of changes and checks answers against it.
 class Judged : public testing::Test {
  protected:
   Judged() { history_.changed(store::namespace_key(namespace_), {{1}, ApiObject{}, 0}); }
   static ApiObject object(Revision revision, std::string value, Uid uid = "u1") {
     return {name, std::move(uid), revision, "", {{"k", std::move(value)}}};
   }
-  // Revision `at` is made by request `by`.
+  // Records that the request `by` has written revision `at`.
   void put(uint64_t at, const std::string& value, uint64_t by = 0, const Uid& uid = "u1") {
     history_.changed(config_map_key(namespace_, name), {{at}, object({at}, value, uid), by});
   }
@@ -28,7 +27,7 @@ class Judged : public testing::Test {
     history_.changed(config_map_key(namespace_, name), {{at}, std::nullopt, by});
   }
 
-  // Asked at `asked` and answered one later, when `newest` was the newest revision.
+  // Returns a call that is sent at `asked` and answered one time unit later, at revision `newest`.
   static ApiCall call(ApiVerb verb, int asked, uint64_t newest) {
     ApiCall out;
     out.id = static_cast<uint64_t>(asked);
@@ -67,7 +66,7 @@ class Judged : public testing::Test {
     return out;
   }
 
-  // The checker that cried first; empty: all is well.
+  // Returns the name of the first checker that reports a violation, or an empty string.
   std::string verdict(std::vector<ApiCall> calls) const {
     Violations violations;
     api_answers_explained(std::move(calls), history_, violations);
@@ -86,7 +85,7 @@ TEST_F(Judged, a_read_shows_a_state_of_its_own_time) {
   EXPECT_EQ(verdict({y, get(5, 9, object({9}, "y"))}), "");
   EXPECT_EQ(verdict({y, get(5, 9, object({5}, "x"))}), "api_reads_are_fresh");
   EXPECT_EQ(verdict({y, get(5, 9, std::nullopt)}), "api_reads_are_fresh");
-  // Beside the write it may show either, but not the old state after the new one.
+  // A read during the write may return either state, but never the old one after the new one.
   auto beside = get(3, 9, object({5}, "x"));
   EXPECT_EQ(verdict({y, beside}), "");
   EXPECT_EQ(verdict({get(1, 9, object({9}, "y")), get(5, 9, object({5}, "x"))}),
@@ -152,8 +151,8 @@ TEST_F(Judged, an_acknowledged_write_is_in_the_history_as_it_was_asked_for) {
   EXPECT_EQ(verdict({patch(3, 12, "y", object({9}, "y"))}), "api_writes_happen") << "twice";
 }
 
-// The fault this judge was made for: x, y and x again through three nodes, and the third remembers
-// its x and writes nothing.
+// The bug that motivated this checker: x, y and x are written through three nodes. The third node
+// still has the first x, and skips its write as unchanged.
 TEST_F(Judged, an_update_that_is_answered_from_memory_is_lost) {
   put(2, "w");
   put(5, "x", 1);

@@ -1,6 +1,6 @@
 #pragma once
-// ApiHistory: what became of each object that API clients use, in the order of the store's
-// revisions, and which request made each change. Pure.
+// ApiHistory records every version of the objects that API clients use, in the order of the store's
+// revisions, and the request that caused each change. Pure.
 
 #include <map>
 #include <string>
@@ -15,28 +15,28 @@ class ApiHistory {
  public:
   struct Version {
     Revision revision;
-    std::optional<ApiObject> object;  // nothing: deleted
-    uint64_t by = 0;                  // the request that wrote it; 0: none of the clients'
+    std::optional<ApiObject> object;  // empty if the object was deleted
+    uint64_t by = 0;                  // the ID of the request, or 0 if no client caused the change
   };
   using Versions = std::vector<Version>;
 
-  // Ascending by revision. `key` is the store's.
+  // Adds a version. Revisions must ascend. `key` is a key of the store.
   void changed(const std::string& key, Version version);
 
-  const Versions& of(const std::string& key) const;  // empty: never existed
-  // The first version above this revision; of(key).end() when there is none.
+  const Versions& of(const std::string& key) const;  // empty if the object never existed
+  // Returns the first version after `revision`, or of(key).end().
   Versions::const_iterator after(const std::string& key, Revision revision) const;
-  // The first revision above `at` that changes one of the two.
+  // Returns the first revision after `at` that changes `key` or `other`.
   std::optional<Revision> next(const std::string& key, const std::string& other, Revision at) const;
-  // The object when this was the newest revision.
+  // Returns the object as it was at `revision`.
   const std::optional<ApiObject>& at(const std::string& key, Revision revision) const;
-  // All objects below the prefix at this revision, in the order of their keys.
+  // Returns all objects with this key prefix at `revision`, ordered by key.
   std::vector<ApiObject> list(std::string_view prefix, Revision revision) const;
   std::vector<std::string> keys(std::string_view prefix) const;
 
   struct Change {
     std::string key;
-    size_t place = 0;  // in of(key)
+    size_t place = 0;  // the index in of(key)
   };
   const std::vector<Change>& made_by(uint64_t request) const;
   // All changes, by revision.
@@ -48,7 +48,7 @@ class ApiHistory {
   std::map<Revision, Change> changes_;
 };
 
-// Where the model's objects are in the store.
+// Returns the store's key or key prefix of ConfigMaps.
 std::string config_map_key(const std::string& namespace_, const std::string& name);
 std::string config_maps_prefix(const std::string& namespace_);
 

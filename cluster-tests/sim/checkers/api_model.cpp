@@ -16,7 +16,7 @@ ApiObject fresh(const ApiRequest& request) {
   return {request.name, {}, {}, request.color, request.data};
 }
 
-// An update replaces what the user owns; a patch adds to it.
+// An update replaces the label and the data; a patch merges into them.
 ApiObject changed(const ApiRequest& request, const ApiObject& before) {
   ApiObject after = before;
   if (request.verb == ApiVerb::update || !request.color.empty()) after.color = request.color;

@@ -1,6 +1,6 @@
 #pragma once
-// A second, much smaller implementation of the API for ConfigMaps with one label, which answers are
-// judged by. It shares no code with the API server. Pure.
+// A small model of the API for ConfigMaps with one label. The checkers compare the answers of the
+// API server with it, so it shares no code with that server. Pure.
 
 #include <cstdint>
 #include <map>
@@ -16,7 +16,7 @@ struct ApiObject {
   std::string name;
   Uid uid;
   Revision revision;  // metadata.resourceVersion
-  std::string color;  // the label; empty: none
+  std::string color;  // the value of the label; empty if there is none
   std::map<std::string, std::string> data;
   bool operator==(const ApiObject&) const = default;
 };
@@ -27,31 +27,31 @@ std::string_view verb_name(ApiVerb verb);
 struct ApiRequest {
   ApiVerb verb = ApiVerb::get;
   std::string namespace_;
-  std::string name;  // empty: the collection
-  // Create and update: the whole object. Patch: what is merged into it, without a color when empty.
-  // Collections: only objects of this color, all when empty.
+  std::string name;  // empty for requests to the collection
+  // The whole object for a create or an update, and the values to merge for a patch. For a
+  // collection, `color` selects objects. An empty color means no change or no selector.
   std::string color;
   std::map<std::string, std::string> data;
-  // Writes: refused unless the object is at this revision, or has this uid. 0 and empty: no matter.
+  // Preconditions of a write on the revision and the uid. They are ignored if 0 or empty.
   Revision expected;
   Uid expected_uid;
   bool dry_run = false;
-  // Reads: nothing asks for the newest state, a revision for that or any later one, 0 for any.
+  // The oldest revision that a read accepts; 0 accepts any. Empty asks for the newest state.
   std::optional<Revision> at_least;
-  // Lists: the state at this very revision; of its objects, those behind the name `after`.
+  // Makes a list return the state at exactly this revision.
   std::optional<Revision> exactly;
-  size_t limit = 0;   // objects in the answer; 0: all
-  std::string token;  // goes on with an earlier list, whose last object was `after`
+  size_t limit = 0;   // maximum number of objects; 0 for no limit
+  std::string token;  // continues an earlier list, whose last object was `after`
   std::string after;
 };
 
 struct ApiAnswer {
-  int status = 0;      // 0: none came
-  std::string reason;  // of a Status, for example NotFound
+  int status = 0;      // 0 if no answer arrived
+  std::string reason;  // the reason of a Status, for example NotFound
   std::optional<ApiObject> object;
-  std::vector<ApiObject> items;  // of a list
-  Revision revision;             // of a list
-  std::string token;             // of a list that goes on
+  std::vector<ApiObject> items;  // lists only
+  Revision revision;             // lists only
+  std::string token;             // the continue token of an incomplete list
 };
 
 // State of the request's namespace. The history contains namespaces, too: a namespace that is being
@@ -59,7 +59,7 @@ struct ApiAnswer {
 enum class NamespaceState : uint8_t { missing, active, ending };
 NamespaceState state_of_namespace(const std::optional<ApiObject>& namespace_);
 
-// What the API must do with a write to one object, or a get, when the object is `before`.
+// The required result of a get or a write of one object, given its state `before`.
 struct ApiEffect {
   int status = 0;
   std::string reason;
@@ -69,14 +69,14 @@ struct ApiEffect {
 ApiEffect effect_of(const ApiRequest& request, const std::optional<ApiObject>& before,
                     NamespaceState namespace_);
 
-// The request did not happen and never will, or it has; false when nobody knows.
+// Returns whether the answer says for certain if the request has taken effect.
 bool is_final(const ApiAnswer& answer);
 bool is_read(ApiVerb verb);
-// The newest revision that the answer shows to be committed.
+// Returns the newest revision that the answer proves to be committed.
 Revision proved_by(const ApiAnswer& answer);
-// The collection's request is about this object.
+// Returns whether a request to a collection selects this object.
 bool selects(const ApiRequest& request, const ApiObject& object);
-// Equal but for the revision.
+// Returns whether the objects are equal except for their revisions.
 bool same_content(const ApiObject& a, const ApiObject& b);
 
 std::string print(const ApiObject& object);

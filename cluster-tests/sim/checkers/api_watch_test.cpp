@@ -1,4 +1,4 @@
-// The guarantees of watches, each broken once.
+// Tests that the checker detects a violation of each guarantee of watches.
 
 #include "cluster-tests/sim/checkers/api_watch.hpp"
 
@@ -7,7 +7,8 @@
 namespace shoal::sim {
 namespace {
 
-// Object a is made red at revision 2, changed at 4, blue at 6, red again at 7 and deleted at 9.
+// Object a is created red at revision 2. It changes at 4, turns blue at 6 and red at 7, and is
+// deleted at 9.
 class Watched : public testing::Test {
  protected:
   Watched() {
@@ -29,7 +30,7 @@ class Watched : public testing::Test {
     selection.color = "red";
     return selection;
   }
-  // The checker that cries at the last of these events, and at none before.
+  // Returns the checker that reports a violation at the last event. Earlier events must pass.
   std::string verdict(const std::vector<ApiEvent>& events) {
     Violations violations;
     for (const auto& event : events) {

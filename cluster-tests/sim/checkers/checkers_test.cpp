@@ -1,4 +1,4 @@
-// The checkers can see: each is shown a history that is wrong.
+// Tests that each checker detects a wrong history.
 
 #include <gtest/gtest.h>
 

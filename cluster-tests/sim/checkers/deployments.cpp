@@ -34,7 +34,7 @@ void pod_bound_once(const PodFacts& before, const PodFacts& after, Violations& v
 }
 
 std::string unsettled(const DesiredStates& desired_states, const WorkloadFacts& facts) {
-  std::map<Uid, std::string> owners;  // of pods: the Deployment's name
+  std::map<Uid, std::string> owners;  // the name of the Deployment for each owner of pods
   std::map<std::string, int32_t> pods;
   for (const auto& deployment : facts.deployments) {
     auto desired = desired_states.find(deployment.name);

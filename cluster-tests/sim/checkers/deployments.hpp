@@ -1,6 +1,6 @@
 #pragma once
-// What must hold of Deployments and their pods: pod_bound_once at any time, and once the cluster
-// has rest each Deployment is as its user wants it, with exactly its pods. Pure.
+// Checks Deployments and their pods. pod_bound_once must always hold. Once the cluster is quiet,
+// each Deployment must have its desired state and exactly its own pods. Pure.
 
 #include <cstdint>
 #include <map>
@@ -13,12 +13,12 @@
 
 namespace shoal::sim {
 
-// What a user wants of one Deployment.
+// The state of one Deployment that its user has requested.
 struct DesiredState {
   int32_t replicas = 0;
   std::string image;
 };
-// By name; nothing: it is deleted.
+// The key is the name of a Deployment. An empty value means that it was deleted.
 using DesiredStates = std::map<std::string, std::optional<DesiredState>>;
 
 struct DeploymentFacts {
@@ -46,10 +46,10 @@ struct WorkloadFacts {
   std::vector<PodFacts> pods;
 };
 
-// A pod that has a node keeps it for as long as it lives.
+// Checks that the node of a bound pod never changes.
 void pod_bound_once(const PodFacts& before, const PodFacts& after, Violations& violations);
 
-// What is not yet as it is wanted, for people; empty: all is.
+// Describes how the cluster differs from the desired states, or returns an empty string.
 std::string unsettled(const DesiredStates& desired_states, const WorkloadFacts& facts);
 
 }  // namespace shoal::sim

@@ -1,4 +1,4 @@
-// A cluster that has settled, and each way in which it has not.
+// Tests unsettled() with a settled cluster and with each kind of difference.
 
 #include "cluster-tests/sim/checkers/deployments.hpp"
 

@@ -24,7 +24,7 @@ inline constexpr Duration dead_noticed_max = 3s;
 inline constexpr Duration return_noticed_max = 5s;
 // A verdict about a node that has just returned may still be committed for this long.
 inline constexpr Duration late_verdict_max = 2s;
-// Duties leave a stuck node within 3 s. Their new host then has to start and do the work.
+// Shards leave a stalled node within 3 s. Their new host then has to start and do the work.
 inline constexpr Duration progress_max = 4s;
 
 enum class Health : uint8_t {
@@ -36,7 +36,7 @@ enum class Health : uint8_t {
 struct NodeSample {
   std::string name;
   Health health = Health::healthy;
-  // What the cluster believes. A node without a Node object is not ready.
+  // The cluster's view of the node. A node without a Node object is not ready.
   bool ready = true;
   bool declared_dead = false;  // in its member record, or by a taint
   bool serves = false;         // one of its pods is a ready endpoint
@@ -59,13 +59,13 @@ class FailoverChecker {
   void sample(const ClusterSample& sample);
   // The cluster has committed the verdict that this node is dead.
   void declared_dead(const std::string& node, Duration now);
-  // How often a node was dead for long enough to be checked.
+  // Returns how often a node was dead for long enough to be checked.
   size_t deaths_checked() const { return deaths_checked_; }
 
  private:
   struct Known {
     Health health = Health::healthy;
-    Duration since{0};  // it has had this health in a calm cluster
+    Duration since{0};  // since when it has had this health in a calm cluster
     bool checked = false;
   };
   void note_health(const ClusterSample& sample);

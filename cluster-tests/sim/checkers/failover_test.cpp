@@ -1,4 +1,4 @@
-// Each guarantee of failover: samples that keep it, and samples that violate it.
+// Tests each guarantee of failover with samples that keep it and samples that violate it.
 
 #include "cluster-tests/sim/checkers/failover.hpp"
 

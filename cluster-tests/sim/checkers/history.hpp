@@ -1,7 +1,7 @@
 #pragma once
-// The history of a run as its clients saw it: one Operation per call, with when it was asked and
-// when it was answered. A version of an object is named by the operation that wrote it; 0 is
-// absence. Pure.
+// The history of a run as its clients saw it. Each call is one Operation with the times of its
+// request and its answer. A version of an object is identified by the ID of the operation that
+// wrote it; version 0 means that the object is absent. Pure.
 
 #include <cstdint>
 #include <string>
@@ -16,27 +16,26 @@ namespace shoal::sim {
 enum class Action : uint8_t { read, put, create, update, remove };
 
 enum class Answer : uint8_t {
-  none,     // unknown: it may have happened, or still may
-  done,     // a read saw `version`; a write has happened
-  refused,  // its precondition did not hold when it was looked at
-  failed,   // it never happens
+  none,     // no answer: the operation may have taken effect, or still may
+  done,     // a read returned `version`, or a write took effect
+  refused,  // a precondition did not hold
+  failed,   // the operation will never take effect
 };
 
 struct Operation {
-  uint64_t id = 0;  // of a write: the version it makes
+  uint64_t id = 0;  // for a write, also the version that it creates
   Action action = Action::read;
   std::string key;
-  uint64_t expected = 0;  // update and remove: only when the object is this version
-  uint64_t version = 0;   // what a read saw
-  Revision revision;      // of the object seen or written, when done
+  uint64_t expected = 0;  // the version that an update or a remove requires
+  uint64_t version = 0;   // the version that a read returned
+  Revision revision;      // the revision that was read or written, if done
   Duration asked{0};
-  Duration answered{0};  // ignored when none
+  Duration answered{0};  // ignored without an answer
   Answer answer = Answer::none;
 };
 
-// Is there an order of the operations of each key that a single copy could have carried out, in
-// which each takes effect between its call and its answer? A search after Wing and Gong over each
-// key by itself, remembering what it has tried.
+// Checks that the operations on each key have a sequential order in which each takes effect between
+// its call and its answer. Uses the search of Wing and Gong, with memoization.
 void history_linearizable(const std::vector<Operation>& history, Violations& violations);
 
 }  // namespace shoal::sim

@@ -8,9 +8,10 @@
 namespace shoal::sim {
 namespace {
 
-constexpr uint64_t steps_max = 200'000;  // of the search over one key
+constexpr uint64_t steps_max = 200'000;  // limit of the search for one key
 
-// The version after the operation took effect on `version`; nothing when it cannot have.
+// Returns the version after applying the operation to `version`, or nothing if its result is
+// impossible for that version.
 std::optional<uint64_t> step(const Operation& op, uint64_t version) {
   bool holds = op.action == Action::create ? version == 0
                : op.action == Action::read ? version == op.version
@@ -30,7 +31,7 @@ class Search {
     done_.assign((ops_.size() + 63) / 64, 0);
     for (const auto* op : ops_) known_ += op->answer != Answer::none;
   }
-  // Nothing: given up.
+  // Returns nothing if the search exceeds steps_max.
   std::optional<bool> run() {
     bool found = extend(0);
     if (steps_ > steps_max) return std::nullopt;
@@ -41,7 +42,8 @@ class Search {
   bool taken(size_t i) const { return done_[i / 64] >> (i % 64) & 1; }
   void flip(size_t i) { done_[i / 64] ^= uint64_t{1} << (i % 64); }
 
-  // Whatever was asked before the first answer that is still owed may come next.
+  // Returns the earliest answer time of the remaining operations. Any operation that was called
+  // before this time may come next.
   Duration horizon() const {
     Duration first = Duration::max();
     for (size_t i = first_; i < ops_.size() && ops_[i]->asked < first; ++i)
@@ -49,7 +51,8 @@ class Search {
     return first;
   }
 
-  // What leaves the object as it is may come first whenever it may come: nothing is lost by it.
+  // Takes all eligible operations that do not change the object. This never excludes a valid order,
+  // so the search need not branch on them.
   std::vector<size_t> take_harmless(uint64_t version) {
     std::vector<size_t> taken_now;
     for (bool again = true; again;) {
@@ -96,20 +99,20 @@ class Search {
   }
 
   std::vector<const Operation*> ops_;
-  std::vector<uint64_t> done_;  // bit i: ops_[i] has taken effect
-  size_t known_ = 0;            // answered operations that have not
-  size_t first_ = 0;            // all before it have taken effect
+  std::vector<uint64_t> done_;  // bit i is set if ops_[i] has taken effect
+  size_t known_ = 0;            // number of answered operations that are not taken yet
+  size_t first_ = 0;            // all operations before this index are taken
   uint64_t steps_ = 0;
   std::set<std::pair<std::vector<uint64_t>, uint64_t>> tried_;
 };
 
-// Puts and reads only, every put of its own version: then no search is needed (Gibbons and Korach).
-// All operations of one version stand together in any order that explains them; so two versions
-// contradict each other when each has an operation that ended before one of the other began.
+// A history with only reads and puts of unique versions needs no search (Gibbons and Korach). The
+// operations of one version are adjacent in any valid order. Two versions therefore conflict if
+// each has an operation that ended before an operation of the other began.
 struct Span {
   Duration first_answered = Duration::max();
   Duration last_asked = Duration::min();
-  Duration written = Duration::min();  // asked
+  Duration written = Duration::min();  // when the put was called
   bool seen = false;
 };
 
@@ -124,7 +127,7 @@ std::optional<std::map<uint64_t, Span>> spans_of(const std::vector<const Operati
   for (const auto* op : ops) {
     const bool read = op->action == Action::read;
     auto found = spans.find(read ? op->version : op->id);
-    if (found == spans.end()) return std::nullopt;  // a version from nowhere: the search says so
+    if (found == spans.end()) return std::nullopt;  // the search reports the unknown version
     auto& span = found->second;
     const bool known = op->answer != Answer::none;
     if (known) span.first_answered = std::min(span.first_answered, op->answered);

@@ -1,4 +1,4 @@
-// Pods that are created and ended as they may be, and each way in which they may not.
+// Tests the checker with pods that are created and ended legally, and with each violation.
 
 #include "cluster-tests/sim/checkers/pod_lifetimes.hpp"
 

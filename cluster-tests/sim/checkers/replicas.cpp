@@ -60,7 +60,7 @@ void Replicas::installed(const std::string& node, LogIndex index, uint64_t state
                     node + ": installed another state at index " + std::to_string(index.value));
 }
 
-// Of each transaction only one application may change anything.
+// Checks that each transaction takes effect at most once.
 void Replicas::committed(const store::Applied& applied) {
   for (const auto& one : applied.outcomes) {
     if (one.repeated || !one.outcome.committed()) continue;
@@ -99,7 +99,7 @@ void Replicas::membership(const std::string& node, const std::vector<raft::Entry
     auto after = raft::change_membership(memberships_.rbegin()->second, *change);
     if (after.ok()) memberships_.emplace(entry.index, std::move(*after));
   }
-  // Nobody has looked so far yet; or it has joined, and waits for a snapshot.
+  // Skip an index that was not checked yet, and a new member that waits for its snapshot.
   if (meta.index > memberships_known_ || meta.membership.voters.empty()) return;
   auto expected = std::prev(memberships_.upper_bound(meta.index));
   if (meta.membership_index != expected->first || meta.membership != expected->second)
@@ -127,7 +127,7 @@ void Replicas::log(const std::string& node, const std::vector<raft::Entry>& entr
 
 void Replicas::no_acknowledged_write_lost(const std::vector<Operation>& history) {
   // By key too, because the stored bytes of an API object may happen to begin with a digit.
-  std::map<std::pair<std::string, uint64_t>, uint64_t> made;  // how often a version was made
+  std::map<std::pair<std::string, uint64_t>, uint64_t> made;  // number of writes of each version
   for (const auto& [revision, change] : history_)
     if (change.version) ++made[{change.key, change.version}];
   for (const auto& op : history) {

@@ -1,9 +1,8 @@
 #pragma once
-// Replicas: what the members did, held against each other while it happens: one_leader_per_term,
-// logs_match, replicas_identical,
-// memberships_match, committed_is_durable, no_write_twice; and the one history of changes that they
-// agree on, which the checkers of clients and watches look into. Pure: a fold over what is
-// reported.
+// Replicas compares the members with each other during a run. It checks one_leader_per_term,
+// logs_match, replicas_identical, memberships_match, committed_is_durable and no_write_twice. It
+// also records their common history of changes, which the checkers of clients and watches use.
+// Pure: a fold over the reports of the members.
 
 #include <cstdint>
 #include <functional>
@@ -19,11 +18,11 @@
 
 namespace shoal::sim {
 
-// A change as every replica must have made it.
+// A change that every replica must make.
 struct Made {
   std::string key;
-  uint64_t version = 0;   // 0: deleted
-  uint64_t previous = 0;  // what it was before
+  uint64_t version = 0;   // 0 if the object was deleted
+  uint64_t previous = 0;  // the version before the change
   bool created = false;
   bool deleted = false;
   Revision transaction_last;
@@ -32,40 +31,40 @@ struct Made {
 
 class Replicas {
  public:
-  // Nothing when this entry, which a member applies first of all, is on the disks of a quorum; else
-  // who has it.
+  // Called when an entry is applied for the first time. Returns nothing if a quorum has saved the
+  // entry, and otherwise names the members that have.
   using OnQuorum = std::function<std::optional<std::string>(LogIndex index, Term term)>;
   Replicas(Violations& violations, OnQuorum on_quorum)
       : violations_(violations), on_quorum_(std::move(on_quorum)) {
     memberships_[LogIndex{}];
   }
-  // Whom the group began with; a restored group begins at the index of its state.
+  // Sets the initial membership. A restored cluster begins at the index of its snapshot.
   void began_with(raft::Membership first, LogIndex index = {}) {
     memberships_[index] = std::move(first);
     memberships_known_ = index;
   }
 
   void led(const std::string& node, Term term);
-  // An entry was applied; `state_hash` is of the state after it.
+  // Reports an applied entry. `state_hash` is the hash of the resulting state.
   void applied(const std::string& node, const raft::Entry& entry, const store::Applied& applied,
                uint64_t state_hash);
-  // A state came as a snapshot; other members have applied its last entry before.
+  // Reports an installed snapshot. Other members have already applied its last entry.
   void installed(const std::string& node, LogIndex index, uint64_t state_hash);
-  // A member's log now, any part of it.
+  // Reports any part of a member's current log.
   void log(const std::string& node, const std::vector<raft::Entry>& entries);
-  // The membership a member believes in force at an index, with where it entered the log, as it
-  // hands `entries` to its applier.
+  // Reports the membership that a member considers current when it passes `entries` to its applier,
+  // and the index at which that membership entered the log.
   void membership(const std::string& node, const std::vector<raft::Entry>& entries,
                   const raft::SnapshotMeta& meta);
-  // Every write that was acknowledged is there, and none that was said never to happen.
+  // Checks that the history contains every acknowledged write, and no write that has failed.
   void no_acknowledged_write_lost(const std::vector<Operation>& history);
 
   const std::map<uint64_t, Made>& history() const { return history_; }
   Revision last() const { return {history_.empty() ? 0 : history_.rbegin()->first}; }
   size_t elections() const { return leaders_.size(); }
-  // Changes at and below are out of every replica's history that reached this.
+  // Returns the highest revision up to which any replica has compacted its history.
   Revision horizon() const { return horizon_; }
-  // The membership in force at an index that some member has applied.
+  // Returns the membership at an index that some member has applied.
   const raft::Membership& membership_at(LogIndex index) const;
   size_t reconfigurations() const { return memberships_.size() - 1; }
 
@@ -81,18 +80,18 @@ class Replicas {
 
   Violations& violations_;
   OnQuorum on_quorum_;
-  std::map<LogIndex, raft::Membership> memberships_;  // by the index that brought each
-  LogIndex memberships_known_;                        // entries up to here were looked at
+  std::map<LogIndex, raft::Membership> memberships_;  // the key is the index at which each began
+  LogIndex memberships_known_;                        // entries up to this index were checked
   Revision horizon_;
   std::map<Term, std::string> leaders_;
   std::map<LogIndex, Seen> entries_;
-  std::map<std::pair<LogIndex, Term>, uint64_t> logged_;  // payloads, also of what never committed
+  std::map<std::pair<LogIndex, Term>, uint64_t> logged_;  // payloads, including uncommitted ones
   std::map<uint64_t, Made> history_;
   std::map<std::pair<log::Origin, uint64_t>, LogIndex> transactions_;
 };
 
 uint64_t payload_hash(const raft::Entry& entry);
-// The version an object's body names.
+// Returns the version that is stored in an object's body.
 uint64_t version_of(const store::ObjectPtr& object);
 
 }  // namespace shoal::sim

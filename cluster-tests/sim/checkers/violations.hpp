@@ -1,5 +1,5 @@
 #pragma once
-// Violations: what a checker found wrong, under the checker's name. A value.
+// Violations collects the problems that checkers find, each with the name of its checker.
 
 #include <string>
 #include <vector>
@@ -13,7 +13,7 @@ struct Violation {
   std::string what;
 };
 
-inline constexpr size_t violations_max = 100;  // of one run; the first tell the story
+inline constexpr size_t violations_max = 100;  // for one run; the first ones matter most
 
 // Formats a simulated time or a duration for the text of a violation: "12.3 s".
 inline std::string seconds_text(Duration time) {

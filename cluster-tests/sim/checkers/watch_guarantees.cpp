@@ -4,7 +4,7 @@ namespace shoal::sim {
 
 namespace {
 
-// What somebody who selects objects by their content is told of a change.
+// The event that a watch with a selector gets for a change.
 enum class Transition : uint8_t { none, added, modified, deleted };
 bool selected(uint64_t version) {
   return version % 2 == 1;

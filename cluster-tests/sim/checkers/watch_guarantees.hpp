@@ -1,7 +1,7 @@
 #pragma once
-// WatchGuarantees: one watch over all its lives (nodes may change under it), against the history
-// that the replicas agree on, one checker each: watch_ordered, watch_unique, watch_atomic,
-// watch_reliable, watch_resumable, watch_bookmarks, watch_filters, watch_previous, watch_kind.
+// WatchGuarantees checks one watch of the store against the common history of the replicas, also
+// when the watch moves to another node. It checks watch_ordered, watch_unique, watch_atomic,
+// watch_reliable, watch_resumable, watch_bookmarks, watch_filters, watch_previous and watch_kind.
 // Pure.
 
 #include <string>
@@ -15,21 +15,21 @@ class WatchGuarantees {
  public:
   WatchGuarantees(std::string name, std::string prefix) : name_(name), prefix_(prefix) {}
 
-  Revision position() const { return position_; }  // where it resumes
+  Revision position() const { return position_; }  // the revision at which it resumes
   uint64_t events() const { return events_; }
   uint64_t lists() const { return lists_; }
-  // A list at this revision is what the watch goes on from.
+  // Reports a list, after which the watch continues at `revision`.
   void listed(Revision revision) {
     position_ = revision;
     ++lists_;
   }
-  // Refused: its position is said to be out of history.
+  // Reports that a node has refused to resume the watch because its position was compacted.
   void expired(const Replicas& replicas, Violations& violations);
   void saw(const store::Changes& changes, const Replicas& replicas, Violations& violations);
 
  private:
   void event(const store::Change& change, const Replicas& replicas, Violations& violations);
-  // The history in (from, through] holds nothing under the prefix.
+  // Checks that the history has no change under the prefix in (from, through].
   void nothing_missed(uint64_t from, uint64_t through, const char* checker,
                       const Replicas& replicas, Violations& violations);
 

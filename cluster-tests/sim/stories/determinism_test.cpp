@@ -1,5 +1,5 @@
-// A seed replays the cluster: whatever depends on memory addresses, threads, the real clock or the
-// order of an unordered container shows as another trace.
+// The same seed must produce the same trace. The trace differs if anything depends on memory
+// addresses, threads, the real clock or the order of an unordered container.
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-// A replica's state is wrong, and no checksum tells. The running system finds that by itself, and
-// which of the three it is: by the hashes that replicas tell each other.
+// One replica has a wrong state with valid checksums. The cluster must detect this and identify the
+// replica, using the state hashes that the replicas exchange.
 
 #include <gtest/gtest.h>
 
@@ -12,7 +12,7 @@ namespace {
 class DifferingReplica : public testing::TestWithParam<uint64_t> {};
 INSTANTIATE_TEST_SUITE_P(of_seed, DifferingReplica, testing::Range<uint64_t>(1, 4));
 
-// Of a node that is down: its state is without this object. True: it was there.
+// Deletes an object from the state database of a stopped node. Returns whether it existed.
 bool forget_object(SimNode& node, const std::string& key) {
   auto engine = node.state_disk().open();
   engine::WriteBatch batch;
@@ -51,20 +51,20 @@ TEST_P(DifferingReplica, is_found_by_the_replica_itself_which_comes_back_identic
   auto& wrong = cluster.node(GetParam() % 3);
   auto& other = cluster.node((GetParam() + 1) % 3);
   ASSERT_TRUE(scene.put(other, "/sim/lost"));
-  scene.put_many(other, 400);  // flushed several times
+  scene.put_many(other, 400);  // enough for several flushes
   ASSERT_TRUE(cluster.violations().empty());
   const auto before = wrong.id();
   wrong.end();
   ASSERT_TRUE(forget_object(wrong, "/sim/lost"));
   wrong.start();
-  ASSERT_TRUE(scene.put(other, "/sim/lost"));  // created anew there, changed elsewhere
+  ASSERT_TRUE(scene.put(other, "/sim/lost"));  // a create on that replica, an update on the others
   scene.put_many(other, 150);
   ASSERT_TRUE(cluster.run_until(20s, [&] {
     return wrong.id() != before && cluster.converged() && cluster.membership_settled();
   })) << cluster.describe();
   bool found = false;
   for (const auto& violation : cluster.violations().all()) {
-    // The simulator compares too, with whoever applied first.
+    // The simulator's own checker also reports the difference.
     if (violation.checker == "replicas_identical") continue;
     EXPECT_EQ(violation.checker, "no_replica_finds_itself_wrong") << violation.what;
     EXPECT_TRUE(violation.what.starts_with(wrong.name())) << violation.what;

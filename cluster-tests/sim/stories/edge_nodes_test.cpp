@@ -1,4 +1,4 @@
-// Edge nodes under faults, and how nodes get and lose their replica.
+// Tests edge nodes under faults, and how nodes gain and lose their replica.
 
 #include <gtest/gtest.h>
 
@@ -57,7 +57,7 @@ TEST(EdgeNodes, replace_replicas_that_stay_dead) {
   const auto demoted = story.running(true);
   ASSERT_EQ(demoted.size(), 3u);
 
-  // The former replicas get their role back, with the log and the state of their earlier time.
+  // The former replicas are promoted again, and still have their old log and state.
   for (size_t lost = 1; lost <= 5; ++lost) {
     story.running(false).back()->end();
     story.sim.run_for(8s);

@@ -1,4 +1,4 @@
-// Each fault that has once defeated failover or recovery, alone in a run with all checkers.
+// Runs each fault that once broke failover or recovery on its own, with all checkers.
 
 #include <gtest/gtest.h>
 

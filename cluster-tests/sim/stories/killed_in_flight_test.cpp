@@ -1,5 +1,5 @@
-// An actor is killed once while a write waits at each stage of its way. Its client gets one answer,
-// and the write exists at most once; exactly once when the answer says so.
+// Kills an actor while a write is at each stage of its path. The client must get one answer. The
+// write must take effect at most once, and exactly once if it is acknowledged.
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 namespace shoal::sim {
 namespace {
 
-// Where the write is when the actor is killed.
+// The stage that the write has reached when the actor is killed.
 enum class Stage { mailbox, batch, log_write, replication, commit, apply, answer };
 constexpr std::array stage_names = {"mailbox", "batch", "log_write", "replication",
                                     "commit",  "apply", "answer"};
@@ -23,7 +23,7 @@ struct Told {
   Operation operation;
 };
 
-// How often the history holds the version that this operation writes.
+// Returns how often the history contains this version.
 size_t times_made(SimCluster& cluster, uint64_t version) {
   size_t times = 0;
   for (const auto& [revision, made] : cluster.replicas().history())
@@ -31,7 +31,8 @@ size_t times_made(SimCluster& cluster, uint64_t version) {
   return times;
 }
 
-// Slow enough that every stage lasts: a disk's job takes 1 to 3 ms, a message 3 ms.
+// Starts the cluster and slows it down, so that each stage takes time: a disk job takes 1 to 3 ms,
+// and a message 3 ms.
 void settle_on(SimCluster& cluster) {
   cluster.start();
   ASSERT_TRUE(cluster.run_until(10s, [&] { return cluster.converged(); }));
@@ -67,7 +68,7 @@ bool reached(Stage stage, SimCluster& cluster, SimNode& node, LogIndex base) {
   return false;
 }
 
-// As many writes as may be under way at once, so that the next one waits for its batch.
+// Starts the maximum number of concurrent writes, so that the next one must wait in a batch.
 void fill_the_log_writer(SimCluster& cluster, Workload& clients, SimNode& node) {
   cluster.leader()->speed().hung_until = cluster.loop().now() + 50ms;
   for (size_t i = 0; i < replica::writes_under_way_max; ++i) {
@@ -95,12 +96,12 @@ TEST_P(KilledInFlight, one_outcome_and_at_most_one_write) {
     told.operation = op;
   });
   if (stage == Stage::batch) cluster.run_for(10ms);
-  // In the mailbox it is before anybody has run.
+  // The write is in the mailbox before any actor has run.
   if (stage != Stage::mailbox) {
     ASSERT_TRUE(cluster.run_until(1s, [&] { return reached(stage, cluster, *node, base); }));
   }
   ASSERT_EQ(told.answers, 0u);
-  // Raft is killed where the write is led; the proposer where it was handed in.
+  // Kill Raft on the leader, or the proposer on the node that received the write.
   SimNode& victim = actor == "raft" ? *cluster.leader() : *node;
   ASSERT_TRUE(victim.system().kill(victim.name() + "/" + actor).ok());
 

@@ -1,4 +1,4 @@
-// The seeds that every change must survive. More by hand: cluster-tests/sim/sim --seeds 2000
+// The seeds that every change must pass. To run more: cluster-tests/sim/sim --seeds 2000
 
 #include <gtest/gtest.h>
 
