@@ -4,7 +4,7 @@ namespace shoal::cluster {
 namespace {
 
 constexpr Duration retention_interval = std::chrono::seconds(1);
-// While a member is low on disk space. A deleted object takes space until it is out of history.
+// Used while a member is low on disk space: deleted objects take space until they are compacted.
 constexpr Duration history_when_low = std::chrono::seconds(10);
 
 }  // namespace
@@ -50,7 +50,8 @@ void RetentionActor::propose(std::vector<log::Record> records) {
                       back.post(
                           [this, done] {
                             proposing_ = false;
-                            if (done) reconcile();  // an expiry removes a bounded number
+                            // One expiry removes only a limited number of Events.
+                            if (done) reconcile();
                           },
                           "removed");
                     });

@@ -1,8 +1,8 @@
 #pragma once
-// The retention actor: notes how old revisions are and, while this node leads, proposes to remove
-// history and Events that are older than the cluster keeps (rules/retention.hpp). Every replica
-// notes ages, so that a new leader goes on where the old one stopped. A new incarnation begins to
-// count anew: what is there then stays for one more lifetime.
+// RetentionActor records the ages of revisions. On the leader, it proposes to remove history and
+// Events that are older than their limits (rules/retention.hpp). Every replica records ages, so
+// that a new leader continues where the old one stopped. After a restart of the actor, ages start
+// at zero, so existing data is kept for one more retention period.
 
 #include "actors/cluster/context/check_rounds.hpp"
 #include "actors/cluster/context/cluster_context.hpp"

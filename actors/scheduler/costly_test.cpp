@@ -36,7 +36,7 @@ class CostlyPods : public ::testing::Test {
     for (size_t i = 0; i < count; ++i)
       put(testing::node_of("n" + std::to_string(i) + " " + words).value());
   }
-  // Each pod is a class of its own. With `on_nodes`, they are bound to so many nodes in turn.
+  // Each pod is a class of its own. With `on_nodes`, they are bound to that many nodes in turn.
   void pods(size_t count, const std::string& words, size_t on_nodes = 0) {
     auto pod = testing::pod_of(words).value();
     const std::string name = pod.metadata.name;

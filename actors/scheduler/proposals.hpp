@@ -39,8 +39,8 @@ struct Proposals {
 api::Caller scheduler_caller();
 
 // `view` must be the view that the decisions are based on. The placement sequences of the nodes are
-// read from it, so a binding is refused if other pods were placed on the node since. `fence`
-// preconditions with the shard's epoch.
+// read from it, so a binding is refused if other pods were placed on the node since. `fence` is the
+// precondition on the shard's epoch.
 Proposals plan_round(const api::WriteContext& context, const objects::View& view,
                      const log::precondition::AtShardEpoch& fence,
                      const std::vector<PendingPod>& batch, const std::vector<Decision>& decisions,

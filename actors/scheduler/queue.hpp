@@ -51,7 +51,7 @@ class Queue {
   // other pods are placed, or those that have claims.
   enum class PodSet : uint8_t { all, depending_on_other_pods, with_claims };
   void wake(MonoTime now, PodSet pods = PodSet::all);
-  // Wakes one pod, if it is parked.
+  // Requeues one pod, if it is parked.
   void wake(MonoTime now, const std::string& key);
   // Returns the pods that take() has returned since the last call, if they still wait.
   std::vector<PendingPod> take_tried();

@@ -138,8 +138,8 @@ class Round {
     return true;
   }
 
-  // Each pod of a DaemonSet names its own node, and so is a class of its own. Looking at all nodes
-  // for each of them would take a time that grows with the square of their number.
+  // Each pod of a DaemonSet names its own node, and so is a class of its own. Checking all nodes
+  // for each of them would take quadratic time.
   const NodeState* fitting_named_node(const PodClass& pod) const {
     const auto* name = pod.required_nodes ? named_node(*pod.required_nodes) : nullptr;
     const auto* node = name ? cluster_.find(*name) : nullptr;

@@ -17,7 +17,8 @@ struct Inputs {
   uint64_t seed = 0;  // chooses between nodes with equal scores
   size_t explained_nodes_max = 100;
   const Profiles* profiles = nullptr;  // null: the default profile for all pods
-  // A failure needs a look at every node. The batch ends early when failures have needed this many.
+  // Each pod that does not fit requires a check of every node. The batch ends early after this many
+  // such checks.
   size_t refusals_max = SIZE_MAX;
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 // SchedulerState is the scheduler's state at one revision: the cluster and the queue of waiting
-// pods. It is updated with changes or built anew from a view. Level-triggered: passing an object
+// pods. It is updated with changes or rebuilt from a view. Level-triggered: passing an object
 // twice, or only its last state, gives the same result. Not thread safe; pure: the time is an
 // argument.
 

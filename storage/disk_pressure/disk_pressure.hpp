@@ -1,8 +1,7 @@
 #pragma once
-// DiskPressure: what is left of the disk that holds a node's data, and the two limits it is held
-// against. Below the soft limit creating objects is refused, so that deletes, compactions and
-// Raft's own records never meet a full disk; below the critical one the member gives the lead to
-// another that has room. Pure.
+// Compares the free space on a node's data disk with two limits. Below the soft limit, creating
+// objects is refused, so that deletes, compactions and Raft's own records always find space. Below
+// the critical limit, the member transfers leadership to one that has space. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -30,8 +29,8 @@ struct DiskLimit {
   bool operator==(const DiskLimit&) const = default;
 };
 
-// By default the soft limit leaves room for all flushes and compactions that can be under way at
-// once (database_sizes.hpp), and the critical one for what the log still has to take.
+// By default, the soft limit leaves space for all concurrent flushes and compactions
+// (database_sizes.hpp), and the critical limit for the remaining writes to the log.
 struct DiskLimits {
   DiskLimit soft{uint64_t{1} << 30, 150};
   DiskLimit critical{uint64_t{128} << 20, 50};
@@ -57,7 +56,7 @@ std::string_view to_string(DiskState state);
 inline constexpr uint64_t return_part = 8;
 DiskState state_of(DiskSpace space, const DiskLimits& limits, DiskState before = DiskState::ok);
 
-// "is low on disk space (210 MiB free)": what is said of a node below its soft limit.
+// Describes a node below its soft limit: "is low on disk space (210 MiB free)".
 std::string shortage(DiskSpace space);
 // Returns the message for a refused write. `who` names the node and says that it "is low on disk
 // space (...)".

@@ -120,9 +120,9 @@ class Engine : public Reader {
   // The content at this moment; later writes do not change it. The Reader must be destroyed before
   // the engine.
   virtual std::unique_ptr<Reader> view() const = 0;
-  // Gives the room of what was removed back to the file system, which otherwise happens when enough
-  // is written. Rewrites files, in steps that need little room themselves; blocks for as long as
-  // that takes, beside writes and syncs. An error ends nothing: the content is as it was.
+  // Returns the space of deleted data to the file system without waiting for further writes. It
+  // rewrites files in steps that need little space, and blocks until it is done; writes and syncs
+  // may run concurrently. An error is not final and leaves the content unchanged.
   [[nodiscard]] virtual Status reclaim() = 0;
   // Removes the files that hold only keys of `family` below `end`, at once and unread.
   // For keys that were removed and are never written again.

@@ -105,7 +105,7 @@ Status MemoryDisk::Content::scan(Family family, const Range& range, const Visit&
 std::unique_ptr<Engine> MemoryDisk::open() {
   std::lock_guard lock(mutex_);
   if (durability_ == Durability::state) {
-    live_ = durable_;  // what was not synced was lost with the process
+    live_ = durable_;  // data that was not synced is lost with the process
     unsynced_.clear();
   }
   broken_ = false;

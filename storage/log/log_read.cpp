@@ -1,8 +1,9 @@
 #include "storage/log/log_store.hpp"
 #include "storage/log/stored_entry.hpp"
 
-// Reads entries. Entries that are not in memory are checked when they are read. If an entry is
-// missing or damaged, the owner is told, because Raft would otherwise assume that it was compacted.
+// Reads entries. Entries that are not in memory are checked when they are read. A missing or
+// damaged entry is reported to the owner, because Raft would otherwise assume that it was
+// compacted.
 
 namespace shoal::log {
 

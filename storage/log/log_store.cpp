@@ -172,7 +172,7 @@ Status LogStore::start_at(LogIndex first, const raft::SnapshotMeta& meta, bool k
 }
 
 Status LogStore::reclaim() {
-  cut_ = false;  // what is dropped from now on is for the next time
+  cut_ = false;  // entries that are dropped from now on need another reclaim
   return engine_->reclaim();
 }
 

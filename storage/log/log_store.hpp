@@ -56,8 +56,8 @@ class LogStore : public raft::LogReader {
     unreadable_ = std::move(callback);
   }
 
-  // For the scrub: check() reads on from where `walk` is, checks the entries, and returns how many
-  // bytes it has read. damaged: it has found damage.
+  // For the scrub: check() verifies the entries from the position of `walk` on, and returns how
+  // many bytes it has read. It returns the error `damaged` if it finds damage.
   engine::Walk walk() const;
   [[nodiscard]] Result<size_t> check(engine::Walk& walk, size_t bytes_max) const;
 
@@ -84,7 +84,7 @@ class LogStore : public raft::LogReader {
   // durable in the state database. `meta` is the membership as of `index`; the next start needs it.
   [[nodiscard]] Status compact(LogIndex index, LogIndex flushed, const raft::SnapshotMeta& meta);
 
-  // By any thread: entries were dropped since the last reclaim, or may have been before the start.
+  // Whether entries may have been dropped since the last reclaim. Thread safe.
   bool holds_garbage() const { return cut_; }
   [[nodiscard]] Status reclaim();  // see engine::Engine::reclaim
 

@@ -64,7 +64,7 @@ struct Config {
   bool repeated_heartbeats = false;
 };
 
-// What storage found when the node started. The first members of a new group all start with the
+// The content of storage when the node started. The first members of a new group all start with the
 // same membership, which names them, at membership_index 0. A member that joins later starts
 // without a membership and receives a snapshot first.
 struct Start {

@@ -167,7 +167,7 @@ struct Wake {
 // Identifies a Save. Tokens increase by one, and saves become durable in this order.
 using SaveToken = uint64_t;
 
-// What the storage layer must make durable, in this order:
+// The data that the storage layer must make durable, in this order:
 // - The snapshot: install, flush and sync it. It replaces the log up to its index, or the whole log
 //   if that does not contain the snapshot's last entry.
 // - The entries. Entries in the log from the first one's index on are deleted.

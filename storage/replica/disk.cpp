@@ -223,7 +223,7 @@ void Disk::keep_small(const std::vector<raft::Entry>& entries,
   begin_flush(std::max(by_entries, tail_.cut(parts_.log_kept.bytes, applied)), membership);
 }
 
-// Only one flush runs at a time. What is applied in the meantime waits for the next one.
+// Only one flush runs at a time. Entries that are applied in the meantime wait for the next one.
 void Disk::begin_flush(LogIndex cut, const raft::SnapshotMeta& membership) {
   auto reached = parts_.state->begin_flush();
   if (!reached.ok()) return report(state_fault_ = reached.status());

@@ -45,7 +45,7 @@ struct LogKept {
   static LogKept of(size_t bytes) { return {50'000, bytes, bytes / 8, bytes / 8}; }
 };
 
-// Of a witness, which has no state whose size would tell when to cut.
+// The limits of a witness, which has no state whose flushes could trigger a truncation.
 inline constexpr LogKept witness_log_kept{UINT64_MAX, 32u << 20, 32u << 20, 8u << 20};
 
 struct DiskParts {
@@ -104,9 +104,10 @@ class Disk final : public LogDisk, public StateMachine {
   // Writes everything that was applied to disk and blocks until it is durable. For a graceful stop,
   // after the actors have ended. Entries that they have passed to the applier are applied first.
   Status flush();
-  // One step to more free space on a disk that is low on it: first the log is cut and its files
-  // shrink, which needs least space itself, and once that is done the state's do. Does nothing
-  // while a step is under way or when nothing can be gained. By any thread; returns at once.
+  // Takes one step to free space on a disk that is almost full. It first truncates the log and
+  // shrinks its files, which needs the least temporary space, and then shrinks the files of the
+  // state. Does nothing while a step is running or if nothing can be gained. Thread safe; does not
+  // block.
   void free_disk_space();
   // The entry before which this replica is held, since it killed the process again and again; 0:
   // none. By any thread.
@@ -168,7 +169,7 @@ class Disk final : public LogDisk, public StateMachine {
   void end_flush(LogIndex reached, LogIndex cut, const raft::SnapshotMeta& membership);
   bool cut_short();
   void reclaim();
-  // What follows is in disk_snapshot.cpp.
+  // The following members are defined in disk_snapshot.cpp.
   struct Staging {
     MemberId source;
     raft::SnapshotMeta meta;

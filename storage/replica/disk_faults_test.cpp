@@ -154,7 +154,7 @@ class Member {
   uint64_t saves_ = 0;
   std::map<uint64_t, Term> promised_;  // entries whose save was acknowledged
   raft::HardState vote_;               // the acknowledged hard state
-  LogIndex reported_;                  // clients were told the outcomes up to here
+  LogIndex reported_;                  // outcomes up to here were reported to clients
 };
 
 void Member::renew() {

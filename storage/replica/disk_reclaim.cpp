@@ -1,4 +1,4 @@
-// How a member gives space back when its disk is low on it.
+// The part of Disk that frees space when the disk is almost full.
 
 #include "storage/replica/disk.hpp"
 
@@ -19,8 +19,8 @@ void Disk::free_disk_space() {
   });
 }
 
-// Flushes the state and cuts the log behind it, also when little was written: of what was deleted
-// nothing can be given back before. False: there is nothing to give back.
+// Flushes the state and truncates the log, even if little was written, because the space of deleted
+// objects cannot be freed before that. Returns false if there is nothing to free.
 bool Disk::cut_short() {
   if (flushing_ || !state_fault_.ok() || !applied_membership_) return false;
   const auto applied = store_.applied();
@@ -33,7 +33,7 @@ bool Disk::cut_short() {
   return true;
 }
 
-// An error is no fault of what is stored: there was no room for it, and the next step tries again.
+// An error here means a lack of space, not damaged data. The next step tries again.
 void Disk::reclaim() {
   if (parts_.log->holds_garbage())
     (void)parts_.log->reclaim();

@@ -12,9 +12,10 @@ class Leadership {
  public:
   MemberId leader() const { return {leader_.load(std::memory_order_acquire)}; }
   Term term() const { return {term_.load(std::memory_order_acquire)}; }
-  // This member leads, nobody else has a replica, and it has committed in its term: what it has
-  // applied is all that was ever acknowledged, so a read needs no round. A learner would spoil
-  // that: it can apply an entry, and answer its clients, before the leader has applied it.
+  // True if this member leads, has the only replica, and has committed an entry in its term. Its
+  // applied state then contains every acknowledged write, so reads need no round of heartbeats.
+  // This does not hold with a learner, which can apply and acknowledge an entry before the leader
+  // does.
   bool sole_replica() const { return sole_replica_.load(std::memory_order_acquire); }
 
   void set(MemberId leader, Term term) {

@@ -39,8 +39,8 @@ struct SnapshotState {
   LogIndex applied;
   ClusterEpoch cluster_epoch;
   uint32_t feature_level = log::level_first;
-  // By the place of a resource, see Snapshot::last_change. Not stored: after a load, it is the
-  // revision of the loaded state.
+  // Indexed by the place of a resource, see Snapshot::last_change. Not stored: after a load, each
+  // value is the revision of the loaded state.
   std::array<Revision, Resources::places> last_changes = {};
 };
 

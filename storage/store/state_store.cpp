@@ -266,8 +266,8 @@ bool StateStore::is_mostly_garbage() const {
   return garbage_bytes() >= std::max(garbage_bytes_always, stored);
 }
 
-// What is left may be there for as long as somebody reads an older state, or be no garbage at all:
-// only what comes on top of it is worth another reclaim.
+// The remaining excess may belong to an older state that is still being read, or may not be garbage
+// at all. Only growth beyond it justifies another reclaim.
 Status StateStore::reclaim() {
   auto status = engine_->reclaim();
   residue_ = 0;

@@ -106,8 +106,8 @@ class StateStore {
   // Reading the export fails if the disk cannot be read or the data is damaged.
   [[nodiscard]] Result<std::unique_ptr<SnapshotSource>> export_snapshot();
 
-  // For the scrub, by any thread. check() reads on from where `walk` is, checks the data, and
-  // returns how many bytes it has read. damaged: it has found damage.
+  // For the scrub; thread safe. check() verifies the data from the position of `walk` on, and
+  // returns how many bytes it has read. It returns the error `damaged` if it finds damage.
   engine::Walk walk() const;
   [[nodiscard]] Result<size_t> check(engine::Walk& walk, size_t bytes_max) const;
 
@@ -120,8 +120,7 @@ class StateStore {
   [[nodiscard]] Result<Content> finish_import(std::unique_ptr<SnapshotSink> sink);
 
   [[nodiscard]] Result<uint64_t> disk_bytes() const;
-  // By any thread: bytes of the files beyond what is stored, as far as a reclaim may help. They
-  // are counted before compression.
+  // Returns the bytes that a reclaim may free, counted before compression. Thread safe.
   uint64_t garbage_bytes() const;
   // Worth rewriting the files for, when space is short and when it is not.
   bool holds_garbage() const;

@@ -40,7 +40,7 @@ struct Applied {
   std::vector<TransactionOutcome> outcomes;  // one for each transaction, in order
   std::vector<Change> changes;               // of committed transactions, sorted by revision
   Revision revision;                         // the revision after the entry
-  // What StateStore has to write.
+  // The data that StateStore has to write.
   std::vector<HistoryEntry> recorded;   // `changes`, with the revisions of their transactions
   std::vector<RecordChange> records;    // in order; for each key, the last one counts
   std::vector<HistoryEntry> compacted;  // changes that left the history; delete their versions

@@ -1,4 +1,4 @@
-// Why a PersistentVolumeClaim is not bound.
+// Diagnoses a PersistentVolumeClaim that is not bound.
 
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/advice/why_parts.hpp"

@@ -1,5 +1,5 @@
 #pragma once
-// The diagnoses of single kinds, and what they share. For this folder only. Pure.
+// The diagnoses of single kinds, and their shared helpers. For this folder only. Pure.
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-// Why a pod that has a node is not ready.
+// Diagnoses a pod that has a node but is not ready.
 
 #include "schema/kinds/core/node.hpp"
 #include "storage/objects/pod_move.hpp"

@@ -1,4 +1,4 @@
-// Why a Deployment, StatefulSet, DaemonSet or Job does not have the pods that it should.
+// Diagnoses a Deployment, StatefulSet, DaemonSet or Job that lacks the pods that it should have.
 
 #include "actors/controllers/job/job_pods.hpp"
 #include "actors/controllers/statefulset/identity.hpp"

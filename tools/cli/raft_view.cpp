@@ -19,7 +19,7 @@ struct Peer {
   bool active = false;
 };
 
-// What one node reports.
+// The report of one node.
 struct NodeReport {
   std::string node, role, vote, leader;
   uint64_t term = 0, first = 0, last = 0, committed = 0, applied = 0, configuration = 0, held = 0;

@@ -12,7 +12,7 @@ namespace shoal::assets {
 
 extern const FlagTable api_server_flags;
 
-// What the program `etcd` of this folder answers about itself.
+// The information that the program `etcd` of this folder reports about itself.
 struct EtcdAnswer {
   std::string data_dir;
   bool unsafe_no_fsync = false;

@@ -32,7 +32,7 @@ constexpr Flag etcd_used[] = {
     {"unsafe-no-fsync", "", "do not wait for the disk; a crash of the machine can lose all data"},
 };
 
-// Whoever asks for encryption or authentication must not get less.
+// These flags request encryption or authentication, so they must not be ignored.
 constexpr std::string_view etcd_refused = R"(
 auto-tls cert-file client-cert-allowed-hostname client-cert-auth client-crl-file config-file
 key-file trusted-ca-file

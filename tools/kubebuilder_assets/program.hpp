@@ -1,5 +1,5 @@
 #pragma once
-// What the programs of this folder have in common: their command lines, help texts and errors.
+// The code that the programs of this folder share: command lines, help texts and errors.
 
 #include "tools/kubebuilder_assets/flags.hpp"
 

@@ -16,7 +16,7 @@ class CheckTimer {
       : context_(context), soon_(soon), seldom_(seldom), look_(std::move(reconcile)) {}
 
   void begin() { requeue_within(soon_); }
-  // Call this in `look` if something is still pending.
+  // Call this in the callback if something is still pending.
   void soon() { requeue_within(soon_); }
   void check(MonoTime when) { requeue_within(std::max(when - context_.now(), Duration{})); }
 

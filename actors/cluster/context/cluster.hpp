@@ -56,7 +56,7 @@ struct ClusterSetup {
   Member self;  // as passed to enter_cluster(), with_known_role()
   std::string listen_host = "0.0.0.0";
   uint16_t listen_port = 0;  // 0: any, for tests; then self.port is set to it
-  // Where some member may listen, besides the addresses in replicated state (--join); port 0: none.
+  // An additional address of some member (--join), besides those in the state. Port 0: none.
   PeerAddress seed;
   std::string data_dir;  // join-token is written here by the founder ("": not written)
   bool init = false;     // the node runs with --init, see keep_cluster_note()
@@ -85,7 +85,7 @@ struct ClusterSetup {
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
-  // Ends the process, because the cluster goes on without this node. Not set: nobody is asked.
+  // Ends the process when this node is no longer a member. If unset, membership is not checked.
   std::function<void(const Status& why)> end_membership;
   // Called when this node has got or lost its replica, after the members were saved with its new
   // role. The process must restart. May be called repeatedly, from any thread.
@@ -116,7 +116,7 @@ struct ClusterSetup {
 // The state of a replica that has stopped applying entries because the next one crashes it.
 struct Held {
   LogIndex at;  // 0: it applies entries normally
-  // Its state includes everything that clients may have been told (see rules/replica_position.hpp).
+  // Its state includes every acknowledged write (see rules/replica_position.hpp).
   bool readable = false;
 };
 
@@ -152,8 +152,8 @@ class Cluster {
   // They ask again after every applied change.
   virtual bool hosts(std::string_view shard) const = 0;
 
-  // Which other members' disks are too full to create objects, as disk_pressure::refusal takes it;
-  // empty: none.
+  // Names the other members whose disks are too full to create objects, in the format of
+  // disk_pressure::refusal. Empty if there are none.
   virtual std::string full_disks() const = 0;
 
   // Creates a join token that is valid for `life`. The text is a secret.

@@ -111,7 +111,7 @@ void ClusterContext::receive_addresses(const NodeName& from, const Members& repo
     if (moved) suggest(place.address());
     if (of == from) news = note_moved(place.address(), moved);
   }
-  // Only what a member says of itself is passed on: old addresses can't go in circles.
+  // Forward only addresses that members report about themselves, so that old ones cannot circulate.
   if (!news) return;
   const auto members = directory.members();
   for (const auto& [other, member] : *members)
@@ -161,7 +161,7 @@ void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since
   if (edge() || !peer_observations.note(name(), peer, health, since)) return;
   const PeerMail observation = Observation{peer, health};
   const auto members = directory.members();
-  // The peer is told too. If it becomes leader, it must know since when this node hears a majority.
+  // The peer gets the report too: as a leader, it must know since when this node hears a majority.
   for (const auto& [other, member] : *members)
     if (other != name() && !member.edge) (void)send(other, observation);
   if (notify_actors) notify_actors();

@@ -69,8 +69,8 @@ struct ClusterContext {
 
   // Reads the members from the replicated state again and updates the links.
   void refresh();
-  // Members tell each other who the members are. This is for nodes whose own state does not say so:
-  // a witness has no state, and a replica that was disconnected may not know the current leader. A
+  // Members send each other the list of members. This is for nodes whose own state lacks it: a
+  // witness has no state, and a replica that was disconnected may not know the current leader. A
   // node uses the newest list it has received until its own state is as new.
   void send_members(const Member& to) const;
   void receive_members(MemberList reported);
@@ -97,14 +97,14 @@ struct ClusterContext {
 
  private:
   void remember(const Member& member);
-  // True when this is news.
+  // Returns true if the address has changed.
   bool note_moved(const PeerAddress& at, bool moved);
   void suggest(const PeerAddress& place) const;
   void follow(Members members);
   mutable std::mutex heard_mutex_;
   Revision heard_;  // the revision of the newest list of members received
   mutable std::mutex moved_mutex_;
-  // Members that say that they listen elsewhere than replicated state has it.
+  // Members that report another address than the replicated state contains.
   std::map<NodeName, PeerAddress> moved_;
   std::mutex refused_mutex_;
   std::set<std::pair<NodeName, std::string>> refused_;  // senders and messages that were logged

@@ -39,7 +39,7 @@ class DiskReportTable {
     std::lock_guard lock(mutex_);
     full_disks_ = std::move(full_disks);
   }
-  // DiskDecision::full_disks, as concluded last.
+  // Returns DiskDecision::full_disks of the latest decision.
   std::string full_disks() const {
     std::lock_guard lock(mutex_);
     return full_disks_;

@@ -1,9 +1,9 @@
 #pragma once
 // PeerObservations contains what this node and the others observe about each member: alive, refused
 // (its control connection was closed and its port refuses connections) or silent, and since when.
-// It also knows since when this node has been running without a pause.
-// It belongs to the node and not to an actor, so it survives a restart of WatchActor. Thread safe;
-// times are arguments.
+// It also knows since when this node has been running without a pause. It belongs to the node and
+// not to an actor, so it survives a restart of FailureDetectorActor. Thread safe; times are
+// arguments.
 
 #include <map>
 #include <mutex>

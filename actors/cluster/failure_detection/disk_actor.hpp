@@ -1,8 +1,8 @@
 #pragma once
-// The disk actor: looks at the free space on this member's disk, tells the others when it changes,
-// and draws the conclusion from what all said (rules/disk_decision.hpp). While the disk is low on
-// space it has the log and the state shrink, and while it is critical it has raft give way. It
-// holds nothing that the next look would not find again.
+// DiskActor checks the free space on this member's disk, reports changes to the other members, and
+// acts on the reports of all members (rules/disk_decision.hpp). While space is low, it shrinks the
+// log and the state. While space is critical, it makes Raft give up leadership. It keeps no state
+// that the next check could not recover.
 
 #include <optional>
 
@@ -28,7 +28,7 @@ class DiskActor final : public Actor<DiskActor, DiskMail> {
   ClusterContextPtr cluster_;
   CheckTimer rounds_;
   MonoTime free_disk_space_next_{};
-  bool asking_ = false;  // for an answer with Raft's status
+  bool asking_ = false;  // a request for Raft's status is pending
   // The last instruction to Raft. Empty after a restart of this actor.
   std::optional<bool> yielded_leadership_;
 };

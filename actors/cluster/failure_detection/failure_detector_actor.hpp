@@ -1,9 +1,9 @@
 #pragma once
-// WatchActor decides on the leader which members are dead (rules/death.hpp) or stalled
-// (rules/stall.hpp), and makes the member records and the Node objects say so
+// FailureDetectorActor decides on the leader which members are dead (rules/death.hpp) or stalled
+// (rules/stall.hpp), and updates the member records and the Node objects accordingly
 // (rules/node_liveness.hpp). Every round starts from the replicated state, so it also repairs what
-// earlier leaders or clients have left. Each transaction concerns one member and its Nodes, and is
-// guarded by the term in which it was decided.
+// earlier leaders or clients have left. Each transaction concerns one member and its Nodes, and has
+// the term in which it was decided as a precondition.
 //
 // The rounds run on every replica, because a node that becomes leader must know when it was paused.
 
@@ -29,11 +29,11 @@ class FailureDetectorActor final : public Actor<FailureDetectorActor, FailureDet
   // The recent transactions about one member.
   struct Writes {
     bool in_flight = false;
-    bool failed = false;  // the last one
+    bool failed = false;  // the last transaction has failed
     MonoTime ended{};
     Duration backoff{};  // before the next one that only corrects Nodes
   };
-  // What this node has learned as the leader of one term, since its last pause.
+  // The observations of this node as the leader of one term, since its last pause.
   struct Tenure {
     Term term;
     ObservingLeader leader;

@@ -9,8 +9,9 @@
 namespace shoal::cluster {
 namespace {
 
-constexpr Duration try_again_first = std::chrono::milliseconds(100);  // doubles ...
-constexpr Duration try_again_max = std::chrono::seconds(1);           // ... up to this
+// First delay before a retry; it then doubles.
+constexpr Duration try_again_first = std::chrono::milliseconds(100);
+constexpr Duration try_again_max = std::chrono::seconds(1);  // longest delay before a retry
 constexpr Duration one_try_max = std::chrono::seconds(5);
 
 Result<Bytes> one_try(Links& links, const PeerAddress& peer, const KeyPin& pin,

@@ -11,7 +11,7 @@
 namespace shoal::cluster {
 namespace {
 
-// The newest ones; entries of elections do not contain the epoch.
+// Number of recent entries to search for the epoch. Entries of elections do not contain it.
 constexpr uint64_t entries_examined_max = 64;
 
 // The answers of the members.

@@ -37,7 +37,7 @@ struct Failover {
     network.turn(id);
     deliver(tamper);
   }
-  // Does what the transport does.
+  // Delivers messages as Transport does.
   void deliver(const std::function<void(Message&)>& tamper) {
     for (auto& queue = network.in_flight(); !queue.empty(); queue.pop_front()) {
       std::optional<Message> message = queue.front();

@@ -67,8 +67,8 @@ bool stands(const store::Snapshot& snapshot, const Member& member) {
   return stored.ok() && *stored == member;
 }
 
-// A machine that was installed anew has another key and asks for the name it had. It goes on asking
-// (unavailable), so that it joins once the old member was removed.
+// A reinstalled machine has a new key and asks for its old name. The answer is `unavailable`, so
+// that it keeps trying and joins once the old member has been removed.
 Status name_is_taken(const ClusterContext& cluster, const NodeName& name, const Status& why) {
   return {Code::unavailable, why.message() + "; if that node is gone for good, run this on " +
                                  cluster.name() +
@@ -105,8 +105,8 @@ void write_record(const ClusterContextPtr& cluster, JoinRequest request, KeyPin 
                    });
 }
 
-// A restored node may start under another name. Its old record goes first, so that it then
-// registers like the founder of a cluster.
+// A restored node may start under another name. Deleting its old record lets it register like the
+// first node of a cluster.
 void drop_former_name(const ClusterContextPtr& cluster, const store::Snapshot& snapshot,
                       const Member& former) {
   const auto object = snapshot.get(member_key(former.name));

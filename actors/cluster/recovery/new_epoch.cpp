@@ -67,7 +67,7 @@ class EpochStart {
   uint64_t sequence_ = 0;
 };
 
-// Goes by keys, so that it also ends members whose records cannot be decoded.
+// Works on keys, so that it also removes members whose records cannot be decoded.
 log::Transaction end_membership(const store::Snapshot& state, std::optional<Member> own) {
   log::Transaction transaction;
   state.scan(members_prefix, "", [&](const store::ObjectPtr& object) {

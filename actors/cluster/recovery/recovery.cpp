@@ -129,7 +129,7 @@ Status set_aside(const std::string& data_dir, const std::string& kept_at) {
 Result<Recovered> recover(const std::string& data_dir, MemberId member, WallTime now) {
   SHOAL_TRY(cluster_of(data_dir));
   SHOAL_ASSIGN(const auto lock, lock_directory(data_dir));
-  // The state takes in the log, and is then copied.
+  // The log is applied to the state, which is then copied.
   SHOAL_TRY(check_space(data_dir, bytes_in(data_dir + "/state") + 2 * bytes_in(data_dir + "/log")));
   SHOAL_ASSIGN(const auto keys, catch_up(data_dir, Entries::all));
   const auto fill = [&](store::StateStore& state) { return copy_state(data_dir, state); };

@@ -65,7 +65,7 @@ struct RecoveryPlan {
 // are exchanged, the old ones are in before-recovery-*, and the node refuses to start.
 [[nodiscard]] Result<Recovered> recover(const std::string& data_dir, MemberId member, WallTime now);
 
-// Where a backup goes, and the key for which the cluster's keys are sealed (backup_keys.hpp).
+// The file of a backup, and the key for which the cluster's keys are sealed (backup_keys.hpp).
 struct BackupTarget {
   std::string file;
   tls::PublicKey recovery_key;

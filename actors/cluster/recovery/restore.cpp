@@ -37,7 +37,7 @@ Status check_target(const std::string& data_dir, const std::string& cluster) {
     return {Code::conflict, fmt::format("{} belongs to cluster {}, the backup to cluster {}: "
                                         "restore into an empty folder",
                                         data_dir, version->cluster, cluster)};
-  // What else a node has left stays, because its pods may still run.
+  // Keep the node's other files, because its pods may still run.
   if (version) return {};
   for (fs::directory_iterator at(data_dir, error), end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();

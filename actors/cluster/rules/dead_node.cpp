@@ -11,8 +11,8 @@ bool unreachable(const core::Taint& taint) {
   return taint.key == unreachable_taint;
 }
 
-// New pods stay away at once. Eviction (NoExecute) is up to the node lifecycle controller, which
-// tells of the loss in the same transaction.
+// Keeps new pods off the node at once. The node lifecycle controller adds the NoExecute taint, and
+// reports the loss of the node in the same transaction.
 void taint(core::Node& node, api::Time now) {
   auto& taints = node.spec.taints;
   if (std::any_of(taints.begin(), taints.end(), unreachable)) return;

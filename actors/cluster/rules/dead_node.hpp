@@ -13,7 +13,7 @@ inline constexpr std::string_view unreachable_taint = "node.kubernetes.io/unreac
 // An annotation of simulated nodes. Its value is the name of the node whose process simulates them.
 inline constexpr std::string_view hosted_by_annotation = "shoal.dev/hosted-by";
 
-// Every condition Unknown, and the taint that keeps new pods away.
+// Sets every condition to Unknown, and adds the taint that keeps new pods away.
 core::Node declare_dead(core::Node node, WallTime now);
 bool is_declared_dead(const core::Node& node);
 

@@ -33,8 +33,8 @@ struct DiskReports {
 };
 
 struct DiskDecision {
-  // Which other members' disks are too full to create objects, as disk_pressure::refusal takes it;
-  // empty: none. A member looks at its own disk whenever it is asked.
+  // Names the other members whose disks are too full to create objects, in the format of
+  // disk_pressure::refusal. Empty if there are none. A member checks its own disk for each request.
   std::string full_disks;
   // This member's disk is critical, and that of another voter is not, so the other one should lead.
   // If all disks are critical, the leader stays, because otherwise nothing could be deleted.

@@ -32,13 +32,15 @@ inline constexpr size_t introduced_others_max = 9;
 Bytes encode(const Introduction& introduction);
 [[nodiscard]] Result<Introduction> decode_introduction(const Bytes& bytes);
 
-// Whether this request lets its sender in, given the hash of the secret it brought; `pin` is the
-// key the connection proved. Returns the member to be written, with its generation; also for one
-// that asks again. The token bounds the role of a new member, and a member keeps its role.
-// unauthorized: a wrong or expired token.
-// already_exists: the name belongs to another key. conflict: the key or id belongs to another name.
-// forbidden: the request names another key or a role that its sender may not have, or its program
-// is older than the cluster's level.
+// Decides whether the sender of a request may join, given the hash of its secret. `pin` is the key
+// of its connection. Returns the member record to write, also for a repeated request. The token
+// limits the role of a new member, and an existing member keeps its role. Errors:
+//
+//   unauthorized    the token is wrong or has expired
+//   already_exists  the name belongs to another key
+//   conflict        the key or the id belongs to another name
+//   forbidden       the request names another key or a role that its sender may not have, or
+//                   its program does not support the cluster's feature level
 [[nodiscard]] Result<Member> admit(const store::Snapshot& snapshot, const JoinRequest& request,
                                    const KeyPin& pin, const std::string& secret_hash,
                                    const TokenValidity& validity);

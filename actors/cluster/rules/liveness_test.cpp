@@ -1,4 +1,4 @@
-// Verdicts about members: who is dead, who is stalled, and what their Node objects must say.
+// Tests which members are declared dead or stalled, and how their Node objects are updated.
 
 #include <gtest/gtest.h>
 

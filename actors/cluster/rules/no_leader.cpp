@@ -7,7 +7,7 @@
 namespace shoal::cluster {
 namespace {
 
-// "n2 or n3", "n2 and n3", "2 of n2, n3, n4": as many of them as are needed.
+// Describes a choice of `needed` names: "n2 or n3", "n2 and n3", "2 of n2, n3, n4".
 std::string choice(const std::vector<std::string>& names, size_t needed) {
   if (needed != 1 && needed != names.size())
     return fmt::format("{} of {}", needed, fmt::join(names, ", "));

@@ -3,9 +3,9 @@
 namespace shoal::cluster {
 namespace {
 
-// Both API groups serve Events, and each stores those it was given.
+// Both API groups serve Events, and each has its own key prefix.
 constexpr std::string_view event_prefixes[] = {"/events/", "events.k8s.io/events/"};
-constexpr uint32_t expired_at_once_max = 1000;  // more would hold up the entries behind them
+constexpr uint32_t expired_at_once_max = 1000;  // more would delay the following entries
 
 bool has_older(const store::Snapshot& state, std::string_view prefix, Revision up_to) {
   bool found = false;

@@ -1,7 +1,7 @@
 #pragma once
-// Retention: how long the cluster keeps the history of changes and its Events, and what the leader
-// proposes to remove. Every replica remembers which revision it had reached when, by its own
-// monotonic clock: no age is a difference between the wall clocks of two machines. Pure.
+// Decides how long the cluster keeps the history of changes and its Events, and which of them the
+// leader removes. Each replica records when it reached a revision by its own monotonic clock, so
+// ages never depend on the wall clocks of two machines. Pure.
 
 #include <deque>
 #include <vector>
@@ -15,19 +15,19 @@ namespace shoal::cluster {
 
 struct Retention {
   Duration history = std::chrono::minutes(5);  // how far back watches and paged lists can begin
-  size_t history_bytes_max = 256u << 20;       // keys and bodies, whatever their age
+  size_t history_bytes_max = 256u << 20;       // limit of keys and bodies, regardless of age
   Duration events = std::chrono::hours(1);     // since an Event was last written
 };
 
-// Tells which changes are older than `age`. It remembers a bounded number of moments: a change
-// counts as old up to a sixteenth of `age` too late, and never too early.
+// RevisionAge finds the changes that are older than `age`. It keeps a bounded number of samples, so
+// a change may count as old up to a sixteenth of `age` too late, but never too early.
 class RevisionAge {
  public:
   static constexpr int age_samples_max = 16;
   explicit RevisionAge(Duration age) : age_(age) {}
-  // This replica has applied everything up to `revision`.
+  // Records that this replica has applied everything up to `revision`.
   void note(MonoTime now, Revision revision);
-  // Changes at and below are older than `age`; 0: none is known to be.
+  // Returns the newest revision that is known to be older than `age`, or 0.
   Revision old(MonoTime now) const;
 
  private:
@@ -40,12 +40,12 @@ class RevisionAge {
 };
 
 struct Aged {
-  Revision history;  // changes at and below are older than Retention::history
+  Revision history;  // changes up to this revision are older than Retention::history
   Revision events;   // the same for Retention::events
 };
 
-// The records that bring this state back within its bounds; none: it is within them. An expiry
-// removes a bounded number of Events, so the caller asks again once these are applied.
+// Returns the records that bring the state back within its limits, if any. One expiry removes a
+// limited number of Events, so the caller must ask again after these records are applied.
 std::vector<log::Record> decide_removal(const store::Snapshot& state,
                                         const store::WatchWindow& window, const Aged& aged,
                                         size_t history_bytes_max);

@@ -34,7 +34,7 @@ TEST(RevisionAge, what_is_there_ages_although_nothing_changes) {
   EXPECT_EQ(age.old(start + 60s), Revision{7});
 }
 
-// A store that holds what `keys` name, one revision each.
+// A store with one object for each of `keys`, each in its own revision.
 struct Held {
   store::Store store;
   uint64_t sequence = 0;
@@ -60,7 +60,7 @@ struct Held {
   std::vector<log::Record> decide(const Aged& aged, size_t bytes_max = no_limit) const {
     return decide_removal(store.snapshot(), store.window(), aged, bytes_max);
   }
-  // Applies what is decided until there is nothing left to do; how often that was.
+  // Applies decisions until nothing is left to remove. Returns the number of rounds.
   int remove(const Aged& aged) {
     int times = 0;
     for (auto records = decide(aged); !records.empty(); records = decide(aged), ++times) {

@@ -20,7 +20,7 @@ struct SnapshotFeeds::Feed {
   bool all_read = false;
   uint64_t taken = 0;
   std::optional<Status> ended;
-  // With the number of parts that each knows of.
+  // Callbacks that wait for progress, each with the number of parts that it has seen.
   std::vector<std::pair<uint64_t, Callback>> followers;
 };
 

@@ -50,7 +50,7 @@ Result<Target> target_of(const objects::View& view, const Autoscaler& autoscaler
   return Target{{kind, box}, scale.spec.replicas, scale.status.selector};
 }
 
-// One look at an autoscaler. The steps fill in its next status and the plan.
+// One reconcile of an autoscaler. The steps fill in its next status and the plan.
 class Evaluation {
  public:
   Evaluation(const AutoscalerController::Observed& observed, const Inputs& inputs)
@@ -90,7 +90,7 @@ class Evaluation {
         condition.lastTransitionTime = stored.lastTransitionTime;
   }
 
-  // The Event is written only together with a new status, not at every look.
+  // The Event is written only together with a new status, not in every reconcile.
   void fail(const std::string& type, const std::string& reason, const std::string& prefix,
             const std::string& error) {
     set(type, false, reason, prefix + error);

@@ -21,7 +21,7 @@ struct Adjusted {
 
 class ScaleHistory {
  public:
-  // Construct one in every look, or the history is forgotten. The arguments must outlive it.
+  // Construct one in every reconcile, or the history is lost. The arguments must outlive it.
   ScaleHistory(const autoscaling_v2::HorizontalPodAutoscaler& autoscaler, const Inputs& inputs);
 
   void note_size(int32_t current);

@@ -16,7 +16,7 @@ using objects::Report;
 
 constexpr std::string_view create_why = "create job ";
 
-// One look at a CronJob.
+// One reconcile of a CronJob.
 struct CronStep {
   const batch::CronJob& cron_job;
   const CronJobController::Jobs& jobs;
@@ -24,8 +24,8 @@ struct CronStep {
   batch::CronJobStatus status = cron_job.status;
   std::vector<objects::Operation> operations;
   std::string why = "update the status";
-  std::vector<Report> reports;  // about changes of this look
-  std::vector<Report> notes;    // about anything else
+  std::vector<Report> reports;  // Events about changes that this reconcile makes
+  std::vector<Report> notes;    // all other Events
   std::optional<Duration> requeue_after;
 
   void note_once(const std::string& about, Report report) {

@@ -11,7 +11,7 @@
 
 namespace shoal::controllers {
 
-// A controller waits no longer than this without looking at the clock, which may have been changed.
+// Maximum delay before the next reconcile, because the clock may have been changed.
 inline constexpr Duration check_clock_every = std::chrono::minutes(5);
 // A last run that is further in the future was written when the clock was wrong.
 inline constexpr Duration clock_error_max = std::chrono::minutes(5);

@@ -9,7 +9,7 @@ namespace shoal::controllers {
 inline constexpr std::string_view scheduled_annotation =
     "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-// Adds a report unless an earlier look made it for the same reason.
+// Adds a report unless an earlier reconcile made it for the same reason.
 void report_once(const Inputs& inputs, const std::string& reason, objects::Report report,
                  std::vector<objects::Report>& reports);
 

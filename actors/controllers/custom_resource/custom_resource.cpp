@@ -20,7 +20,7 @@ const Condition* find_condition(const CustomResourceDefinition& definition, std:
   return nullptr;
 }
 
-// A definition without conditions has not been looked at. If it is older, its names take
+// A definition without conditions has not been reconciled yet. If it is older, its names take
 // precedence.
 bool takes_precedence(const objects::Typed<CustomResourceDefinition>& other,
                       const objects::Typed<CustomResourceDefinition>& self) {

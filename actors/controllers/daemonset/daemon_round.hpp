@@ -1,6 +1,6 @@
 #pragma once
-// DaemonRound holds what one look at a DaemonSet needs to decide: the nodes with the pods on them,
-// and the changes that the steps below ask for. Pure.
+// DaemonRound holds the state of one reconcile of a DaemonSet: the nodes with the pods on them, and
+// the changes that the steps below ask for. Pure.
 
 #include <set>
 #include <string>
@@ -35,7 +35,8 @@ struct DaemonRound {
   std::set<const core::Pod*> stable;  // see stable_pods.hpp; filled only while there are old pods
 
   bool is_updated(const core::Pod& pod) const;
-  // Ready for minReadySeconds. If it will be later, the plan asks for another look.
+  // Whether the pod has been ready for minReadySeconds. If it will be later, requeues the
+  // DaemonSet.
   bool is_available(const core::Pod& pod);
   // Whether another pod may be taken down because this one serves.
   bool is_proven(const core::Pod& pod) { return is_available(pod) && stable.contains(&pod); }

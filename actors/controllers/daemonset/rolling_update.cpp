@@ -51,7 +51,7 @@ bool takes_part(const NodePods& at) {
   return at.eligible.should_run || !at.pods.empty();
 }
 
-// Whether the node takes no new pods because of a fault that may end at any moment.
+// Whether the node takes no new pods because of a problem that may end at any moment.
 bool is_away(const NodePods& at) {
   return at.node && !at.eligible.should_run &&
          std::ranges::any_of(at.node->spec.taints, [](const core::Taint& taint) {

@@ -65,7 +65,7 @@ void count_stable(const Observed& observed, const Inputs& inputs, Rollout& rollo
   }
 }
 
-// Returns false if the look handled only a change of size.
+// Returns false if this reconcile handled only a change of size.
 bool step(const Observed& observed, Rollout& rollout) {
   const auto& deployment = *observed.deployment;
   if (is_terminating(deployment.metadata)) return false;
@@ -104,7 +104,7 @@ void write_set(RolloutSet& set, Plan& plan) {
 
 // A plan may write an object only once. When a ReplicaSet was created, the status is written first,
 // because the progress deadline starts with it. Otherwise the revision is written first, and the
-// next look writes the status.
+// next reconcile writes the status.
 void write_deployment(const Observed& observed, std::optional<std::string> revision, bool created,
                       apps::DeploymentStatus status, Plan& plan) {
   const auto& deployment = *observed.deployment;

@@ -3,7 +3,7 @@
 // Deployment's pod template. It replaces the older ones within the limits of maxSurge and
 // maxUnavailable, or all at once with the strategy Recreate. Older ReplicaSets are kept with 0
 // replicas for rollbacks. If the template is changed back to that of an older ReplicaSet, this one
-// becomes the current one again and gets a new revision. Each look makes one step, as in
+// becomes the current one again and gets a new revision. Each reconcile makes one step, as in
 // Kubernetes; the resulting status changes of the ReplicaSets trigger the next one. Pure.
 
 #include <map>

@@ -63,9 +63,8 @@ void clean_up(Rollout& rollout);
 int64_t revision_of(const apps::ReplicaSet& set);
 std::string set_name(const apps::Deployment& deployment);
 
-// steps.cpp: each function makes only the next step. The look after its commit makes the following
-// one.
-// allowed size of the current ReplicaSet
+// steps.cpp: each function makes only the next step; the reconcile after its commit makes the
+// following one. current_size() returns the allowed size of the current ReplicaSet.
 int32_t current_size(const Rollout& rollout, int32_t now_has);
 void roll(Rollout& rollout);
 void recreate(Rollout& rollout, bool old_pods_run);
@@ -75,7 +74,7 @@ void scale_proportionally(Rollout& rollout);
 bool size_has_changed(const Rollout& rollout);
 bool is_complete(const apps::Deployment& deployment, const apps::DeploymentStatus& status);
 
-// status.cpp. `rolled`: the look handled a rollout, not only a change of size.
+// status.cpp. `rolled`: this reconcile handled a rollout, not only a change of size.
 apps::DeploymentStatus status_of(const Rollout& rollout, bool rolled, const Inputs& inputs);
 // How long to wait before the progress deadline has to be checked.
 std::optional<Duration> deadline_interval(const apps::Deployment& deployment,

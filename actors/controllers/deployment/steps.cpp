@@ -21,7 +21,7 @@ std::optional<int32_t> annotated(const RolloutSet& set, std::string_view annotat
 bool roll_current(Rollout& rollout) {
   auto* set = rollout.current_set();
   if (!set) return false;
-  if (!set->read) return true;  // created in this look with its first size
+  if (!set->read) return true;  // created in this reconcile with its first size
   int32_t has = set->replicas();
   int32_t size = has > rollout.wanted() ? rollout.wanted() : current_size(rollout, has);
   return scale(rollout, *set, size);

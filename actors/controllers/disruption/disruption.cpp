@@ -142,7 +142,7 @@ bool overlooks_pods(const DisruptionController::Observed& observed) {
                              [](const auto& pod) { return !controller_of(pod->metadata); });
 }
 
-// Looks at the budgets that select the pod before or after the change.
+// Enqueues the budgets that select the pod before or after the change.
 void enqueue_budgets(const ObjectChange& seen, const objects::View& view,
                      std::vector<ObjectName>& out) {
   const auto& kind = objects::View::kind_of<PodDisruptionBudget>();

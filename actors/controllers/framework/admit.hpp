@@ -33,9 +33,9 @@ struct Admitted {
   LastPlan settled;
 };
 
-// If answers of webhooks are missing, the result is incomplete, and the inquiry of the context has
-// questions. All operations of a unit share one transaction. A unit that writes the same object
-// twice is refused.
+// If answers of webhooks are missing, the result is incomplete, and the WebhookCalls of the context
+// contain the calls to make. All operations of a unit share one transaction. A unit that writes the
+// same object twice is refused.
 Admitted admit(const api::WriteContext& context, const objects::View& view,
                const objects::Plan& plan);
 

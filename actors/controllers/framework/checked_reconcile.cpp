@@ -5,7 +5,7 @@
 namespace shoal::controllers {
 namespace {
 
-// The change that repairs or deletes the object may not wake anybody, because it cannot be decoded.
+// The change that repairs or deletes the object may enqueue nothing, because it cannot be decoded.
 constexpr Duration unreadable_retry = std::chrono::seconds(10);
 
 }  // namespace

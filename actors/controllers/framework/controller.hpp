@@ -14,17 +14,15 @@
 // seed. The actors (controller_actor, workload_actor) take the view, call these functions and carry
 // out the plan.
 //
-// What a controller may rely on:
-//  - It looks at every primary object when its shard starts, when the object or something it
-//  watches has
-//    changed, and when its own `requeue_after` is due. Looks may be merged, repeated or come late;
-//    only what *is* counts. An object that is gone is looked at once more: observe() must stand
-//    that.
-//  - No look is made for an object while units of its last plan have no outcome, and the next
-//  look's view
-//    includes what was committed. So there is nothing to remember between two looks but since when
-//    facts hold, which Inputs::times does.
-//  - A unit is guarded by the view it was planned on: what was changed since refuses it.
+// A controller may rely on these guarantees:
+// - Every primary object is reconciled when its shard starts, when the object or something that it
+//   watches has changed, and when its `requeue_after` is due. Reconciles may be merged, repeated or
+//   late, so only the current state counts. A deleted object is reconciled once more; observe()
+//   must handle that.
+// - An object is not reconciled while units of its last plan have no outcome, and the next view
+//   includes the committed ones. A controller therefore needs no memory between reconciles, except
+//   for the ages of facts in Inputs::times.
+// - A unit has preconditions from the view it was planned on, and is refused if they have changed.
 
 #include <compare>
 #include <string>
@@ -88,12 +86,12 @@ inline constexpr const char* about_target = "(target)";
 // Everything a decision may depend on besides the observed objects.
 struct Inputs {
   WallTime now{};
-  uint64_t seed = 0;  // differs for every look; used to generate names
+  uint64_t seed = 0;  // differs for every reconcile; used to generate names
   LastPlan last;
-  // For everything that waits: timestamps of objects are never compared with `now`. Never null.
+  // Use this for all delays, and never compare timestamps of objects with `now`. Never null.
   FactTimes* times = nullptr;
   const api::Tokens* tokens = nullptr;  // issues tokens of service accounts; null: there are none
-  const usage::Table* usage = nullptr;  // what the pods of autoscalers use; null: not measured
+  const usage::Table* usage = nullptr;  // resource usage of autoscaled pods; null: not measured
   FailoverTimes failover = {};
   // Since when this node has been running with a leader. max(): it has none now.
   WallTime leader_since = WallTime::min();
@@ -111,10 +109,10 @@ struct ObjectChange {
   const meta::ObjectMeta& metadata() const;
 };
 
-// A kind whose changes matter (null: all kinds, with those that CustomResourceDefinitions define),
-// and a function that adds the primary objects that must be looked at
-// because of a change to `out`. Without `wakes`, this is the object's controller (the
-// ownerReference with controller: true) before and after the change.
+// A kind whose changes matter (null: all kinds, including those of CustomResourceDefinitions), and
+// a function that adds to `out` the primary objects to reconcile after a change. The default
+// function adds the object's controller (the ownerReference with controller: true) before and after
+// the change.
 struct Watch {
   using Enqueues = void (*)(const ObjectChange& seen, const objects::View& view,
                             std::vector<ObjectName>& out);
@@ -139,11 +137,11 @@ struct ControllerRow {
   // system:serviceaccount:kube-system:deployment-controller
   std::string user() const;
   std::string shard(uint32_t number) const;    // deployment-0
-  store::Resources watched_resources() const;  // kinds whose changes may require a look
+  store::Resources watched_resources() const;  // kinds whose changes may require a reconcile
   bool watches_every_kind() const;
 };
 
-// Returns the objects that must be looked at because of this change, primary objects included;
+// Returns the objects that must be reconciled because of this change, primary objects included;
 // sorted, without duplicates.
 std::vector<ObjectName> keys_to_enqueue(const ControllerRow& row, const ObjectChange& seen,
                                         const objects::View& view);

@@ -93,7 +93,7 @@ void EventAggregator::forget_oldest() {
   }
 }
 
-// Events that one process tells in one moment still have an order.
+// Makes the times distinct, so that simultaneous Events of one process keep their order.
 WallTime EventAggregator::distinct(WallTime now) {
   last_time_ = std::max(now, last_time_ + std::chrono::microseconds(1));
   // The clock was set back: do not keep on counting from where it was.

@@ -1,11 +1,11 @@
 #pragma once
-// FactTimes: since when facts about one primary object hold, by the clock of this process. Objects
-// carry timestamps that other machines wrote by their own wall clocks; how long ago such a time was
-// can't be told by subtracting it from ours. A FactTimes remembers instead when a look first saw
-// the fact, on the monotonic clock. Pure; it is handed from one look at the object to the next.
+// FactTimes records how long facts about one primary object have held, by the clock of this
+// process. Timestamps in objects come from the wall clocks of other machines, so their age cannot
+// be computed from the local clock. FactTimes instead records when a reconcile first saw a fact, on
+// the monotonic clock. Pure; it is passed from one reconcile of the object to the next.
 //
-// Bounded: what a look does not ask for is forgotten, unless it asked for nothing because it ended
-// early. So there are never more facts than one look had reason to ask for.
+// Its size is bounded: a reconcile drops the facts that it does not ask for, unless it ends early
+// and asks for none.
 
 #include <map>
 #include <optional>
@@ -25,25 +25,26 @@ WallTime wall_of(const Time& stamp) {
 
 class FactTimes {
  public:
-  // `first_reconcile`: this process has not looked at the object before, so facts may be old.
+  // `first_reconcile`: this process has not reconciled the object before, so facts may be old.
   void begin_reconcile(WallTime now, MonoTime mono, bool first_reconcile);
   bool empty() const { return known_.empty() && now_known_.empty(); }
 
-  // All return a time on the wall clock that begin_reconcile() was given: `now` minus the age of
-  // the fact. `fact` must be unique within the object and change when the fact begins anew.
+  // The following functions return `now` of begin_reconcile() minus the age of the fact. `fact`
+  // must be unique within the object, and must change when the fact begins again.
 
-  // Counts from the first look that saw the fact.
+  // Counts from the first reconcile that saw the fact.
   WallTime seen(const std::string& fact);
-  // The same; at the first look at the object the fact is as old as its timestamp says.
+  // Like seen(), but the first reconcile of the object takes the age from the timestamp.
   WallTime began(const std::string& fact, WallTime stamp);
-  // For facts that earlier looks had no reason to ask for: the timestamp counts at first sight.
+  // Takes the age from the timestamp whenever the fact is new. Use it for facts that earlier
+  // reconciles had no reason to ask for.
   WallTime stamped(const std::string& fact, WallTime stamp);
 
-  // Since when a fact that seen() began holds; does not begin it. forget() ends it, also in a look
-  // that asks for nothing else.
+  // Returns since when a fact has held, without recording a new one. forget() ends a fact, also in
+  // a reconcile that asks for nothing else.
   std::optional<WallTime> known(const std::string& fact);
   void forget(const std::string& fact);
-  // The facts of earlier looks with this prefix. Listing them does not keep them.
+  // Returns the facts of earlier reconciles with this prefix. Listing them does not keep them.
   std::vector<std::string> starting_with(const std::string& prefix) const;
 
  private:
@@ -54,7 +55,7 @@ class FactTimes {
   WallTime now_{};
   MonoTime mono_{};
   bool first_reconcile_ = true;
-  std::map<std::string, MonoTime> known_;      // by earlier looks
+  std::map<std::string, MonoTime> known_;      // from earlier reconciles
   std::map<std::string, MonoTime> now_known_;  // by this one
 };
 

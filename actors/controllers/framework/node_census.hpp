@@ -3,7 +3,7 @@
 // They follow those of Kubernetes' node lifecycle controller. Get it with View::derived(). Pure.
 //
 // The Nodes of former members do not count. They never return, and after a restore they are usually
-// the majority, which would stop all evictions for good.
+// the majority, which would stop all evictions permanently.
 
 #include <string>
 #include <vector>

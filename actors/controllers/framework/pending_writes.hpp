@@ -1,9 +1,9 @@
 #pragma once
-// PendingWrites keeps a shard from proposing two units that write the same object at the same
-// time. Different looks can plan the same write; a garbage collector's sweep and its look at the
-// single object do, for example. The second unit would be refused, and its object would wait for a
+// PendingWrites keeps a shard from proposing two units that write the same object at the same time.
+// Different reconciles can plan the same write, for example the garbage collector's sweep and its
+// reconcile of the single object. The second unit would be refused, and its object would wait for a
 // backoff although nothing is wrong. Instead, the second unit is not proposed, and its object is
-// looked at again once the outcome of the first one is known. Pure; not thread safe.
+// requeued once the outcome of the first one is known. Pure; not thread safe.
 
 #include <map>
 #include <set>

@@ -16,10 +16,10 @@ bool is_active(const core::Pod& pod);
 bool is_ready(const core::Pod& pod);
 bool has_run(const core::Pod& pod);         // at least one container was started
 int32_t restarts_of(const core::Pod& pod);  // of all containers together
-// Call this once in each look before available_at(), also if there are no pods. The first look that
-// has a min_ready_s believes the timestamps of the pods, because no earlier look has timed them.
+// Call this once in each reconcile before available_at(), also if there are no pods. The first
+// reconcile with a min_ready_s trusts the timestamps of the pods, because none was timed before.
 void follow_readiness(int32_t min_ready_s, FactTimes& times);
-// When a ready pod has been ready for min_ready_s seconds; not_ready when it is not ready.
+// available_at() returns when a pod will have been ready for min_ready_s seconds, or not_ready.
 inline constexpr WallTime not_ready = WallTime::max();
 WallTime available_at(const core::Pod& pod, int32_t min_ready_s, FactTimes& times);
 

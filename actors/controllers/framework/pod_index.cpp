@@ -130,7 +130,8 @@ class PodIndex {
     namespaces_.clear();
   }
 
-  // Returns the names of all pods that match, and possibly more. Nothing: the index cannot tell.
+  // Returns the names of all pods that match, and possibly more, or nothing if the index cannot
+  // answer the query.
   std::optional<PodNames> candidates(const objects::View& view, const std::string& namespace_,
                                      const Query& query) {
     std::unique_lock lock(mutex_);

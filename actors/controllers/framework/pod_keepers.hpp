@@ -22,8 +22,8 @@ inline schema::LabelSelector selector_of(const core::ReplicationController& cont
   return selector_of(selector);
 }
 
-// Wakes the controller of the pod before and after the change. A pod without one may be adopted by
-// any object that selects it.
+// Enqueues the controller of the pod before and after the change. A pod without one may be adopted
+// by any object that selects it.
 template <class Keeper>
 void enqueue_keepers(const ObjectChange& seen, const objects::View& view,
                      std::vector<ObjectName>& out) {

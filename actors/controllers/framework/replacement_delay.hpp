@@ -13,9 +13,9 @@ namespace shoal::controllers {
 inline constexpr Duration replacement_delay_first = std::chrono::seconds(1);
 inline constexpr Duration replacement_delay_max = std::chrono::minutes(5);
 
-// Zero: replace the pod now. The delay doubles with each pod of this place that failed before any
-// container of it ran, and ends when one does run. Call this at every look at the place, also while
-// it has no pod (null).
+// Returns zero if the pod may be replaced now. The delay doubles with each pod of this place that
+// failed before any of its containers ran, and is reset when one runs. Call this in every reconcile
+// of the place, also while it has no pod (null).
 Duration replacement_delay(const core::Pod* pod, const std::string& place, const Inputs& inputs);
 
 }  // namespace shoal::controllers

@@ -1,5 +1,5 @@
 #pragma once
-// Limits how many pods a controller creates or deletes in one look. After refusals it starts
+// Limits how many pods a controller creates or deletes in one reconcile. After refusals it starts
 // slowly: at most twice as many as were committed last time, and at least one. A template that
 // admission always refuses therefore costs one attempt each time. Pure.
 

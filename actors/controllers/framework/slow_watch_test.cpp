@@ -8,7 +8,7 @@
 namespace shoal::controllers {
 namespace {
 
-// Watches and looks are plain functions, so they reach the test through this.
+// Watches and reconciles are plain functions, so they reach the test through this.
 struct Counts {
   testing::World* world;
   size_t enqueues = 0;

@@ -1,8 +1,8 @@
 #pragma once
-// WorkQueue decides which objects of a controller are looked at next. It holds each name at most
-// once, so any number of changes to an object leads to one look. If an object changes while it is
-// in hand, it is looked at once more afterwards. Pure: the time and the jitter are arguments. Not
-// thread safe.
+// WorkQueue decides which objects of a controller are reconciled next. It holds each name at most
+// once, so any number of changes to an object leads to one reconcile. If an object changes while it
+// is being processed ("in hand"), it is reconciled once more afterwards. Pure: the time and the
+// jitter are arguments. Not thread safe.
 
 #include <deque>
 #include <map>
@@ -16,12 +16,12 @@
 namespace shoal::controllers {
 
 struct QueueBounds {
-  size_t in_hand_max = 64;  // objects being looked at or with units that have no outcome
-  // Minimum time between two looks at one object. If a thousand pods of a ReplicaSet change one
-  // after the other, it is looked at a hundred times a second, not a thousand times.
+  size_t in_hand_max = 64;  // objects being reconciled or with units that have no outcome
+  // Minimum time between two reconciles of one object. If a thousand pods of a ReplicaSet change
+  // one after the other, it is reconciled a hundred times a second, not a thousand times.
   Duration gap = std::chrono::milliseconds(10);
-  // Wait after a look that failed or had a unit refused. It doubles with every further failure up
-  // to back_off_max; up to half of it is added as jitter.
+  // Delay after a reconcile that failed or had a unit refused. It doubles with every further
+  // failure up to back_off_max; up to half of it is added as jitter.
   Duration back_off = std::chrono::milliseconds(5);
   Duration back_off_max = std::chrono::seconds(30);
 };
@@ -30,7 +30,7 @@ class WorkQueue {
  public:
   explicit WorkQueue(QueueBounds bounds = {}) : bounds_(bounds) {}
 
-  // Requests a look as soon as possible.
+  // Requests a reconcile as soon as possible.
   void add(const ObjectName& name, MonoTime now);
   // Returns the objects that are due, at most as many as in_hand_max allows. They are in hand until
   // done() is called.
@@ -45,8 +45,7 @@ class WorkQueue {
   };
   void done(const ObjectName& name, MonoTime now, const Done& result);
 
-  // When take() will return more names than it would now. Nothing if that does not depend on time
-  // alone.
+  // Returns when the next name becomes due, or nothing if that does not depend on time alone.
   std::optional<MonoTime> next_due() const;
   size_t size() const { return entries_.size(); }  // names that wait or are in hand
   size_t in_hand() const { return in_hand_; }
@@ -62,7 +61,7 @@ class WorkQueue {
     bool enqueued = false;        // added again while in hand
     uint32_t failures = 0;        // consecutive failures
     std::optional<MonoTime> due;  // set while the name is in due_
-    MonoTime not_before{};        // the end of the gap after the last look
+    MonoTime not_before{};        // the end of the gap after the last reconcile
   };
   void wait_until(const ObjectName& name, Entry& entry, MonoTime at);
   Duration back_off(uint32_t failures, uint64_t jitter) const;

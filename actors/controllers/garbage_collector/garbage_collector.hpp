@@ -4,7 +4,7 @@
 // those that block it) and orphaning (the owner is removed from the ownerReferences of its
 // dependents).
 //
-// It looks at single objects of any kind after a change that requires an action: an owner was
+// It reconciles single objects of any kind after a change that requires an action: an owner was
 // deleted, an object was created whose owner is already gone, or a dependent of a waiting owner was
 // deleted. In addition it sweeps each namespace, checking all objects in it, when its shard starts,
 // when the namespace changes, and every `sweep_every`. Cluster-scoped custom resources are swept

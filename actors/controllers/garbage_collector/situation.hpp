@@ -1,7 +1,7 @@
 #pragma once
-// What the garbage collector needs to know about one object: the state of its owners and, if it
-// waits for its dependents, the dependents. situation_of() reads this from a view; the rest works
-// on these values. Pure.
+// The garbage collector's input for one object: the state of its owners and, if it waits for its
+// dependents, the dependents. situation_of() reads this from a view; the rest works on these
+// values. Pure.
 
 #include <string>
 #include <vector>

@@ -1,5 +1,5 @@
 #pragma once
-// Adds the objects that the garbage collector must look at because of a change to `out`. Objects
+// Adds to `out` the objects that the garbage collector must reconcile because of a change. Objects
 // that need no action are not added, so a change to an object with a healthy owner costs only a
 // lookup. Pure.
 

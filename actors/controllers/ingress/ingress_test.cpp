@@ -42,7 +42,7 @@ std::string requests(const objects::View& view, const std::vector<std::string>& 
   return out;
 }
 
-// "conditions PLURAL" prints those that say more than that all is well.
+// "conditions PLURAL" prints the conditions that report more than the normal state.
 std::string conditions(const objects::View& view, const std::vector<std::string>& words) {
   std::string out;
   for (const auto& object : routing::list_resources(view, words.back())) {

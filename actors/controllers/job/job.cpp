@@ -79,7 +79,7 @@ Plan JobController::reconcile(const Observed& observed, const Inputs& inputs) {
     claim(controller_reference(objects::View::kind_of<batch::Job>(), job.metadata),
           selector_of(job.spec.selector), true, pods, observed.unowned, plan);
   follow_ownership(plan);
-  // The next look sees which pods the Job has.
+  // The next reconcile sees which pods the Job has.
   if (!plan.units.empty()) return plan;
   plan = plan_job(job, pods, inputs);
   if (job.spec.manualSelector.value_or(false))

@@ -55,7 +55,7 @@ bool set_condition(std::string type, std::string status, std::string reason, std
   return true;
 }
 
-// One step of a Job: what happens to its pods, and the status that follows from it.
+// One step of a Job: the changes of its pods, and the resulting status.
 struct Step {
   const batch::Job& job;
   const Inputs& inputs;

@@ -8,7 +8,7 @@
 
 namespace shoal::controllers {
 
-// The number of pods that one look creates, stops or counts.
+// The maximum number of pods that one reconcile creates, stops or counts.
 inline constexpr size_t job_pods_at_once_max = 100;
 
 struct JobPodChanges {

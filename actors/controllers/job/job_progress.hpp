@@ -17,7 +17,7 @@ struct JobProgress {
   int32_t succeeded = 0;
   int32_t failed = 0;
   IndexSet succeeded_indexes;
-  IndexSet failed_indexes;  // for good; only with backoffLimitPerIndex
+  IndexSet failed_indexes;  // never retried; only with backoffLimitPerIndex
   // With backoffLimitPerIndex: the newest failed pod of each index that needs another one. It stays
   // tracked until then, because the new pod continues its count of failures.
   std::map<int32_t, objects::Typed<core::Pod>> to_replace;

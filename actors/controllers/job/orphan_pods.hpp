@@ -3,7 +3,7 @@
 // deleted or is finished, or it does not own the pod any more. Without this, such pods could never
 // be deleted.
 //
-// It looks at single pods after a change, and at all pods of a namespace when its shard starts and
+// It reconciles single pods after a change, and all pods of a namespace when its shard starts and
 // when the namespace changes. Pure.
 
 #include "actors/controllers/framework/controller.hpp"

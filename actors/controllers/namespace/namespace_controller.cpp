@@ -50,7 +50,7 @@ void look_into(const objects::View& view, const schema::Kind& kind, const std::s
 }
 
 std::string failure_of(const LastPlan& last) {
-  // Objects that changed or disappeared in the meantime are handled by the next look; this is not a
+  // The next reconcile handles objects that changed or disappeared in the meantime; this is not a
   // failure.
   for (const auto& refused : last.reasons) {
     auto code = refused.status.code();
@@ -121,7 +121,7 @@ objects::Plan NamespaceController::remove_content(const Observed& observed, cons
   }
   auto failure = failure_of(inputs.last);
   auto wanted = deletion_conditions(namespace_.status.conditions, content, failure, inputs.now);
-  // If there is more to delete, the next look will update the conditions.
+  // If there is more to delete, the next reconcile will update the conditions.
   if (content.doomed.empty() || !failure.empty()) {
     if (worth_writing(namespace_.status.conditions, wanted)) {
       core::Namespace next = namespace_;

@@ -110,7 +110,7 @@ struct Reconciliation {
     if (!plan.requeue_after || wait < *plan.requeue_after) plan.requeue_after = wait;
   }
 
-  // A timer that stands still always begins a little later than now.
+  // The start of a paused timer, which always lies slightly in the future.
   WallTime not_yet() const { return now + check_other_nodes_every; }
   WallTime after_outage(WallTime since) const {
     return inputs.leader_since == WallTime::max() ? not_yet()

@@ -11,11 +11,11 @@ namespace shoal::controllers {
 
 struct TimedTaint {
   core::Taint taint;
-  WallTime since{};  // by the clock of whoever asks
+  WallTime since{};  // by the caller's clock
 };
 
-// When the pod must have left because of a NoExecute taint: when one begins that
-// it does not tolerate, when the first of its tolerationSeconds are over, or never.
+// Returns when a pod must leave because of NoExecute taints: at the start of one that it does not
+// tolerate, or when the first of its tolerationSeconds ends. Returns nothing if it may stay.
 std::optional<WallTime> must_leave_at(const std::vector<core::Toleration>& tolerations,
                                       const std::vector<TimedTaint>& taints);
 

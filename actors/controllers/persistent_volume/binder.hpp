@@ -15,7 +15,7 @@ struct VolumeBinder {
     bool of_volume = false;  // which of the two objects is reconciled
     objects::Typed<core::PersistentVolumeClaim> claim;
     objects::Typed<core::PersistentVolume> volume;  // for a claim without one: the best match
-    // Of an unbound claim. If it names no class, this is the default class.
+    // The class of an unbound claim, or the default class if it names none.
     objects::Typed<storage::StorageClass> storage_class;
   };
   static std::vector<const schema::Kind*> primaries();
@@ -30,7 +30,7 @@ inline objects::Plan plan_with(objects::Unit unit) {
   return plan;
 }
 
-// A Watch::Wakes that returns all claims that are not bound.
+// A Watch::Enqueues that adds all claims that are not bound.
 void enqueue_unbound_claims(const ObjectChange& seen, const objects::View& view,
                             std::vector<ObjectName>& out);
 

@@ -115,7 +115,7 @@ apps::ReplicaSetStatus status_of_pods(const Observed& observed, const Pods& pods
 }
 
 // A ready pod becomes available after some time without any change of an object, so the controller
-// must look again by itself.
+// must requeue the ReplicaSet.
 void wait_for_availability(const Observed& observed, const Pods& pods, const Inputs& inputs,
                            Plan& plan) {
   WallTime next = not_ready;

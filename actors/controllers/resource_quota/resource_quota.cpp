@@ -71,7 +71,7 @@ bool changes_usage(const ObjectChange& seen, const core::ResourceQuotaSpec& quot
          api::quota_usage(*seen.kind, *seen.before) != api::quota_usage(*seen.kind, *seen.after);
 }
 
-// Looks at the quotas of the namespace that limit the changed object.
+// Enqueues the quotas of the namespace that limit the changed object.
 void enqueue_quotas(const ObjectChange& seen, const objects::View& view,
                     std::vector<ObjectName>& out) {
   if (!seen.kind->namespaced) return;

@@ -31,7 +31,7 @@ void ControllerActor::measure() {
   measures_->show(only_timers ? 0 : queue_.waiting(), queue_.added(), in_flight_);
 }
 
-// Starts as many looks as allowed, and sets a timer for the next one that becomes due.
+// Starts as many reconciles as allowed, and sets a timer for the next one that becomes due.
 void ControllerActor::pump() {
   measure();
   if (phase_ != Phase::hosting) return;
@@ -101,7 +101,7 @@ void ControllerActor::looked(const ObjectName& name, Result<ReconciliationPtr> r
   auto found = jobs_.find(name);
   if (found == jobs_.end()) return;
   if (!result.ok()) {
-    unseen_.insert(name);  // what was remembered is lost
+    unseen_.insert(name);  // its FactTimes are lost
     return finish(name, true);
   }
   Reconciliation& reconciliation = **result;
@@ -142,7 +142,7 @@ void ControllerActor::propose_waiting() {
   }
 }
 
-// If it returns false, the object will be looked at again as soon as the result can be different.
+// If it returns false, the object is requeued as soon as the result can be different.
 bool ControllerActor::may_propose(const Unit& unit, const log::Transaction& transaction) {
   if (is_overtaken(transaction, world_.setup->view().snapshot())) {
     queue_.add(unit.name, context().now());
@@ -208,8 +208,8 @@ void ControllerActor::finish(const ObjectName& name, bool failed) {
   if (measures_) measures_->worked(context().now() - job.began, failed);
   const bool progress = job.last.committed > 0;
   WorkQueue::Done done{failed, progress, job.requeue_after, context().random().next()};
-  // Looks at the object again, because the plan's changes may call for another step and may not
-  // have been read yet.
+  // Requeue the object, because the plan's changes may call for another step and may not have been
+  // read yet.
   if (progress && !failed) queue_.add(name, context().now());
   if (failed || progress) last_[name] = std::move(job.last);
   queue_.done(name, context().now(), done);

@@ -1,17 +1,17 @@
 #pragma once
 // ControllerActor runs one shard of one controller. While this node hosts the shard, the actor
+//
 // 1. raises the shard's epoch with a log entry and waits until the local replica includes it. From
 //    then on, everything a previous host committed is part of that state, and its later writes are
 //    refused;
-// 2. looks at every primary object, and afterwards at the objects affected by changes. A workload
+// 2. reconciles every primary object, and afterwards the objects affected by changes. A workload
 //    actor does the work for each object;
-// 3. proposes the resulting units, guarded by the epoch, and keeps track of each until its outcome
-//    is known. A unit is not proposed if one of its objects has changed since, or if another unit
-//    that writes the same object has no outcome yet. The object is looked at again instead.
+// 3. proposes the resulting units with the epoch as a precondition, and tracks each until its
+//    outcome is known. A unit is not proposed if one of its objects has changed since, or if
+//    another unit that writes the same object has no outcome yet. The object is requeued instead.
 //
 // The actor may be killed at any point: the next incarnation starts with step 1. The actor also
-// returns to step 1 when the outcome of a proposal is unknown or when the epoch precondition
-// refused it.
+// returns to step 1 when the outcome of a proposal is unknown or when the epoch has changed.
 
 #include <deque>
 #include <map>
@@ -48,7 +48,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   void on(const Changed&);
 
  private:
-  // An object that is being looked at or has units without an outcome.
+  // An object that is being reconciled or has units without an outcome.
   struct Job {
     About about;
     std::deque<Proposal> waiting;
@@ -79,7 +79,7 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   void enqueue(const store::Change& change, const objects::View& view);
   schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
 
-  // controller_actor.cpp: looks, proposals and outcomes
+  // controller_actor.cpp: reconciles, proposals and outcomes
   void pump();
   void reconcile_object(const ObjectName& name);
   WorkloadRef workload(const ObjectName& name);
@@ -108,14 +108,14 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   MonoTime leader_since_ = context().generation() == 1 ? leader_seen_ : MonoTime::min();
   Revision seen_;                            // all changes up to here have been read
   Revision committed_;                       // the newest revision committed by this actor
-  // Objects whose last look included changes after seen_, and up to which revision. Under load,
-  // changes are read late, and each of them would cause another look.
+  // Objects whose last reconcile included changes after seen_, and up to which revision. Under
+  // load, changes are read late, and each of them would cause another reconcile.
   std::map<ObjectName, Revision> looked_ahead_;
   WorkQueue queue_;
   std::map<ObjectName, Job> jobs_;
-  std::map<ObjectName, LastPlan> last_;    // of failed objects, until they are looked at again
-  std::map<ObjectName, FactTimes> times_;  // of objects about which something is remembered
-  std::set<ObjectName> unseen_;            // not looked at since this node hosts the shard
+  std::map<ObjectName, LastPlan> last_;    // of failed objects, until their next reconcile
+  std::map<ObjectName, FactTimes> times_;  // only for objects that have facts
+  std::set<ObjectName> unseen_;            // not reconciled since this node became the host
   PlanOrder proposing_;                    // jobs with waiting proposals
   size_t in_flight_ = 0;
   PendingWrites under_way_;

@@ -26,7 +26,7 @@ ControllersTree controllers_tree(std::span<const ControllerRow> rows,
       shells.push_back(worker<ControllerActor>("shard-" + std::to_string(shard), ref, world));
     }
     SupervisorFlags flags;
-    // With an ordered strategy, each start or stop would look at all workload actors.
+    // With an ordered strategy, each start or stop would visit all workload actors.
     flags.strategy = Strategy::simple_one_for_one;
     branches.push_back(
         supervisor(std::string(row.name), flags, std::move(shells), std::move(supervised)));

@@ -45,8 +45,8 @@ struct ControllerBounds {
   size_t events_at_once_max = 64;
 };
 
-// What the controllers of a node need from the rest of the node. The functions may be called from
-// any thread and must not block. The setup outlives all actors that use it.
+// The parts of the node that its controllers use. The functions may be called from any thread and
+// must not block. The setup outlives all actors that use it.
 struct ControllersSetup {
   NodeName node;
   // The newest state of the local replica.

@@ -1,9 +1,9 @@
 #pragma once
-// WorkloadActor looks at one primary object of a controller when it is asked to: it takes the
-// newest view, calls the controller's functions, passes the plan through admission, which may have
-// to wait for webhooks, and replies with the result. It keeps no state, so it may be killed at any
-// time and is stopped when idle. If looking at an object crashes the actor repeatedly, only this
-// object's actor is degraded.
+// WorkloadActor reconciles one primary object of a controller on request: it takes the newest view,
+// calls the controller's functions, passes the plan through admission, which may have to wait for
+// webhooks, and replies with the result. It keeps no state, so it may be killed at any time and is
+// stopped when idle. If an object crashes the actor repeatedly, only this object's actor is
+// degraded.
 
 #include <memory>
 

@@ -1,6 +1,6 @@
 #pragma once
-// Round holds what one look at a StatefulSet needs to decide: its pods by number, the two revisions
-// of its template, and the plan that the steps below add to. Pure.
+// Round holds the state of one reconcile of a StatefulSet: its pods by number, the two revisions of
+// its template, and the plan that the steps below add to. Pure.
 
 #include <string>
 #include <vector>
@@ -41,7 +41,7 @@ struct Round {
   std::vector<Member> wanted;
   std::vector<Member> surplus;  // by descending number
   int64_t unavailable = 0;      // number of wanted pods that do not work
-  size_t pods_left = 0;         // how many more pods this look may create or delete
+  size_t pods_left = 0;         // how many more pods this reconcile may create or delete
   size_t new_pods_left = 0;     // how many of those it may create
   objects::Plan& plan;
   ChurnBackoff& churn;
@@ -56,7 +56,7 @@ struct Round {
   void wait(Duration time);
 };
 
-// Returns the numbers of pods that should exist but don't: as many as one look may create.
+// Returns the numbers of missing pods, at most as many as one reconcile may create.
 std::vector<int64_t> missing_ordinals(const apps::StatefulSet& set,
                                       const StatefulSetController::Pods& pods);
 

@@ -12,8 +12,8 @@ namespace shoal::controllers {
 std::span<const ControllerRow> all_controllers();
 // The same, but new pods of StatefulSets are lease-bound unless their template says otherwise.
 std::span<const ControllerRow> controllers_with_lease_bound_sets();
-// Those of an API without nodes and other controllers: what is a part of the API server in
-// Kubernetes, and the deletion of namespaces, without which tests could not clean up.
+// The controllers of an API without nodes: those that are part of the API server in Kubernetes, and
+// the deletion of namespaces, without which tests could not clean up.
 std::span<const ControllerRow> api_controllers();
 // Returns null if there is no controller with this name.
 const ControllerRow* find_controller(std::string_view name);

@@ -15,7 +15,7 @@ constexpr uint64_t log_first_of = 4;  // one of this many turns tries the log be
 constexpr uint64_t late_by = 3;       // number of commits that overtake a delayed one ...
 constexpr uint64_t late_turns = 500;  // ... unless nothing is committed for this many turns
 constexpr Duration kubelet_every = 500ms;
-// Of the simulated runtime, too.
+// The simulated runtime uses the same annotation.
 constexpr std::string_view exit_code_annotation = "shoal.dev/simulated-exit-code";
 
 SystemOptions options(const Clock& clock, uint64_t seed) {

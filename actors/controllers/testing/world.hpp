@@ -19,8 +19,8 @@ namespace shoal::controllers::testing {
 // Faults to inject. Functions that are not set inject nothing.
 struct Faults {
   enum class Fate : uint8_t { commit, conflict, lose };
-  // What happens to the n-th proposal (starting with 1). lose: it is committed after a few later
-  // ones, and its outcome is not reported.
+  // Decides the fate of the n-th proposal (starting with 1). lose: it is committed after a few
+  // later ones, and its outcome is not reported.
   std::function<Fate(uint64_t n)> fate;
   // Called immediately before a proposal is applied.
   std::function<void(const log::Transaction&)> committing;
@@ -58,8 +58,8 @@ class World {
   // pods with this annotation restart every second, and are ready again at once.
   void set_kubelet(bool on) { kubelet_ = on; }
 
-  // Only tells the controllers so; their writes are still committed. They notice outages only if
-  // this was called before the first run.
+  // Reports the presence of a leader to the controllers; their writes are committed either way.
+  // They notice outages only if this was called before the first run.
   void set_leader(bool on);
 
   // Running pods use what the annotations of the simulated runtime say. Those without annotations
@@ -67,15 +67,15 @@ class World {
   void set_load(int64_t milli) { load_milli_ = milli; }
   std::shared_ptr<const usage::Table> usage() const;
 
-  // Kills the actors of all shards; their supervisors restart them. What they had proposed reaches
+  // Kills the actors of all shards; their supervisors restart them. Their pending proposals reach
   // the log after the next few commits.
   void crash_controllers();
   // Faults of notifications must be set before the first run.
   void set_faults(Faults faults);
   uint64_t proposals() const { return proposal_count_; }
   uint64_t notifications() const { return notification_count_; }
-  // Number of guarded proposals of dead incarnations that were committed after a later incarnation
-  // had raised the epoch.
+  // Number of proposals of dead incarnations that had an epoch precondition and were committed
+  // after a later incarnation had raised the epoch.
   uint64_t late_commits() const { return late_commits_; }
   // Proposals that were planned without a previous write of the same controller, although its
   // outcome had been reported.

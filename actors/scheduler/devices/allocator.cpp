@@ -96,7 +96,7 @@ class DeviceSearch {
     return false;
   }
 
-  // The order of a request's devices does not matter, so each is taken from behind the last one.
+  // The order of a request's devices does not matter, so the search continues after the last one.
   bool choose(size_t next, const Alternative& alternative, std::span<const Offer* const> offers,
               size_t missing) {
     if (missing == 0) return satisfy(next + 1);

@@ -12,7 +12,7 @@ struct Offer {
   const Slice* slice;
   size_t position;
   bool allocated;
-  // What it takes from the counters that it shares with other devices: by key of Offers::counters.
+  // Its consumption of counters that it shares with other devices, by key of Offers::counters.
   std::vector<std::pair<std::string, api::Quantity>> consumes;
 
   const resource::ResourceSliceSpec& spec() const { return slice->object->spec; }
@@ -24,7 +24,7 @@ struct Offer {
 
 struct Offers {
   std::vector<Offer> all;
-  std::map<std::string, api::Quantity> counters;  // what allocated devices have left
+  std::map<std::string, api::Quantity> counters;  // the amounts that allocated devices leave free
   std::string unusable_pool;                      // why a pool is left out; empty: none is
 };
 

@@ -93,7 +93,7 @@ class Cluster {
   ClassTable& classes() { return classes_; }
   // The position at which the next search for nodes begins, so that all nodes are used in turn.
   size_t next_start = 0;
-  mutable Work work;  // of all who read this model
+  mutable Work work;  // counts the work of all readers of this model
 
  private:
   struct Node {

@@ -45,7 +45,7 @@ class Inventory {
 
   // The pools of this node, then those that are not tied to one node. Valid until put_slice().
   std::vector<Pool> pools_for(const NodeName& node) const;
-  // These two include what is assumed.
+  // These two functions include assumed allocations.
   const resource::ResourceClaim* claim(std::string_view key) const { return claims_.find(key); }
   bool is_allocated(const std::string& pool, const std::string& device) const;
 

@@ -16,7 +16,7 @@ constexpr size_t claim_consumers_max = 256;
 // parsed, and for a device that is offered.
 constexpr int64_t budget_unit_steps = 10, demand_byte_steps = 8, offer_steps = 16;
 
-// Requires that unusable_resource_claim() has found no fault, except for missing classes.
+// Requires that unusable_resource_claim() has found no problem, except for missing classes.
 Result<std::vector<Demand>> demands_of(const Inventory& inventory, const PodClass& pod,
                                        Work& work) {
   std::vector<Demand> demands;

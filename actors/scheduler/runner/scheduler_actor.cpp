@@ -59,7 +59,7 @@ struct SchedulerActor::State {
   // The view that the state is catching up with. It does not change until it is reached, so that
   // a stream of changes cannot postpone the next round forever.
   std::optional<objects::View> target;
-  std::optional<SchedulerState::LoadPosition> loading;  // set while the state is built anew
+  std::optional<SchedulerState::LoadPosition> loading;  // set while the state is rebuilt
   std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
   bool missed_change = false;  // a notification arrived after `target` was chosen
   bool raising = false;

@@ -1,14 +1,14 @@
 #pragma once
 // SchedulerActor runs the scheduler. It keeps a Cluster and a Queue up to date with the changes of
 // the local replica, calls schedule(), and proposes the result. All pods that a round places on one
-// node are bound by one transaction. It is guarded by the node's placement sequence, so it is
+// node are bound by one transaction. Its precondition is the node's placement sequence, so it is
 // refused as a whole if other pods were placed there since. A round ends when all its transactions
 // have an outcome. The next round uses a view that includes them, and tries refused pods again.
 //
 // The actor may be killed at any point. A new incarnation raises the shard's epoch, so transactions
 // of its predecessor that are still in flight will be refused. It then starts from a view that
-// includes the new epoch. A bound pod is never moved: every binding is guarded by the revision of
-// the unbound pod.
+// includes the new epoch. A bound pod is never moved: every binding has the revision of the unbound
+// pod as a precondition.
 
 #include <functional>
 #include <map>
@@ -51,8 +51,8 @@ struct SchedulerBounds {
   Duration outcome_deadline = std::chrono::seconds(45);  // longer than the proposer keeps trying
 };
 
-// What the scheduler needs from the rest of the node. The functions may be called from any thread
-// and must not block. The setup outlives all incarnations.
+// The parts of the node that the scheduler uses. The functions may be called from any thread and
+// must not block. The setup outlives all incarnations.
 struct SchedulerSetup {
   NodeName node;  // this node, which hosts the shard
   // The newest state of the local replica, and WatchWindow::changes_of.

@@ -27,7 +27,7 @@ Status asked_for(const DiskFault& fault, const std::string& path) {
   return {};
 }
 
-// An Intake meets only the faults "fail" and "full".
+// Only the faults "fail" and "full" affect an Intake.
 class FaultyIntake : public Intake {
  public:
   FaultyIntake(std::unique_ptr<Intake> inner, std::string path)

@@ -286,7 +286,7 @@ class RocksEngine : public Engine {
   Status reclaim() override {
     SHOAL_TRY(failed());
     rocksdb::CompactRangeOptions options;
-    options.exclusive_manual_compaction = false;  // the database's own compactions go on
+    options.exclusive_manual_compaction = false;  // automatic compactions keep running
     for (auto* handle : handles_)
       SHOAL_TRY(to_status(db_->CompactRange(options, handle, nullptr, nullptr)));
     return {};
@@ -303,7 +303,7 @@ class RocksEngine : public Engine {
     std::lock_guard lock(failed_mutex_);
     return failed_;
   }
-  // Also by an error of the background, which the next write or sync would have been told.
+  // Includes errors of background jobs, which the next write or sync would return.
   bool has_failed() const {
     uint64_t errors = 0;
     return !failed().ok() ||
@@ -341,7 +341,7 @@ class RocksEngine : public Engine {
  private:
   std::unique_ptr<rocksdb::DB> db_;
   std::vector<rocksdb::ColumnFamilyHandle*> handles_;
-  std::shared_ptr<rocksdb::Cache> cache_;  // of blocks
+  std::shared_ptr<rocksdb::Cache> cache_;  // the block cache
   Durability durability_;
   RocksReader reader_;
   std::atomic<uint64_t> intakes_{0};
@@ -351,7 +351,7 @@ class RocksEngine : public Engine {
 
 rocksdb::DBOptions db_options(Durability durability, const disk_pressure::DatabaseSizes& sizes) {
   rocksdb::DBOptions options;
-  options.max_bgerror_resume_count = 0;  // an error is final: nobody waits for it to go away
+  options.max_bgerror_resume_count = 0;  // an error is final, so RocksDB must not resume
   options.create_if_missing = true;
   options.create_missing_column_families = true;
   options.paranoid_checks = true;
