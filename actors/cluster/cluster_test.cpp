@@ -15,7 +15,7 @@ namespace shoal::cluster {
 
 namespace {
 
-TEST(Cluster, a_founder_leads_alone_and_leaves_a_token) {
+TEST(Cluster, the_first_node_elects_itself_and_writes_a_join_token) {
   Three three;
   three.found();
   EXPECT_TRUE(three["n1"].leads());
@@ -125,7 +125,7 @@ Status put_node(TestNode& at, const std::string& name, const std::string& host) 
                 encoded.encoding);
 }
 
-TEST(Cluster, a_dead_nodes_object_and_those_it_hosted_are_declared_together) {
+TEST(Cluster, a_dead_node_and_its_simulated_nodes_are_declared_dead_together) {
   Three three;
   three.three_voters();
   auto& n1 = three["n1"];
@@ -144,7 +144,7 @@ TEST(Cluster, a_dead_nodes_object_and_those_it_hosted_are_declared_together) {
   }
 }
 
-TEST(Cluster, a_joiner_whose_history_was_cut_gets_a_snapshot) {
+TEST(Cluster, a_node_that_joins_after_log_compaction_gets_a_snapshot) {
   Three three;
   three.found();
   // Write enough data that the state is flushed and the log is truncated.
@@ -251,7 +251,7 @@ TEST(Cluster, voters_are_distributed_over_new_zones) {
   })) << to_string(three["n1"].status().membership);
 }
 
-TEST(Cluster, a_member_leaves_and_one_voter_remains_of_two) {
+TEST(Cluster, one_voter_remains_when_a_member_leaves_a_cluster_of_three) {
   Three three;
   three.three_voters();
   auto left = TestNode::wait<Done>([&](auto r) { three["n1"].cluster->leave("n3", r); });

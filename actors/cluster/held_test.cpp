@@ -94,7 +94,7 @@ TEST_F(HeldNode, a_replica_that_crashes_on_an_entry_others_applied_is_rebuilt) {
   EXPECT_EQ(three["n3"].cluster->held().at, LogIndex{});
 }
 
-TEST_F(HeldNode, all_before_the_same_entry_can_be_read_and_go_on_when_it_is_skipped) {
+TEST_F(HeldNode, replicas_held_at_the_same_entry_serve_reads_and_resume_after_a_skip) {
   ASSERT_NO_FATAL_FAILURE(know_each_other());
   ASSERT_TRUE(three["n1"].put("demo/k/kept", "v").ok());
   ASSERT_TRUE(eventually([&] { return identical(); }));
@@ -159,7 +159,7 @@ TEST_F(HeldNode, a_replica_that_applied_a_skipped_entry_is_rebuilt) {
 }
 
 // At its start, an object is missing in its state although all checksums are correct.
-TEST_F(HeldNode, a_replica_that_differs_from_the_majority_finds_it_itself_and_is_rebuilt) {
+TEST_F(HeldNode, a_replica_detects_that_it_differs_from_the_majority_and_is_rebuilt) {
   three.m3.flush_due = 1;
   ASSERT_NO_FATAL_FAILURE(know_each_other());
   ASSERT_TRUE(three["n1"].put("demo/k/lost", "v").ok());

@@ -88,7 +88,7 @@ TEST(Level, can_be_held_and_released_by_an_operator) {
 
 // No member proposes this. If it happened nevertheless, the replica must stop and not continue with
 // a wrong state.
-TEST(Level, a_replica_above_which_the_cluster_rises_stops) {
+TEST(Level, a_replica_stops_if_the_cluster_rises_above_its_level) {
   Upgrade three;
   auto fault = three["n3"].fault.get_future();
   log::Transaction raise;
@@ -100,7 +100,7 @@ TEST(Level, a_replica_above_which_the_cluster_rises_stops) {
   EXPECT_EQ(why.message(), log::check_level(2, before).message());
 }
 
-TEST(Level, below_a_level_nothing_of_it_is_proposed) {
+TEST(Level, features_of_a_higher_level_are_not_proposed) {
   Upgrade three;
   log::Transaction newer;
   newer.preconditions = {log::precondition::LevelAtMost{2}};

@@ -16,7 +16,7 @@ Bytes adding_one(uint64_t sequence) {
   return *log::encode(transaction);
 }
 
-TEST(SmallTransactions, as_many_as_wait_are_applied_each_once) {
+TEST(SmallTransactions, each_waiting_transaction_is_applied_once) {
   Three three;
   three.found();
   auto& n1 = three["n1"];

@@ -84,7 +84,7 @@ TEST(DamagedMember, keeps_its_vote_and_writes_its_record_again) {
   EXPECT_TRUE(three["n1"].status().membership.is_voter(before.id));
 }
 
-TEST(WipedNode, the_founder_comes_back_as_anybody_else) {
+TEST(WipedNode, the_first_node_rejoins_like_any_other) {
   Three three;
   three.three_voters();
   ASSERT_TRUE(eventually([&] { return saved_members(three.m1) == 3; }));
@@ -126,7 +126,7 @@ TEST(WipedNode, a_removed_node_or_another_key_cannot_rejoin) {
   EXPECT_EQ(removed.entered.code(), Code::forbidden) << removed.entered.to_string();
 }
 
-TEST(WipedNode, a_key_kept_apart_survives_the_whole_data_directory) {
+TEST(WipedNode, a_key_on_another_disk_survives_the_loss_of_the_data_directory) {
   std::string root = "/tmp/shoal-cluster-test-XXXXXX";
   ASSERT_NE(mkdtemp(root.data()), nullptr);
   EntryOptions entry;

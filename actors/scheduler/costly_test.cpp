@@ -83,7 +83,7 @@ TEST_F(CostlyPods, pod_affinity_for_each_placed_pod) {
   expect_too_expensive();
 }
 
-TEST_F(CostlyPods, preemption_that_is_cut_short_deletes_nobody) {
+TEST_F(CostlyPods, an_aborted_preemption_deletes_no_pods) {
   nodes(1, "cpu=2 pods=3000");
   pods(2000, "low cpu=1m", 1);
   pods(2,

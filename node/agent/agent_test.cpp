@@ -31,7 +31,7 @@ TEST_P(Shuffled, a_report_keeps_conditions_that_others_have_written_meanwhile) {
   EXPECT_EQ(std::ranges::count_if(w.replica.pod("web")->status.conditions, is_gate), writes);
 }
 
-TEST_P(Shuffled, a_pod_that_was_marked_for_its_node_stays_unready_until_the_node_is_ready) {
+TEST_P(Shuffled, a_pod_marked_unready_for_its_node_stays_so_until_the_node_is_ready) {
   World w(GetParam());
   w.create("web");
   w.create("unready", "  readinessGates: [{conditionType: example.com/never}]\n");
@@ -141,7 +141,7 @@ TEST_P(Shuffled, a_pod_with_volumes_runs_where_no_file_is_written) {
   EXPECT_EQ(w.replica.phase("web"), "Running");
 }
 
-TEST_P(Shuffled, a_deleted_pod_ends_in_order_and_its_name_is_free) {
+TEST_P(Shuffled, a_deleted_pod_stops_gracefully_and_its_name_is_released) {
   World w(GetParam());
   w.create("web", "", "shoal.dev/simulated-stop-ms: \"2000\"");
   w.pass(1s);
@@ -293,7 +293,7 @@ TEST_P(Shuffled, a_crashing_container_waits_longer_each_time) {
   EXPECT_EQ(w.replica.pod("web")->status.containerStatuses.at(0).restartCount, 2) << "20 s now";
 }
 
-TEST_P(Shuffled, a_job_is_done_and_its_sandbox_is_given_back) {
+TEST_P(Shuffled, a_job_completes_and_its_sandbox_is_removed) {
   World w(GetParam());
   w.create("job", "  restartPolicy: Never\n", "shoal.dev/simulated-exit-after-ms: \"1000\"");
   w.pass(3s);
@@ -370,7 +370,7 @@ TEST_P(Shuffled, a_node_declared_dead_stops_only_pods_that_are_not_its_own) {
   EXPECT_EQ(w.replica.view().get<core::Node>("", "sim-1")->status.conditions[3].status, "True");
 }
 
-TEST_P(Shuffled, what_a_container_is_configured_by_may_come_later) {
+TEST_P(Shuffled, a_container_waits_for_its_missing_configuration) {
   World w(GetParam());
   w.create("web", "    env: [{name: A, valueFrom: {configMapKeyRef: {name: later, key: a}}}]\n");
   w.pass(2s);
@@ -404,7 +404,7 @@ const Lines started_lines{
         "Container image \"any\" already present on machine and can be accessed by the pod",
     "web Created" + of_app + "Container created", "web Started" + of_app + "Container started"};
 
-TEST_P(Shuffled, people_are_told_what_becomes_of_a_pod) {
+TEST_P(Shuffled, events_report_the_lifecycle_of_a_pod) {
   World w(GetParam());
   w.create("web");
   w.pass(60s);
@@ -415,7 +415,7 @@ TEST_P(Shuffled, people_are_told_what_becomes_of_a_pod) {
   EXPECT_EQ(w.reported, Lines{"web Killing" + of_app + "Stopping container app"});
 }
 
-TEST_P(Shuffled, people_are_told_of_a_container_that_keeps_crashing_and_not_at_every_look) {
+TEST_P(Shuffled, a_crash_loop_is_reported_but_not_in_every_reconcile) {
   World w(GetParam());
   w.create("web", "", "shoal.dev/simulated-exit-after-ms: \"1000\"");
   w.pass(13s);
@@ -429,7 +429,7 @@ TEST_P(Shuffled, people_are_told_of_a_container_that_keeps_crashing_and_not_at_e
   EXPECT_EQ(w.reported, expected) << "at 0 s, at 1 s, and after 10 s of back-off";
 }
 
-TEST_P(Shuffled, people_are_told_why_a_container_is_started_again) {
+TEST_P(Shuffled, an_event_reports_why_a_container_is_restarted) {
   World w(GetParam());
   w.create("web",
            "    livenessProbe: {exec: {command: [ok]}, periodSeconds: 1, failureThreshold: 2}\n",
@@ -443,7 +443,7 @@ TEST_P(Shuffled, people_are_told_why_a_container_is_started_again) {
   EXPECT_EQ(w.reported, expected);
 }
 
-TEST_P(Shuffled, of_two_pods_on_one_host_port_the_older_runs) {
+TEST_P(Shuffled, the_older_of_two_pods_with_the_same_host_port_runs) {
   World w(GetParam());
   w.pass(1s);
   const std::string port = "    ports: [{containerPort: 80, hostPort: 8080}]\n";

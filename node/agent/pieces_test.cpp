@@ -53,7 +53,7 @@ std::string text(LogOptions options) {
   return out;
 }
 
-TEST(LogText, joins_parts_and_skips_what_is_no_line) {
+TEST(LogText, joins_partial_entries_and_skips_malformed_lines) {
   EXPECT_EQ(text({}), "one\ntwo\nthree\n");
   EXPECT_EQ(text({.timestamps = true}),
             "2026-11-23T18:40:00.000000001Z one\n2026-11-23T18:40:01.000000000Z two\n"

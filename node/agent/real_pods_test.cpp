@@ -152,7 +152,7 @@ spec:
   EXPECT_EQ(log("once", tail), "second\n");
 }
 
-TEST_F(RealPods, a_server_with_a_config_map_is_ready_stays_so_under_kills_and_ends) {
+TEST_F(RealPods, a_server_with_a_config_map_stays_ready_while_actors_are_killed) {
   ASSERT_TRUE(replica_
                   .create<core::ConfigMap>("default",
                                            "metadata: {name: page}\ndata: {index.html: one}", now())
@@ -233,7 +233,7 @@ spec:
   EXPECT_EQ(notes(), "began\nends\n");
 }
 
-TEST_F(RealPods, a_hook_that_fails_after_the_start_ends_the_container_and_says_why) {
+TEST_F(RealPods, a_failed_post_start_hook_stops_the_container_and_is_reported) {
   create(R"(
 metadata: {name: once}
 spec:

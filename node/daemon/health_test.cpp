@@ -123,7 +123,7 @@ TEST(NodeHealth, the_answer_waits_for_the_default_objects_for_a_second) {
   EXPECT_EQ(reported, "the default objects do not exist yet");
 }
 
-TEST(NodeHealth, is_served_and_a_disk_that_hangs_makes_a_node_unready_that_lives) {
+TEST(NodeHealth, is_served_and_a_hanging_disk_makes_the_node_unready_but_live) {
   std::string data;
   OneNode node([&](Options& options) {
     options.disk_faults = true;

@@ -51,7 +51,7 @@ std::string table_of(const Page& page, const std::string& old_text) {
   return table;
 }
 
-TEST(NodeMetrics, are_a_strict_page_that_the_document_lists) {
+TEST(NodeMetrics, are_well_formed_and_match_the_documentation) {
   OneNode node;
   ASSERT_TRUE(node.started().ok()) << node.started().message();
   // When this object exists, the controllers are running, and therefore also the log, the store and

@@ -134,7 +134,7 @@ TEST_F(Guarded, a_child_that_ends_by_itself_is_not_started_again) {
   EXPECT_EQ(starts().size(), 1u);
 }
 
-TEST_F(Guarded, a_message_handled_for_ever_is_a_spin) {
+TEST_F(Guarded, a_message_handler_that_never_returns_counts_as_a_busy_loop) {
   guard("spin");
   ASSERT_GE(starts(2).size(), 2u);
   ASSERT_GE(deaths().size(), 1u);
@@ -258,7 +258,7 @@ TEST_F(Guarded, leases_do_not_survive_a_reboot) {
   EXPECT_EQ(map_leases(file.c_str())->deadline_of("pod"), 0);
 }
 
-TEST(Decide, only_repeated_fast_deaths_are_held_back) {
+TEST(Decide, only_repeated_fast_deaths_cause_a_backoff) {
   Deaths deaths;
   for (int i = 0; i < 5; ++i) EXPECT_EQ(restart_delay(deaths, 0), 0);
   EXPECT_EQ(restart_delay(deaths, 0), backoff_first_ns);
@@ -268,7 +268,7 @@ TEST(Decide, only_repeated_fast_deaths_are_held_back) {
   EXPECT_EQ(restart_delay(deaths, 0), 0);
 }
 
-TEST(Decide, a_spin_needs_a_still_heart_and_an_old_message) {
+TEST(Decide, a_busy_loop_needs_a_stopped_heartbeat_and_an_old_message) {
   Watch watch;
   EXPECT_FALSE(spins(watch, 0, 1, 9000, 100)) << "no heart yet";
   EXPECT_FALSE(spins(watch, 1, 9000, 9000, 100));

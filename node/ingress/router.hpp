@@ -66,7 +66,7 @@ class Router {
   const std::shared_ptr<std::atomic<size_t>> body_bytes_ = std::make_shared<std::atomic<size_t>>();
   std::atomic<std::shared_ptr<const Config>> config_;
   std::atomic<uint64_t> requests_ = 0;
-  std::mutex mutex_;  // preconditions the four containers
+  std::mutex mutex_;  // protects the four containers
   std::set<uint32_t> dead_;
   std::vector<Attempt> attempts_;
   std::map<Address, MonoTime> avoided_until_;

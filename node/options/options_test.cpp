@@ -21,7 +21,7 @@ TEST(Options, further_names_of_the_certificate_are_checked) {
     EXPECT_TRUE(refused({"--name=a", "--tls-san=a", flag}).starts_with("--tls-san: ")) << flag;
 }
 
-TEST(Options, dev_is_one_private_node) {
+TEST(Options, dev_starts_one_private_node) {
   auto run = parse({"--dev"});
   ASSERT_TRUE(run.ok());
   EXPECT_TRUE(run->options.init);
@@ -157,7 +157,7 @@ TEST(Options, the_cache_for_lists_has_a_size) {
   EXPECT_EQ(parse({"--name", "a", "--list-cache", "0"})->options.list_cache_bytes, 0u);
 }
 
-TEST(Options, history_and_events_are_kept_as_kubernetes_keeps_them_unless_told_otherwise) {
+TEST(Options, history_and_events_have_the_default_retention_of_kubernetes) {
   EXPECT_EQ(parse({"--name", "a"})->options.history, std::chrono::minutes(5));
   EXPECT_EQ(parse({"--name", "a"})->options.event_ttl, std::chrono::hours(1));
   const auto run = parse({"--name", "a", "--history-seconds", "20", "--event-ttl-seconds", "30"});

@@ -60,7 +60,7 @@ TEST(LogFormat, lines_are_cut_wherever_the_bytes_arrive) {
   EXPECT_EQ(split({""}), "");
 }
 
-TEST(LogFormat, a_long_line_becomes_parts_and_an_end) {
+TEST(LogFormat, a_long_line_is_split_into_partial_entries_and_a_final_one) {
   std::string full(log_line_bytes_max, 'x');
   EXPECT_EQ(split({full + "yz\n"}), "P " + full + "\nF yz\n");
   EXPECT_EQ(split({full, "yz"}), "P " + full + "\nF yz\n");

@@ -49,7 +49,7 @@ TEST(Lock, the_same_layout_passes_and_a_new_field_only_grows_it) {
   EXPECT_TRUE(grown.grown);
 }
 
-TEST(Lock, a_removed_or_moved_field_is_named_with_its_remedy) {
+TEST(Lock, a_removed_or_moved_field_is_reported_with_a_remedy) {
   auto check = check_lock("a.B.gone @0 text\na.B.moved @1 text\n", "a.B.moved @2 text\n");
   ASSERT_EQ(check.errors.size(), 2u);
   EXPECT_NE(check.errors[0].find("a.B.gone is gone"), std::string::npos);

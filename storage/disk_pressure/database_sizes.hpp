@@ -9,8 +9,8 @@ namespace shoal::disk_pressure {
 
 struct DatabaseSizes {
   uint64_t file;             // size of an SST file, and of the write buffer
-  uint64_t first_level;      // rewritten whole by the compaction of new files
-  uint64_t compaction;       // at most read by one compaction, as far as that can be chosen
+  uint64_t first_level;      // rewritten completely by each compaction of new files
+  uint64_t compaction;       // target limit for the input of one compaction
   uint64_t write_ahead_log;  // of the log database
   // For objects, these multiply the size of the first level and the number of new files, so that
   // they are rewritten less often. New files are also compacted when they reach that size.

@@ -8,7 +8,7 @@ namespace shoal::disk_pressure {
 namespace {
 
 constexpr uint64_t new_files =
-    4;  // that RocksDB gathers before it merges them into the first level
+    4;  // files that RocksDB collects before a compaction
 
 TEST(DatabaseSizes, simultaneous_flushes_and_compactions_fit_below_the_soft_limit) {
   const DiskLimits limits;

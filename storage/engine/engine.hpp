@@ -124,8 +124,8 @@ class Engine : public Reader {
   // rewrites files in steps that need little space, and blocks until it is done; writes and syncs
   // may run concurrently. An error is not final and leaves the content unchanged.
   [[nodiscard]] virtual Status reclaim() = 0;
-  // Removes the files that hold only keys of `family` below `end`, at once and unread.
-  // For keys that were removed and are never written again.
+  // Deletes the files that contain only keys of `family` below `end`, without reading them. Use it
+  // for keys that were removed and are never written again.
   [[nodiscard]] virtual Status drop_files(Family family, std::string_view end) = 0;
   [[nodiscard]] virtual Result<uint64_t> disk_bytes() const = 0;
   // How much larger disk_bytes() would be without compression.

@@ -52,7 +52,7 @@ TEST(LogStore, keeps_the_first_member_id_it_was_given) {
   EXPECT_EQ((*again)->state().member, MemberId{42});
 }
 
-TEST(LogStore, an_entry_that_cannot_be_read_is_told_and_ends_the_answer) {
+TEST(LogStore, an_unreadable_entry_is_reported_and_ends_the_result) {
   for (uint64_t dice = 0; dice < 5; ++dice) {
     MemoryDisk disk(engine::Durability::log);
     (void)open(disk)->save(save({entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1), entry(5, 1)}));
@@ -72,7 +72,7 @@ TEST(LogStore, an_entry_that_cannot_be_read_is_told_and_ends_the_answer) {
   }
 }
 
-TEST(LogStore, a_walk_reads_all_of_it_in_steps_and_finds_what_is_damaged) {
+TEST(LogStore, a_walk_reads_the_whole_log_in_steps_and_finds_damage) {
   MemoryDisk disk(engine::Durability::log);
   std::vector<raft::Entry> entries;
   for (uint64_t i = 1; i <= 100; ++i) entries.push_back(entry(i, 1, std::string(100, 'x')));
@@ -95,7 +95,7 @@ TEST(LogStore, a_walk_reads_all_of_it_in_steps_and_finds_what_is_damaged) {
   EXPECT_EQ(walked().status().message(), "the log is damaged: entry 78");
 }
 
-TEST(LogStore, a_conflicting_append_cuts_what_followed) {
+TEST(LogStore, a_conflicting_append_truncates_later_entries) {
   MemoryDisk disk(engine::Durability::log);
   auto log = open(disk);
   ASSERT_TRUE(log->save(save({entry(1, 1), entry(2, 1), entry(3, 1)})).ok());
@@ -109,7 +109,7 @@ TEST(LogStore, a_conflicting_append_cuts_what_followed) {
   EXPECT_EQ(log->term(LogIndex{3}), std::nullopt);
 }
 
-TEST(LogStore, several_saves_are_one_write_and_end_as_one_after_another) {
+TEST(LogStore, several_saves_in_one_write_have_the_same_result_as_separate_ones) {
   MemoryDisk disk(engine::Durability::log);
   auto log = open(disk);
   const auto before = disk.writes();
@@ -126,7 +126,7 @@ TEST(LogStore, several_saves_are_one_write_and_end_as_one_after_another) {
   EXPECT_EQ(log->state().hard_state.vote, MemberId{7});
 }
 
-TEST(LogStore, is_cut_only_below_what_the_state_database_has_flushed) {
+TEST(LogStore, is_compacted_only_up_to_the_flushed_index_of_the_state) {
   MemoryDisk disk(engine::Durability::log);
   auto log = open(disk);
   ASSERT_TRUE(log->save(save({entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 2)})).ok());

@@ -51,7 +51,7 @@ Transaction one_of_everything() {
   return t;
 }
 
-TEST(Transaction, every_guard_write_and_record_survives_its_encoding) {
+TEST(Transaction, every_precondition_write_and_record_survives_a_round_trip) {
   const auto t = one_of_everything();
   const auto bytes = encode(t);
   ASSERT_TRUE(bytes.ok()) << bytes.status().to_string();
@@ -66,7 +66,7 @@ Bytes written_as_of(uint32_t level, const Transaction& t) {
   return Bytes::copy(bytes);
 }
 
-TEST(Transaction, says_the_level_that_brought_its_newest_part_and_is_read_from_there_on) {
+TEST(Transaction, requires_the_feature_level_of_its_newest_part) {
   auto t = one_of_everything();
   EXPECT_EQ(level_of(t), 2u);
   EXPECT_EQ(decode_transaction(*encode(t), 1).status().code(), Code::unavailable);

@@ -31,7 +31,7 @@ core::Pod a_pod() {
   return pod;
 }
 
-TEST(Key, says_where_an_object_lives) {
+TEST(Key, contains_group_resource_namespace_and_name) {
   EXPECT_EQ(key_of(pods(), "default", "web-1"), "/pods/default/web-1");
   EXPECT_EQ(key_of(*find_kind("", "v1", "nodes"), "ignored", "n1"), "/nodes/n1");
   auto parts = split_key("/pods/default/web-1");
@@ -42,7 +42,7 @@ TEST(Key, says_where_an_object_lives) {
   EXPECT_EQ(split_key("/nodes/n1").namespace_, "");
 }
 
-TEST(Codec, the_body_holds_no_version_and_the_value_read_holds_the_stores) {
+TEST(Codec, the_resource_version_comes_from_the_store_and_not_from_the_body) {
   auto encoded = encode(pods(), schema::Box::of(a_pod()));
   store::Object object;
   object.revision = {77};

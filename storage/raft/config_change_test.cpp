@@ -57,14 +57,14 @@ TEST(ConfigChange, a_witness_never_becomes_a_replica) {
   EXPECT_EQ(after(three_and_learner, change({{ChangeKind::add_witness, {1}}})), "Invalid");
 }
 
-TEST(ConfigChange, a_change_comes_back_from_its_bytes) {
+TEST(ConfigChange, a_change_survives_a_round_trip) {
   ConfChange what = change({{ChangeKind::add_voter, {7}}, {ChangeKind::remove, {~0ull}}},
                            Transition::joint_explicit);
   what.context = Bytes::copy(std::string_view("why"));
   EXPECT_EQ(*decode_conf_change(encode(what)), what);
 }
 
-TEST(ConfigChange, foreign_bytes_are_refused_or_read_never_worse) {
+TEST(ConfigChange, arbitrary_bytes_are_refused_or_decoded_without_a_crash) {
   Random random(3);
   for (int i = 0; i < 20000; ++i) {
     std::string bytes(random.below(40), '\0');

@@ -66,7 +66,7 @@ TEST(ElectionTime, five_and_seven_members_with_evidence_at_any_time) {
   RecordProperty("worst_ms", worst);
 }
 
-TEST(ElectionTime, slow_disks_cost_their_own_time_and_no_second_candidacy) {
+TEST(ElectionTime, slow_disks_add_their_latency_but_cause_no_second_candidacy) {
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     KilledLeader group(3, seed, {.message_max = 2, .save_max = 40});
     group.refuse_at({2}, first, static_cast<int>(seed % 4));
@@ -76,7 +76,7 @@ TEST(ElectionTime, slow_disks_cost_their_own_time_and_no_second_candidacy) {
   }
 }
 
-TEST(ElectionTime, two_dead_of_five_the_second_while_it_is_a_candidate) {
+TEST(ElectionTime, the_leader_and_then_a_candidate_die_in_a_group_of_five) {
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     KilledLeader group(5, seed, {.message_max = 5, .save_max = 5});
     for (uint64_t id = 2; id <= 5; ++id) group.refuse_at({id}, first, static_cast<int>(id));
@@ -98,7 +98,7 @@ TEST(ElectionTime, a_silent_leader_is_replaced_within_the_time_out_and_a_split_c
   RecordProperty("worst_ms", worst);
 }
 
-TEST(ElectionTime, the_leader_that_restarts_at_once_is_no_reason_to_wait) {
+TEST(ElectionTime, an_immediate_restart_of_the_leader_does_not_delay_the_election) {
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     KilledLeader group(3, seed, {.message_max = 5, .save_max = 5});
     group.refuse_at({2}, first, 1);

@@ -15,7 +15,7 @@ golden::Run story_without_violations() {
   };
 }
 
-TEST(Raft, stories_have_their_results) {
+TEST(Raft, stories_have_the_expected_results) {
   EXPECT_EQ(golden::check_folder("testdata", story_without_violations), "");
 }
 

@@ -102,7 +102,7 @@ TEST(Raft, a_held_member_keeps_what_it_cannot_apply_and_goes_on_when_released) {
   EXPECT_EQ(raft.held_at(), LogIndex{});
 }
 
-TEST(Raft, a_held_member_leads_only_when_nobody_did_for_five_time_outs) {
+TEST(Raft, a_held_member_leads_only_after_five_timeouts_without_a_leader) {
   MemoryDisk disk;
   Raft raft = held_member(disk, 3);
   raft.step(entries_to_one(5, 5));
@@ -186,7 +186,7 @@ TEST(Raft, proposals_beyond_the_bound_are_refused_until_some_commit) {
   EXPECT_TRUE(raft.propose(Bytes::copy(std::string(100, 'x'))).ok());
 }
 
-TEST(Raft, no_message_whatever_it_says_stops_a_member) {
+TEST(Raft, no_message_can_stop_a_member) {
   Random random(11);
   const uint64_t edges[] = {0, 1, 2, 3, 5, uint64_t{1} << 62, std::numeric_limits<uint64_t>::max()};
   const auto pick = [&] { return edges[random.below(std::size(edges))]; };

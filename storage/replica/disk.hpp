@@ -11,7 +11,6 @@
 //
 // Threads: the Raft actor calls the functions of LogDisk and StateMachine. Any thread may call
 // store(), export_snapshot(), stage() and staged().
-// any.
 
 #include <atomic>
 #include <deque>
@@ -40,7 +39,7 @@ struct LogKept {
   uint64_t entries = 50'000;
   size_t bytes = 512u << 20;
   size_t step_bytes = 64u << 20;
-  size_t short_bytes = 64u << 20;  // in the place of `bytes` while the disk is low on space
+  size_t short_bytes = 64u << 20;  // replaces `bytes` while the disk is low on space
 
   static LogKept of(size_t bytes) { return {50'000, bytes, bytes / 8, bytes / 8}; }
 };
@@ -109,8 +108,8 @@ class Disk final : public LogDisk, public StateMachine {
   // state. Does nothing while a step is running or if nothing can be gained. Thread safe; does not
   // block.
   void free_disk_space();
-  // The entry before which this replica is held, since it killed the process again and again; 0:
-  // none. By any thread.
+  // Returns the entry before which this replica is held because it repeatedly crashed the process,
+  // or 0. Thread safe.
   LogIndex held_at() const { return {held_at_.load()}; }
   // Passes no more jobs to the executors, and makes waiting jobs do nothing. Must be called before
   // the executors are destroyed.

@@ -388,7 +388,7 @@ TEST(DiskFaults, the_nth_write_of_the_log_or_of_the_state_fails_for_every_n) {
   EXPECT_GT(seen.installs_cut_short, 0u) << "but a death in an install may leave no state";
 }
 
-TEST(DiskFaults, a_disk_that_lies_is_found_out_at_the_next_start_for_every_n) {
+TEST(DiskFaults, a_dropped_nth_write_is_detected_at_the_next_start_for_every_n) {
   const Agreed agreed;
   const auto ops = recorded();
   Seen seen;

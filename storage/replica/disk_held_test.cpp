@@ -119,7 +119,7 @@ TEST_F(HeldDisk, continues_after_the_log_skips_the_entry) {
   EXPECT_EQ(disk->held_at(), LogIndex{}) << "it is behind, and nothing is blamed any more";
 }
 
-TEST_F(HeldDisk, finds_the_skip_in_the_first_life_of_a_cluster_and_in_a_later_one) {
+TEST_F(HeldDisk, finds_the_skip_in_the_first_cluster_epoch_and_in_a_later_one) {
   for (const uint64_t life : {0, 2}) {
     start();
     live(life);

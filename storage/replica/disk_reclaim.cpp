@@ -11,7 +11,8 @@ void Disk::free_disk_space() {
       freeing_disk_space_ = false;
       return;
     }
-    // Behind the flush. The log is cut after that, on its own executor: the next step shrinks it.
+    // Runs after the flush. The log is truncated later on its own executor, and the next step
+    // shrinks its files.
     post(parts_.flush_executor ? parts_.flush_executor : parts_.apply_executor, [this] {
       reclaim();
       freeing_disk_space_ = false;

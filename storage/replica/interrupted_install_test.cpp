@@ -74,7 +74,7 @@ void check_log_after(uint64_t old_last) {
   }
 }
 
-TEST(InterruptedInstall, the_log_follows_the_state_wherever_it_ended) {
+TEST(InterruptedInstall, the_log_matches_the_state_after_a_crash_at_any_step) {
   for (const uint64_t old_last : {3, 8, 20}) check_log_after(old_last);
 }
 

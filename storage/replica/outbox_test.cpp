@@ -59,7 +59,7 @@ TEST(Outbox, only_the_opening_is_sent_before_the_origin_is_open) {
   EXPECT_EQ(log::decode_transaction(waiting[0])->writes[0].key, "/a");
 }
 
-TEST(Outbox, an_opening_below_the_open_instance_is_tried_again_above_it) {
+TEST(Outbox, opening_an_outdated_instance_is_retried_with_a_higher_one) {
   Outbox outbox({"node/n1", 7});  // the wall clock went back, and instance 100 is open
   Asked asked;
   ASSERT_TRUE(outbox.add(put("/a"), now + 10s, asked.reply()).ok());

@@ -194,7 +194,7 @@ void RaftActor::on(const ChangeMembers& m) {
   if (!awake())
     return m.reply.answer(Status(Code::unavailable, "this node is still opening its log"));
   auto proposed = raft_->propose_conf_change(m.change);
-  update_sole_replica();  // it counts from now on: before anybody else hears of it
+  update_sole_replica();  // before other members learn of the change
   if (proposed.ok())
     m.reply.answer(Done{});
   else

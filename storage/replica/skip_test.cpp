@@ -18,7 +18,7 @@ Bytes entry_of(const std::vector<log::Transaction>& transactions, uint64_t epoch
   return *entry;
 }
 
-TEST(Skip, is_found_where_it_stands) {
+TEST(Skip, is_found_in_a_log_entry) {
   log::Transaction other = skip_of({9});
   EXPECT_TRUE(skips(entry_of({skip_of({5})}), {1}, {5}));
   EXPECT_TRUE(skips(entry_of({other, skip_of({5})}), {1}, {5})) << "among others";
@@ -28,7 +28,7 @@ TEST(Skip, is_found_where_it_stands) {
   EXPECT_FALSE(skips(Bytes::copy("no entry"), {1}, {5}));
 }
 
-TEST(Skip, with_anything_more_could_be_refused_in_apply_and_counts_for_nothing) {
+TEST(Skip, is_ignored_if_its_transaction_contains_anything_else) {
   auto guarded = skip_of({5});
   guarded.preconditions.push_back(log::precondition::Absent{"/pods/a/p"});
   EXPECT_FALSE(skips(entry_of({guarded}), {1}, {5}));

@@ -21,13 +21,13 @@ int64_t bytes_of(const ObjectPtr& version) {
   return static_cast<int64_t>(version_overhead + size);
 }
 
-// The version before a change, and the row that says that it was the last.
+// The size of the replaced version and of the row that marks a deletion.
 int64_t bytes_gone_with(const Change& change) {
   return (change.before ? bytes_of(change.before) : 0) + (change.after ? 0 : bytes_of(nullptr));
 }
 
-// A range is removed only where something is: it would be merged, on the disk, with all of a
-// snapshot that is put in its place.
+// Remove only ranges that contain keys: RocksDB would otherwise merge the range tombstone with all
+// files of a snapshot that is installed afterwards.
 Status clear_all(const engine::Reader& engine, engine::WriteBatch& batch) {
   const std::string above_all(log::key_bytes_max * 3, '\xff');
   for (const auto family : {Family::objects, Family::records}) {

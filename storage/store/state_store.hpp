@@ -25,11 +25,12 @@ namespace shoal::store {
 inline constexpr size_t chunk_bytes_max = 1u << 20;
 inline constexpr size_t chunk_last_at = 8;  // offset of the byte that marks the last chunk
 inline constexpr size_t flush_due_bytes = 16u << 20;
-// Garbage that is worth a reclaim: when space is short some, and always as much as is stored.
+// The minimum garbage for a reclaim while space is low. Otherwise the garbage must also be as large
+// as the stored data.
 inline constexpr uint64_t garbage_bytes_min = 4u << 20;
 inline constexpr uint64_t garbage_bytes_always = 64u << 20;
-// Gathered, before the engine gets it: more would be cheaper by a little, and the entries behind
-// wait.
+// Size of the effects that are collected for one batch. Larger batches would be slightly cheaper,
+// but delay the following entries.
 inline constexpr size_t spill_due_bytes = 256u << 10;
 
 // The last entry that a snapshot contains. Sent before the chunks, so that the receiver can check
@@ -122,7 +123,7 @@ class StateStore {
   [[nodiscard]] Result<uint64_t> disk_bytes() const;
   // Returns the bytes that a reclaim may free, counted before compression. Thread safe.
   uint64_t garbage_bytes() const;
-  // Worth rewriting the files for, when space is short and when it is not.
+  // Whether a reclaim is worth rewriting the files, with and without a shortage of space.
   bool holds_garbage() const;
   bool is_mostly_garbage() const;
   [[nodiscard]] Status reclaim();  // see engine::Engine::reclaim
@@ -149,7 +150,7 @@ class StateStore {
   uint64_t written_ = 0;
   std::atomic<uint64_t> flushed_{0};
   std::atomic<size_t> unflushed_{0};
-  std::atomic<int64_t> stored_{0};    // bytes of all versions and records, about
+  std::atomic<int64_t> stored_{0};    // approximate bytes of all versions and records
   std::atomic<uint64_t> residue_{0};  // garbage that the last reclaim left
 };
 

@@ -165,7 +165,7 @@ TEST(StateStore, every_fault_at_every_write_leaves_a_state_that_was_flushed) {
   }
 }
 
-TEST(StateStore, a_snapshot_carries_everything_also_on_rocksdb) {
+TEST(StateStore, a_snapshot_contains_the_whole_state_also_with_rocksdb) {
   std::string name = ::testing::TempDir() + "shoal-state-XXXXXX";
   ASSERT_NE(::mkdtemp(name.data()), nullptr);
   const auto entries = workload(3, 60);
@@ -379,7 +379,7 @@ TEST(StateStore, damage_is_neither_sent_in_a_snapshot_nor_passed_by_a_walk) {
   }
 }
 
-TEST(StateStore, rocksdb_takes_a_snapshot_in_the_place_of_what_it_holds) {
+TEST(StateStore, a_snapshot_replaces_the_content_of_rocksdb) {
   std::string name = ::testing::TempDir() + "shoal-state-XXXXXX";
   ASSERT_NE(::mkdtemp(name.data()), nullptr);
   MemoryDisk disk(Durability::state);

@@ -122,7 +122,7 @@ TEST(Watch, a_list_at_an_earlier_version_is_undone_from_history) {
   EXPECT_GT(compared, 3u);
 }
 
-TEST(Watch, the_leader_learns_which_horizon_is_due) {
+TEST(Watch, the_leader_learns_up_to_which_revision_to_compact) {
   Store store;
   for (const auto& entry : workload(4, 30))
     (void)store.apply(store.applied().next(), Term{1}, entry);

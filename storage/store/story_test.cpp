@@ -247,7 +247,7 @@ class Story {
   ClusterEpoch epoch_{1};
 };
 
-TEST(Apply, stories_have_their_results) {
+TEST(Apply, stories_have_the_expected_results) {
   EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 

@@ -35,7 +35,7 @@ std::vector<HistoryEntry> history(uint64_t seed, size_t changes) {
   return out;
 }
 
-TEST(Resources, say_yes_for_all_that_are_in_them) {
+TEST(Resources, contain_every_added_resource) {
   EXPECT_TRUE(Resources::of("/pods/default/web").meet(Resources::of("/pods/")));
   EXPECT_FALSE(Resources::of("/pods/default/web").meet(Resources::of("/secrets/")));
   EXPECT_FALSE(Resources::of("/pods/default/web").meet(Resources()));
@@ -46,7 +46,7 @@ TEST(Resources, say_yes_for_all_that_are_in_them) {
   EXPECT_EQ(Resources::of(""), Resources::all());
 }
 
-TEST(WatchWindow, changes_of_some_resources_are_all_of_theirs_whatever_is_skipped) {
+TEST(WatchWindow, filtering_by_resource_misses_none_of_their_changes) {
   const auto whole = history(4, 20'000);
   WatchWindow window;
   window.append(whole);

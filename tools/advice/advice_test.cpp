@@ -25,7 +25,7 @@ std::string ask_rebalance(const objects::View& view, const std::vector<std::stri
   return to_text(plan_rebalance(view, "", std::stoul(words.at(0))));
 }
 
-TEST(Advice, is_what_the_stories_say) {
+TEST(Advice, matches_the_stories) {
   EXPECT_EQ(controllers::testing::failed_stories("testdata", {},
                                                  {{"why", ask_why}, {"rebalance", ask_rebalance}}),
             "");

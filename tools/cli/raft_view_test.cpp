@@ -39,13 +39,13 @@ TEST(RaftView, a_leader_that_hears_a_majority_is_named) {
   EXPECT_NE(view.text.find("n3       does not answer: connection refused"), std::string::npos);
 }
 
-TEST(RaftView, a_leader_alone_writes_nothing) {
+TEST(RaftView, a_leader_without_a_majority_is_reported_as_unable_to_write) {
   auto view = view_raft({said("n1", "Leader", 3, peer("n2", false) + "," + peer("n3", false))});
   EXPECT_FALSE(view.led);
   EXPECT_EQ(view.verdict, "n1 reports that it leads, but hears too few voters: writes fail");
 }
 
-TEST(RaftView, of_two_that_say_they_lead_the_higher_term_is_right) {
+TEST(RaftView, the_higher_term_wins_if_two_nodes_claim_to_lead) {
   auto view = view_raft({said("n1", "Leader", 3), said("n2", "Leader", 4, peer("n3", true))});
   EXPECT_EQ(view.verdict, "n2 leads term 4 and hears 2 of 3 voters");
 }
@@ -57,7 +57,7 @@ TEST(RaftView, without_a_leader_it_says_what_to_do) {
   EXPECT_NE(view.verdict.find("shoal recover --help"), std::string::npos);
 }
 
-TEST(RaftView, a_follower_that_is_asked_alone_says_whom_it_follows) {
+TEST(RaftView, a_single_queried_follower_names_its_leader) {
   auto view = view_raft({follower("n2", 3, "n1")});
   EXPECT_TRUE(view.led);
   EXPECT_EQ(view.verdict, "n2 follows n1, the leader of term 3");
@@ -66,7 +66,7 @@ TEST(RaftView, a_follower_that_is_asked_alone_says_whom_it_follows) {
   EXPECT_EQ(view.verdict.find("n2 hears no leader and cannot accept writes. Start"), 0u);
 }
 
-TEST(RaftView, a_leader_that_does_not_answer_leads_when_a_majority_with_it_says_so) {
+TEST(RaftView, a_silent_leader_counts_if_it_and_its_followers_are_a_majority) {
   auto view = view_raft({silent("n1"), follower("n2", 3, "n1"), follower("n3", 3, "n1")});
   EXPECT_TRUE(view.led);
   EXPECT_EQ(view.verdict, "n1 leads term 3 according to most voters, but does not answer");
@@ -86,7 +86,7 @@ TEST(RaftView, a_held_replica_is_named) {
   EXPECT_EQ(view.text.find("n2 is held"), std::string::npos);
 }
 
-TEST(RaftView, an_answer_that_is_no_json_counts_as_none) {
+TEST(RaftView, a_malformed_answer_counts_as_missing) {
   auto view = view_raft({{"n1", "<html>", ""}});
   EXPECT_FALSE(view.led);
   EXPECT_NE(view.text.find("n1       does not answer"), std::string::npos);

@@ -16,7 +16,7 @@ ClusterOptions cluster_options(int nodes, bool as_root, int index = 1) {
   return {"demo", index, nodes, as_root, "/state/demo"};
 }
 
-TEST(Addresses, those_of_nodes_need_more_than_the_default_route) {
+TEST(Addresses, node_addresses_are_not_sent_to_the_default_route) {
   const auto plan = plan_cluster({"demo", clusters_max, nodes_max, true, "/state"});
   for (const auto& node : plan->nodes) EXPECT_TRUE(is_namespace_address(*parse_ipv4(node.address)));
   EXPECT_FALSE(is_namespace_address(*parse_ipv4("10.77.0.11")));

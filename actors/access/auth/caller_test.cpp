@@ -12,31 +12,31 @@ TokenAnswer knows_one(std::string_view token) {
   return answer;
 }
 
-TEST(Authenticate, nobody_is_anonymous) {
+TEST(Authenticate, a_request_without_credentials_is_anonymous) {
   auto who = authenticate({}, knows_one);
   EXPECT_TRUE(who.status.ok());
   EXPECT_EQ(who.caller.user, "system:anonymous");
   EXPECT_FALSE(who.caller.in_group(group_authenticated));
 }
 
-TEST(Authenticate, a_wrong_token_is_not_anonymous_but_refused) {
+TEST(Authenticate, a_wrong_token_is_refused_and_not_anonymous) {
   auto who = authenticate({"", {}, "Bearer wrong"}, knows_one);
   EXPECT_EQ(who.status.code(), Code::unauthorized);
 }
 
-TEST(Authenticate, a_refusal_says_whether_a_newer_state_may_differ) {
+TEST(Authenticate, a_refusal_reports_whether_a_newer_view_could_change_it) {
   EXPECT_FALSE(authenticate({"", {}, "Bearer wrong"}, knows_one).from_state);
   EXPECT_TRUE(authenticate({"", {}, "Bearer new"}, knows_one).from_state);
 }
 
-TEST(Authenticate, a_token_may_follow_the_scheme_in_any_case) {
+TEST(Authenticate, the_bearer_scheme_is_case_insensitive) {
   for (const char* header : {"Bearer right", " bearer right", "BEARER right more"})
     EXPECT_EQ(authenticate({"", {}, header}, knows_one).caller.user, "robot") << header;
   for (const char* header : {"Basic right", "Bearer", "Bearer ", "right"})
     EXPECT_EQ(authenticate({"", {}, header}, knows_one).caller.user, "system:anonymous") << header;
 }
 
-TEST(Authenticate, a_token_helps_after_a_wrong_certificate) {
+TEST(Authenticate, a_valid_token_is_accepted_with_an_invalid_certificate) {
   EXPECT_EQ(authenticate({"", {}, "Bearer right", true}, knows_one).caller.user, "robot");
   EXPECT_EQ(authenticate({"", {}, "", true}, knows_one).status.code(), Code::unauthorized);
 }

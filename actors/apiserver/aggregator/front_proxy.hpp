@@ -34,7 +34,7 @@ class FrontProxy {
   Status derive_authority(WallTime now);
 
   const std::function<std::string()> secret_;
-  std::mutex mutex_;  // preconditions all members below
+  std::mutex mutex_;  // protects all members below
   std::string derived_from_;
   std::optional<tls::Authority> authority_;
   std::string authority_pem_;

@@ -89,7 +89,7 @@ std::string line(std::string_view level, std::string_view objects) {
          "\"," + std::string(before_objects) + std::string(objects) + std::string(after_objects);
 }
 
-TEST(AuditEvent, contains_as_much_as_its_level_says) {
+TEST(AuditEvent, has_the_details_of_its_audit_level) {
   EXPECT_EQ(print_event(created(AuditLevel::metadata)), line("Metadata", ""));
   EXPECT_EQ(print_event(created(AuditLevel::request)),
             line("Request", R"(,"requestObject":{"metadata":{"name":"c"}})"));

@@ -57,7 +57,7 @@ TEST(Discovery, the_core_list_has_no_api_version) {
             R"("verbs":["create","get"]}]})");
 }
 
-TEST(Discovery, a_subresource_of_another_group_says_which) {
+TEST(Discovery, a_subresource_of_another_group_names_that_group) {
   auto list = *api_resource_list(table, "apps", "v1");
   EXPECT_NE(list.find(R"({"name":"deployments/scale","singularName":"","namespaced":true,)"
                       R"("group":"autoscaling","version":"v1","kind":"Scale",)"),
@@ -67,13 +67,13 @@ TEST(Discovery, a_subresource_of_another_group_says_which) {
             std::string::npos);
 }
 
-TEST(Discovery, what_is_not_served_is_not_listed) {
+TEST(Discovery, lists_only_served_resources) {
   EXPECT_FALSE(api_group(table, "batch"));
   EXPECT_FALSE(api_resource_list(table, "apps", "v9"));
   EXPECT_EQ(api_group_list(table).find("batch"), std::string::npos);
 }
 
-TEST(Discovery, aggregated_is_asked_for_by_kubectl) {
+TEST(Discovery, recognizes_the_request_of_kubectl_for_aggregated_discovery) {
   EXPECT_TRUE(wants_aggregated(
       "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,application/json"));
   EXPECT_FALSE(wants_aggregated(

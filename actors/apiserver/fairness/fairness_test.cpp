@@ -55,7 +55,7 @@ TEST_F(Classification, matches_subjects_and_resources) {
             flow_of(account, "GET", "/api/v1/namespaces/b/pods").hash);
 }
 
-TEST_F(Classification, goes_by_precedence_and_name_and_skips_dangling_schemas) {
+TEST_F(Classification, orders_by_precedence_and_name_and_skips_dangling_schemas) {
   const std::string rule = R"(subjects: [{kind: User, user: {name: ann}}],
       nonResourceRules: [{verbs: [get], nonResourceURLs: [/healthz]}])";
   add("a", 30, rule);

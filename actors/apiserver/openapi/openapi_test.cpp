@@ -84,7 +84,7 @@ TEST(OpenApi, a_schema_says_how_lists_are_merged) {
   EXPECT_EQ(*json::parse(R"([{"group":"","kind":"Pod","version":"v1"}])"), *gvk);
 }
 
-TEST(OpenApi, writes_say_that_fields_are_checked_and_dry_runs_served) {
+TEST(OpenApi, writes_declare_field_validation_and_dry_runs) {
   auto doc = document("/openapi/v3/apis/apps/v1");
   const auto* item = at(doc, {"paths", "/apis/apps/v1/namespaces/{namespace}/deployments/{name}"});
   ASSERT_TRUE(item);
@@ -106,7 +106,7 @@ TEST(OpenApi, writes_say_that_fields_are_checked_and_dry_runs_served) {
   EXPECT_EQ(scale->text(), "Scale");
 }
 
-TEST(OpenApi, an_old_hash_is_led_to_the_present_one_and_a_known_document_is_not_sent_again) {
+TEST(OpenApi, an_old_hash_is_redirected_and_a_cached_document_is_not_sent_again) {
   const auto& served = served_openapi();
   auto first = served.answer("/openapi/v3/api/v1", "", "", "", no_custom);
   ASSERT_TRUE(first);

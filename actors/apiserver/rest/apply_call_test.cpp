@@ -129,7 +129,7 @@ TEST(Apply, changes_the_image_of_a_pod_that_lists_tolerations) {
   EXPECT_NE(changed.body.find("node.kubernetes.io/unreachable"), std::string::npos);
 }
 
-TEST(Apply, refuses_what_is_wrong_with_the_request) {
+TEST(Apply, refuses_invalid_requests) {
   Log log;
   const auto body_of = [&](Call request) { return log.write(std::move(request)).body; };
   EXPECT_NE(body_of(apply(map, map_with(""), ""))

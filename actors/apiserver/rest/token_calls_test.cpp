@@ -85,7 +85,7 @@ class TokenCalls : public ::testing::Test {
   Log log_;
 };
 
-TEST_F(TokenCalls, a_token_says_whose_it_is) {
+TEST_F(TokenCalls, a_token_identifies_its_service_account) {
   const auto claims = *json::parse(request("{}").substr(mark.size()));
   EXPECT_EQ(claims.find("sub")->text(), "system:serviceaccount:default:builder");
   EXPECT_EQ(json::print(*claims.find("aud")), R"(["https://shoal","api"])");
@@ -124,7 +124,7 @@ TEST_F(TokenCalls, refusals_have_the_messages_of_kubernetes) {
       "does not match the UID in record. The object might have been deleted and then recreated");
 }
 
-TEST_F(TokenCalls, a_token_ends_with_the_pod_that_it_is_bound_to) {
+TEST_F(TokenCalls, a_bound_token_becomes_invalid_when_its_pod_is_deleted) {
   make_pod("web", "builder");
   const auto token = request(R"({"boundObjectRef":{"kind":"Pod","apiVersion":"v1","name":"web"}})");
   const auto answer = use(token);
@@ -149,7 +149,7 @@ TEST_F(TokenCalls, a_token_is_valid_for_a_limited_time) {
   EXPECT_EQ(use(token, -61s).error, "service account token is not valid yet");
 }
 
-TEST_F(TokenCalls, default_tokens_of_pods_are_valid_for_longer_than_they_say) {
+TEST_F(TokenCalls, default_tokens_of_pods_have_an_extended_lifetime) {
   make_pod("web", "builder");
   const auto pod = log_.view().get<core::Pod>("default", "web");
   const auto now = log_.context().now;

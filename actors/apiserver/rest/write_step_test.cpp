@@ -65,7 +65,7 @@ std::vector<Case> cases() {
   };
 }
 
-TEST(WriteStep, only_a_transaction_is_decided_on_a_view_that_may_be_behind) {
+TEST(WriteStep, only_transactions_are_planned_on_a_possibly_stale_view) {
   Log log;
   log.write(call("POST", maps, with("1")));
   log.write(call("POST", maps, R"({"metadata":{"name":"gone"}})"));
@@ -84,7 +84,7 @@ TEST(WriteStep, only_a_transaction_is_decided_on_a_view_that_may_be_behind) {
   }
 }
 
-TEST(WriteStep, what_is_wrong_with_the_request_itself_is_answered_at_once) {
+TEST(WriteStep, an_invalid_request_is_refused_without_a_current_view) {
   Log log;
   for (const auto& [request, status] : std::vector<std::pair<Call, std::string>>{
            {call("POST", maps, "{"), "400"},
@@ -125,7 +125,7 @@ TEST(WriteStep, a_collection_of_more_than_one_batch_is_deleted_whole) {
   EXPECT_EQ(listed, count);
 }
 
-TEST(WriteStep, an_object_of_a_collection_that_changes_meanwhile_is_deleted_all_the_same) {
+TEST(WriteStep, deleting_a_collection_also_deletes_an_object_that_changes_meanwhile) {
   Log log;
   log.write(call("POST", maps, with("1")));
   log.write(call("POST", maps, R"({"metadata":{"name":"w"}})"));
@@ -141,7 +141,7 @@ TEST(WriteStep, an_object_of_a_collection_that_changes_meanwhile_is_deleted_all_
   EXPECT_EQ(count_maps(log), 0u);
 }
 
-TEST(WriteStep, a_generated_name_that_another_node_took_is_drawn_again) {
+TEST(WriteStep, a_generated_name_is_generated_again_after_a_collision) {
   Log log;
   const auto create = call("POST", maps, R"({"metadata":{"generateName":"v-"}})");
   const auto context = log.context();

@@ -29,7 +29,7 @@ Asked ask(const std::vector<HealthCheck>& checks, const std::string& path,
 
 const Status behind(Code::unavailable, "behind the leader");
 
-TEST(Health, a_healthy_node_says_ok_and_verbosely_what_it_checked) {
+TEST(Health, a_healthy_node_answers_ok_and_lists_its_checks_if_verbose) {
   std::vector<HealthCheck> checks{check("raft", {}), check("replica", {}, true)};
   EXPECT_EQ(ask(checks, "/readyz").body, "ok");
   EXPECT_EQ(ask(checks, "/readyz", {{"verbose", ""}}).body,
@@ -38,7 +38,7 @@ TEST(Health, a_healthy_node_says_ok_and_verbosely_what_it_checked) {
             "[+]ping ok\n[+]raft ok\nlivez check passed\n");
 }
 
-TEST(Health, a_node_that_is_not_ready_says_503_and_why_and_lives) {
+TEST(Health, an_unready_node_answers_503_with_the_reason_and_stays_live) {
   std::vector<HealthCheck> checks{check("raft", {}), check("replica", behind, true)};
   auto asked = ask(checks, "/readyz");
   EXPECT_EQ(asked.status, 503);
@@ -71,7 +71,7 @@ TEST(Health, excluding_an_unknown_check_is_reported) {
             "\"etcd\",\"x\"\nreadyz check passed\n");
 }
 
-TEST(Health, the_answer_waits_for_the_last_check_and_a_dropped_question_is_a_failure) {
+TEST(Health, the_answer_waits_for_all_checks_and_an_unanswered_check_fails) {
   std::vector<Reply<Done>> waiting;
   HealthCheck slow{"slow", [&](Reply<Done> reply) { waiting.push_back(std::move(reply)); }};
   std::optional<Answer> answer;

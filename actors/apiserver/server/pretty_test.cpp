@@ -23,7 +23,7 @@ std::string answer_to(const std::string& agent, const std::string& parameter,
   return under->body;
 }
 
-TEST(Pretty, people_get_line_breaks_and_programs_do_not) {
+TEST(Pretty, output_is_indented_only_for_human_clients) {
   const std::string compact = R"({"a":[1]})", indented = "{\n  \"a\": [\n    1\n  ]\n}";
   EXPECT_EQ(answer_to("kubectl/v1.37.1", ""), compact);
   EXPECT_EQ(answer_to("kubectl/v1.37.1", "true"), indented);

@@ -152,7 +152,7 @@ TEST_F(RequestActorTest, a_write_that_commits_asks_for_no_read_index) {
   EXPECT_EQ(group_.questions, 0u);
 }
 
-TEST_F(RequestActorTest, a_replica_that_is_behind_does_not_say_that_there_is_nothing_to_delete) {
+TEST_F(RequestActorTest, a_stale_replica_does_not_answer_a_delete_with_not_found) {
   group_.log.write(call("POST", maps, R"({"metadata":{"name":"v"}})"));
   const auto removed = ask(call("DELETE", one));
   EXPECT_EQ(removed->status, 0);  // waits for the replica
@@ -285,7 +285,7 @@ class NewClusterTest : public RequestActorTest {
 };
 
 // A watch from version 0 may begin with any state, and not only after the list.
-TEST_F(NewClusterTest, a_list_has_a_version_that_a_watch_can_go_on_from) {
+TEST_F(NewClusterTest, a_watch_can_resume_from_the_version_of_a_list) {
   const auto list = ask(call("GET", maps));
   EXPECT_EQ(list->status, 0) << list->body;
   group_.catch_up();
@@ -295,7 +295,7 @@ TEST_F(NewClusterTest, a_list_has_a_version_that_a_watch_can_go_on_from) {
 }
 
 // `kubectl logs` at one node of a pod that was just created at another.
-TEST_F(RequestActorTest, logs_of_a_pod_that_this_replica_does_not_know_wait_for_it) {
+TEST_F(RequestActorTest, logs_of_an_unknown_pod_wait_for_a_current_view) {
   auto logs = call("GET", "/api/v1/namespaces/default/pods/p/log");
   for (const auto& subresource : logs.kind->subresources)
     if (subresource.name == "log") logs.subresource = &subresource;
@@ -309,7 +309,7 @@ TEST_F(RequestActorTest, logs_of_a_pod_that_this_replica_does_not_know_wait_for_
 }
 
 // A custom resource is created at one node just after its definition was created at another.
-TEST_F(RequestActorTest, a_kind_that_this_replica_does_not_know_may_be_defined_by_now) {
+TEST_F(RequestActorTest, an_unknown_kind_is_checked_again_on_a_current_view) {
   const auto widgets =
       call("POST", "/apis/example.com/v1/namespaces/default/widgets",
            R"({"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w"}})");
@@ -343,7 +343,7 @@ TEST_F(RequestActorTest, a_kind_that_this_replica_does_not_know_may_be_defined_b
 }
 
 // A user gets a permission at one node, and uses it at another.
-TEST_F(RequestActorTest, a_permission_that_this_replica_does_not_know_may_exist_by_now) {
+TEST_F(RequestActorTest, a_missing_permission_is_checked_again_on_a_current_view) {
   constexpr const char* roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/";
   group_.log.write(call("POST", maps, R"({"metadata":{"name":"v"}})"));
   group_.log.write(call("POST", std::string(roles) + "roles", R"({"metadata":{"name":"read"},

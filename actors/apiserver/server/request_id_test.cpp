@@ -10,7 +10,7 @@
 namespace shoal::api {
 namespace {
 
-TEST(RequestId, no_two_requests_have_the_same) {
+TEST(RequestId, is_unique) {
   RequestIds one(1), other(1'000'000);
   std::set<TraceId> seen;
   for (int i = 0; i < 1000; ++i) {
@@ -20,7 +20,7 @@ TEST(RequestId, no_two_requests_have_the_same) {
   EXPECT_FALSE(seen.contains(TraceId{}));
 }
 
-TEST(RequestId, an_answer_shows_it_and_a_failure_is_reported_with_it) {
+TEST(RequestId, appears_in_the_response_and_in_the_report_of_a_failure) {
   Call call;
   call.method = "PUT";
   call.target.resource = true;

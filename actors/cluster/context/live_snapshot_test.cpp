@@ -21,7 +21,7 @@ uint64_t opened(LiveExports& exports, const NodeName& client, MonoTime now) {
   return *id;
 }
 
-TEST(LiveExports, a_fifth_is_refused_before_it_costs_anything_and_taken_once_one_is_closed) {
+TEST(LiveExports, a_fifth_export_is_refused_until_another_is_closed) {
   LiveExports exports;
   const MonoTime now{};
   std::vector<uint64_t> ids;
@@ -31,7 +31,7 @@ TEST(LiveExports, a_fifth_is_refused_before_it_costs_anything_and_taken_once_one
   EXPECT_TRUE(exports.reserve("c", now).ok());
 }
 
-TEST(LiveExports, who_asked_may_read_it_and_nobody_else) {
+TEST(LiveExports, only_the_client_that_opened_an_export_can_read_it) {
   LiveExports exports;
   const auto id = opened(exports, "c", {});
   EXPECT_EQ(exports.find(id, "other", {}), nullptr);
@@ -39,7 +39,7 @@ TEST(LiveExports, who_asked_may_read_it_and_nobody_else) {
   EXPECT_EQ(exports.find(id + 1, "c", {}), nullptr);
 }
 
-TEST(LiveExports, one_that_nobody_reads_is_closed_by_the_next_write) {
+TEST(LiveExports, an_idle_export_is_closed_by_the_next_write) {
   LiveExports exports;
   const MonoTime began{};
   const auto id = opened(exports, "c", began);

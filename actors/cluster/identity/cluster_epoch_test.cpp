@@ -49,7 +49,7 @@ TEST(ClusterEpochCheck, a_member_with_the_log_of_another_restore_is_refused) {
   EXPECT_EQ(judge_cluster_epoch(store.snapshot(), request).code(), Code::gone);
 }
 
-TEST(ClusterEpochCheck, of_a_disk_is_the_newest_in_its_state_and_log) {
+TEST(ClusterEpochCheck, the_epoch_of_a_disk_is_the_newest_in_its_state_and_log) {
   engine::MemoryDisk disk(engine::Durability::log);
   auto log = *log::LogStore::open(disk.open(), MemberId{1});
   store::Store store;

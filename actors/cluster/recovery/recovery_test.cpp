@@ -228,7 +228,7 @@ TEST(Recovery, bug_21_one_command_keeps_the_newest_log_and_ends_the_old_group) {
     run(static_cast<uint64_t>(seed));
 }
 
-TEST(Recovery, a_snapshot_of_a_stopped_node_has_what_was_committed_and_begins_a_new_life) {
+TEST(Recovery, a_snapshot_of_a_stopped_node_has_committed_writes_and_starts_a_new_epoch) {
   Trial trial(3);
   trial.write();
   const auto& disk = trial.disks[0];
@@ -308,7 +308,7 @@ TEST(Recovery, a_state_that_does_not_reach_the_beginning_of_its_log_is_lost) {
       << looked.message();
 }
 
-TEST(Recovery, a_witness_has_nothing_to_begin_from) {
+TEST(Recovery, the_disk_of_a_witness_is_refused) {
   Trial trial(5);
   trial.write();
   const auto& data_dir = trial.disks[0].data_dir;
@@ -348,7 +348,7 @@ TEST(Recovery, a_later_term_is_newer_than_a_longer_log) {
   EXPECT_EQ(plan->chosen, 1u);
 }
 
-TEST(Recovery, nothing_is_lost_once_every_majority_was_looked_at) {
+TEST(Recovery, nothing_is_lost_if_the_inspected_disks_intersect_every_majority) {
   auto two = plan_recovery({survivor(1, {1}, {9}), survivor(2, {1}, {9})});
   EXPECT_FALSE(two->nothing_lost);
   EXPECT_NE(two->text.find("acknowledged after index 9"), std::string::npos);
@@ -364,7 +364,7 @@ TEST(Recovery, both_halves_of_a_joint_group_count) {
   EXPECT_FALSE(plan_recovery({joint})->nothing_lost);
 }
 
-TEST(Recovery, disks_of_different_clusters_or_lives_are_not_mixed) {
+TEST(Recovery, disks_of_different_clusters_or_epochs_are_refused) {
   auto other = survivor(2, {1}, {9});
   other.cluster = "d";
   EXPECT_EQ(plan_recovery({survivor(1, {1}, {9}), other}).status().code(), Code::conflict);

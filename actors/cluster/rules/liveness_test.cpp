@@ -75,13 +75,13 @@ TEST(Death, a_refused_node_is_dead_after_the_grace_of_a_restart) {
   EXPECT_EQ(mesh.verdict(1700), "dead n3;");
 }
 
-TEST(Death, one_broken_link_is_no_death) {
+TEST(Death, one_broken_link_does_not_make_a_node_dead) {
   Mesh mesh("1 2 3");
   mesh.link(1, 3, PeerHealth::silent, 1000);
   EXPECT_EQ(mesh.verdict(9000), "disputed;");
 }
 
-TEST(Death, with_nobody_else_to_ask_the_leader_decides_alone) {
+TEST(Death, the_leader_decides_alone_if_there_is_no_other_observer) {
   Mesh mesh("1 2");
   mesh.leader.group.voters.pop_back();
   mesh.link(1, 2, PeerHealth::silent, 1000);
@@ -92,7 +92,7 @@ TEST(Death, with_nobody_else_to_ask_the_leader_decides_alone) {
   EXPECT_EQ(mesh.verdict(2400), "back n2;");
 }
 
-TEST(Death, a_leader_that_hears_no_majority_blames_nobody) {
+TEST(Death, a_leader_without_a_majority_declares_no_node_dead) {
   Mesh mesh("1 2 3");
   mesh.all_links(1, PeerHealth::silent, 0);
   EXPECT_EQ(mesh.verdict(9000), "");
@@ -107,7 +107,7 @@ TEST(Death, silence_during_a_pause_of_the_leader_does_not_count) {
   EXPECT_EQ(mesh.verdict(7000), "dead n2;");
 }
 
-TEST(Death, ports_that_return_one_by_one_get_time_from_when_a_majority_is_heard) {
+TEST(Death, the_grace_period_restarts_when_a_majority_is_heard_again) {
   Mesh mesh("1 2 3 4 5");
   for (int node = 1; node <= 5; ++node) mesh.all_links(node, PeerHealth::silent, 0);
   mesh.link(1, 2, PeerHealth::alive, 8000);
@@ -169,7 +169,7 @@ struct Rounds {
   int now_ms = 0, asked = 0;
 };
 
-TEST(Stall, an_idle_or_busy_cluster_has_no_stalls_and_an_idle_one_is_not_asked) {
+TEST(Stall, an_idle_or_busy_cluster_has_no_stalls_and_an_idle_one_is_not_polled) {
   Rounds rounds("1 2 3 4e");
   EXPECT_EQ(rounds.run(20'000), "");
   EXPECT_EQ(rounds.run(2000, false), "");
@@ -179,7 +179,7 @@ TEST(Stall, an_idle_or_busy_cluster_has_no_stalls_and_an_idle_one_is_not_asked) 
   EXPECT_EQ(rounds.run(20'000), "");
 }
 
-TEST(Stall, a_replica_that_stands_still_is_stalled_and_waits_longer_after_a_relapse) {
+TEST(Stall, a_replica_without_progress_is_stalled_and_waits_longer_after_a_relapse) {
   Rounds rounds("1 2 3");
   rounds.run(2000, false);
   rounds.hanging = {"n2"};
@@ -201,7 +201,7 @@ TEST(Stall, an_edge_node_gets_time_to_change_its_upstream_and_a_slow_replica_to_
   EXPECT_EQ(rounds.run(9000), "n4 stalls at 2600;n2 stalls at 5200;");
 }
 
-TEST(Stall, nobody_is_stalled_if_no_replica_does_better) {
+TEST(Stall, no_member_is_stalled_unless_another_replica_keeps_up) {
   Rounds rounds("1 2 3");
   rounds.run(2000, false);
   rounds.hanging = {"n1", "n2", "n3"};

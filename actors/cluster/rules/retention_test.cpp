@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 constexpr MonoTime start{1h};
 constexpr size_t no_limit = SIZE_MAX;
 
-TEST(RevisionAge, a_change_is_old_when_it_was_applied_so_long_ago_and_never_before) {
+TEST(RevisionAge, a_change_never_counts_as_old_too_early) {
   RevisionAge age(160s);
   for (uint64_t second = 0; second <= 1000; ++second) {
     const auto now = start + std::chrono::seconds(second);
@@ -27,7 +27,7 @@ TEST(RevisionAge, a_change_is_old_when_it_was_applied_so_long_ago_and_never_befo
   }
 }
 
-TEST(RevisionAge, what_is_there_ages_although_nothing_changes) {
+TEST(RevisionAge, revisions_age_without_new_changes) {
   RevisionAge age(60s);
   age.note(start, {7});
   EXPECT_EQ(age.old(start + 59s), Revision{});
@@ -85,14 +85,14 @@ TEST(Retention, old_history_is_removed_and_objects_are_kept) {
   EXPECT_EQ(held.store.snapshot().count(""), 3u);
 }
 
-TEST(Retention, history_that_is_too_large_goes_whatever_its_age) {
+TEST(Retention, oversized_history_is_removed_regardless_of_age) {
   const Held held({"/pods/a/1", "/pods/a/2", "/pods/a/3"});
   const auto records = held.decide({}, 0);
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0], log::Record(log::record::Compaction{{3}}));
 }
 
-TEST(Retention, old_events_of_both_groups_go_and_nothing_else) {
+TEST(Retention, only_old_events_of_both_groups_are_removed) {
   Held held({"/events/a/1", "/pods/a/1", "events.k8s.io/events/a/1", "/events/a/2"});
   EXPECT_EQ(held.remove({{}, {3}}), 1);
   const auto state = held.store.snapshot();
@@ -102,7 +102,7 @@ TEST(Retention, old_events_of_both_groups_go_and_nothing_else) {
   EXPECT_TRUE(state.get("/pods/a/1"));
 }
 
-TEST(Retention, many_old_events_go_in_bounded_steps) {
+TEST(Retention, many_old_events_are_removed_in_bounded_steps) {
   std::vector<std::string> keys;
   for (int i = 0; i < 2500; ++i) keys.push_back("/events/a/" + std::to_string(i));
   Held held(keys);

@@ -99,7 +99,7 @@ TEST(Roles, a_dead_voter_is_replaced_by_a_hot_learner_in_one_change) {
   EXPECT_EQ(decide("1 2! 3 4", "1 2 3", "4!"), "nothing");
 }
 
-TEST(Roles, without_a_learner_one_loss_after_another_leaves_three_configured) {
+TEST(Roles, three_voters_stay_configured_after_repeated_losses_without_a_learner) {
   EXPECT_EQ(decide("1 2! 3 4 5", "1 2 3 4 5", ""), "learner 2");
   EXPECT_EQ(decide("1 2! 3! 4 5", "1 3 4 5", "2!"), "learner 3");
   EXPECT_EQ(decide("1 2! 3! 4! 5", "1 4 5", "2! 3!"), "nothing");
@@ -110,7 +110,7 @@ TEST(Roles, a_removed_member_leaves_the_raft_group) {
   EXPECT_EQ(decide("1 2", "1 2", ""), "learner 2");  // with two voters, neither may fail
 }
 
-TEST(Death, the_node_object_says_so_until_its_agent_is_ready_again) {
+TEST(Death, the_node_object_stays_tainted_until_its_agent_is_ready_again) {
   core::Node node;
   node.metadata.name = "n3";
   node = declare_dead(node, wall_from_unix_ns(1'700'000'000'000'000'000));
@@ -127,7 +127,7 @@ TEST(Death, the_node_object_says_so_until_its_agent_is_ready_again) {
   EXPECT_TRUE(declare_back(node).spec.taints.empty());
 }
 
-TEST(Placement, only_the_dead_nodes_share_moves) {
+TEST(Placement, only_the_shards_of_a_dead_node_move) {
   std::vector<std::string> shards;
   for (int i = 0; i < 300; ++i) shards.push_back("shard-" + std::to_string(i));
   auto before = hosts(shards, {"n1", "n2", "n3"});
@@ -144,7 +144,7 @@ TEST(Placement, only_the_dead_nodes_share_moves) {
   EXPECT_TRUE(hosts(shards, {}).empty());
 }
 
-TEST(Join, a_token_reads_as_it_was_printed_and_rubbish_is_refused) {
+TEST(Join, a_token_survives_a_round_trip_and_garbage_is_refused) {
   JoinToken token{"0123abcd", "id1", "secret", std::string(64, 'f')};
   auto text = print_token(token);
   EXPECT_EQ(*parse_token(" " + text + "\n"), token);

@@ -44,7 +44,7 @@ struct SourceGroup {
   }
 };
 
-TEST(SnapshotSource, a_learner_goes_before_voters_and_of_equals_the_nearest) {
+TEST(SnapshotSource, prefers_learners_and_then_the_member_with_the_least_lag) {
   SourceGroup group;
   EXPECT_EQ(group.source(), "n4");
   group.members["n4"].dead = true;
@@ -80,7 +80,7 @@ TEST(SnapshotSource, unsuitable_members_are_not_chosen) {
   EXPECT_EQ(group.source(), "n4") << "at the edge of being near";
 }
 
-TEST(SnapshotSource, the_leader_sends_where_nobody_else_can_or_others_failed) {
+TEST(SnapshotSource, the_leader_sends_if_no_other_member_can_or_all_have_failed) {
   SourceGroup group;
   group.question.tried = {{4}, {2}};
   EXPECT_EQ(group.source(), "the leader") << "two have been asked";

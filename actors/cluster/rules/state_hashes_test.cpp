@@ -84,7 +84,7 @@ TEST(StateHashes, a_missing_report_is_awaited_until_the_next_compared_entry) {
   EXPECT_EQ(compare_hashes(reported, {1}, three), (HashComparison{Kind::wrong, {8}}));
 }
 
-TEST(StateHashes, the_newest_are_kept_and_a_rebuilt_replica_speaks_again) {
+TEST(StateHashes, the_newest_are_kept_and_a_rebuilt_replica_replaces_its_own) {
   StateHashes reported;
   for (uint64_t index = 1; index <= state_hashes_kept + 3; ++index) say(reported, index, "1:a");
   EXPECT_EQ(reported[{1}].size(), state_hashes_kept);

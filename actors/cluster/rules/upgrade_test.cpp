@@ -102,7 +102,7 @@ TEST(Upgrade, a_hold_prevents_a_rise_and_exists_once) {
   EXPECT_TRUE(cluster.rises());
 }
 
-TEST(Upgrade, what_was_planned_is_refused_when_a_member_came_back_as_the_program_of_before) {
+TEST(Upgrade, a_planned_rise_is_refused_after_a_member_was_downgraded) {
   Cluster cluster("n1:2 n2:2");
   const auto planned = *plan_raise(cluster.store.snapshot(), cluster.group);
   cluster.set("n2:1");

@@ -63,7 +63,7 @@ TEST(Witness, joins_the_voters_together_with_the_second_replica) {
   EXPECT_EQ(pair.decide(), "nothing") << "two voters would be worse than one";
 }
 
-TEST(Witness, with_it_either_replica_may_die_and_nothing_is_to_be_done) {
+TEST(Witness, the_death_of_either_replica_needs_no_membership_change) {
   Pair pair(2);
   pair.vote({{1}, {2}, {9}}, {{9}});
   EXPECT_EQ(pair.decide(), "nothing");
@@ -77,7 +77,7 @@ TEST(Witness, with_it_either_replica_may_die_and_nothing_is_to_be_done) {
   EXPECT_EQ(pair.decide(), "joint: witness 8 remove 9");
 }
 
-TEST(Witness, a_third_replica_takes_its_place_and_a_lone_one_needs_none) {
+TEST(Witness, votes_only_while_there_are_exactly_two_replicas) {
   Pair three(3);
   three.vote({{1}, {2}, {9}}, {{9}});
   EXPECT_EQ(three.decide(), "learner 3");

@@ -36,7 +36,7 @@ class Bootstrap : public ::testing::Test {
   testing::Model model_{clock_};
 };
 
-TEST_F(Bootstrap, a_new_cluster_gets_all_and_a_second_start_writes_nothing) {
+TEST_F(Bootstrap, a_new_cluster_gets_all_objects_and_a_second_start_writes_nothing) {
   ApiServers servers{{"10.0.0.2", "10.0.0.1", "10.0.0.2"}, 6443, api::default_service_range, "PEM"};
   EXPECT_GT(start(servers), 0u);
   EXPECT_EQ(start(servers), 0u);
@@ -49,7 +49,7 @@ TEST_F(Bootstrap, a_new_cluster_gets_all_and_a_second_start_writes_nothing) {
   EXPECT_EQ(addresses(), (std::vector<std::string>{"10.0.0.1", "10.0.0.2"}));
 }
 
-TEST_F(Bootstrap, a_node_that_joins_is_added_and_without_addresses_they_stay) {
+TEST_F(Bootstrap, a_new_node_becomes_an_endpoint_and_an_empty_list_changes_nothing) {
   start({{"10.0.0.1"}});
   EXPECT_EQ(start({{"10.0.0.1", "10.0.0.2"}}), 2u);  // the EndpointSlice and the Endpoints object
   EXPECT_EQ(addresses().size(), 2u);

@@ -81,7 +81,7 @@ TEST(ServiceRange, is_chosen_when_a_cluster_is_created_and_then_stays) {
   EXPECT_EQ(addresses(), "10.0.0.1 10.0.0.0/24 10.0.0.1");
 }
 
-TEST_F(DefaultObjectsTest, everybody_who_is_known_can_read_discovery) {
+TEST_F(DefaultObjectsTest, every_authenticated_user_can_read_discovery) {
   complete();
   const api::Authorizer authorizer(model_.view());
   api::Attributes wanted;

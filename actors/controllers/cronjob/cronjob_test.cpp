@@ -67,7 +67,7 @@ TEST(CronTimes, follows_time_zones_when_clocks_change) {
 }
 
 // The latest run before a time is the last one that next() finds.
-TEST(CronTimes, looks_back_as_it_looks_ahead) {
+TEST(CronTimes, latest_agrees_with_next) {
   for (const char* schedule : {"*/7 * * * *", "15 3 * * *", "0 0 1 */5 *", "30 2 * * 0", "@hourly",
                                "5 4 31 * *", "@every 7h"}) {
     const auto times = CronTimes::of(schedule, "Europe/Berlin");

@@ -14,7 +14,7 @@ TEST(Deployment, does_what_the_stories_say) {
   EXPECT_EQ(testing::failed_stories("testdata", rows), "");
 }
 
-TEST(TemplateHash, is_the_same_for_the_same_pods_and_another_after_a_collision) {
+TEST(TemplateHash, is_stable_for_equal_templates_and_changes_after_a_collision) {
   core::PodTemplateSpec pods;
   pods.metadata.labels["app"] = "web";
   auto labelled = pods;

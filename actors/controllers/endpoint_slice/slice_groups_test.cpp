@@ -33,7 +33,7 @@ size_t count_of(const std::optional<SliceContent>& content) {
   return content ? content->endpoints.size() : 0;
 }
 
-TEST(Slices, hold_a_hundred_and_not_one_more) {
+TEST(Slices, hold_at_most_a_hundred_endpoints) {
   auto exact = arrange(one_group(content(0, slice_endpoints_max)), {});
   EXPECT_EQ(exact.created.size(), 1u);
   auto one_more = arrange(one_group(content(0, slice_endpoints_max + 1)), {});
@@ -42,7 +42,7 @@ TEST(Slices, hold_a_hundred_and_not_one_more) {
   EXPECT_EQ(one_more.created[1].endpoints.size(), 1u);
 }
 
-TEST(Slices, a_new_endpoint_goes_where_something_is_written_anyway) {
+TEST(Slices, a_new_endpoint_prefers_a_slice_that_is_written_anyway) {
   auto loses = slice(0, 50), unchanged = slice(100, 60);
   auto wanted = content(1, 49);  // the first endpoint is gone
   auto rest = content(100, 61);  // and one is new
@@ -53,7 +53,7 @@ TEST(Slices, a_new_endpoint_goes_where_something_is_written_anyway) {
   EXPECT_TRUE(arranged.kept[1]->endpoints == unchanged.endpoints);
 }
 
-TEST(Slices, otherwise_into_the_fullest_that_has_room_for_all) {
+TEST(Slices, new_endpoints_go_into_the_fullest_slice_with_room_for_all) {
   auto full = slice(0, slice_endpoints_max), half = slice(200, 50), few = slice(300, 3);
   SliceContent wanted = content(0, slice_endpoints_max);
   for (auto more : {content(200, 52), content(300, 3)})

@@ -96,7 +96,7 @@ void EventAggregator::forget_oldest() {
 // Makes the times distinct, so that simultaneous Events of one process keep their order.
 WallTime EventAggregator::distinct(WallTime now) {
   last_time_ = std::max(now, last_time_ + std::chrono::microseconds(1));
-  // The clock was set back: do not keep on counting from where it was.
+  // The clock was set back, so restart from the current time.
   if (last_time_ - now > std::chrono::seconds(1)) last_time_ = now;
   return last_time_;
 }
@@ -112,7 +112,7 @@ void EventAggregator::note(const About& about, const objects::Report& reported, 
     order_.push_back(key);
     line.about = about;
     line.first = distinct(now);
-    // Names of one length that grow with time: lists of an object's Events are in order.
+    // The names have the same length and grow with time, so an object's Events are listed in order.
     line.name =
         about.name.substr(0, about_name_max) + "." + hexadecimal(uint64_t(to_unix_ns(line.first)));
   }

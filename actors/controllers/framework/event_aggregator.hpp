@@ -1,9 +1,9 @@
 #pragma once
-// EventAggregator: what decisions report, on its way to core/v1 Events. They have an eventTime, as
-// newer clients of Kubernetes write them. The same report about the same object is one Event with a
-// series that counts; many different messages of one reason become a combined Event; an object that
-// reports without end is cut short. Events are written beside the work, never in its way: what does
-// not get through is lost. Bounded; pure, time is an input.
+// EventAggregator turns the reports of decisions into core/v1 Events, which have an eventTime like
+// those of newer Kubernetes clients. Repeats of a report about the same object become one Event
+// with a series. Many different messages with one reason become a combined Event. The reports about
+// each object are rate-limited. Writing Events never delays other work, so Events can be lost.
+// Bounded; pure: the time is an argument.
 
 #include <deque>
 #include <map>
@@ -74,7 +74,7 @@ class EventAggregator {
   std::deque<std::string> pending_;  // keys of lines_
   std::map<Uid, Budget> budgets_;
   std::map<std::string, Similar> similar_;
-  WallTime last_time_{};  // given to a line
+  WallTime last_time_{};  // the last time that distinct() returned
 };
 
 }  // namespace shoal::controllers

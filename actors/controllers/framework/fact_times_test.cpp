@@ -12,7 +12,7 @@ WallTime stamp(Duration since) {
   return wall + since;
 }
 
-TEST(FactTimes, a_fact_counts_from_the_look_that_first_saw_it) {
+TEST(FactTimes, a_fact_counts_from_the_reconcile_that_first_saw_it) {
   FactTimes times;
   times.begin_reconcile(wall, mono, true);
   times.begin_reconcile(wall + 10s, mono + 10s, false);
@@ -32,7 +32,7 @@ TEST(FactTimes, setting_the_wall_clock_changes_no_age) {
   EXPECT_EQ(times.seen("taint"), wall - 1h - 6s);
 }
 
-TEST(FactTimes, at_the_first_look_a_timestamp_is_believed_unless_it_is_in_the_future) {
+TEST(FactTimes, the_first_reconcile_trusts_a_timestamp_unless_it_is_in_the_future) {
   FactTimes times;
   times.begin_reconcile(wall, mono, true);
   EXPECT_EQ(times.began("ready", stamp(-30s)), wall - 30s);
@@ -54,7 +54,7 @@ TEST(FactTimes, a_fact_that_was_interrupted_starts_again) {
   EXPECT_EQ(times.seen("taint"), wall + 20s);
 }
 
-TEST(FactTimes, a_fact_that_is_only_asked_about_does_not_begin) {
+TEST(FactTimes, querying_a_fact_does_not_record_it) {
   FactTimes times;
   times.begin_reconcile(wall, mono, false);
   EXPECT_EQ(times.known("failing"), std::nullopt);

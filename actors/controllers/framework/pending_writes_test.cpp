@@ -76,7 +76,7 @@ TEST_F(Overtaken, a_transaction_is_outdated_if_its_object_was_created_or_deleted
   EXPECT_TRUE(with(log::precondition::HasUid{key_, stored->uid}));
 }
 
-TEST_F(Overtaken, epochs_and_counters_are_for_the_log_to_judge) {
+TEST_F(Overtaken, epochs_and_counters_are_not_checked_before_proposing) {
   EXPECT_FALSE(with(log::precondition::AtShardEpoch{"deployment-0", ShardEpoch{7}}));
   EXPECT_FALSE(with(log::precondition::Counter{"quota", 5, 1}));
 }

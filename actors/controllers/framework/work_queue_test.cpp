@@ -30,7 +30,7 @@ TEST(WorkQueue, a_change_during_a_reconcile_causes_another_one) {
   EXPECT_EQ(queue.take(at(1s + 10ms)).size(), 1u);
 }
 
-TEST(WorkQueue, failures_back_off_to_a_bound_and_a_success_forgets_them) {
+TEST(WorkQueue, the_backoff_is_bounded_and_reset_by_a_success) {
   WorkQueue queue({.gap = 0ms, .back_off = 5ms, .back_off_max = 40ms});
   MonoTime now = at(1s);
   queue.add(named("a"), now);

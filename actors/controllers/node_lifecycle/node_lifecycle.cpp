@@ -303,7 +303,7 @@ struct Reconciliation {
       if (when) requeue_at(*when);
   }
 
-  // Something about the node now drives pods away that did not before.
+  // Whether the node has a new reason to evict pods.
   bool begins_to_evict() const {
     if (readiness != Readiness::not_ready && readiness != Readiness::lost) return false;
     return std::any_of(taints.begin(), taints.end(), [&](const core::Taint& taint) {

@@ -35,7 +35,7 @@ std::string address_after_reconcile(bool has_left) {
   return pod->status.podIP;
 }
 
-TEST(NodeLifecycle, takes_their_addresses_only_from_the_pods_of_a_node_that_has_left) {
+TEST(NodeLifecycle, removes_pod_addresses_only_if_the_node_has_left_the_cluster) {
   EXPECT_EQ(address_after_reconcile(false), "10.244.1.5");
   EXPECT_EQ(address_after_reconcile(true), "");
 }

@@ -13,8 +13,9 @@ namespace shoal::controllers {
 inline constexpr Duration creation_back_off_first = std::chrono::seconds(1);
 inline constexpr Duration creation_back_off_max = std::chrono::minutes(5);
 
-// Doubles with each pod that failed before any container of it ran, since the last one that did
-// run. Zero: create now. Never longer than the whole delay, whatever the clocks of other nodes say.
+// The delay doubles with each pod that failed before any of its containers ran, since the last pod
+// that did run. Zero means that pods may be created now. Wrong clocks of other nodes cannot extend
+// the delay.
 Duration creation_back_off(const std::vector<objects::Typed<core::Pod>>& owned, WallTime now);
 
 }  // namespace shoal::controllers

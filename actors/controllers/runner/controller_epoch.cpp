@@ -12,7 +12,7 @@ constexpr Duration raise_again = 50ms;  // after a failed attempt to raise the e
 // How often to check whether the local replica includes the new epoch.
 constexpr Duration include_again = 2ms;
 // A change may have to be compared with all selectors of its namespace. After this time, the
-// remaining changes wait for a pause, so that the precondition does not take this for a hang.
+// remaining changes wait for a pause, so that shoal-guard does not take the work for a hang.
 constexpr Duration read_step_max = 100ms, read_pause = 1ms;
 
 // Uses FNV-1a because every node and every version must compute the same shard.

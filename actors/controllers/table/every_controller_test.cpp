@@ -30,7 +30,7 @@ class EveryController : public ::testing::TestWithParam<size_t> {
   }
 };
 
-TEST_P(EveryController, has_a_scenario_comes_to_rest_and_sees_its_own_writes) {
+TEST_P(EveryController, has_a_scenario_that_converges_and_sees_its_own_writes) {
   EXPECT_FALSE(scenario().text.empty());
   EXPECT_EQ(testing::rest_and_see_own_writes(scenario()), "");
 }
@@ -63,10 +63,10 @@ TEST_P(EveryController, does_nothing_twice_when_outcomes_are_unknown) {
 TEST_P(EveryController, leaves_nothing_behind_when_owners_are_deleted_early) {
   EXPECT_EQ(testing::delete_owners_early(scenario()), "");
 }
-TEST_P(EveryController, takes_a_namesake_for_another_object) {
+TEST_P(EveryController, treats_a_recreated_object_as_a_new_one) {
   EXPECT_EQ(testing::replace_by_namesakes(scenario()), "");
 }
-TEST_P(EveryController, goes_back_when_its_objects_do) {
+TEST_P(EveryController, reverts_its_changes_when_its_objects_are_reverted) {
   EXPECT_EQ(testing::return_to_first_version(scenario()), "");
 }
 TEST_P(EveryController, undoes_the_change_of_each_property) {

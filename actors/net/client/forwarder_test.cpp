@@ -24,7 +24,7 @@ std::string ask(uint16_t port) {
   return response ? std::string(response->body.view()) : response.status().to_string();
 }
 
-TEST(Forwarder, goes_to_the_first_that_lives_and_back_when_told) {
+TEST(Forwarder, uses_the_first_live_backend_and_returns_to_it_on_request) {
   auto first = std::make_unique<TestServer>(says("first"), ServerLimits{}, true);
   TestServer second(says("second"), {}, true);
   Backend one{"127.0.0.1", first->server->port()}, two{"127.0.0.1", second.server->port()};
@@ -40,7 +40,7 @@ TEST(Forwarder, goes_to_the_first_that_lives_and_back_when_told) {
   EXPECT_EQ(ask(port), "third");
 }
 
-TEST(Forwarder, closes_a_connection_that_no_backend_takes) {
+TEST(Forwarder, closes_a_connection_that_no_backend_accepts) {
   auto forwarder = Forwarder::start({});
   ASSERT_TRUE(forwarder.ok());
   EXPECT_NE(ask((*forwarder)->port()).find("ServiceUnavailable"), std::string::npos);
@@ -112,7 +112,7 @@ TEST(Probe, repairs_the_path_and_follows_redirects_to_the_same_host) {
   EXPECT_EQ(error_of("/loop"), "stopped after 10 redirects");
 }
 
-TEST(LineSplitter, lines_come_whole_and_a_long_one_fails) {
+TEST(LineSplitter, returns_whole_lines_and_refuses_an_oversized_one) {
   LineSplitter splitter(5);
   std::string seen;
   auto line = [&seen](std::string_view text) { seen += "[" + std::string(text) + "]"; };

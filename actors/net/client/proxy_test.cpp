@@ -115,7 +115,7 @@ TEST_F(Relayed, a_slow_reader_stops_the_writer_and_loses_nothing) {
   EXPECT_TRUE(good_) << "bytes came in another order";
 }
 
-TEST_F(Relayed, a_stream_that_breaks_is_no_complete_answer) {
+TEST_F(Relayed, a_broken_stream_is_not_reported_as_complete) {
   std::promise<std::shared_ptr<Exchange>> started;
   answer = [&](const std::shared_ptr<Exchange>& exchange) {
     exchange->start(200, {});
@@ -190,7 +190,7 @@ TEST(ForwardedRequest, has_no_credentials_and_no_headers_of_the_connection) {
   EXPECT_EQ(forwarded_request(request).headers.fields(), expected.fields());
 }
 
-TEST_F(Relayed, a_server_that_is_gone_is_told) {
+TEST_F(Relayed, an_unreachable_server_is_reported) {
   first_.server.reset();
   auto response = client_.send(ClientRequest{});
   ASSERT_TRUE(response.ok());

@@ -102,7 +102,7 @@ void hello(Request&& request, std::shared_ptr<Exchange> exchange) {
   exchange->respond({200, {}, Bytes::copy(request.path)});
 }
 
-TEST_F(H2, many_streams_are_answered_each_with_its_own) {
+TEST_F(H2, each_of_many_streams_gets_its_own_response) {
   serve(hello);
   for (int i = 0; i < 50; ++i) get("/" + std::to_string(i));
   exchange();
@@ -156,7 +156,7 @@ TEST_F(H2, a_peer_without_window_fills_the_stream_bound_and_is_reset_in_the_end)
   EXPECT_TRUE(closed);
 }
 
-TEST_F(H2, a_header_list_over_its_bound_is_431_and_the_connection_goes_on) {
+TEST_F(H2, oversized_headers_get_431_and_the_connection_stays_open) {
   context_->limits.header_bytes_max = 8 * 1024;
   serve(hello);
   // Larger than the limit that the server announced.
@@ -168,7 +168,7 @@ TEST_F(H2, a_header_list_over_its_bound_is_431_and_the_connection_goes_on) {
   EXPECT_EQ(requests_, 1);
 }
 
-TEST_F(H2, a_header_list_of_a_megabyte_reaches_no_one) {
+TEST_F(H2, a_megabyte_of_headers_never_reaches_the_handler) {
   serve(hello);
   get("/", std::string(1'000'000, 'h'));
   exchange();
@@ -226,7 +226,7 @@ TEST_F(H2, a_continuation_flood_ends_the_connection) {
   EXPECT_LT(sent, 100);
 }
 
-TEST_F(H2, going_away_lets_open_streams_end) {
+TEST_F(H2, goaway_lets_open_streams_finish) {
   std::shared_ptr<Exchange> held;
   serve([&held](Request&&, std::shared_ptr<Exchange> exchange) { held = std::move(exchange); });
   int32_t id = get("/");
@@ -240,7 +240,7 @@ TEST_F(H2, going_away_lets_open_streams_end) {
   EXPECT_TRUE(server_->done());
 }
 
-TEST_F(H2, any_bytes_are_survived) {
+TEST_F(H2, survives_arbitrary_bytes) {
   for (uint64_t seed = 1; seed < 300; ++seed) {
     if (seed == 1) serve(hello);
     server_ = make_h2_protocol(context_, now_);

@@ -71,7 +71,7 @@ TEST(Target, encoding_what_was_decoded_changes_nothing) {
 }
 
 // The result must not depend on how a message is split into pieces.
-TEST(H1Parser, pieces_do_not_matter_and_nothing_harms) {
+TEST(H1Parser, ignores_how_input_is_split_and_survives_arbitrary_bytes) {
   std::string message =
       "POST /a?b HTTP/1.1\r\nhost: x\r\nX-Y:  z \r\ntransfer-encoding: chunked\r\n\r\n"
       "4;ext=1\r\nabcd\r\n2\r\nef\r\n0\r\ntrailer: t\r\n\r\n";
@@ -108,7 +108,7 @@ TEST(H1Parser, pieces_do_not_matter_and_nothing_harms) {
   }
 }
 
-TEST(WebSocketDecoder, fragments_join_and_controls_pass_between) {
+TEST(WebSocketDecoder, joins_fragments_and_passes_control_frames_between_them) {
   std::string bytes;
   auto frame = [&bytes](char first, std::string payload) {
     bytes += first;
@@ -131,7 +131,7 @@ TEST(WebSocketDecoder, fragments_join_and_controls_pass_between) {
   EXPECT_EQ(seen, "9p 2abcd ");
 }
 
-TEST(WebSocketDecoder, every_broken_rule_has_its_code) {
+TEST(WebSocketDecoder, each_protocol_violation_has_its_close_code) {
   auto code = [](std::string bytes) {
     WebSocketDecoder decoder(WebSocketDecoder::Side::server, 100);
     return decoder.push(bytes, [](WebSocketMessage) { return true; });
@@ -162,7 +162,7 @@ TEST(WebSocketDecoder, survives_any_bytes_and_reads_what_was_encoded) {
   }
 }
 
-TEST(Gzip, weights_are_heeded) {
+TEST(Gzip, respects_the_weights_in_accept_encoding) {
   EXPECT_TRUE(accepts_gzip("gzip"));
   EXPECT_TRUE(accepts_gzip("br, gzip;q=0.5"));
   EXPECT_FALSE(accepts_gzip("gzip;q=0"));

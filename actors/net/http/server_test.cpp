@@ -154,7 +154,7 @@ TEST(Server, answers_over_tls_and_knows_a_client_by_its_certificate) {
   EXPECT_EQ(get(alice, "/a%20b?x=1")->body.view(), "GET /a b alice 0");
 }
 
-TEST(Server, a_certificate_of_a_stranger_is_no_identity) {
+TEST(Server, a_certificate_of_an_unknown_authority_gives_no_identity) {
   TestServer test([](Request&& request, std::shared_ptr<Exchange> exchange) {
     bool refused = !request.peer && !request.peer_error.empty();
     exchange->respond({refused ? 401 : 200, {}, {}});
@@ -203,7 +203,7 @@ TEST(Server, a_new_certificate_serves_new_connections) {
   EXPECT_TRUE(get(*std::make_unique<Client>(options), "/").ok());
 }
 
-TEST(Server, a_body_at_its_bound_is_taken_and_one_byte_more_is_413) {
+TEST(Server, a_body_at_the_limit_is_accepted_and_one_more_byte_gets_413) {
   ServerLimits limits;
   limits.body_bytes_max = 100'000;
   TestServer test(echo, limits);
@@ -257,7 +257,7 @@ TEST(Server, a_dropped_exchange_answers_500) {
 
 // Behaves like a watch: started on the I/O thread, written from another thread, closed by the
 // client.
-TEST(Server, a_stream_arrives_piece_by_piece_and_its_end_is_heard) {
+TEST(Server, a_stream_arrives_in_pieces_and_its_end_is_reported) {
   std::promise<std::shared_ptr<Exchange>> started;
   std::promise<void> closed;
   TestServer test([&](Request&&, std::shared_ptr<Exchange> exchange) {
@@ -287,7 +287,7 @@ TEST(Server, a_stream_arrives_piece_by_piece_and_its_end_is_heard) {
   EXPECT_FALSE(exchange->write(Bytes::copy("late")));
 }
 
-TEST(Server, a_consumer_that_does_not_read_fills_its_buffer_and_draining_is_told) {
+TEST(Server, a_slow_consumer_fills_its_buffer_and_draining_is_reported) {
   ServerLimits limits;
   limits.stream_buffer_bytes = 256 * 1024;
   std::promise<std::shared_ptr<Exchange>> started;
@@ -322,7 +322,7 @@ TEST(Server, a_consumer_that_does_not_read_fills_its_buffer_and_draining_is_told
   EXPECT_EQ(drained.get_future().wait_for(60s), std::future_status::ready);
 }
 
-TEST(Server, requests_sent_ahead_are_answered_in_order) {
+TEST(Server, pipelined_requests_are_answered_in_order) {
   TestServer test(echo, {}, true);
   RawPeer peer(test.server->port());
   peer.send(
@@ -409,7 +409,7 @@ TEST(Server, garbage_never_stops_it) {
   EXPECT_NE(peer.read_to_close().find("GET /ok"), std::string::npos);
 }
 
-TEST(Server, a_websocket_echoes_and_says_its_subprotocol) {
+TEST(Server, a_websocket_echoes_and_announces_its_subprotocol) {
   TestServer test(
       [](Request&& request, std::shared_ptr<Exchange> exchange) {
         auto socket = over_websocket(request, offered_subprotocols(request).at(1),

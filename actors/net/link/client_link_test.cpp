@@ -69,7 +69,7 @@ TEST(ClientLink, another_key_is_refused) {
   EXPECT_FALSE(ClientLink::open(options, std::chrono::milliseconds(500)).ok());
 }
 
-TEST(ClientLink, another_cluster_is_refused_in_words) {
+TEST(ClientLink, another_cluster_is_refused_with_a_reason) {
   Shoald shoald;
   auto options = shoald.client();
   options.cluster = "c2";

@@ -65,7 +65,7 @@ bool frame_read(const std::string& bytes) {
   return true;
 }
 
-TEST(LinkFuzz, any_greeting_answer_and_frame_is_read_or_refused) {
+TEST(LinkFuzz, any_hello_answer_or_frame_is_decoded_or_refused) {
   const std::vector<std::string> words = {std::string(8, '\0'), std::string(8, '\xff'),
                                           std::string("\1\0\0\0\0\0\0\0", 8),
                                           std::string(600, 'n')};

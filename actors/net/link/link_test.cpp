@@ -209,7 +209,7 @@ TEST(Link, frames_pass_both_ways_on_both_lanes) {
   p.a.await("frame b hello a");
 }
 
-TEST(Link, what_is_sent_received_and_lost_is_counted) {
+TEST(Link, metrics_count_sent_received_and_lost_data) {
   metrics::Registry of_a, of_b;
   Pair p;
   p.a.options.metrics = &of_a;
@@ -258,7 +258,7 @@ TEST(Link, a_large_frame_arrives_whole_and_a_larger_one_is_refused) {
   EXPECT_EQ(p.a.links->send("b", frame(big + big), LinkClass::bulk), Sent::refused_size);
 }
 
-TEST(Link, a_request_is_answered_refused_timed_out_or_failed_with_the_link) {
+TEST(Link, a_request_ends_with_an_answer_a_refusal_a_timeout_or_a_link_failure) {
   Pair p;
   p.b.on_frame = [&](const NodeName& peer, Frame f) {
     if (f.payload.view() == "ask")
@@ -283,7 +283,7 @@ TEST(Link, a_request_is_answered_refused_timed_out_or_failed_with_the_link) {
   EXPECT_EQ(p.a.await("answer"), "answer ServiceUnavailable: the link to b went down");
 }
 
-TEST(Link, a_slow_reader_holds_its_peer_back_and_loses_nothing) {
+TEST(Link, a_slow_reader_causes_backpressure_and_loses_nothing) {
   Pair p;
   p.a.options.control_window_bytes = 64 * 1024;
   p.b.options.control_window_bytes = 64 * 1024;
@@ -351,7 +351,7 @@ int connect_plain(uint16_t port) {
   return fd;
 }
 
-TEST(Link, garbage_is_one_log_line_and_the_links_go_on) {
+TEST(Link, garbage_is_logged_once_and_the_links_keep_working) {
   Pair p;
   p.open();
   int fd = connect_plain(p.a.links->port());
@@ -366,7 +366,7 @@ TEST(Link, garbage_is_one_log_line_and_the_links_go_on) {
   p.b.await("frame a still here");
 }
 
-TEST(Link, an_ended_peer_is_evidence_on_both_sides_and_its_return_heals) {
+TEST(Link, either_side_detects_a_stopped_peer_and_reconnects_when_it_returns) {
   for (bool end_the_one_that_connects : {false, true}) {
     Pair p;
     p.open();
@@ -406,7 +406,7 @@ UpAndDown settle(Pair& p) {
   return counted;
 }
 
-TEST(Link, of_two_nodes_that_connect_at_once_one_connection_is_kept) {
+TEST(Link, one_connection_survives_if_both_nodes_connect_at_once) {
   for (int round = 0; round < 5; ++round) {
     Pair p;
     p.a.options.second_waits = p.b.options.second_waits = {};
@@ -419,7 +419,7 @@ TEST(Link, of_two_nodes_that_connect_at_once_one_connection_is_kept) {
   }
 }
 
-TEST(Link, whoever_knows_a_true_address_connects) {
+TEST(Link, the_node_that_knows_a_correct_address_connects) {
   for (bool greater_name_knows : {false, true}) {
     Pair p;
     p.a.open(p.pins);
@@ -432,7 +432,7 @@ TEST(Link, whoever_knows_a_true_address_connects) {
   }
 }
 
-TEST(Link, a_member_is_found_at_a_place_that_somebody_suggests) {
+TEST(Link, a_member_is_found_at_a_suggested_address) {
   Pair p;
   p.a.open(p.pins);
   p.b.open(p.pins);
@@ -443,7 +443,7 @@ TEST(Link, a_member_is_found_at_a_place_that_somebody_suggests) {
   p.b.await("up a control");
 }
 
-TEST(Link, a_join_brings_a_token_and_gets_an_answer) {
+TEST(Link, a_join_request_carries_a_token_and_gets_an_answer) {
   Pair p;
   p.a.open(p.pins);
   Node fresh("fresh");
@@ -472,7 +472,7 @@ TEST(Link, a_join_may_be_answered_after_the_links_are_closed) {
   p.b.await("join failed");
 }
 
-TEST(Link, joins_beyond_the_rate_are_told_to_come_back) {
+TEST(Link, joins_over_the_rate_limit_are_asked_to_retry) {
   Pair p;
   p.a.options.joins_per_second_max = 0;
   p.a.open(p.pins);
@@ -483,7 +483,7 @@ TEST(Link, joins_beyond_the_rate_are_told_to_come_back) {
   EXPECT_EQ(fresh.await("join"), "join too many joins at once; try again");
 }
 
-TEST(Link, a_killed_process_is_evidence_at_once) {
+TEST(Link, a_killed_process_is_detected_at_once) {
   Pair p;
   int ports[2];
   ASSERT_EQ(::pipe(ports), 0);
@@ -517,7 +517,7 @@ double cpu_seconds() {
   return static_cast<double>(t.tv_sec) + static_cast<double>(t.tv_nsec) / 1e9;
 }
 
-TEST(Link, figures_for_the_log) {
+TEST(Link, prints_performance_figures) {
   Pair p;
   std::atomic<size_t> back{0};
   p.b.on_frame = [&](const NodeName& peer, Frame f) {

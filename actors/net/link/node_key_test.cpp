@@ -17,7 +17,7 @@ struct Directory {
   std::string path;
 };
 
-TEST(NodeKey, is_made_once_private_and_found_again) {
+TEST(NodeKey, is_created_once_in_private_files_and_loaded_again) {
   Directory directory;
   auto made = load_or_make_node_key(directory.path);
   ASSERT_TRUE(made.ok()) << made.status().to_string();
@@ -33,7 +33,7 @@ TEST(NodeKey, is_made_once_private_and_found_again) {
   EXPECT_NE(make_node_key()->pin, made->pin);
 }
 
-TEST(NodeKey, a_key_whose_certificate_is_gone_is_not_replaced_in_silence) {
+TEST(NodeKey, a_key_without_its_certificate_is_an_error) {
   Directory directory;
   ASSERT_TRUE(load_or_make_node_key(directory.path).ok());
   std::filesystem::remove(directory.path + "/node.crt");

@@ -18,7 +18,7 @@ Hello hello() {
   return h;
 }
 
-TEST(Hello, comes_back_as_it_was_sent) {
+TEST(Hello, survives_a_round_trip) {
   auto back = decode_hello(encode(hello()));
   ASSERT_TRUE(back.ok());
   EXPECT_EQ(back->cluster, "c1");
@@ -54,7 +54,7 @@ TEST(Hello, names_and_tokens_are_bounded) {
   EXPECT_EQ(decode_hello(encode(h)).status().code(), Code::too_large);
 }
 
-TEST(Hello, is_judged_by_version_then_cluster_then_key) {
+TEST(Hello, is_checked_for_version_then_cluster_then_key) {
   Hello h = hello();
   h.purpose = Purpose::control;
   EXPECT_FALSE(judge(h, "c1", "n1"));
@@ -67,7 +67,7 @@ TEST(Hello, is_judged_by_version_then_cluster_then_key) {
   EXPECT_FALSE(judge(h, "c2", "")) << "a stranger who joins is judged by its token";
 }
 
-TEST(Suspicion, steady_heartbeats_are_suspected_at_the_floor) {
+TEST(Suspicion, steady_heartbeats_keep_the_threshold_at_the_floor) {
   MonoTime now{1s};
   Suspicion suspicion({}, now);
   for (int i = 0; i < 100; ++i) suspicion.heard(now += 100ms, true);
@@ -87,7 +87,7 @@ TEST(Suspicion, irregular_heartbeats_increase_the_threshold_up_to_the_ceiling) {
   EXPECT_EQ(suspicion.threshold(), 300ms) << "and lose it again";
 }
 
-TEST(Suspicion, what_is_sent_anyway_stands_for_heartbeats) {
+TEST(Suspicion, other_messages_count_as_heartbeats) {
   MonoTime now{1s};
   Suspicion suspicion({}, now);
   for (int i = 0; i < 200; ++i) suspicion.heard(now += (i % 2 ? 10ms : 390ms), false);

@@ -117,7 +117,7 @@ TEST(GrpcHealth, a_service_is_healthy_when_it_says_so) {
             "(grpc.health.v1.Health): unknown service");
 }
 
-TEST(GrpcHealth, nobody_there_and_no_answer_are_failures) {
+TEST(GrpcHealth, a_refused_connection_and_a_timeout_are_failures) {
   uint16_t free_port = 0;
   { free_port = HealthServer().port; }
   EXPECT_EQ(check(free_port, "", 5s).message(),

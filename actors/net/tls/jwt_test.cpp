@@ -95,7 +95,7 @@ TEST(Jwt, every_kind_of_key_signs) {
   EXPECT_FALSE(jwt_algorithm(generate("EC", "P-224").public_key()).ok());
 }
 
-TEST(Jwt, every_changed_letter_and_every_other_key_is_refused) {
+TEST(Jwt, any_altered_character_and_any_other_key_are_refused) {
   const auto key = PrivateKey::generate(), other = PrivateKey::generate();
   const std::string token = *sign_jwt(*key, R"({"sub":"x"})");
   for (size_t i = 0; i < token.size(); ++i) {
@@ -109,7 +109,7 @@ TEST(Jwt, every_changed_letter_and_every_other_key_is_refused) {
   EXPECT_FALSE(verify_jwt(renamed, token).ok()) << "the token names its key";
 }
 
-TEST(Jwt, a_token_does_not_choose_how_it_is_checked) {
+TEST(Jwt, a_token_cannot_choose_the_verification_algorithm) {
   const auto key = PrivateKey::generate();
   const std::string unsigned_token = base64url(R"({"alg":"none"})") + "." + base64url("{}") + ".";
   EXPECT_FALSE(verify_jwt(only(*key), unsigned_token).ok());

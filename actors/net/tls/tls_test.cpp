@@ -32,7 +32,7 @@ TEST(Authority, a_client_leaf_carries_user_groups_and_dates) {
   EXPECT_FALSE(leaf->verified_by(ca.certificate(), Use::server, now).ok());
 }
 
-TEST(Authority, a_leaf_is_refused_after_its_end_before_its_begin_and_by_another_authority) {
+TEST(Authority, a_leaf_is_refused_outside_its_validity_and_by_another_authority) {
   Authority ca = authority();
   auto leaf = Certificate::from_pem(ca.issue_client("alice", {}, now)->certificate_pem);
   EXPECT_FALSE(leaf->verified_by(ca.certificate(), Use::client, now + leaf_life + 1s).ok());
@@ -53,7 +53,7 @@ TEST(Authority, rotation_is_due_when_the_clock_was_set_back_far) {
   EXPECT_TRUE(leaf->due_for_rotation(now - 24h * 365));
 }
 
-TEST(Authority, survives_its_pem_and_refuses_a_foreign_key) {
+TEST(Authority, survives_a_pem_round_trip_and_refuses_a_foreign_key) {
   Authority ca = authority();
   auto again = Authority::from_pem(ca.certificate().to_pem(), ca.key().to_pem());
   ASSERT_TRUE(again.ok());
@@ -125,7 +125,7 @@ TEST(KeySet, contains_the_keys_that_were_printed) {
   EXPECT_EQ(read_key_set("[").status().code(), Code::invalid);
 }
 
-TEST(Parsing, takes_any_bytes_without_harm) {
+TEST(Parsing, survives_arbitrary_bytes) {
   std::string pem = authority().certificate().to_pem();
   uint64_t state = 7;
   for (int i = 0; i < 3000; ++i) {

@@ -121,7 +121,7 @@ TEST_P(Shuffled, a_kill_overtakes_the_queue_and_the_queue_survives_it) {
   EXPECT_EQ(w.crashes[0].reason, "killed");
 }
 
-TEST_P(Shuffled, a_message_that_kills_its_reader_three_times_is_quarantined) {
+TEST_P(Shuffled, a_message_that_crashes_its_receiver_three_times_is_quarantined) {
   World w(GetParam());
   auto a = make_ref<CounterActor>();
   w.system->run({}, {w.counter("a", a)});
@@ -171,7 +171,7 @@ TEST_P(Shuffled, timers_run_on_simulated_time_and_die_with_their_incarnation) {
   EXPECT_EQ(w.ask(a)->value(), 0);
 }
 
-TEST_P(Shuffled, an_asker_is_told_when_nobody_answers) {
+TEST_P(Shuffled, a_requester_gets_an_error_if_there_is_no_answer) {
   World w(GetParam());
   auto a = make_ref<CounterActor>(), b = make_ref<CounterActor>();
   w.system->run({}, {w.counter("a", a), w.counter("b", b)});
@@ -197,7 +197,7 @@ TEST_P(Shuffled, an_asker_is_told_when_nobody_answers) {
   ASSERT_TRUE(got && got->ok());
 }
 
-TEST_P(Shuffled, children_come_and_go_under_a_dynamic_supervisor_and_survive_its_death) {
+TEST_P(Shuffled, children_of_a_dynamic_supervisor_start_stop_and_survive_its_death) {
   World w(GetParam());
   auto pods = make_supervisor_ref();
   w.system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
@@ -227,7 +227,7 @@ TEST_P(Shuffled, children_come_and_go_under_a_dynamic_supervisor_and_survive_its
   EXPECT_EQ(w.system->tree().size(), 21u);
 }
 
-TEST_P(Shuffled, a_child_that_is_ended_by_plan_without_grace_has_not_died) {
+TEST_P(Shuffled, a_planned_stop_without_grace_does_not_count_as_a_death) {
   World w(GetParam());
   auto pods = make_supervisor_ref();
   w.system->run({}, {supervisor("pods", {.strategy = Strategy::simple_one_for_one}, {}, pods)});
@@ -242,7 +242,7 @@ TEST_P(Shuffled, a_child_that_is_ended_by_plan_without_grace_has_not_died) {
   EXPECT_TRUE(w.crashes.empty());
 }
 
-TEST_P(Shuffled, a_full_mailbox_refuses_and_a_closed_one_answers_its_askers) {
+TEST_P(Shuffled, a_full_mailbox_refuses_and_a_closed_one_fails_its_requests) {
   World w(GetParam());
   auto a = make_ref<CounterActor>(2);
   std::optional<Result<int>> got;

@@ -93,7 +93,7 @@ TEST(Threads, every_answer_comes_back_while_the_actor_is_killed_again_and_again)
   EXPECT_GT(system->find("n1/echo")->restarts, 0u);
 }
 
-TEST(Threads, figures_for_the_log) {
+TEST(Threads, prints_performance_figures) {
   auto echo = make_ref<EchoActor>(1'000'000);
   auto system = System::create(real());
   system->run({}, {worker<EchoActor>("echo", echo)});

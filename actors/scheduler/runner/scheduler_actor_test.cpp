@@ -171,7 +171,7 @@ TEST_P(Scheduler, binds_all_pods_of_a_node_in_one_transaction) {
   EXPECT_EQ(bound->status.conditions.at(0).status, "True");
 }
 
-TEST_P(Scheduler, is_refused_by_what_was_put_on_the_node_meanwhile_and_chooses_again) {
+TEST_P(Scheduler, chooses_again_if_other_pods_were_placed_on_the_node_meanwhile) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.node("n2 cpu=1");
@@ -187,7 +187,7 @@ TEST_P(Scheduler, is_refused_by_what_was_put_on_the_node_meanwhile_and_chooses_a
   EXPECT_EQ(w.replica.node_of("mine"), first == "n1" ? "n2" : "n1");
 }
 
-TEST_P(Scheduler, fences_what_it_had_in_flight_when_it_was_killed) {
+TEST_P(Scheduler, fences_the_pending_transactions_of_its_killed_predecessor) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.pod("web cpu=1");
@@ -216,7 +216,7 @@ TEST_P(Scheduler, sees_the_bindings_of_its_predecessor) {
   EXPECT_EQ(w.replica.node_of("web"), node);
 }
 
-TEST_P(Scheduler, tells_why_and_tries_again_when_a_node_comes) {
+TEST_P(Scheduler, reports_why_a_pod_does_not_fit_and_retries_when_a_node_is_added) {
   World w(GetParam());
   w.replica.node("n1 cpu=1");
   w.replica.pod("big cpu=2");
@@ -261,7 +261,7 @@ TEST_P(Scheduler, retries_a_lost_proposal_and_a_late_one_binds_nothing_twice) {
   EXPECT_EQ(w.pods_on("n1"), 1u);
 }
 
-TEST_P(Scheduler, rests_while_another_node_hosts_its_shard) {
+TEST_P(Scheduler, is_idle_while_another_node_hosts_its_shard) {
   World w(GetParam());
   w.replica.node("n1");
   w.start();

@@ -88,7 +88,7 @@ TEST_F(ServiceIp, one_of_two_simultaneous_claims_is_refused) {
   EXPECT_FALSE(commit(std::move(second)));
 }
 
-TEST_F(ServiceIp, an_address_asked_for_is_given_once_and_free_again_after_deletion) {
+TEST_F(ServiceIp, a_requested_address_is_assigned_once_and_released_on_deletion) {
   auto dns = service("dns", "10.96.0.10"), other = service("other", "10.96.0.10");
   ASSERT_TRUE(claim(dns).ok());
   auto refused = claim(other);

@@ -65,7 +65,7 @@ class ConversionsTest : public ::testing::Test {
   Conversions conversions_;
 };
 
-TEST_F(ConversionsTest, one_question_is_asked_for_all_objects) {
+TEST_F(ConversionsTest, one_call_converts_all_objects) {
   EXPECT_EQ(widget("a"), "");
   EXPECT_EQ(widget("a"), "");
   EXPECT_TRUE(conversions_.is_waiting());

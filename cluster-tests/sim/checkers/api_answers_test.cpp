@@ -76,7 +76,7 @@ class Judged : public testing::Test {
   ApiHistory history_;
 };
 
-TEST_F(Judged, a_read_shows_a_state_of_its_own_time) {
+TEST_F(Judged, a_read_returns_a_state_from_the_time_of_the_call) {
   put(2, "w");
   put(5, "x", 1);
   put(9, "y", 3);
@@ -92,7 +92,7 @@ TEST_F(Judged, a_read_shows_a_state_of_its_own_time) {
             "api_reads_are_fresh");
 }
 
-TEST_F(Judged, a_read_with_a_version_may_be_old_but_not_older_than_it_and_not_invented) {
+TEST_F(Judged, a_read_with_a_version_returns_a_real_state_at_least_that_new) {
   put(5, "x");
   put(9, "y");
   auto any = get(5, 9, object({5}, "x"));
@@ -116,7 +116,7 @@ TEST_F(Judged, a_list_is_the_whole_state_at_its_revision) {
             "api_reads_are_fresh");
 }
 
-TEST_F(Judged, pages_are_of_one_state) {
+TEST_F(Judged, all_pages_belong_to_one_revision) {
   const ApiObject a = object({5}, "x"), b{"b", "u2", {6}, "", {}}, changed = object({9}, "y");
   put(5, "x");
   history_.changed(config_map_key(namespace_, "b"), {{6}, b, 0});
@@ -139,7 +139,7 @@ TEST_F(Judged, pages_are_of_one_state) {
   EXPECT_EQ(verdict({first, second}), "");
 }
 
-TEST_F(Judged, an_acknowledged_write_is_in_the_history_as_it_was_asked_for) {
+TEST_F(Judged, an_acknowledged_write_is_in_the_history_as_requested) {
   put(5, "x");
   put(9, "y", 3);
   EXPECT_EQ(verdict({patch(3, 9, "y", object({9}, "y"))}), "");
@@ -153,7 +153,7 @@ TEST_F(Judged, an_acknowledged_write_is_in_the_history_as_it_was_asked_for) {
 
 // The bug that motivated this checker: x, y and x are written through three nodes. The third node
 // still has the first x, and skips its write as unchanged.
-TEST_F(Judged, an_update_that_is_answered_from_memory_is_lost) {
+TEST_F(Judged, an_update_skipped_by_a_stale_replica_is_reported) {
   put(2, "w");
   put(5, "x", 1);
   put(9, "y", 3);
@@ -163,7 +163,7 @@ TEST_F(Judged, an_update_that_is_answered_from_memory_is_lost) {
   EXPECT_EQ(verdict({x, y, patch(5, 9, "x", object({5}, "x"))}), "api_refusals_are_true");
 }
 
-TEST_F(Judged, a_refusal_is_true_of_some_moment_of_the_call) {
+TEST_F(Judged, a_refusal_must_be_true_at_some_moment_of_the_call) {
   put(2, "w");
   put(5, "x", 1);
   const auto x = patch(1, 5, "x", object({5}, "x"));
@@ -185,7 +185,7 @@ TEST_F(Judged, a_refusal_is_true_of_some_moment_of_the_call) {
             "api_refusals_are_true");
 }
 
-TEST_F(Judged, what_was_refused_or_tried_out_did_not_happen) {
+TEST_F(Judged, refused_writes_and_dry_runs_have_no_effect) {
   put(5, "x", 1);
   drop(9, 3);
   EXPECT_EQ(verdict({refused(ApiVerb::remove, 3, 9, 409, "Conflict")}), "api_refusals_are_true");
@@ -198,7 +198,7 @@ TEST_F(Judged, what_was_refused_or_tried_out_did_not_happen) {
   EXPECT_EQ(verdict({tried}), "api_writes_happen");
 }
 
-TEST_F(Judged, a_write_comes_after_what_was_acknowledged_before_it) {
+TEST_F(Judged, a_write_follows_all_earlier_acknowledged_writes) {
   put(2, "w");
   put(5, "x", 3);
   put(9, "y");
@@ -226,7 +226,7 @@ TEST_F(Judged, only_active_namespaces_take_new_objects) {
   EXPECT_EQ(verdict({made}), "api_writes_happen") << "its namespace was ending";
 }
 
-TEST_F(Judged, a_namespace_is_deleted_after_what_is_in_it) {
+TEST_F(Judged, a_namespace_is_deleted_after_its_objects) {
   Violations violations;
   put(5, "x");
   history_.changed(store::namespace_key(namespace_), {{6}, std::nullopt, 0});
@@ -234,7 +234,7 @@ TEST_F(Judged, a_namespace_is_deleted_after_what_is_in_it) {
   EXPECT_EQ(violations.all().at(0).checker, "namespaces_end_empty");
 }
 
-TEST_F(Judged, a_deleted_collection_leaves_nothing_that_was_there_all_the_time) {
+TEST_F(Judged, deleting_a_collection_removes_all_objects_that_existed_throughout) {
   put(2, "w");
   put(5, "x", 1);
   auto all = call(ApiVerb::remove_collection, 3, 9);

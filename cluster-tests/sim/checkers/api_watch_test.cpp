@@ -56,7 +56,7 @@ TEST_F(Watched, events_are_the_transitions_of_the_selection) {
   EXPECT_TRUE(watch_.caught_up(history_));
 }
 
-TEST_F(Watched, an_event_that_is_left_out_is_missed) {
+TEST_F(Watched, a_missing_event_is_reported) {
   EXPECT_EQ(verdict({added_, left_}), "api_watch_reliable");
 }
 
@@ -64,12 +64,12 @@ TEST_F(Watched, a_bookmark_does_not_run_ahead) {
   EXPECT_EQ(verdict({added_, {"BOOKMARK", {"", "", {4}, "", {}}}}), "api_watch_bookmarks");
 }
 
-TEST_F(Watched, nothing_comes_twice_or_late) {
+TEST_F(Watched, duplicate_and_late_events_are_reported) {
   EXPECT_EQ(verdict({added_, added_}), "api_watch_ordered");
   EXPECT_EQ(verdict({modified_, added_}), "api_watch_ordered");
 }
 
-TEST_F(Watched, another_kind_or_content_is_seen) {
+TEST_F(Watched, a_wrong_event_type_or_object_is_reported) {
   EXPECT_EQ(verdict({{"MODIFIED", added_.object}}), "api_watch_filters");
   EXPECT_EQ(verdict({{"MODIFIED", object(4, "red", "x")}}), "api_watch_filters");
   EXPECT_EQ(verdict({left_, again_, {"MODIFIED", object(8, "red", "z")}}), "api_watch_filters")

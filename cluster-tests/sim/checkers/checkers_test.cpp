@@ -41,7 +41,7 @@ TEST(Linearizable, a_read_after_a_write_sees_it) {
   EXPECT_FALSE(linearizable({write(1, 0, 10), read(0, 11, 12)}));
 }
 
-TEST(Linearizable, a_read_beside_a_write_may_see_either) {
+TEST(Linearizable, a_read_concurrent_with_a_write_may_see_either_version) {
   EXPECT_TRUE(linearizable({write(1, 0, 10), read(0, 5, 6)}));
   EXPECT_TRUE(linearizable({write(1, 0, 10), read(1, 5, 6)}));
   EXPECT_FALSE(linearizable({write(1, 0, 10), read(1, 5, 6), read(0, 7, 8)}));
@@ -54,7 +54,7 @@ TEST(Linearizable, an_unanswered_write_may_happen_late_or_never_but_not_twice) {
   EXPECT_FALSE(linearizable({lost, read(1, 1, 2), write(2, 3, 4), read(1, 5, 6)}));
 }
 
-TEST(Linearizable, a_guard_is_judged_where_it_took_effect) {
+TEST(Linearizable, a_precondition_is_checked_where_its_write_takes_effect) {
   auto update = write(2, 20, 30);
   update.action = Action::update;
   update.expected = 1;
@@ -65,7 +65,7 @@ TEST(Linearizable, a_guard_is_judged_where_it_took_effect) {
   EXPECT_TRUE(linearizable({write(1, 0, 10), write(3, 11, 12), update}));
 }
 
-TEST(Replicas, two_leaders_in_one_term_are_seen) {
+TEST(Replicas, two_leaders_in_one_term_are_reported) {
   Violations violations;
   Replicas replicas(violations, on_quorum);
   replicas.led("n1", Term{3});
@@ -75,7 +75,7 @@ TEST(Replicas, two_leaders_in_one_term_are_seen) {
   EXPECT_EQ(violations.all().at(0).checker, "one_leader_per_term");
 }
 
-TEST(Replicas, other_entries_and_other_states_at_one_index_are_seen) {
+TEST(Replicas, different_entries_or_states_at_one_index_are_reported) {
   Violations violations;
   Replicas replicas(violations, on_quorum);
   raft::Entry entry{Term{1}, LogIndex{1}, raft::EntryKind::normal, Bytes::copy("a")};
@@ -91,7 +91,7 @@ TEST(Replicas, other_entries_and_other_states_at_one_index_are_seen) {
   EXPECT_EQ(violations.all()[1].checker, "logs_match");
 }
 
-TEST(Replicas, an_entry_that_no_quorum_holds_is_seen_when_it_is_applied) {
+TEST(Replicas, applying_an_entry_that_no_quorum_has_saved_is_reported) {
   Violations violations;
   Replicas replicas(violations,
                     [](LogIndex, Term) { return std::optional<std::string>(" n1 has it"); });
@@ -101,7 +101,7 @@ TEST(Replicas, an_entry_that_no_quorum_holds_is_seen_when_it_is_applied) {
   EXPECT_EQ(violations.all().at(0).checker, "committed_is_durable");
 }
 
-TEST(Replicas, another_membership_than_the_log_says_is_seen) {
+TEST(Replicas, a_membership_that_differs_from_the_log_is_reported) {
   Violations violations;
   Replicas replicas(violations, on_quorum);
   raft::Membership first;
@@ -117,7 +117,7 @@ TEST(Replicas, another_membership_than_the_log_says_is_seen) {
   EXPECT_EQ(violations.all().at(0).checker, "memberships_match");
 }
 
-TEST(Replicas, an_acknowledged_write_that_is_nowhere_is_seen) {
+TEST(Replicas, a_lost_acknowledged_write_is_reported) {
   Violations violations;
   Replicas replicas(violations, on_quorum);
   replicas.no_acknowledged_write_lost({write(1, 0, 10, Answer::none)});

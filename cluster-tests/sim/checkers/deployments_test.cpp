@@ -50,7 +50,7 @@ TEST(Deployments, that_have_not_settled_are_reported) {
   }
 }
 
-TEST(Deployments, a_pod_that_moves_is_seen) {
+TEST(Deployments, a_pod_that_changes_its_node_is_reported) {
   Violations violations;
   PodFacts pod{"web-1", "p1", "r2", "", "v2", false, false};
   auto bound = pod;

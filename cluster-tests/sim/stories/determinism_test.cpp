@@ -9,7 +9,7 @@
 namespace shoal::sim {
 namespace {
 
-TEST(Simulator, the_same_seed_twice_is_the_same_run) {
+TEST(Simulator, the_same_seed_gives_the_same_run) {
   auto first = run_seed({.seed = 7});
   auto other = run_seed({.seed = 8});
   // Logging must not change a run.

@@ -41,7 +41,7 @@ struct Scene {
   Workload clients{cluster, {}};
 };
 
-TEST_P(DifferingReplica, is_found_by_the_replica_itself_which_comes_back_identical) {
+TEST_P(DifferingReplica, detects_its_difference_and_is_rebuilt) {
   Scene scene(GetParam());
   auto& cluster = scene.cluster;
   cluster.start();

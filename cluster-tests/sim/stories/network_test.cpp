@@ -51,7 +51,7 @@ TEST_F(SimulatedLink, keeps_frames_during_a_short_cut) {
   EXPECT_EQ(at_b, "");
 }
 
-TEST_F(SimulatedLink, tells_a_paused_machine_nothing_until_it_resumes) {
+TEST_F(SimulatedLink, delivers_nothing_to_a_paused_machine_until_it_resumes) {
   network.silence("b");
   pass(4s);
   EXPECT_EQ(at_a, "suspected silent ");

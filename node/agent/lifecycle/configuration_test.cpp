@@ -258,7 +258,7 @@ TEST(Volumes, tokens_are_readable_by_the_user_of_the_pod) {
             (VolumeFile{"token", "token for api", 0640, {}}));
 }
 
-TEST(Volumes, refusals_say_what_is_missing_and_never_what_is_inside) {
+TEST(Volumes, errors_name_the_missing_source_but_never_its_content) {
   const std::string failed = "MountVolume.SetUp failed for volume \"v\" : ";
   EXPECT_EQ(files("configMap: {name: none}"), failed + "configmap \"none\" not found");
   EXPECT_EQ(files("secret: {secretName: keys, items: [{key: nokey, path: p}]}"),
@@ -477,7 +477,7 @@ TEST(Security, fields_that_a_runtime_may_lack_become_requirements) {
             "recursiveReadOnly of volume \"v\" of container \"a\";");
 }
 
-TEST(Environment, variables_that_double_each_other_are_refused) {
+TEST(Environment, variables_that_expand_exponentially_are_refused) {
   std::string list = "{name: A, value: x}";
   for (int i = 0; i < 60; ++i) list += ", {name: A, value: '$(A)$(A)'}";
   const auto pod = pod_of("spec: {containers: [{name: app, env: [" + list + "]}]}");

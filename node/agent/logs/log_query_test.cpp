@@ -13,7 +13,7 @@ std::optional<WallTime> since(const api::Query& query) {
   return options->since;
 }
 
-TEST(LogQuery, begins_where_it_is_asked_to) {
+TEST(LogQuery, starts_at_the_requested_position) {
   EXPECT_EQ(since({}), std::nullopt);
   EXPECT_EQ(since({{"sinceSeconds", "60"}}), now - 60s);
   EXPECT_EQ(since({{"sinceTime", "2027-01-15T09:00:00+01:00"}}), now);

@@ -35,7 +35,7 @@ class Volumes : public testing::Test {
   std::string dir_;
 };
 
-TEST_F(Volumes, files_have_their_modes_and_stand_behind_links) {
+TEST_F(Volumes, files_have_their_modes_and_are_reached_through_links) {
   ASSERT_TRUE(write({{"a", "one", 0400}, {"d/b", "two", 0640}}).ok());
   EXPECT_EQ(read("a"), "one");
   EXPECT_EQ(read("d/b"), "two");
@@ -190,7 +190,7 @@ TEST_F(Volumes, those_of_drivers_are_neither_unmounted_nor_deleted) {
   EXPECT_TRUE(unmount_below(target));
 }
 
-TEST_F(Volumes, the_folder_goes_without_following_links_out_of_it) {
+TEST_F(Volumes, the_folder_is_deleted_without_following_links) {
   fs::create_directories(dir_ + "/pod/volumes");
   fs::create_directories(dir_ + "/outside");
   std::ofstream(dir_ + "/outside/file") << "kept";

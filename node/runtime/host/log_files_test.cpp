@@ -31,7 +31,7 @@ TEST_F(LogFiles, a_full_file_is_named_after_its_first_offset) {
   EXPECT_FALSE(rotate_log(path_)) << "there is no growing file now";
 }
 
-TEST_F(LogFiles, only_the_newest_are_kept_and_offsets_go_on) {
+TEST_F(LogFiles, only_the_newest_are_kept_and_offsets_continue) {
   for (int i = 0; i < 9; ++i) {
     write("line\n");
     ASSERT_TRUE(rotate_log(path_));

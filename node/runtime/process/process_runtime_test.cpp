@@ -33,7 +33,7 @@ TEST_F(RealShims, an_exit_code_and_the_output_are_reported) {
   EXPECT_EQ(list()[0].containers[0].exit.code, 7);
 }
 
-TEST_F(RealShims, a_program_that_is_not_there_is_refused_with_the_reason) {
+TEST_F(RealShims, a_missing_program_is_refused_with_the_reason) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("");
   spec.command = {"/no/such/program"};
@@ -43,7 +43,7 @@ TEST_F(RealShims, a_program_that_is_not_there_is_refused_with_the_reason) {
   EXPECT_EQ(start("u2", shell("true")).code(), Code::not_found);
 }
 
-TEST_F(RealShims, verbs_may_be_repeated) {
+TEST_F(RealShims, calls_are_idempotent) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(start("u1", shell("echo once; sleep 60")).ok());
@@ -59,7 +59,7 @@ TEST_F(RealShims, verbs_may_be_repeated) {
   EXPECT_TRUE(remove("u1").ok());
 }
 
-TEST_F(RealShims, what_happens_while_nobody_looks_is_told_later) {
+TEST_F(RealShims, events_during_a_disconnect_are_reported_later) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(
       start("u1",
@@ -80,7 +80,7 @@ TEST_F(RealShims, what_happens_while_nobody_looks_is_told_later) {
   EXPECT_EQ(exit_of("stays").code, 137);
 }
 
-TEST_F(RealShims, a_killed_shim_takes_its_containers_along_and_they_are_reported_lost) {
+TEST_F(RealShims, the_containers_of_a_killed_shim_die_and_are_reported_as_lost) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(start("u1", shell("exit 4", "done")).ok());
   EXPECT_EQ(exit_of("done").code, 4);
@@ -97,7 +97,7 @@ TEST_F(RealShims, a_killed_shim_takes_its_containers_along_and_they_are_reported
   EXPECT_TRUE(run(sandbox("u1")).ok());
 }
 
-TEST_F(RealShims, stop_asks_first_and_kills_after_the_grace) {
+TEST_F(RealShims, stop_sends_a_signal_and_kills_after_the_grace_period) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(
       start("u1", shell("trap 'exit 3' TERM; echo up; while :; do sleep 0.05; done", "kind")).ok());
@@ -158,7 +158,7 @@ TEST_F(RealShims, no_line_of_a_busy_container_is_lost) {
   EXPECT_TRUE(read == log());
 }
 
-TEST_F(RealShims, a_log_is_rotated_and_read_on_across_its_files) {
+TEST_F(RealShims, a_log_is_rotated_and_read_across_its_files) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ASSERT_TRUE(start("u1", shell("seq -f '%050.0f' 1 300000")).ok());
   EXPECT_EQ(exit_of().code, 0);
@@ -177,7 +177,7 @@ TEST_F(RealShims, a_log_is_rotated_and_read_on_across_its_files) {
   EXPECT_EQ(lines, 300000u);
 }
 
-TEST_F(RealShims, commands_run_beside_a_container_and_end_in_time) {
+TEST_F(RealShims, exec_runs_commands_in_a_container_with_a_timeout) {
   ASSERT_TRUE(run(sandbox("u1")).ok());
   ContainerSpec spec = shell("exec sleep 60");
   spec.env = {{"WHO", "me"}};

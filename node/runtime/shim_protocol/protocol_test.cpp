@@ -16,7 +16,7 @@ runtime::ContainerSpec full_spec() {
   return spec;
 }
 
-TEST(Protocol, a_spec_survives_the_way_and_every_cut_of_it_is_refused) {
+TEST(Protocol, a_spec_survives_a_round_trip_and_any_truncation_is_refused) {
   const std::string bytes = encode(full_spec());
   // An older shoald ends here.
   const size_t first_version = bytes.find("web:1") - sizeof(uint32_t);
@@ -64,7 +64,7 @@ TEST(Protocol, a_status_of_a_newer_shim_is_read_without_its_new_fields) {
   EXPECT_EQ(container.image, "web:1");
 }
 
-TEST(Protocol, a_lie_about_a_length_allocates_nothing) {
+TEST(Protocol, a_forged_length_allocates_nothing) {
   std::string bytes(64, '\xff');
   runtime::ContainerSpec spec;
   runtime::SandboxStatus status;
@@ -74,7 +74,7 @@ TEST(Protocol, a_lie_about_a_length_allocates_nothing) {
   EXPECT_FALSE(decode(bytes, request));
 }
 
-TEST(Protocol, frames_come_out_whole_however_they_arrive) {
+TEST(Protocol, frames_are_reassembled_however_the_input_is_split) {
   std::string bytes = encode_frame(Verb::start, 9, "abc") + encode_frame(Verb::list, 10, "");
   FrameReader reader;
   std::vector<Frame> got;

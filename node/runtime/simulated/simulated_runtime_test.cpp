@@ -62,7 +62,7 @@ TEST_F(Simulated, a_container_runs_after_its_latencies_and_stays) {
   EXPECT_TRUE(exits.empty());
 }
 
-TEST_F(Simulated, nothing_is_answered_before_its_moment) {
+TEST_F(Simulated, no_call_is_answered_before_its_latency_has_passed) {
   runtime.run_sandbox({.uid = "u1"}, [this](auto) { reported.push_back("up"); });
   runtime.advance();
   clock.since = 4999us;
@@ -121,7 +121,7 @@ TEST_F(Simulated, stop_ends_by_sigterm_or_after_grace_by_sigkill) {
   EXPECT_EQ(exits[1].exit.code, 143);
 }
 
-TEST_F(Simulated, verbs_repeated_or_late_are_answered) {
+TEST_F(Simulated, repeated_and_late_calls_are_answered) {
   run_pod();
   start(), start();
   EXPECT_EQ(listed()[0].containers.size(), 1u);
@@ -132,7 +132,7 @@ TEST_F(Simulated, verbs_repeated_or_late_are_answered) {
   EXPECT_TRUE(listed().empty());
 }
 
-TEST_F(Simulated, a_scripted_start_error_is_told_with_its_words) {
+TEST_F(Simulated, a_scripted_start_error_is_reported_with_its_message) {
   run_pod({{"shoal.dev/simulated-start-error", "no such program"}});
   start();
   EXPECT_EQ(reported.back(), "Invalid: no such program");

@@ -14,7 +14,7 @@ namespace shoal::schema {
 namespace {
 
 // Encodes random objects of each kind in each format and expects the same objects after decoding.
-TEST(Kinds, survive_a_message_and_json_whatever_they_hold) {
+TEST(Kinds, survive_capnp_and_json_round_trips_with_any_content) {
   for (const Kind& kind : kinds()) {
     const Struct& type = *kind.structure;
     for (uint64_t seed = 0; seed < 20; ++seed) {
@@ -34,7 +34,7 @@ TEST(Kinds, survive_a_message_and_json_whatever_they_hold) {
 
 // Protobuf omits fields without a number, so the result of the first decoding is compared with that
 // of the second.
-TEST(Kinds, lose_nothing_more_in_protobuf_the_second_time) {
+TEST(Kinds, do_not_change_in_a_second_protobuf_round_trip) {
   for (const Kind& kind : kinds()) {
     const Struct& type = *kind.structure;
     for (uint64_t seed = 0; seed < 20; ++seed) {
@@ -59,7 +59,7 @@ TEST(Kinds, print_no_message_for_unset_json_in_protobuf) {
   EXPECT_EQ(unset.size() + 5, set.size());  // two tags, two lengths, and the value
 }
 
-TEST(Kinds, take_their_stated_defaults_and_taking_them_twice_changes_nothing) {
+TEST(Kinds, get_their_declared_defaults_idempotently) {
   for (const Kind& kind : kinds()) {
     Box box = Arbitrary(3).box(*kind.structure);
     apply_defaults(box.type(), box.get());

@@ -21,7 +21,7 @@ std::vector<std::string> seeds(Bytes (*encode)(const Struct&, const void*)) {
 const std::vector<std::string> words = {std::string(8, '\0'), "\xff\xff\xff\xff",
                                         std::string("\x01\0\0\0\xff\xff\xff\xff", 8)};
 
-TEST(MessageFuzz, what_is_accepted_is_written_and_read_as_itself) {
+TEST(MessageFuzz, accepted_input_survives_a_round_trip) {
   size_t accepted = 0;
   Fuzz(1, seeds(encode_message), words).run(20'000, [&](const std::string& text) {
     Box box(Sample::descriptor()), again(Sample::descriptor());

@@ -12,7 +12,7 @@ namespace {
 using schema::Box;
 using schema::sample::Sample;
 
-TEST(ProtobufFuzz, what_is_accepted_prints_and_parses_as_itself) {
+TEST(ProtobufFuzz, accepted_input_survives_a_round_trip) {
   std::vector<std::string> seeds;
   for (uint64_t seed = 0; seed < 20; ++seed) {
     const Box box = schema::Arbitrary(seed).box(Sample::descriptor());

@@ -102,7 +102,7 @@ TEST(Protobuf, malformed_text_is_refused) {
   }
 }
 
-TEST(Protobuf, an_object_travels_in_its_envelope) {
+TEST(Protobuf, an_object_is_wrapped_in_an_envelope) {
   Box box(Sample::descriptor());
   box.as<Sample>().metadata.name = "n";
   std::string body;

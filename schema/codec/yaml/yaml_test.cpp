@@ -34,7 +34,7 @@ TEST(Yaml, json_means_the_same_to_both_parsers) {
             "refused:");
 }
 
-TEST(Yaml, plain_scalars_mean_what_yaml_1_1_says_and_quoted_ones_are_text) {
+TEST(Yaml, plain_scalars_follow_yaml_1_1_and_quoted_ones_are_strings) {
   const std::pair<const char*, const char*> cases[] = {{"yes", "true"},
                                                        {"Off", "false"},
                                                        {"y", "true"},
@@ -111,12 +111,12 @@ TEST(Yaml, documents_are_separated_and_empty_ones_left_out) {
   EXPECT_EQ(read("a: 1\n---\nb: 2\n"), "refused: yaml: more than one document");
 }
 
-TEST(Yaml, bytes_that_are_no_text_are_refused) {
+TEST(Yaml, invalid_text_encodings_are_refused) {
   EXPECT_EQ(read("a: 1\nb: x\xffy\n"), "refused: yaml: invalid leading UTF-8 octet");
   EXPECT_EQ(read("\xc3\x28: 1\n"), "refused: yaml: invalid trailing UTF-8 octet");
 }
 
-TEST(Yaml, faults_name_their_line) {
+TEST(Yaml, errors_name_their_line) {
   EXPECT_EQ(read("a: 1\nb: 2\na: 3\n"), "refused: yaml: line 3: key \"a\" already set in map");
   EXPECT_EQ(read("a: b: c\n"), "refused: yaml: mapping values are not allowed in this context");
   EXPECT_EQ(read("x: 1\na: b: c\n"),
@@ -126,7 +126,7 @@ TEST(Yaml, faults_name_their_line) {
   EXPECT_EQ(read("a: 1\nb\nc: 2\n"), "refused: yaml: line 3: could not find expected ':'");
 }
 
-TEST(Yaml, the_last_value_of_a_repeated_key_counts_if_the_caller_wants_to_know_them) {
+TEST(Yaml, the_last_value_of_a_repeated_key_wins_if_repeats_are_reported) {
   std::vector<std::string> repeated;
   const auto all = parse_all("a: 1\nb: 2\na: 3\n", {}, &repeated);
   ASSERT_TRUE(all.ok());

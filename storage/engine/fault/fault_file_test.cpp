@@ -45,7 +45,7 @@ TEST_F(FaultFile, without_a_file_the_disk_is_healthy) {
   EXPECT_TRUE(put("c").ok());
 }
 
-TEST_F(FaultFile, a_hang_lasts_until_the_file_says_otherwise) {
+TEST_F(FaultFile, a_hang_lasts_until_the_file_changes) {
   ask_for("hang");
   auto written = std::async(std::launch::async, [&] { return put("a").ok(); });
   EXPECT_EQ(written.wait_for(4 * fault_poll), std::future_status::timeout);
@@ -67,7 +67,7 @@ TEST_F(FaultFile, an_error_is_final_also_when_the_fault_is_gone) {
   EXPECT_EQ(engine_->sync().code(), Code::internal);
 }
 
-TEST(DiskFault, any_text_is_a_fault_or_none) {
+TEST(DiskFault, any_text_parses_as_a_fault_or_as_none) {
   EXPECT_EQ(parse_fault("slow 20\n").slow, std::chrono::milliseconds(20));
   EXPECT_EQ(parse_fault("slow 99999999").slow, slow_max);
   for (const char* text : {"slow", "slow x", "slow -1", "slow 1x", "Hang", "\xff", ""})

@@ -211,9 +211,8 @@ class RocksEngine : public Engine {
         durability_(durability),
         reader_(db, handles_, nullptr) {}
 
-  // After an error nothing is closed, and what the database holds in memory is given up with the
-  // process: closing can wait for ever for a flush that found the disk full
-  // (facebook/rocksdb#11867).
+  // After an error, the database is left open until the process exits, because closing it can wait
+  // forever for a flush that found the disk full (facebook/rocksdb#11867).
   ~RocksEngine() override {
     if (has_failed()) {
       (void)db_.release();
@@ -309,7 +308,7 @@ class RocksEngine : public Engine {
     return !failed().ok() ||
            (db_->GetIntProperty(rocksdb::DB::Properties::kBackgroundErrors, &errors) && errors > 0);
   }
-  // A sync may run beside writes; the first error of either is the one that stays.
+  // A sync may run concurrently with writes. The first error of either is kept.
   Status outcome(const rocksdb::Status& status) {
     if (status.ok()) return {};
     std::lock_guard lock(failed_mutex_);

@@ -19,7 +19,7 @@ class VersionFile : public ::testing::Test {
   std::string directory_;
 };
 
-TEST_F(VersionFile, a_new_directory_becomes_the_clusters_and_private) {
+TEST_F(VersionFile, a_new_directory_is_private_and_assigned_to_the_cluster) {
   const auto data = directory_ + "/data";
   ASSERT_TRUE(claim_directory(data, "abc").ok());
   ASSERT_TRUE(claim_directory(data, "abc").ok());
@@ -44,7 +44,7 @@ TEST_F(VersionFile, a_newer_format_is_refused) {
   EXPECT_NE(status.message().find("newer shoald"), std::string::npos);
 }
 
-TEST_F(VersionFile, a_cluster_that_rose_is_opened_only_by_who_knows_its_level) {
+TEST_F(VersionFile, only_a_program_that_supports_the_level_opens_the_directory) {
   EXPECT_TRUE(check_directory(directory_, {1, 1}).ok()) << "nobody's yet";
   EXPECT_TRUE(note_level(directory_, 2).ok());
   EXPECT_FALSE(*read_version(directory_)) << "and so it stays";

@@ -57,7 +57,7 @@ TEST(Keyring, the_same_text_of_one_object_seals_to_the_same_bytes) {
   EXPECT_FALSE(keys->seal("a", "bc") == keys->seal("ab", "c"));
 }
 
-TEST(Keyring, opens_what_a_former_key_sealed) {
+TEST(Keyring, opens_data_sealed_with_a_former_key) {
   const Bytes sealed = ring({'o'})->seal("a", "text");
   const auto opened = ring({'n', 'o'})->open("a", sealed.view());
   ASSERT_TRUE(opened.ok());
@@ -65,7 +65,7 @@ TEST(Keyring, opens_what_a_former_key_sealed) {
   EXPECT_FALSE(ring({'n'})->open("a", sealed.view()).ok());
 }
 
-TEST(Keyring, refuses_every_other_byte_length_and_object) {
+TEST(Keyring, refuses_altered_or_truncated_data_and_other_objects) {
   const auto keys = ring({'k'});
   const Bytes sealed = keys->seal("a", "text");
   EXPECT_FALSE(keys->open("b", sealed.view()).ok());
@@ -79,7 +79,7 @@ TEST(Keyring, refuses_every_other_byte_length_and_object) {
   EXPECT_FALSE(make_keyring({"short"}).ok());
 }
 
-TEST(Keyring, without_it_a_sealed_body_is_no_value) {
+TEST(Keyring, is_required_to_decode_a_sealed_body) {
   const auto keys = ring({'k'});
   const Encoded sealed = encode(secrets(), schema::Box::of(a_secret()), keys.get());
   EXPECT_FALSE(decode(secrets(), stored(secrets(), sealed, "s")).ok());

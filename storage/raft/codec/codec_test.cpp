@@ -61,13 +61,13 @@ TEST(Codec, members_out_of_order_are_refused) {
   EXPECT_EQ(decode_snapshot_meta(encode(meta)).status().code(), Code::bad_request);
 }
 
-TEST(Codec, no_cut_of_a_message_is_taken_for_a_message) {
+TEST(Codec, any_truncated_message_is_refused) {
   const Bytes wire = encode(full_message());
   for (size_t size = 0; size < wire.size(); ++size)
     EXPECT_FALSE(decode_message(Bytes::copy(wire.view().substr(0, size))).ok()) << size;
 }
 
-TEST(Codec, damaged_bytes_are_refused_or_read_never_worse) {
+TEST(Codec, damaged_bytes_are_refused_or_decoded_without_a_crash) {
   const Bytes wire = encode(full_message());
   Random random(5);
   int refused = 0;

@@ -17,7 +17,7 @@ std::string content(const fs::path& path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-TEST(RotatingFile, keeps_as_many_full_files_as_it_should) {
+TEST(RotatingFile, keeps_the_configured_number_of_rotated_files) {
   const fs::path folder = fs::path(::testing::TempDir()) / "shoal-rotating-file";
   fs::remove_all(folder);
   fs::create_directories(folder);

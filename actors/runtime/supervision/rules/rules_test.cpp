@@ -181,7 +181,7 @@ class Story {
   std::string out_;
 };
 
-TEST(Rules, stories_have_their_results) {
+TEST(Rules, stories_have_the_expected_results) {
   EXPECT_EQ(golden::check_stories<Story>("testdata"), "");
 }
 
