@@ -1,16 +1,20 @@
-"""Rules of size: files, functions, lines. A file that grows has two nouns in it."""
+"""Rules of size: files, classes, functions, lines. A file that grows has two nouns in it."""
 import ast
+import collections
 import functools
+import re
 
 from functions import Function, functions
 from source_tree import fault
 
+CLASS_LINES_MAX = 600
 FILE_LINES_MAX = 600
 FILE_LINES_P95_MAX = 450
 FILE_LINES_MEDIAN_MAX = 150
 FUNCTION_LINES_MAX = 70
 FUNCTION_LINES_P95_MAX = 40
 LINE_COLUMNS_MAX = 100
+CLASS = re.compile(r"^(?:class|struct) (?P<name>\w+)\b[^;(){]*\{$.*?^\};", re.MULTILINE | re.DOTALL)
 
 
 def percentile(values, share):
@@ -51,6 +55,25 @@ def file_size_band(tree):
                    f"Split what grew last; tools/tidy --sizes names the longest")
 
 
+def classes(tree):
+    """Returns (lines, file, line, name) for each C++ class: its definition, and its functions in all files of its folder."""
+    members = collections.Counter()
+    for file in tree.cpp():
+        for function in functions_of(file):
+            if "::" in function.name:
+                members[file.folder, function.name.split("::")[0]] += function.length
+    return [(match.group().count("\n") + 1 + members[file.folder, match["name"]],
+             file, file.code.count("\n", 0, match.start()) + 1, match["name"])
+            for file in tree.cpp() for match in CLASS.finditer(file.code)]
+
+
+def long_classes(tree):
+    for length, file, line, name in classes(tree):
+        if length > CLASS_LINES_MAX:
+            yield fault(file, line, f"{name} has {length} lines in all its files, {CLASS_LINES_MAX} are the limit",
+                        "Give a part of it its own state and name")
+
+
 def long_functions(tree):
     for file in tree.code():
         for function in functions_of(file):
@@ -80,8 +103,9 @@ def figures(tree):
     sizes = sorted(((len(file.lines), file.path) for file in tree.cpp()), reverse=True)
     lengths = sorted(((function.length, f"{file.path}:{function.line} {function.name}")
                       for file in tree.cpp() for function in functions_of(file)), reverse=True)
+    types = sorted(((length, f"{file.path}:{line} {name}") for length, file, line, name in classes(tree)), reverse=True)
     text = []
-    for name, rows in (("files", sizes), ("functions", lengths)):
+    for name, rows in (("files", sizes), ("classes", types), ("functions", lengths)):
         values = [length for length, _ in rows]
         text.append(f"{name}: {len(rows)}, median {percentile(values, 0.5)}, "
                     f"95th percentile {percentile(values, 0.95)}, most {max(values, default=0)} lines")

@@ -78,6 +78,12 @@ class Rules(unittest.TestCase):
         down, up = ("node/x.cpp", '#include "node/a/y.hpp"\n'), ("node/a/y.hpp", '#include "node/z.hpp"\n')
         self.assertEqual(2, len(faults(includes.no_cycles, down, up)))
 
+    def test_a_class_is_measured_in_all_its_files(self):
+        header = ("node/a.hpp", "class Agent {\n};\n")
+        half = "void Agent::act() {\n}\n" * 150
+        self.assertEqual(0, len(faults(sizes.long_classes, header, ("node/a.cpp", half))))
+        self.assertEqual(1, len(faults(sizes.long_classes, header, ("node/a.cpp", half), ("node/b.cpp", half))))
+
     def test_rocksdb_stays_in_one_file(self):
         text = "#include <rocksdb/db.h>\n"
         self.keeps(includes.rocksdb_in_one_file, "storage/engine/rocks.cpp", text)
