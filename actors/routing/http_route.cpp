@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::routing {
@@ -15,11 +16,6 @@ constexpr size_t namespace_patterns_max = 512;
 
 Status unsupported(const std::string& what) {
   return {Code::invalid, what + " is not supported"};
-}
-
-std::string lower(std::string text) {
-  for (char& c : text) c = char(std::tolower(uint8_t(c)));
-  return text;
 }
 
 bool is_printable(std::string_view text, std::string_view forbidden = "") {
@@ -93,7 +89,7 @@ Status add_match(const json::Value& from, PatternUse& patterns, Rule& rule) {
   for (const bool headers : {true, false}) {
     auto& fields = headers ? match.headers : match.query;
     for (const auto& each : list_at(from, headers ? "headers" : "queryParams")) {
-      const auto name = headers ? lower(text_at(each, "name")) : text_at(each, "name");
+      const auto name = headers ? to_lower(text_at(each, "name")) : text_at(each, "name");
       if (std::ranges::count(fields, name, &FieldMatch::name) > 0) continue;
       auto& field = fields.emplace_back(FieldMatch{name});
       if (text_at(each, "type", "Exact") == "Exact")
@@ -108,10 +104,10 @@ Status add_match(const json::Value& from, PatternUse& patterns, Rule& rule) {
 
 Status read_header_changes(const json::Value& from, HeaderChanges& changes) {
   for (const auto& name : list_at(from, "remove"))
-    changes.remove.push_back(lower(std::string(name.text_or_empty())));
+    changes.remove.push_back(to_lower(std::string(name.text_or_empty())));
   for (const std::string_view verb : {"set", "add"}) {
     for (const auto& each : list_at(from, verb)) {
-      const auto name = lower(text_at(each, "name")), value = text_at(each, "value");
+      const auto name = to_lower(text_at(each, "name")), value = text_at(each, "value");
       // These would let a route forge further messages on a connection that others share.
       if (name.empty() || !is_printable(name, " :") || !is_printable(value))
         return unsupported("a header with special characters");

@@ -10,6 +10,7 @@
 #include "actors/net/tls/token.hpp"
 #include "actors/writes/registry/service_ranges.hpp"
 #include "node/identity/kubeconfig.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::node {
 namespace {
@@ -31,7 +32,7 @@ Result<StaticToken> parse_token_line(const std::string& line) {
   auto fields = split(line.substr(0, quote), ',');
   if (fields.size() < 3 || fields[0].empty())
     return Status(Code::invalid, "a line of the token file is not token,user,uid[,\"groups\"]");
-  StaticToken token{tls::sha256_hex(fields[0]), {fields[1], fields[2], {}}};
+  StaticToken token{sha256_hex(fields[0]), {fields[1], fields[2], {}}};
   if (quote != std::string::npos) {
     auto groups = line.substr(quote + 1);
     groups.resize(std::min(groups.size(), groups.find('"')));
@@ -166,7 +167,7 @@ Result<StaticTokens> read_static_tokens(const std::string& token_file) {
     known[token.hash] = token.caller;
   }
   return StaticTokens([known = std::move(known)](std::string_view token) {
-    auto found = known.find(tls::sha256_hex(token));
+    auto found = known.find(sha256_hex(token));
     return found == known.end() ? std::nullopt : std::optional(found->second);
   });
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::node {
 
@@ -29,8 +30,8 @@ contexts:
     user: {0}-admin
 current-context: {0}
 )",
-      cluster_name, server, tls::base64(ca_pem), tls::base64(client.certificate_pem),
-      tls::base64(client.key_pem),
+      cluster_name, server, encode_base64(ca_pem), encode_base64(client.certificate_pem),
+      encode_base64(client.key_pem),
       server_name.empty() ? "" : "\n    tls-server-name: " + server_name);
 }
 

@@ -10,6 +10,7 @@
 #include "node/ingress/router.hpp"
 #include "node/network/rules/frontends.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/outline.hpp"
 
@@ -206,9 +207,8 @@ class IngressSync final : public node::Sync {
     http::ServerOptions options{.plain = !port.secure, .limits = ingress_limits};
     SHOAL_ASSIGN(options.listener, setup_.sockets->open(at, SOCK_STREAM));
     if (port.secure)
-      options.tls = http::TlsContext::by_server_name([this](const std::string& host) {
-        return router_.certificate_for(http::to_lower(host));
-      });
+      options.tls = http::TlsContext::by_server_name(
+          [this](const std::string& host) { return router_.certificate_for(to_lower(host)); });
     SHOAL_ASSIGN(server,
                  http::Server::start(options, std::make_shared<RouterResponder>(router_, port)));
     return {};

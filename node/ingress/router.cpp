@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::network {
 namespace {
@@ -36,7 +37,7 @@ std::optional<std::string> host_of(std::string_view authority) {
   const bool ipv6 = authority.starts_with('[');
   const size_t end =
       std::min(authority.find(':', ipv6 ? authority.find(']') : 0), authority.size());
-  auto host = http::to_lower(std::string(authority.substr(0, end)));
+  auto host = to_lower(std::string(authority.substr(0, end)));
   const bool valid_host =
       ipv6 ? host.ends_with(']') &&
                  host.find_first_not_of("0123456789abcdef:.", 1) + 1 == host.size()

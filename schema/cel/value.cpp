@@ -32,7 +32,7 @@ Value Map::value(size_t i) const {
 
 namespace {
 
-std::string decode_base64(std::string_view text) {
+std::string decode_any_base64(std::string_view text) {
   std::string bytes;
   uint32_t bits = 0;
   int count = 0;
@@ -55,7 +55,7 @@ Value of_text(std::string_view text, JsonType::Kind kind) {
   };
   switch (kind) {
     case JsonType::Kind::bytes:
-      return Bytes{Text(decode_base64(text))};
+      return Bytes{Text(decode_any_base64(text))};
     case JsonType::Kind::date: {
       const auto date = parse_date(text);
       return date ? Value(*date) : invalid("date formatted string");

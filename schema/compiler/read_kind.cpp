@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "schema/api.capnp.h"
+#include "schema/base/text.hpp"
 
 namespace shoal::schema::compiler {
 namespace {
@@ -11,11 +12,6 @@ std::vector<std::string> texts(capnp::List<capnp::Text>::Reader list) {
   std::vector<std::string> out;
   for (auto text : list) out.emplace_back(text.cStr());
   return out;
-}
-
-std::string lower(std::string text) {
-  for (char& c : text) c = static_cast<char>(tolower(static_cast<unsigned char>(c)));
-  return text;
 }
 
 std::string or_else(std::string text, std::string_view fallback) {
@@ -62,7 +58,7 @@ Result<KindModel> read_kind(const Annotations& annotations, const PackageModel& 
   kind.group = or_else(source.getGroup().cStr(), package.group);
   kind.version = package.version;
   kind.plural = source.getPlural().cStr();
-  kind.singular = or_else(source.getSingular().cStr(), lower(structure.name));
+  kind.singular = or_else(source.getSingular().cStr(), to_lower(structure.name));
   kind.verbs = or_else(source.getVerbs().cStr(),
                        "create,delete,deletecollection,get,list,patch,update,watch");
   kind.short_names = texts(source.getShort());

@@ -1,17 +1,11 @@
 #include "schema/custom/rules.hpp"
 
+#include "schema/base/text.hpp"
 #include "schema/custom/field_path.hpp"
 #include "schema/custom/json_schema.hpp"
 
 namespace shoal::custom {
 namespace {
-
-std::string trimmed(std::string_view text) {
-  constexpr std::string_view space = " \t\n\r\f\v";
-  const size_t begin = text.find_first_not_of(space);
-  if (begin == std::string_view::npos) return {};
-  return std::string(text.substr(begin, text.find_last_not_of(space) - begin + 1));
-}
 
 }  // namespace
 
@@ -19,8 +13,8 @@ std::vector<Rule> compile_rules(const json::Value& schema, const Node& node) {
   std::vector<Rule> rules;
   for (const json::Value& source : list_of(schema, "x-kubernetes-validations")) {
     Rule rule;
-    rule.text = trimmed(text_of(source, "rule"));
-    rule.message = trimmed(text_of(source, "message"));
+    rule.text = trim(text_of(source, "rule"));
+    rule.message = trim(text_of(source, "message"));
     rule.message_text = text_of(source, "messageExpression");
     rule.reason = text_of(source, "reason");
     rule.accepts_no_old = is_true(source, "optionalOldSelf");

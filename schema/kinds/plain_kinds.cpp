@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/admission/admission.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -129,7 +130,7 @@ void warn_of_plain_kind(const schema::Box& object, const schema::Box* old,
   }
   if (!object.is<resource::ResourceSlice>()) return;
   if (const std::string& driver = object.as<resource::ResourceSlice>().spec.driver;
-      driver != lowered(driver))
+      driver != to_lower(driver))
     warnings.push_back("spec.driver: driver names should be lowercase; " + schema::quoted(driver) +
                        " contains uppercase characters");
 }

@@ -1,5 +1,6 @@
 #include "schema/pkix/pem.hpp"
 
+#include "schema/base/base64.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal {
@@ -20,7 +21,7 @@ std::optional<PemBlock> read_block(std::string_view text, std::string_view after
     if (blank == body.npos) return std::nullopt;
     body.remove_prefix(blank + 2);
   }
-  auto bytes = schema::decode_base64(body);
+  auto bytes = decode_base64(body);
   if (!bytes.ok()) return std::nullopt;
   block.bytes = std::move(*bytes);
   return block;

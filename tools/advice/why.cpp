@@ -1,4 +1,5 @@
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/storage/storage.hpp"
 #include "tools/advice/why_parts.hpp"
@@ -25,12 +26,6 @@ std::vector<DiagnosedKind> diagnosed_kinds() {
   return {diagnosed<core::Pod>(),         diagnosed<apps::Deployment>(),
           diagnosed<apps::StatefulSet>(), diagnosed<apps::DaemonSet>(),
           diagnosed<batch::Job>(),        diagnosed<core::PersistentVolumeClaim>()};
-}
-
-std::string lower_case(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = char(std::tolower(static_cast<unsigned char>(c)));
-  return out;
 }
 
 // Messages can contain the output of containers, which must not control the user's terminal.
@@ -64,9 +59,9 @@ json::Array json_texts(const std::vector<std::string>& texts) {
 }  // namespace
 
 Result<const schema::Kind*> diagnosed_kind(std::string name) {
-  const std::string wanted = lower_case(name.substr(0, name.find('.')));
+  const std::string wanted = to_lower(name.substr(0, name.find('.')));
   for (const auto& [kind, diagnose] : diagnosed_kinds())
-    if (wanted == kind->plural || wanted == lower_case(kind->kind) ||
+    if (wanted == kind->plural || wanted == to_lower(kind->kind) ||
         std::ranges::count(kind->short_names, wanted) > 0)
       return kind;
   return Status(
@@ -89,7 +84,7 @@ Result<Diagnosis> diagnose(const View& view, const schema::Kind& kind,
   const auto object = view.get(kind, namespace_, name);
   for (const auto& row : diagnosed_kinds()) {
     if (!object || row.kind != &kind) continue;
-    auto diagnosis = found_in(lower_case(kind.kind) + "/" + name, row.diagnose(view, *object));
+    auto diagnosis = found_in(to_lower(kind.kind) + "/" + name, row.diagnose(view, *object));
     std::erase(diagnosis.details, "");
     return diagnosis;
   }

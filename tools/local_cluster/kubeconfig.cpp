@@ -6,28 +6,14 @@
 #include <array>
 #include <charconv>
 
+#include "schema/base/base64.hpp"
+
 namespace shoal::local {
 namespace {
 
 const char* const ca_key = "certificate-authority-data";
 const char* const certificate_key = "client-certificate-data";
 const char* const private_key_key = "client-key-data";
-
-Result<std::string> from_base64(const std::string& text) {
-  static constexpr std::string_view digits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  uint32_t bits = 0;
-  int held = 0;
-  for (char c : text) {
-    if (c == '=' || c == '\n' || c == ' ') continue;
-    size_t value = digits.find(c);
-    if (value == std::string_view::npos) return Status(Code::invalid, "not base64");
-    bits = (bits << 6 | static_cast<uint32_t>(value)) & 0xffffff;
-    if ((held += 6) >= 8) out += static_cast<char>(bits >> (held -= 8) & 0xff);
-  }
-  return out;
-}
 
 YAML::Node cluster_entry(const std::string& name, const YAML::Node& original, uint16_t port) {
   YAML::Node entry;
@@ -128,9 +114,9 @@ Result<Access> access_of(const std::string& kubeconfig, const std::string& conte
     YAML::Node user = named(config["users"], chosen["user"].as<std::string>())["user"];
     SHOAL_TRY(check_supported(cluster, user));
     Access access;
-    SHOAL_ASSIGN(access.ca_pem, from_base64(text_of(cluster, ca_key)));
-    SHOAL_ASSIGN(access.certificate_pem, from_base64(text_of(user, certificate_key)));
-    SHOAL_ASSIGN(access.key_pem, from_base64(text_of(user, private_key_key)));
+    SHOAL_ASSIGN(access.ca_pem, decode_base64(text_of(cluster, ca_key)));
+    SHOAL_ASSIGN(access.certificate_pem, decode_base64(text_of(user, certificate_key)));
+    SHOAL_ASSIGN(access.key_pem, decode_base64(text_of(user, private_key_key)));
     access.token = text_of(user, "token");
     access.server_name = text_of(cluster, "tls-server-name");
     access.namespace_ = text_of(chosen, "namespace");

@@ -4,18 +4,12 @@
 #include <cctype>
 
 #include "actors/access/request/errors.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/select.hpp"
 
 namespace shoal::api {
 namespace {
-
-std::string lower_case(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return out;
-}
 
 // Returns the name that a field selector requires, or an empty string.
 std::string selected_name(const std::string& text) {
@@ -41,7 +35,7 @@ std::string action_on(const Attributes& wanted) {
 Attributes attributes_of(std::string_view method, const Target& target, const Query& query) {
   Attributes out;
   if (!target.resource) {
-    out.verb = lower_case(method);
+    out.verb = to_lower(method);
     out.path = target.path;
     return out;
   }

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::api {
 namespace {
 
@@ -16,16 +18,10 @@ constexpr std::string_view text_watch_representations = ", application/json;stre
 constexpr std::string_view watch_representations =
     ", application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch";
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
 // Returns the part before `mark`, and shortens `text` to the part after it.
 std::string_view take(std::string_view& text, char mark) {
   auto at = text.find(mark);
-  auto head = trimmed(text.substr(0, at));
+  auto head = trim(text.substr(0, at));
   text = at == std::string_view::npos ? std::string_view() : text.substr(at + 1);
   return head;
 }
@@ -100,7 +96,7 @@ bool is_available(const ResponseFormat& format, const Forms& forms) {
 }  // namespace
 
 Result<ResponseFormat> negotiate_accept(std::string_view accept, bool watch, Forms forms) {
-  accept = trimmed(accept);
+  accept = trim(accept);
   if (accept.empty() || accept == "application/json") return ResponseFormat{};
   const auto clauses = clauses_of(accept);
   // The routes of built-in kinds refuse other requests, with a message of their own.

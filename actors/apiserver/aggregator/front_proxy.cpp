@@ -1,6 +1,7 @@
 #include "actors/apiserver/aggregator/front_proxy.hpp"
 
 #include "actors/net/http/uri.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::aggregator {
 namespace {
@@ -62,7 +63,7 @@ void FrontProxy::add_user(const api::Caller& caller, http::Headers& headers) {
   for (const auto& group : caller.groups) headers.add("x-remote-group", group);
   for (const auto& [key, values] : caller.extra)
     for (const auto& value : values)
-      headers.add("x-remote-extra-" + http::to_lower(http::percent_encode(key, false)), value);
+      headers.add("x-remote-extra-" + to_lower(http::percent_encode(key, false)), value);
 }
 
 }  // namespace shoal::aggregator

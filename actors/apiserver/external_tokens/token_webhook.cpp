@@ -7,6 +7,7 @@
 #include "actors/writes/webhook/destination.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::api {
 namespace {
@@ -116,7 +117,7 @@ const TokenAnswer* TokenWebhook::find(const std::string& hash) const {
 }
 
 void TokenWebhook::check(const std::string& token, ExternalTokens::Done done) {
-  const std::string hash = tls::sha256_hex(token);
+  const std::string hash = sha256_hex(token);
   TokenAnswer now;
   {
     std::lock_guard lock(mutex_);

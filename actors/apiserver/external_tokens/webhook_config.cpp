@@ -1,5 +1,6 @@
 #include "actors/apiserver/external_tokens/webhook_config.hpp"
 
+#include "schema/base/base64.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
@@ -27,7 +28,7 @@ const json::Value* named(const json::Value& config, std::string_view list, std::
 Result<std::string> data_of(const json::Value* object, const std::string& name,
                             const ReadFile& read_file) {
   const std::string data = text_in(object, name + "-data");
-  if (!data.empty()) return schema::decode_base64(data);
+  if (!data.empty()) return decode_base64(data);
   const std::string path = text_in(object, name);
   return path.empty() ? std::string() : read_file(path);
 }

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::api {
 namespace {
 
@@ -13,19 +15,13 @@ constexpr std::string_view protobuf_v2 =
 constexpr std::string_view protobuf_v3 =
     "application/com.github.proto-openapi.spec.v3.v1.0+protobuf";
 
-std::string_view trimmed_text(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
 struct Clause {
   std::string_view type;
   double quality = 1;
 };
 
 Clause clause_of(std::string_view text) {
-  Clause clause{trimmed_text(text.substr(0, text.find(';')))};
+  Clause clause{trim(text.substr(0, text.find(';')))};
   const size_t at = text.find("q=");
   if (at != std::string_view::npos)
     std::from_chars(text.data() + at + 2, text.data() + text.size(), clause.quality);

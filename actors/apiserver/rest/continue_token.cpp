@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/access/request/errors.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -13,16 +14,6 @@ namespace {
 constexpr std::string_view version = "meta.k8s.io/v1";
 constexpr int64_t newest = -1;
 
-// The variant of base64 for URLs, without padding.
-std::string url_base64(std::string_view bytes) {
-  json::Writer out;
-  out.base64(bytes);
-  std::string text;
-  for (const char c : out.view())
-    if (c != '"' && c != '=') text += c == '+' ? '-' : c == '/' ? '_' : c;
-  return text;
-}
-
 Result<std::string> decode_url_base64(std::string_view text) {
   std::string standard(text);
   size_t foreign = text.find_first_of("+/=");
@@ -32,7 +23,7 @@ Result<std::string> decode_url_base64(std::string_view text) {
   std::ranges::replace(standard, '-', '+');
   std::ranges::replace(standard, '_', '/');
   standard.append((4 - standard.size() % 4) % 4, '=');
-  return schema::decode_base64(standard);
+  return decode_base64(standard);
 }
 
 Status invalid_token(std::string_view why) {
@@ -73,7 +64,7 @@ std::string print_continue(const Continue& token) {
   out.plain_key("start");
   out.text(token.after + '\0');
   out.end_object();
-  return url_base64(out.view());
+  return encode_base64url(out.view());
 }
 
 Result<Continue> parse_continue(std::string_view text) {

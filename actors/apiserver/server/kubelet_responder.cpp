@@ -3,6 +3,7 @@
 #include "actors/access/authorization/authorizer.hpp"
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/server/answer.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::api {
 namespace {
@@ -28,7 +29,7 @@ KubeletPermission kubelet_permission(const std::string& path) {
 std::string kubelet_verb(std::string_view method) {
   if (method == "POST") return "create";
   if (method == "PUT") return "update";
-  return http::to_lower(std::string(method));
+  return to_lower(std::string(method));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "actors/net/http/forwarding_exchange.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::streams {
 namespace {
@@ -111,7 +112,7 @@ std::string Links::rewrite_url(std::string_view url) const {
 }
 
 std::string Links::rewrite_page(std::string_view html) const {
-  const std::string lower = http::to_lower(std::string(html));
+  const std::string lower = to_lower(std::string(html));
   std::string out;
   size_t copied = 0;
   for (const auto link : LinkScanner(lower).scan()) {

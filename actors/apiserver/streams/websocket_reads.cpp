@@ -2,6 +2,7 @@
 
 #include "actors/net/http/websocket.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::streams {
 namespace {
@@ -56,7 +57,7 @@ class LogMessages final : public http::Subprotocol {
   void open(const http::Headers&, Output& out) override { from_producer({}, out); }
   void from_producer(std::string_view bytes, Output& out) override {
     if (!base64_) return Subprotocol::from_producer(bytes, out);
-    out.to_client.push_back({http::Opcode::text, tls::base64(bytes)});
+    out.to_client.push_back({http::Opcode::text, encode_base64(bytes)});
   }
   void from_client(std::string_view, Output&) override {}
 
@@ -80,7 +81,7 @@ void move_token_to_header(http::Request& request) {
   request.headers.remove("sec-websocket-protocol");
   if (!others.empty()) request.headers.add("sec-websocket-protocol", others);
   if (request.headers.has("authorization") || !http::wants_websocket(request)) return;
-  const auto token = tls::from_base64url(tokens.front());
+  const auto token = decode_base64url(tokens.front());
   // A browser closes a WebSocket whose answer names none of its subprotocols.
   if (token.ok() && tokens.size() == 1 && !others.empty())
     request.headers.add("authorization", "Bearer " + *token);

@@ -6,6 +6,7 @@
 #include "actors/apiserver/token_keys/verified_tokens.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::api {
 namespace {
@@ -73,7 +74,7 @@ Result<std::shared_ptr<const Tokens>> make_tokens(
   tokens->verify = [verified](std::string_view token) { return verified->verify(token); };
   SHOAL_ASSIGN(const auto documents, documents_of(keys));
   tokens->documents = [documents] { return documents; };
-  tokens->signing_key_id = [id = tls::sha256_hex(keys.signer.public_key().to_der())] { return id; };
+  tokens->signing_key_id = [id = sha256_hex(keys.signer.public_key().to_der())] { return id; };
   return std::shared_ptr<const Tokens>(std::move(tokens));
 }
 

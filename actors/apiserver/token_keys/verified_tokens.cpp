@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "actors/net/tls/token.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::api {
 
 Result<VerifiedTokens::ClaimsPtr> VerifiedTokens::verify(std::string_view token) {
-  const std::string hash = tls::sha256_hex(token);
+  const std::string hash = sha256_hex(token);
   if (auto known = find(hash)) return known;
   // The issuer is read first, so that tokens of others cost no verification.
   const auto unverified = read_claims(tls::unverified_claims(token));

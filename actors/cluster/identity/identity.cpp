@@ -6,6 +6,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/sha256.hpp"
 #include "storage/log/directory/version_file.hpp"
 
 namespace shoal::cluster {
@@ -61,7 +62,7 @@ Result<Secrets> read_secrets(const Files& files, const std::string& cluster, boo
 
 Result<Secrets> make_secrets(WallTime now) {
   Secrets secrets;
-  secrets.cluster = tls::sha256_hex(tls::random_bytes(data_key_bytes)).substr(0, 32);
+  secrets.cluster = sha256_hex(tls::random_bytes(data_key_bytes)).substr(0, 32);
   SHOAL_ASSIGN(auto authority,
                tls::Authority::create("shoal-ca-" + secrets.cluster.substr(0, 8), now));
   secrets.ca_certificate_pem = authority.certificate().to_pem();

@@ -1,6 +1,7 @@
 #include "actors/cluster/identity/join_key.hpp"
 
 #include "actors/net/tls/token.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -17,7 +18,7 @@ Result<JoinKey> JoinKey::of(std::string_view data_key) {
 }
 
 std::string JoinKey::issuer() const {
-  return tls::sha256_hex(key_.public_key().to_der());
+  return sha256_hex(key_.public_key().to_der());
 }
 
 Result<Introduction> JoinKey::introduce(const std::string& cluster, const KeyPin& pin) const {
@@ -27,7 +28,7 @@ Result<Introduction> JoinKey::introduce(const std::string& cluster, const KeyPin
 
 bool is_certified(const Introduction& introduction, const JoinToken& token) {
   if (introduction.pin.size() != pin_bytes) return false;
-  if (tls::sha256_hex(introduction.join_key) != token.issuer) return false;
+  if (sha256_hex(introduction.join_key) != token.issuer) return false;
   const auto key = tls::PublicKey::from_der(introduction.join_key);
   return key.ok() &&
          key->verify(certified_text(token.cluster, introduction.pin), introduction.signature);

@@ -8,6 +8,7 @@
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/text.hpp"
 #include "storage/objects/sealing/sealing.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -223,7 +224,7 @@ std::string status_json(const store::Snapshot& state, const KeySet& keys) {
   const bool distributing = keys.active > 0 || behind;
   json::Writer out;
   out.begin_object();
-  cluster::member(out, "dataKey", cluster::hexadecimal(newest).substr(8));
+  cluster::member(out, "dataKey", to_hex(newest).substr(8));
   cluster::member(out, "phase",
                   distributing ? "Distributing"
                   : outdated   ? "Encrypting"

@@ -4,6 +4,7 @@
 #include "actors/cluster/rules/edge_roles.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/sha256.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -172,7 +173,7 @@ void let_join(const ClusterContextPtr& cluster, const JoinHello& hello, JoinDone
     if (!current.ok())
       return done(Status(Code::unavailable, "no leader confirms the join; try again"));
     if (request.wants_introduction) return done(introduce_to_new_node(*cluster, request.token_id));
-    write_record(cluster, request, pin, tls::sha256_hex(request.secret), claim_tries_max, done);
+    write_record(cluster, request, pin, sha256_hex(request.secret), claim_tries_max, done);
   }));
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/net/tls/token.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -22,7 +23,7 @@ Result<NewToken> new_token(const ClusterContext& cluster, Duration lifetime, Joi
   const JoinToken token{cluster.setup.identity.secrets.cluster, tls::random_token(token_id_length),
                         tls::random_token(token_secret_length), validity.issuer};
   return NewToken{token,
-                  {tls::sha256_hex(token.secret), validity.now + lifetime, validity.issuer, role}};
+                  {sha256_hex(token.secret), validity.now + lifetime, validity.issuer, role}};
 }
 
 // Answers with `value` when the transaction is committed, after it has called `log_success`.

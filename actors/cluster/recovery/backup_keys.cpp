@@ -7,6 +7,7 @@
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/sha256.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::cluster {
@@ -18,8 +19,8 @@ constexpr size_t fingerprint_length = 64;
 
 // A hash of the keys with which the cluster was founded. All nodes keep them.
 std::string fingerprint_of(const Secrets& secrets) {
-  return tls::sha256_hex(secrets.cluster + secrets.ca_certificate_pem + secrets.ca_key_pem +
-                         secrets.service_account_key_pem + secrets.data_key);
+  return sha256_hex(secrets.cluster + secrets.ca_certificate_pem + secrets.ca_key_pem +
+                    secrets.service_account_key_pem + secrets.data_key);
 }
 
 // Only the generation and the data keys of the result are meant to be used.
@@ -61,7 +62,7 @@ Result<tls::PublicKey> read_public_recovery_key(const std::string& file) {
 }
 
 std::string recovery_key_id(const tls::PublicKey& key) {
-  return tls::sha256_hex(key.to_der()).substr(0, key_id_length);
+  return sha256_hex(key.to_der()).substr(0, key_id_length);
 }
 
 std::string recovery_key_id(const archive::Summary& backup) {

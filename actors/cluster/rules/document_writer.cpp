@@ -55,11 +55,4 @@ void member(json::Writer& out, std::string_view key, bool value) {
   out.boolean(value);
 }
 
-std::string hexadecimal(uint64_t value) {
-  std::string out(16, '0');
-  for (int i = 15; i >= 0; --i, value >>= 4)
-    out[static_cast<size_t>(i)] = "0123456789abcdef"[value & 15];
-  return out;
-}
-
 }  // namespace shoal::cluster

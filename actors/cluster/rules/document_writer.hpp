@@ -26,7 +26,5 @@ inline void member(json::Writer& out, std::string_view key, const char* value) {
   member(out, key, std::string_view(value));
 }
 
-// Returns 16 digits, the format of ids.
-std::string hexadecimal(uint64_t value);
 
 }  // namespace shoal::cluster

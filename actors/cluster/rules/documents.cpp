@@ -4,6 +4,7 @@
 
 #include "actors/cluster/rules/document_writer.hpp"
 #include "schema/base/actor_path.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -25,7 +26,7 @@ std::string peers_document(const std::vector<PeerRow>& rows) {
     member(out, "connected", row.connected);
     member(out, "term", row.status.term.value);
     member(out, "appliedIndex", row.status.applied.value);
-    member(out, "memberId", hexadecimal(row.member.id.value));
+    member(out, "memberId", to_hex(row.member.id.value));
     member(out, "podCIDR", row.member.pod_cidr);
     member(out, "zone", row.member.zone);
     member(out, "declaredDead", row.member.dead);

@@ -5,6 +5,7 @@
 #include "actors/cluster/rules/dead_node.hpp"
 #include "actors/cluster/rules/document_writer.hpp"
 #include "actors/cluster/rules/former_member.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
@@ -90,7 +91,7 @@ core::Event stall_event(const core::Node& node, bool stalled, WallTime now, Rand
   constexpr size_t name_prefix_max = 200;
   core::Event event;
   event.metadata.name = node.metadata.name.substr(0, name_prefix_max) + "." +
-                        hexadecimal(static_cast<uint64_t>(to_unix_ns(now)));
+                        to_hex(static_cast<uint64_t>(to_unix_ns(now)));
   event.metadata.namespace_ = "default";
   event.metadata.uid = random.uuid();
   event.metadata.creationTimestamp = event.firstTimestamp = event.lastTimestamp = time;

@@ -1,6 +1,7 @@
 #include "actors/cluster/rules/raft_document.hpp"
 
 #include "actors/cluster/rules/document_writer.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::cluster {
 namespace {
@@ -8,7 +9,7 @@ namespace {
 std::string name_of(const Members& members, MemberId id) {
   if (!id) return "";
   const auto* member = find_member(members, id);
-  return member ? member->name : hexadecimal(id.value);
+  return member ? member->name : to_hex(id.value);
 }
 
 void names(json::Writer& out, std::string_view key, const std::vector<MemberId>& ids,
@@ -127,7 +128,7 @@ void members_of_cluster(json::Writer& out, const Members& members) {
 std::string raft_item(const RaftReport& report, const Members& members) {
   json::Writer out;
   begin_item(out, "RaftStatus", report.node);
-  member(out, "memberId", hexadecimal(report.id.value));
+  member(out, "memberId", to_hex(report.id.value));
   member(out, "answered", report.raft.has_value());
   const Member* self = find_member(members, report.id);
   member(out, "role",

@@ -46,13 +46,6 @@ std::string attachment_name(const core::CSIPersistentVolumeSource& source,
   return "csi-" + sha256_hex(source.volumeHandle + source.driver + node);
 }
 
-std::string sha256_hex(std::string_view text) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string hex;
-  for (const uint8_t byte : sha256(text)) hex += {digits[byte >> 4], digits[byte & 15]};
-  return hex;
-}
-
 std::vector<objects::Typed<storage::VolumeAttachment>> attachments_of(
     const objects::View& view, const std::string& unique_name) {
   const auto index = view.derived<AttachmentIndex>();

@@ -16,7 +16,6 @@ bool allows_many_nodes(const core::PersistentVolume& volume);
 // The name in volumesInUse and volumesAttached. Several PersistentVolumes can have the same one.
 std::string unique_volume_name(const std::string& driver, const std::string& handle);
 std::string attachment_name(const core::CSIPersistentVolumeSource& source, const std::string& node);
-std::string sha256_hex(std::string_view text);
 
 // An annotation of the VolumeAttachments that the controller has created: the unique name.
 inline constexpr std::string_view attached_volume_key = "shoal.dev/volume";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/core.hpp"
 
 namespace shoal::controllers {
@@ -10,13 +11,6 @@ namespace {
 constexpr size_t about_name_max = 236;  // an Event's name has at most 253 bytes
 constexpr size_t message_max_bytes = 1024;
 constexpr std::string_view combined = "(combined from similar events): ";
-
-std::string hexadecimal(uint64_t number) {
-  static constexpr char digits[] = "0123456789abcdef";
-  std::string text(16, '0');
-  for (size_t i = 16; i-- > 0; number >>= 4) text[i] = digits[number & 15];
-  return text;
-}
 
 // The API refuses longer messages. Does not cut a character of UTF-8 into parts.
 std::string shortened(const std::string& message) {
@@ -114,7 +108,7 @@ void EventAggregator::note(const About& about, const objects::Report& reported, 
     line.first = distinct(now);
     // The names have the same length and grow with time, so an object's Events are listed in order.
     line.name =
-        about.name.substr(0, about_name_max) + "." + hexadecimal(uint64_t(to_unix_ns(line.first)));
+        about.name.substr(0, about_name_max) + "." + to_hex(uint64_t(to_unix_ns(line.first)));
   }
   line.report = std::move(report);
   line.last = now;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "schema/base/text.hpp"
 #include "schema/codec/yaml/yaml.hpp"
 #include "schema/kinds/common/meta.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -13,14 +14,8 @@
 namespace shoal::controllers::testing {
 namespace {
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
-}
-
 std::string uid_of(std::string_view kind, std::string_view name) {
-  return lower(kind) + "-" + std::string(name);
+  return to_lower(kind) + "-" + std::string(name);
 }
 
 std::string take_text(json::Value& tree, std::string_view key) {
@@ -115,9 +110,9 @@ Result<Given> object_of(json::Value tree, WallTime now, const KindTable& kinds) 
 }  // namespace
 
 schema::KindPtr kind_named(std::string_view name, const KindTable& kinds) {
-  std::string wanted = lower(name);
+  std::string wanted = to_lower(name);
   for (const auto& kind : kinds) {
-    if (wanted == kind.plural || wanted == lower(kind.kind)) return &kind;
+    if (wanted == kind.plural || wanted == to_lower(kind.kind)) return &kind;
     if (std::find(kind.short_names.begin(), kind.short_names.end(), wanted) !=
         kind.short_names.end())
       return &kind;

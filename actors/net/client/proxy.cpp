@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 
+#include "schema/base/text.hpp"
 
 namespace shoal::http {
 namespace {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::http {
 namespace {
 
@@ -14,12 +16,6 @@ constexpr uInt gzip_buffer_bytes = 64 * 1024;
 
 Bytef* in_bytes(std::string_view text) {
   return reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));
-}
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-  return text;
 }
 
 }  // namespace
@@ -70,9 +66,9 @@ bool accepts_gzip(std::string_view accept_encoding) {
     std::string_view item = accept_encoding.substr(0, comma);
     accept_encoding.remove_prefix(std::min(comma + 1, accept_encoding.size()));
     size_t semicolon = item.find(';');
-    if (trimmed(item.substr(0, semicolon)) != "gzip") continue;
+    if (trim(item.substr(0, semicolon)) != "gzip") continue;
     std::string_view weight =
-        semicolon == std::string_view::npos ? "" : trimmed(item.substr(semicolon + 1));
+        semicolon == std::string_view::npos ? "" : trim(item.substr(semicolon + 1));
     return weight.find_first_not_of("q=0.") != std::string_view::npos || weight.empty();
   }
   return false;

@@ -3,18 +3,13 @@
 #include <algorithm>
 #include <boost/beast/http/basic_parser.hpp>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::http {
 namespace beast = boost::beast;
 using beast::error_code;
 
 namespace {
-
-std::string lower(beast::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(),
-                         [](char c) { return c >= 'A' && c <= 'Z' ? char(c + 32) : c; });
-  return out;
-}
 
 // Parses one message. `is_request` selects the grammar; the callbacks are the same for both.
 template <bool is_request>
@@ -36,7 +31,7 @@ class Parser final : public beast::http::basic_parser<is_request> {
   }
   void on_field_impl(beast::http::field, beast::string_view name, beast::string_view value,
                      error_code&) override {
-    if (!this->is_header_done()) head_.headers.add(lower(name), std::string(value));
+    if (!this->is_header_done()) head_.headers.add(to_lower(name), std::string(value));
   }
   void on_header_impl(error_code&) override {}
   void on_body_init_impl(const boost::optional<uint64_t>& length, error_code&) override {

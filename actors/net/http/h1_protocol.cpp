@@ -9,6 +9,7 @@
 #include "actors/net/http/protocol.hpp"
 #include "actors/net/http/stream.hpp"
 #include "actors/net/http/uri.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::http {
 namespace {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::http {
 namespace {
 
@@ -91,12 +93,6 @@ std::vector<std::string> Headers::items(std::string_view name) const {
     }
   }
   return found;
-}
-
-std::string to_lower(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
 }
 
 std::string wanted_upgrade(const Request& request) {

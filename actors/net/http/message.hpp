@@ -70,8 +70,6 @@ struct Request {
 
 // Returns the protocol that the client wants to switch to, in lower case, or an empty string.
 std::string wanted_upgrade(const Request& request);
-// Converts ASCII letters. Header names and many of their values are compared in this form.
-std::string to_lower(std::string text);
 
 struct Response {
   int status = 200;

@@ -7,6 +7,7 @@
 
 #include "actors/net/http/forwarding_exchange.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::http {
 namespace {
@@ -21,7 +22,7 @@ Headers websocket_answer(std::string_view key, const std::string& subprotocol) {
   Headers headers{{"upgrade", "websocket"},
                   {"connection", "Upgrade"},
                   {"sec-websocket-accept",
-                   tls::base64({reinterpret_cast<const char*>(digest), sizeof digest})}};
+                   encode_base64({reinterpret_cast<const char*>(digest), sizeof digest})}};
   if (!subprotocol.empty()) headers.add("sec-websocket-protocol", subprotocol);
   return headers;
 }

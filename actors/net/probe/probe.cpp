@@ -8,6 +8,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "schema/base/text.hpp"
+
 namespace shoal::http {
 
 namespace {

@@ -9,6 +9,7 @@
 
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::tls {
 namespace {

@@ -7,6 +7,7 @@
 #include "actors/net/tls/jwt.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -21,7 +22,7 @@ std::string number_of(const PublicKey& key, const char* name, int bytes = 0) {
   const NumberPtr number(found);
   std::string raw(static_cast<size_t>(bytes ? bytes : BN_num_bytes(found)), '\0');
   BN_bn2binpad(found, reinterpret_cast<unsigned char*>(raw.data()), static_cast<int>(raw.size()));
-  return base64url(raw);
+  return encode_base64url(raw);
 }
 
 // The name of a curve in a JSON Web Key, and the size of its coordinates.

@@ -10,6 +10,7 @@
 
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -123,7 +124,7 @@ std::string key_id(const PublicKey& key) {
   std::string der = key.to_der();
   unsigned char digest[SHA256_DIGEST_LENGTH];
   SHA256(reinterpret_cast<const unsigned char*>(der.data()), der.size(), digest);
-  return base64url({reinterpret_cast<const char*>(digest), sizeof digest});
+  return encode_base64url({reinterpret_cast<const char*>(digest), sizeof digest});
 }
 
 Result<std::string> jwt_algorithm(const PublicKey& key) {
@@ -142,19 +143,19 @@ Result<std::string> sign_jws(const PrivateKey& key, std::string_view header_json
                              std::string_view payload) {
   SHOAL_TRY(jwt_algorithm(key.public_key()).status());
   const Algorithm& algorithm = *algorithm_of(key.public_key());
-  std::string token = base64url(header_json) + "." + base64url(payload);
+  std::string token = encode_base64url(header_json) + "." + encode_base64url(payload);
   SHOAL_ASSIGN(std::string signature, key.sign(token, algorithm.hash));
   if (algorithm.number_bytes) {
     SHOAL_ASSIGN(signature, to_jose(signature, algorithm.number_bytes));
   }
-  return token + "." + base64url(signature);
+  return token + "." + encode_base64url(signature);
 }
 
 Result<std::string> verify_jwt(const std::vector<VerificationKey>& keys, std::string_view token) {
   SHOAL_ASSIGN(const Parts parts, split(token));
-  auto header_json = from_base64url(parts.header);
-  auto claims = from_base64url(parts.claims);
-  auto signature = from_base64url(parts.signature);
+  auto header_json = decode_base64url(parts.header);
+  auto claims = decode_base64url(parts.claims);
+  auto signature = decode_base64url(parts.signature);
   if (!header_json.ok() || !claims.ok() || !signature.ok()) return refused("malformed");
   SHOAL_ASSIGN(const Header header, read_header(*header_json));
   for (const VerificationKey& candidate : keys) {
@@ -167,7 +168,7 @@ Result<std::string> verify_jwt(const std::vector<VerificationKey>& keys, std::st
 
 std::string unverified_claims(std::string_view token) {
   const auto parts = split(token);
-  auto claims = parts.ok() ? from_base64url(parts->claims) : Result<std::string>(parts.status());
+  auto claims = parts.ok() ? decode_base64url(parts->claims) : Result<std::string>(parts.status());
   return claims.ok() ? std::move(*claims) : std::string();
 }
 

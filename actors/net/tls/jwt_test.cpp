@@ -8,6 +8,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -55,7 +56,7 @@ TEST(Jwt, tokens_of_the_standard_are_verified) {
                                           VerificationKey(rsa->front())};
   const auto token = [](std::string_view algorithm, std::string_view signature) {
     const std::string header = R"({"alg":")" + std::string(algorithm) + "\"}";
-    return base64url(header) + "." + std::string(rfc_claims) + "." + std::string(signature);
+    return encode_base64url(header) + "." + std::string(rfc_claims) + "." + std::string(signature);
   };
   for (const auto& good : {token("ES256", rfc_ec_signature), token("RS256", rfc_rsa_signature)}) {
     const auto claims = verify_jwt(keys, good);
@@ -111,10 +112,11 @@ TEST(Jwt, any_altered_character_and_any_other_key_are_refused) {
 
 TEST(Jwt, a_token_cannot_choose_the_verification_algorithm) {
   const auto key = PrivateKey::generate();
-  const std::string unsigned_token = base64url(R"({"alg":"none"})") + "." + base64url("{}") + ".";
+  const std::string unsigned_token =
+      encode_base64url(R"({"alg":"none"})") + "." + encode_base64url("{}") + ".";
   EXPECT_FALSE(verify_jwt(only(*key), unsigned_token).ok());
-  const std::string body = base64url(R"({"alg":"HS256"})") + "." + base64url("{}");
-  EXPECT_FALSE(verify_jwt(only(*key), body + "." + base64url(std::string(64, 'x'))).ok());
+  const std::string body = encode_base64url(R"({"alg":"HS256"})") + "." + encode_base64url("{}");
+  EXPECT_FALSE(verify_jwt(only(*key), body + "." + encode_base64url(std::string(64, 'x'))).ok());
 }
 
 TEST(Jwt, key_files_may_contain_several_kinds_of_keys) {

@@ -9,6 +9,7 @@
 #include "actors/net/tls/jwt.hpp"
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -24,7 +25,7 @@ std::string_view member_of(simdjson::dom::object key, std::string_view name) {
 }
 
 std::string bytes_of(simdjson::dom::object key, std::string_view name) {
-  auto bytes = from_base64url(member_of(key, name));
+  auto bytes = decode_base64url(member_of(key, name));
   return bytes.ok() ? std::move(*bytes) : std::string();
 }
 

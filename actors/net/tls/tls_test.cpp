@@ -6,6 +6,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -151,12 +152,12 @@ TEST(Token, random_tokens_differ_and_have_their_length) {
 
 TEST(Token, base64url_has_one_spelling_for_each_value) {
   for (std::string text : {"", "f", "fo", "foo", "foob", "\xff\xfe\xfd"}) {
-    EXPECT_EQ(*from_base64url(base64url(text)), text);
+    EXPECT_EQ(*decode_base64url(encode_base64url(text)), text);
   }
-  EXPECT_EQ(base64("foob"), "Zm9vYg==");
-  EXPECT_FALSE(from_base64url("Zg==").ok());
-  EXPECT_FALSE(from_base64url("Zh").ok());
-  EXPECT_FALSE(from_base64url("Z").ok());
+  EXPECT_EQ(encode_base64("foob"), "Zm9vYg==");
+  EXPECT_FALSE(decode_base64url("Zg==").ok());
+  EXPECT_FALSE(decode_base64url("Zh").ok());
+  EXPECT_FALSE(decode_base64url("Z").ok());
 }
 
 TEST(PemFile, is_private_and_others_are_refused) {

@@ -14,9 +14,5 @@ std::string random_bytes(size_t count);
 std::string random_token(size_t length);
 // Takes the same time regardless of where two texts of equal length differ.
 bool constant_time_equal(std::string_view a, std::string_view b);
-std::string sha256_hex(std::string_view data);
-std::string base64(std::string_view data);
-std::string base64url(std::string_view data);               // without padding
-Result<std::string> from_base64url(std::string_view text);  // refuses padding
 
 }  // namespace shoal::tls

@@ -10,6 +10,7 @@
 #include "actors/writes/admission/subject.hpp"
 #include "actors/writes/webhook/select.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/cells.hpp"
 
 namespace shoal::api {
@@ -33,24 +34,18 @@ struct Denial {
   int64_t index = 0;  // of the validation
 };
 
-std::string trimmed(std::string_view text) {
-  constexpr std::string_view space = " \t\n\r\f\v";
-  const size_t begin = text.find_first_not_of(space);
-  if (begin == std::string_view::npos) return {};
-  return std::string(text.substr(begin, text.find_last_not_of(space) - begin + 1));
-}
-
 // The result of messageExpression is only used if it is a short line of text.
 std::string message_of(const Validation& validation, PolicyInput& input) {
   std::string message;
   if (!validation.messageExpression.empty()) {
     const auto value = input.evaluate(validation.messageExpression);
-    if (value.is(cel::Value::Kind::text)) message = trimmed(value.text());
+    if (value.is(cel::Value::Kind::text)) message = trim(value.text());
     if (message.size() > message_max_bytes || message.find('\n') != std::string::npos)
       message.clear();
   }
-  if (message.empty()) message = trimmed(validation.message);
-  return message.empty() ? "failed expression: " + trimmed(validation.expression) : message;
+  if (message.empty()) message = trim(validation.message);
+  return message.empty() ? "failed expression: " + std::string(trim(validation.expression))
+                         : message;
 }
 
 // Evaluates a policy with one parameter.
@@ -78,7 +73,7 @@ std::vector<Denial> denials_of(const ValidatingAdmissionPolicy& object, PolicyIn
     const auto value = input.evaluate(annotation.valueExpression);
     if (value.is_error()) fail(value.message());
     if (!value.is(cel::Value::Kind::text)) continue;
-    std::string text = trimmed(value.text());
+    std::string text(trim(value.text()));
     size_t end = std::min(text.size(), annotation_max_bytes);
     while (end > 0 && (text[end] & 0xC0) == 0x80) --end;  // not inside a character
     text.resize(end);

@@ -1,5 +1,6 @@
 #include "actors/writes/webhook/review.hpp"
 
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -201,7 +202,7 @@ Result<Verdict> verdict_of(std::string_view answer, const Hook& hook, const Ques
     for (const auto& note : notes->members())
       verdict.audit_annotations.emplace_back(note.key, note.value.text_or_empty());
   if (!may_patch) return verdict;
-  auto patch = schema::decode_base64(text_at(*response, "patch"));
+  auto patch = decode_base64(text_at(*response, "patch"));
   if (!patch.ok())
     return Status(Code::unavailable, "failed to call webhook: " + patch.status().message());
   verdict.patch = std::move(*patch);

@@ -12,6 +12,7 @@
 #include "actors/apiserver/rest/testing.hpp"
 #include "actors/writes/webhook/hooks.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
@@ -26,12 +27,6 @@ std::string cut_word(std::string& line) {
   std::string word = line.substr(0, end);
   line.erase(0, std::min(end + 1, line.size()));
   return word;
-}
-
-std::string base64(std::string_view bytes) {
-  json::Writer out;
-  out.base64(bytes);
-  return json::parse(out.view())->text();
 }
 
 // Webhooks have the URL https://NAME/.
@@ -129,7 +124,7 @@ class Cluster {
         reported.text.empty() ? *json::parse(R"({"allowed":true})") : *json::parse(reported.text);
     response.set("uid", question.id);
     if (const auto* patch = response.find("patch"); patch && !patch->is_text()) {
-      response.set("patch", base64(json::print(*patch)));
+      response.set("patch", encode_base64(json::print(*patch)));
       response.set("patchType", "JSONPatch");
     }
     json::Value review = json::Value::object();

@@ -6,6 +6,7 @@
 #include "actors/net/tls/token.hpp"
 #include "cluster-tests/sim/harness/api_wire.hpp"
 #include "cluster-tests/sim/harness/send_request.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::sim {
 namespace {
@@ -36,7 +37,7 @@ log::Transaction first_records(SimCluster& cluster, size_t founders) {
         std::string(cluster::pod_cidr_pool), member.pod_cidr, member.name});
     transaction.writes.push_back(write_of(key, "m-" + member.name, cluster::encode(member)));
   }
-  cluster::StoredToken token{tls::sha256_hex(join_token_secret),
+  cluster::StoredToken token{sha256_hex(join_token_secret),
                              cluster.node(0).clock().wall() + token_life,
                              cluster::JoinKey::of(cluster_data_key)->issuer()};
   transaction.writes.push_back(

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "node/agent/lifecycle/containers.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
@@ -55,7 +56,7 @@ runtime::RegistryLogin login_of(const json::Value& entry) {
     const json::Value* value = entry.find(key);
     return std::string(value ? value->text_or_empty() : "");
   };
-  const auto joined = schema::decode_base64(text("auth"));
+  const auto joined = decode_base64(text("auth"));
   const size_t colon = joined.ok() ? joined->find(':') : std::string::npos;
   if (colon == std::string::npos) return {text("username"), text("password")};
   return {joined->substr(0, colon), joined->substr(colon + 1)};

@@ -2,6 +2,7 @@
 
 #include "actors/net/http/uri.hpp"
 #include "actors/net/probe/probe.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -10,7 +11,7 @@ http::HttpProbe http_probe(const NetworkCheck& check, Duration timeout) {
   http::HttpProbe ask;
   ask.host = check.host, ask.port = check.port, ask.tls = check.tls;
   ask.path = check.path, ask.timeout = timeout, ask.any_status = check.of_hook;
-  for (const auto& [name, value] : check.headers) ask.headers.add(http::to_lower(name), value);
+  for (const auto& [name, value] : check.headers) ask.headers.add(to_lower(name), value);
   // Servers and filters of access logs recognize probes by the user agent.
   const http::Headers defaults{
       {"user-agent", "kube-probe/1.37"}, {"accept", "*/*"}, {"connection", "close"}};

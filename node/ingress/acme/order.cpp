@@ -6,6 +6,7 @@
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/jwt.hpp"
 #include "actors/net/tls/token.hpp"
+#include "schema/base/base64.hpp"
 #include "schema/base/json/lookup.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/base/sha256.hpp"
@@ -40,7 +41,7 @@ Status failure(const std::string& what, const Value& problem = {}) {
 Result<std::string> thumbprint(const tls::PrivateKey& account_key) {
   SHOAL_ASSIGN(const auto key, web_key(account_key));
   const auto hash = sha256(json::print(key));
-  return tls::base64url(std::string(hash.begin(), hash.end()));
+  return encode_base64url(std::string(hash.begin(), hash.end()));
 }
 
 Order::Order(Account account, std::vector<std::string> hosts, tls::PrivateKey key)

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/admission/admission.hpp"
 #include "schema/kinds/admission/match_conditions.hpp"
 #include "schema/kinds/common/group_rules.hpp"
@@ -137,7 +138,7 @@ void validate_parameters_kind(const admissionregistration::ParamKind& kind, cons
   else
     add_invalid(errors, field, parts.back(), schema::check_dns1035_label(parts.back()));
   if (kind.kind.empty()) return errors.push_back(schema::required(path + ".kind"));
-  for (const std::string& error : schema::check_dns1035_label(lowered(kind.kind)))
+  for (const std::string& error : schema::check_dns1035_label(to_lower(kind.kind)))
     add_invalid(errors, path + ".kind", kind.kind,
                 {"may have mixed case, but should otherwise match: " + error});
 }
@@ -169,7 +170,7 @@ void validate_annotation_keys(const admissionregistration::ValidatingAdmissionPo
 // Reports the first character that cannot begin a step of a JSONPath.
 void validate_expression_warning(const admissionregistration::ExpressionWarning& warning,
                                  const std::string& path, FieldErrors& errors) {
-  const std::string_view reference = trimmed(warning.fieldRef);
+  const std::string_view reference = trim(warning.fieldRef);
   bool in_field = false;
   char before = 0;
   for (const char c : reference.substr(0, reference.find_first_of("[\"'"))) {

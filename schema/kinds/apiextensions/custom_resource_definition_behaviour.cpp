@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "schema/base/text.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/kinds/apiextensions/custom_definition.hpp"
 #include "schema/kinds/apiextensions/custom_schema.hpp"
@@ -17,7 +18,7 @@ namespace {
 using apiextensions::CustomResourceDefinition;
 
 void default_spec(apiextensions::CustomResourceDefinitionSpec& spec) {
-  if (spec.names.singular.empty()) spec.names.singular = lowered(spec.names.kind);
+  if (spec.names.singular.empty()) spec.names.singular = to_lower(spec.names.kind);
   if (spec.names.listKind.empty() && !spec.names.kind.empty())
     spec.names.listKind = spec.names.kind + "List";
   if (spec.conversion && spec.conversion->webhook &&

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/custom/definition.hpp"
 #include "schema/kinds/apiextensions/custom_schema.hpp"
 #include "schema/kinds/common/paths.hpp"
@@ -33,7 +34,7 @@ void check_label(const std::string& name, const std::string& path, FieldErrors& 
 }
 
 void check_kind_name(const std::string& name, const std::string& path, FieldErrors& errors) {
-  const auto found = schema::check_dns1035_label(lowered(name));
+  const auto found = schema::check_dns1035_label(to_lower(name));
   if (!name.empty() && !found.empty())
     errors.push_back(schema::invalid(
         path, schema::quoted(name),

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/apps/validation.hpp"
 #include "schema/kinds/autoscaling/autoscaling_v2.hpp"
 #include "schema/kinds/common/group_rules.hpp"

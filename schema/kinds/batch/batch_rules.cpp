@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/batch/cron_schedule.hpp"
 #include "schema/kinds/batch/job_indexes.hpp"
@@ -220,7 +221,7 @@ void validate_time_zone(const std::string& zone, const std::string& path, FieldE
     errors.push_back(schema::invalid(path, schema::quoted(zone), why));
   };
   if (zone.empty()) return refuse("timeZone must be nil or non-empty string");
-  if (lowered(zone) == "local")
+  if (to_lower(zone) == "local")
     refuse("timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
   if (zone != "Local" && !is_time_zone(zone)) refuse("unknown time zone " + zone);
 }

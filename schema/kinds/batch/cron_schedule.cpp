@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/model/values/time.hpp"
 
@@ -51,7 +52,7 @@ std::string read_number(std::string_view text, int& number) {
 }
 
 std::string read_value(std::string_view text, const CronField& field, int& number) {
-  const auto known = std::ranges::find(field.names, lowered(std::string(text)));
+  const auto known = std::ranges::find(field.names, to_lower(std::string(text)));
   if (known == field.names.end()) return read_number(text, number);
   number = field.least + static_cast<int>(known - field.names.begin());
   return "";

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 
 namespace shoal {

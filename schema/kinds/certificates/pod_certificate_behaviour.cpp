@@ -1,5 +1,6 @@
 // Requests for the certificates of pods.
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/certificates/certificates.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
@@ -41,7 +42,7 @@ void validate_pod_request(const schema::Box& object, FieldErrors& errors) {
   add_if_empty(errors, "spec.signerName", spec.signerName);
   validate_signer_name(spec.signerName, "spec.signerName", errors);
   for (const auto& [key, value] : spec.unverifiedUserAnnotations)
-    validate_prefixed_key(lowered(key), "spec.unverifiedUserAnnotations", errors);
+    validate_prefixed_key(to_lower(key), "spec.unverifiedUserAnnotations", errors);
   validate_subject("spec.pod", spec.podName, spec.podUID, errors);
   validate_subject("spec.serviceAccount", spec.serviceAccountName, spec.serviceAccountUID, errors);
   validate_subject("spec.node", spec.nodeName, spec.nodeUID, errors);

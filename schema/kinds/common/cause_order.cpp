@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 
 namespace shoal {

@@ -1,5 +1,6 @@
 #include "schema/kinds/common/declared_formats.hpp"
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 
 namespace shoal {
@@ -30,7 +31,7 @@ schema::FieldErrors check_long_name(std::string_view name) {
 void validate_caseless_name(const std::string& name, const std::string& path, FieldErrors& errors) {
   constexpr size_t length_max = 63;
   if (name.empty()) return errors.push_back(schema::required(path));
-  schema::FieldErrors found = check_long_name(lowered(name));
+  schema::FieldErrors found = check_long_name(to_lower(name));
   reword(found, "a lowercase RFC", "an RFC");
   reword(found, "lower case ", "");
   reword(found, "'example.com'", "'Example.com'");

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/model/descriptor/equal.hpp"
 
@@ -71,7 +72,7 @@ void validate_condition_reason(const std::string& reason, const std::string& pat
                                FieldErrors& errors) {
   constexpr size_t reason_max_bytes = 1024;
   if (reason.empty()) return errors.push_back(schema::required(path));
-  const char first = lowered(reason.substr(0, 1)).front();
+  const char first = to_lower(reason.substr(0, 1)).front();
   if (first < 'a' || first > 'z' || !is_alphanumeric(reason, "_,:") || reason.ends_with(',') ||
       reason.ends_with(':'))
     errors.push_back(schema::invalid(
@@ -135,7 +136,7 @@ void validate_annotations(const Labels& annotations, const std::string& path, Fi
   size_t bytes = 0;
   for (const auto& [key, value] : annotations) {
     // Like Kubernetes, this also accepts uppercase letters in an annotation's prefix.
-    add_invalid(errors, path, key, schema::check_qualified_name(lowered(key)));
+    add_invalid(errors, path, key, schema::check_qualified_name(to_lower(key)));
     bytes += key.size() + value.size();
   }
   if (bytes > annotations_max_bytes)

@@ -25,27 +25,6 @@ inline std::string key_path(const std::string& path, std::string_view key) {
   return path + "[" + std::string(key) + "]";
 }
 
-inline std::string lowered(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
-}
-
-inline std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view white = " \t\n\v\f\r";
-  text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
-  return text.substr(0, text.find_last_not_of(white) + 1);
-}
-
-// Returns the texts between the separators; at least one.
-inline std::vector<std::string_view> split_at(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  for (size_t end; (end = text.find(separator)) != text.npos; text.remove_prefix(end + 1))
-    parts.push_back(text.substr(0, end));
-  parts.push_back(text);
-  return parts;
-}
-
 // Whether all characters are ASCII letters, digits or one of `others`.
 inline bool is_alphanumeric(std::string_view text, std::string_view others = {}) {
   return std::ranges::all_of(text, [others](char c) {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
 #include "schema/model/walk/json_decode.hpp"
@@ -28,7 +29,7 @@ bool is_in_pod(const std::string& path) {
 void validate_image(const std::string& image, const std::string& path, FieldErrors& errors) {
   if (image.empty())
     errors.push_back(schema::required(path + ".image"));
-  else if (is_in_pod(path) && trimmed(image) != image)
+  else if (is_in_pod(path) && trim(image) != image)
     errors.push_back(schema::invalid(path + ".image", schema::quoted(image),
                                      "must not have leading or trailing whitespace"));
 }

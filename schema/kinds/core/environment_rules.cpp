@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
 
@@ -46,7 +47,7 @@ void validate_subscript(std::string_view whole, std::string_view key, const std:
   if (map == "metadata.labels")
     return add_invalid(errors, path, key, schema::check_qualified_name(key));
   if (map == "metadata.annotations") {
-    const std::string lower = lowered(std::string(key));
+    const std::string lower = to_lower(std::string(key));
     return add_invalid(errors, path, lower, schema::check_qualified_name(lower));
   }
   errors.push_back(schema::invalid(

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
 

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/core/apparmor_annotation.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
 #include "schema/kinds/core/validation.hpp"
@@ -49,7 +50,7 @@ void compare_profile(const std::string* annotated, const schema::Boxed<Profile>&
     const std::string sort = of_seccomp ? "seccomp" : "appArmor";
     errors.push_back(
         schema::forbidden(owner + ".securityContext." + sort + "Profile." + field,
-                          lowered(sort) + what + " in annotation and field must match"));
+                          to_lower(sort) + what + " in annotation and field must match"));
   };
   if (profile_type(*annotated, of_seccomp) != type)
     refuse("type", " type");

@@ -3,6 +3,7 @@
 #include "schema/model/descriptor/equal.hpp"
 #include "schema/model/descriptor/rules.hpp"
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/resource_names.hpp"
 #include "schema/kinds/core/validation.hpp"
@@ -24,7 +25,7 @@ bool is_repository(std::string_view name) {
     if (part.empty()) return false;
     if (i == 0 && has_registry) {
       if (!is_alphanumeric(part, ".-:[]")) return false;
-    } else if (!is_alphanumeric(part, "._-") || lowered(std::string(part)) != part ||
+    } else if (!is_alphanumeric(part, "._-") || to_lower(std::string(part)) != part ||
                !is_alphanumeric(std::string{part.front(), part.back()})) {
       return false;
     }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
@@ -22,7 +23,7 @@ schema::FieldErrors check_search(std::string domain) {
            is_alphanumeric(std::string{label.front(), label.back()});
   };
   if (domain.size() > domain_max_bytes) return {"must be no more than 253 characters"};
-  if (lowered(domain) == domain && std::ranges::all_of(split_at(domain, '.'), is_label)) return {};
+  if (to_lower(domain) == domain && std::ranges::all_of(split_at(domain, '.'), is_label)) return {};
   return {
       "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' "
       "or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex "

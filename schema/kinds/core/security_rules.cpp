@@ -1,4 +1,5 @@
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
 
@@ -22,7 +23,7 @@ schema::FieldErrors check_windows_user(std::string_view name) {
     const bool netbios = !domain.empty() && domain.size() <= netbios_max && domain.front() != '.' &&
                          domain.find_first_of("/:*?\"<>|") == domain.npos;
     const bool dns = std::ranges::all_of(split_at(domain, '.'), [](std::string_view label) {
-      return schema::check_dns1123_label(lowered(std::string(label))).empty();
+      return schema::check_dns1123_label(to_lower(std::string(label))).empty();
     });
     refuse_if(domain.size() > domain_max, "Domain length must be under 256 characters");
     refuse_if(!netbios && !dns, "Domain doesn't match the NetBios nor the DNS format");
@@ -82,7 +83,7 @@ void validate_app_armor_profile(const core::AppArmorProfile& profile, const std:
   if (profile.type == "Localhost") {
     if (name.empty())
       errors.push_back(schema::required(place, "must be set when AppArmor type is Localhost"));
-    if (trimmed(name) != name)
+    if (trim(name) != name)
       errors.push_back(
           schema::invalid(place, schema::quoted(name), "must not be padded with whitespace"));
     if (name.size() > name_max_bytes) errors.push_back(schema::too_long(place, name_max_bytes));

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/validation.hpp"
@@ -120,7 +121,7 @@ void validate_balancing(const core::ServiceSpec& spec, const std::string& path,
   if (!balanced && !spec.loadBalancerSourceRanges.empty())
     errors.push_back(schema::forbidden(path + ".LoadBalancerSourceRanges", for_balancers));
   for (size_t i = 0; i < spec.loadBalancerSourceRanges.size(); ++i) {
-    const std::string_view range = trimmed(spec.loadBalancerSourceRanges[i]);
+    const std::string_view range = trim(spec.loadBalancerSourceRanges[i]);
     add_invalid(errors, item_path(path, "LoadBalancerSourceRanges", i), range,
                 schema::check_cidr(range));
   }
@@ -183,9 +184,9 @@ void validate_service(const core::Service& service, const std::string&, FieldErr
   if (!ranges || !service.spec.loadBalancerSourceRanges.empty()) return;
   const std::string path = key_path("metadata.annotations", of_ranges);
   if (service.spec.type != "LoadBalancer") errors.push_back(schema::forbidden(path, for_balancers));
-  if (trimmed(*ranges).empty()) return;
+  if (trim(*ranges).empty()) return;
   for (const std::string_view range : split_at(*ranges, ','))
-    add_invalid(errors, path, trimmed(range), schema::check_cidr(trimmed(range)));
+    add_invalid(errors, path, trim(range), schema::check_cidr(trim(range)));
 }
 
 }  // namespace shoal

@@ -1,6 +1,7 @@
 // The sources of volumes that pods and PersistentVolumes have in common. Most of them have two
 // types with the same fields, which differ only in how they name a Secret.
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
@@ -153,7 +154,7 @@ void require_monitors(const Source& source, const std::string& path, FieldErrors
 template <class Source>
 void validate_flex(const Source& source, const std::string& path, FieldErrors& errors) {
   for (const auto& [key, value] : source.options) {
-    const std::string domain = "." + lowered(key.substr(0, key.find('/')));
+    const std::string domain = "." + to_lower(key.substr(0, key.find('/')));
     if (domain.ends_with(".kubernetes.io") || domain.ends_with(".k8s.io"))
       add_invalid(errors, key_path(path + ".options", key), key,
                   {"kubernetes.io and k8s.io namespaces are reserved"});

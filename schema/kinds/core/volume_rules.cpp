@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/common/signer_name.hpp"
 #include "schema/kinds/core/validation.hpp"
@@ -115,7 +116,7 @@ void validate_certificate_source(const core::PodCertificateProjection& source,
                                  const std::string& path, FieldErrors& errors) {
   validate_signer_name(source.signerName, path + ".signerName", errors);
   for (const auto& [key, value] : source.userAnnotations)
-    validate_prefixed_key(lowered(key), path + ".userAnnotations", errors);
+    validate_prefixed_key(to_lower(key), path + ".userAnnotations", errors);
   add_unless_one_of(errors, path + ".keyType", source.keyType,
                     {"RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"});
   const int32_t life_s = source.maxExpirationSeconds.value_or(pod_certificate_life_min_s);
@@ -188,7 +189,7 @@ void validate_driver_name(const std::string& name, const std::string& path, Fiel
   constexpr size_t name_max_bytes = 63;
   if (name.empty()) return errors.push_back(schema::required(path));
   if (name.size() > name_max_bytes) errors.push_back(schema::too_long(path, name_max_bytes));
-  add_invalid(errors, path, name, schema::check_dns1123_subdomain(lowered(name)));
+  add_invalid(errors, path, name, schema::check_dns1123_subdomain(to_lower(name)));
 }
 
 void validate_relative_path(const std::string& text, const std::string& path, FieldErrors& errors) {

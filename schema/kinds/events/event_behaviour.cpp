@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -59,7 +60,7 @@ void write_event(const EventRow& shown, json::Writer& out) {
   out.text(object_text(shown.about));
   out.text(shown.about.fieldPath);
   out.text(shown.source);
-  out.text(trimmed(shown.message));
+  out.text(trim(shown.message));
   out.text(shown.first);
   out.integer(shown.count);
   out.text(shown.name);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/paths.hpp"
@@ -52,7 +53,7 @@ void write_address_row(const schema::Box& object, const Ages& ages, json::Writer
   std::string text(cell_none);
   if (const auto& parent = address.spec.parentRef) {
     text =
-        lowered(parent->group.empty() ? parent->resource : parent->resource + "." + parent->group);
+        to_lower(parent->group.empty() ? parent->resource : parent->resource + "." + parent->group);
     if (!parent->namespace_.empty()) text += "/" + parent->namespace_;
     text += "/" + parent->name;
   }

@@ -1,5 +1,6 @@
 // Claims of devices, and their allocations.
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"

@@ -1,5 +1,6 @@
 // The devices that drivers publish, their classes and their taints.
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/resource_names.hpp"

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/common/declared_formats.hpp"
 #include "schema/kinds/common/group_rules.hpp"
 #include "schema/kinds/common/paths.hpp"
@@ -66,8 +67,8 @@ void validate_parameters(const api::StringMap<std::string>& parameters, FieldErr
 void validate_attributes_class(const storage::VolumeAttributesClass& kind, const std::string&,
                                FieldErrors& errors) {
   if (!kind.driverName.empty())
-    add_invalid(errors, "driverName", lowered(kind.driverName),
-                schema::check_qualified_name(lowered(kind.driverName)));
+    add_invalid(errors, "driverName", to_lower(kind.driverName),
+                schema::check_qualified_name(to_lower(kind.driverName)));
   validate_parameters(kind.parameters, errors);
   if (kind.parameters.empty())
     errors.push_back(schema::required("parameters", "must contain at least one key/value pair"));
@@ -76,8 +77,8 @@ void validate_attributes_class(const storage::VolumeAttributesClass& kind, const
 void validate_storage_class(const storage::StorageClass& kind, const std::string&,
                             FieldErrors& errors) {
   if (!kind.provisioner.empty())
-    add_invalid(errors, "provisioner", lowered(kind.provisioner),
-                schema::check_qualified_name(lowered(kind.provisioner)));
+    add_invalid(errors, "provisioner", to_lower(kind.provisioner),
+                schema::check_qualified_name(to_lower(kind.provisioner)));
   validate_parameters(kind.parameters, errors);
   validate_topologies(kind.allowedTopologies, errors);
   if (kind.reclaimPolicy && *kind.reclaimPolicy != "Delete" && *kind.reclaimPolicy != "Retain")

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "schema/base/base64.hpp"
 #include "schema/base/json/writer.hpp"
 #include "schema/model/values/int_or_string.hpp"
 #include "schema/model/values/json.hpp"

@@ -80,8 +80,5 @@ Status decode_json_tree(const json::Value& tree, const Struct& type, void* value
 // Decodes one element of a field, for example a default value.
 Status decode_json_element(const json::Value& tree, const Field& field, void* element);
 
-// Decodes standard base64, which may contain line breaks. Code::bad_request: "illegal base64 data
-// at input byte 3".
-Result<std::string> decode_base64(std::string_view text);
 
 }  // namespace shoal::schema

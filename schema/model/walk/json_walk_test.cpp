@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/model/descriptor/box.hpp"
 #include "schema/model/descriptor/equal.hpp"

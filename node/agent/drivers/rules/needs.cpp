@@ -5,6 +5,7 @@
 #include "actors/controllers/persistent_volume/volume_claims.hpp"
 #include "node/agent/drivers/rules/devices.hpp"
 #include "node/agent/volumes/claims/bound/bound_volume.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/kinds/resource/resource.hpp"
 #include "storage/objects/operation.hpp"
 

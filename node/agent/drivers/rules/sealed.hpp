@@ -3,6 +3,7 @@
 
 #include "actors/controllers/attach_detach/csi_volume.hpp"
 #include "node/agent/drivers/rules/records.hpp"
+#include "schema/base/sha256.hpp"
 #include "schema/codec/protobuf/typed.hpp"
 
 namespace shoal::plugins {
@@ -10,14 +11,14 @@ namespace shoal::plugins {
 template <class Record>
 std::string seal(const Record& record) {
   const std::string content = protobuf::print(record);
-  return protobuf::print(records::Sealed{content, controllers::sha256_hex(content)});
+  return protobuf::print(records::Sealed{content, sha256_hex(content)});
 }
 
 // Accepts any bytes.
 template <class Record>
 Result<Record> unseal(std::string_view bytes) {
   SHOAL_ASSIGN(const auto sealed, protobuf::parse<records::Sealed>(bytes));
-  if (sealed.sha256 != controllers::sha256_hex(sealed.content))
+  if (sealed.sha256 != sha256_hex(sealed.content))
     return Status(Code::invalid, "the checksum is wrong");
   return protobuf::parse<Record>(sealed.content);
 }

@@ -2,6 +2,7 @@
 
 #include "actors/controllers/attach_detach/csi_volume.hpp"
 #include "node/agent/drivers/rules/sealed.hpp"
+#include "schema/base/sha256.hpp"
 
 namespace shoal::plugins {
 
@@ -11,7 +12,7 @@ std::string Use::resource() const {
 }
 
 std::string Use::id() const {
-  return pod + "_" + controllers::sha256_hex(resource()).substr(0, 32);
+  return pod + "_" + sha256_hex(resource()).substr(0, 32);
 }
 
 std::string encode_use(const Use& use) {

@@ -1,22 +1,39 @@
+#include "schema/base/base64.hpp"
+
 #include <array>
 
-#include "schema/model/walk/json_decode.hpp"
-
-namespace shoal::schema {
+namespace shoal {
 namespace {
+
+constexpr std::string_view standard_alphabet =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr std::string_view url_alphabet =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+std::string encode_with(std::string_view data, std::string_view alphabet, bool pad) {
+  std::string text;
+  text.reserve((data.size() + 2) / 3 * 4);
+  uint32_t bits = 0;
+  int held = 0;
+  for (unsigned char byte : data) {
+    bits = (bits << 8) | byte;
+    for (held += 8; held >= 6;) text += alphabet[(bits >> (held -= 6)) & 63];
+  }
+  if (held > 0) text += alphabet[(bits << (6 - held)) & 63];
+  while (pad && text.size() % 4 != 0) text += '=';
+  return text;
+}
 
 constexpr std::array<int8_t, 256> make_table() {
   std::array<int8_t, 256> table{};
   table.fill(-1);
-  constexpr std::string_view digits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  for (size_t i = 0; i < digits.size(); ++i)
-    table[static_cast<unsigned char>(digits[i])] = static_cast<int8_t>(i);
+  for (size_t i = 0; i < standard_alphabet.size(); ++i)
+    table[static_cast<unsigned char>(standard_alphabet[i])] = static_cast<int8_t>(i);
   return table;
 }
 constexpr std::array<int8_t, 256> table = make_table();
 
-Status illegal(size_t at) {
+Status illegal_byte(size_t at) {
   return {Code::bad_request, "illegal base64 data at input byte " + std::to_string(at)};
 }
 
@@ -28,7 +45,7 @@ class Base64 {
   Result<std::string> run() {
     out_.reserve(text_.size() / 4 * 3 + 3);
     while (!ended_ && error_ == none) group();
-    if (error_ != none) return illegal(error_);
+    if (error_ != none) return illegal_byte(error_);
     return std::move(out_);
   }
 
@@ -86,4 +103,30 @@ Result<std::string> decode_base64(std::string_view text) {
   return Base64(text).run();
 }
 
-}  // namespace shoal::schema
+std::string encode_base64(std::string_view data) {
+  return encode_with(data, standard_alphabet, true);
+}
+
+std::string encode_base64url(std::string_view data) {
+  return encode_with(data, url_alphabet, false);
+}
+
+Result<std::string> decode_base64url(std::string_view text) {
+  std::string data;
+  data.reserve(text.size() * 3 / 4);
+  uint32_t bits = 0;
+  int held = 0;
+  for (char c : text) {
+    size_t value = url_alphabet.find(c);
+    if (value == std::string_view::npos) return Status(Code::bad_request, "not base64url");
+    bits = (bits << 6) | static_cast<uint32_t>(value);
+    held += 6;
+    if (held >= 8) data += static_cast<char>((bits >> (held -= 8)) & 255);
+  }
+  // Each value has exactly one valid encoding. Refuses incomplete groups and non-zero unused bits.
+  bool canonical = held < 6 && (bits & ((1U << held) - 1)) == 0;
+  if (!canonical) return Status(Code::bad_request, "not base64url");
+  return data;
+}
+
+}  // namespace shoal

@@ -1,0 +1,25 @@
+#pragma once
+// Small functions on text. They know only ASCII and ignore the locale. Pure.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace shoal {
+
+std::string to_lower(std::string_view text);
+
+// Removes white space from both ends. The result points into `text`.
+std::string_view trim(std::string_view text);
+
+// Returns the parts between the separators, also empty ones; an empty text has one part. The
+// parts point into `text`.
+std::vector<std::string_view> split_at(std::string_view text, char separator);
+
+// Returns two lower-case digits for each byte.
+std::string to_hex(std::string_view bytes);
+// Returns 16 lower-case digits.
+std::string to_hex(uint64_t number);
+
+}  // namespace shoal
