@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "node/shim/process_state.hpp"
 #include "node/shim/seccomp.hpp"
@@ -66,8 +67,9 @@ void isolate(const InitSpec& spec, int error) {
   std::string why;
   if (spec.isolation == Isolation::root && !join(spec.sandbox))
     give_up(error, with_errno("cannot enter the pod's namespaces"));
+  // If the kernel refuses this in a user namespace, the container keeps the name of its node.
   if (spec.isolation == Isolation::user)
-    sethostname(spec.hostname.data(), std::min<size_t>(spec.hostname.size(), 64));
+    std::ignore = sethostname(spec.hostname.data(), std::min<size_t>(spec.hostname.size(), 64));
   if (spec.isolation != Isolation::plain && !enter_view(spec.view, spec.container, why))
     give_up(error, why);
 }
