@@ -37,6 +37,8 @@ Result<StaticToken> parse_token_line(const std::string& line) {
     auto groups = line.substr(quote + 1);
     groups.resize(std::min(groups.size(), groups.find('"')));
     token.caller.groups = split(groups, ',');
+  } else if (fields.size() > 3 && !fields[3].empty()) {
+    token.caller.groups = {fields[3]};  // a single group needs no quotes
   }
   return token;
 }

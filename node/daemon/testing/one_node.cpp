@@ -30,7 +30,7 @@ OneNode::OneNode(const std::function<void(Options&)>& change) : directory_(make_
   options.init = true;
   options.runtime = RuntimeChoice::simulated;
   options.token_auth_file = directory_ + "/tokens";
-  std::ofstream(options.token_auth_file) << "of-the-test,admin,1,\"system:masters\"\n";
+  std::ofstream(options.token_auth_file) << "of-the-test,admin,1,system:masters\n";
   chmod(options.token_auth_file.c_str(), 0600);
   change(options);
   environment_ = std::make_unique<RealEnvironment>(options);
