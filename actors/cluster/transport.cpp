@@ -106,6 +106,7 @@ void Transport::refuse_entries(const NodeName& witness) {
 }
 
 void Transport::take_chunk(const NodeName& from, Chunk chunk) {
+  if (!chunk.reply) return;  // only the reply holds the link's credit, which bounds the queue
   on_reader([weak = weak_from_this(), from, chunk = std::move(chunk)] {
     auto self = weak.lock();
     if (!self) return;

@@ -60,7 +60,10 @@ struct InspectionAnswers {
   void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
   void operator()(const GetRaftDocument& m) const { raft_status(cluster, m.reply); }
   void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster)); }
-  void operator()(const SampleUsage& m) const { cluster->setup.usage(m.namespaces, m.reply); }
+  void operator()(const SampleUsage& m) const {
+    // Only the reply holds the link's credit, which bounds the calls to the runtime.
+    if (m.reply) cluster->setup.usage(m.namespaces, m.reply);
+  }
   void operator()(const KillActor& m) const {
     const auto& kill = cluster->setup.kill;
     const Status status =
