@@ -102,6 +102,16 @@ TEST(List, is_written_in_short_steps_in_each_format) {
   }
 }
 
+TEST(List, is_a_valid_table_for_a_kind_whose_empty_table_has_null_rows) {
+  Listed log;
+  constexpr const char* roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles";
+  log.write(testing::call("POST", roles, R"({"metadata":{"name":"r"}})"));
+  const std::string text = log.list(roles, {Media::json, As::table});
+  const auto table = json::parse(text);
+  ASSERT_TRUE(table.ok()) << text;
+  EXPECT_EQ(table->find("rows")->elements().size(), 1u);
+}
+
 TEST(List, of_an_earlier_state_is_the_same_as_it_was_then) {
   Listed log;
   log.add_config_maps(6);

@@ -250,7 +250,9 @@ ListFrame list_frame(const schema::Kind& kind, const ListTail& tail, const Print
   frame.end = "]}";
   if (format.as == As::table) {
     frame.head = table_list(kind, {}, tail, options);
-    frame.head.resize(frame.head.size() - frame.end.size());
+    // The rows come last. Without any, they are printed as [] or as null.
+    frame.head.resize(frame.head.rfind(':') + 1);
+    frame.head += '[';
     return frame;
   }
   json::Writer out(512);
