@@ -29,6 +29,7 @@ struct RequestActor::Write {
   MonoTime deadline;
   std::vector<Result<store::Outcome>> outcomes;  // of the last plan's transactions
   size_t missing = 0;
+  MonoTime planned_at{};  // of the last plan
 };
 
 namespace {
@@ -124,6 +125,7 @@ size_t RequestActor::plan_now(const WritePtr& write, const objects::View& view) 
     return respond(*write->exchange, std::move(*answer)), 0;
   if (auto* transactions = std::get_if<std::vector<log::Transaction>>(&decision)) {
     const size_t bytes = written_bytes(*transactions);
+    write->planned_at = context().now();
     write_slots_.acquire(write->step->call().caller.user, context().now(),
                          [this, write, planned = std::move(*transactions)]() mutable {
                            propose(write, std::move(planned));
@@ -157,12 +159,15 @@ void RequestActor::propose(const WritePtr& write, std::vector<log::Transaction> 
   write->outcomes.assign(transactions.size(),
                          Result<store::Outcome>(Code::unavailable, "not proposed"));
   const auto timeout = std::max(write->deadline - context().now(), propose_timeout_min);
+  // The write may have waited for a slot until its client gave up.
+  const bool expired =
+      context().now() >= std::max(write->deadline, write->planned_at + propose_timeout_min);
   for (size_t i = 0; i < transactions.size(); ++i) {
     auto reply = reply_here<store::Outcome>(
         timeout + std::chrono::seconds(1),
         [this, write, i](Result<store::Outcome> result) { outcome(write, i, std::move(result)); });
     replica::Propose propose{std::move(transactions[i]), timeout, reply};
-    if (setup_->proposer.send(std::move(propose)) != Delivery::accepted)
+    if (expired || setup_->proposer.send(std::move(propose)) != Delivery::accepted)
       reply.answer(Status(Code::too_many_requests, "this node has too many writes under way"));
   }
 }

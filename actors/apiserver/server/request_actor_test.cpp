@@ -379,6 +379,19 @@ TEST_F(RequestActorTest, reads_and_refusals_wait_for_the_end_of_an_election) {
   EXPECT_EQ(removed->status, 404);
 }
 
+TEST_F(RequestActorTest, a_write_that_waited_for_a_slot_until_its_deadline_is_not_proposed) {
+  group_.elect({});
+  Call create = call("POST", maps, R"({"metadata":{"generateName":"m"}})");
+  ask(create);
+  create.caller.user = "other";
+  for (size_t i = 0; i < fairness::contended_writes_max; ++i) ask(create);
+  const auto queued = ask(create);
+  pass(request_timeout - 1s);
+  group_.elect(MemberId{3});
+  pass(2s);
+  EXPECT_EQ(queued->status, 429) << queued->body;
+}
+
 TEST_F(RequestActorTest, without_a_leader_requests_fail_after_a_bounded_time_and_say_why) {
   group_.elect({});
   const auto read = ask(call("GET", maps));
