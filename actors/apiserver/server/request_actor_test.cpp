@@ -205,6 +205,14 @@ TEST_F(LongListTest, ends_when_its_client_has_left) {
   EXPECT_EQ(list.use_count(), 1);
 }
 
+TEST_F(LongListTest, is_aborted_if_its_client_reads_too_slowly) {
+  const auto list = begin_list(0);
+  system_->run_ready();
+  EXPECT_FALSE(list->finished);
+  pass(std::chrono::minutes(6));
+  EXPECT_TRUE(list->finished);
+}
+
 TEST_F(LongListTest, of_one_user_are_limited_while_nobody_reads_them) {
   std::vector<std::shared_ptr<Answered>> lists;
   for (size_t i = 0; i <= streamed_lists_of_user_max; ++i) lists.push_back(begin_list(0));

@@ -12,6 +12,8 @@ namespace {
 // The actor reads its mailbox again after this time, or after so many jobs.
 constexpr shoal::Duration turn_time_max = 1ms;
 constexpr int turn_jobs_max = 32;
+// A list that is being sent holds an old state in memory, and one of a limited number of places.
+constexpr shoal::Duration stream_time_max = std::chrono::minutes(5);
 // Nobody receives this status. It shows cancelled requests in metrics and in the audit log.
 constexpr int client_closed_request = 499;
 
@@ -30,6 +32,7 @@ struct RequestWork::List {
   bool streams = false;
   bool waits = false;  // until the client has read more
   Bytes unsent = {};
+  TimerId deadline = {};
 };
 
 Status RequestWork::has_room(size_t others) const {
@@ -108,6 +111,9 @@ Status RequestWork::start_stream(const ListPtr& list) {
   streams_[user].insert(list);
   ++stream_count_;
   list->streams = true;
+  list->deadline = context_.later(stream_time_max, [weak = std::weak_ptr(list)] {
+    if (const auto late = weak.lock()) late->exchange->abort();
+  });
   const auto in_actor = [&](std::function<void(const ListPtr&)> job, std::string_view name) {
     return [back = context_.reentry(), weak = std::weak_ptr(list), job, name] {
       back.post([weak, job] { weak.expired() ? void() : job(weak.lock()); }, name);
@@ -124,6 +130,7 @@ Status RequestWork::start_stream(const ListPtr& list) {
 void RequestWork::close_stream(const ListPtr& list) {
   const auto own = streams_.find(list->writer->call().caller.user);
   own->second.erase(list);
+  context_.cancel(list->deadline);
   --stream_count_;
   if (own->second.empty()) streams_.erase(own);
 }
