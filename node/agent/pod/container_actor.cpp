@@ -53,8 +53,9 @@ Status ContainerActor::start() {
   return {};
 }
 
+// A start that is in progress stays, because the pod's actor waits for its result.
 void ContainerActor::on(const ForgetAttempts&) {
-  *journal_ = {.serials = journal_->serials};
+  *journal_ = {.serials = journal_->serials, .start = std::move(journal_->start)};
 }
 
 // An order is repeated if the pod's actor has restarted.
