@@ -66,6 +66,13 @@ void SocketClient::fail(const char* doing, const error_code& error) {
 }
 
 void SocketClient::open(const std::string& host, uint16_t port) {
+  // A loop resolves one name at a time. Probes of localhost must not wait for slow names.
+  if (host == "localhost") {
+    const tcp::endpoint loopback[] = {{asio::ip::address_v4::loopback(), port},
+                                      {asio::ip::address_v6::loopback(), port}};
+    return connect(tcp::resolver::results_type::create(std::begin(loopback), std::end(loopback),
+                                                       host, std::to_string(port)));
+  }
   error_code error;
   auto address = asio::ip::make_address(host, error);
   if (!error) {
