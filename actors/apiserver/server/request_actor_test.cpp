@@ -172,10 +172,12 @@ class LongListTest : public RequestActorTest {
                                 std::string(100'000, 'x') + "\"}}"));
     group_.catch_up();
   }
-  std::shared_ptr<Answered> begin_list(size_t room = SIZE_MAX) {
+  std::shared_ptr<Answered> begin_list(size_t room = SIZE_MAX, const std::string& user = "") {
     auto list = std::make_shared<Answered>();
     list->room = room;
-    (void)requests_.send(DoRead{call("GET", maps, "", {{"resourceVersion", "0"}}), list});
+    Call request = call("GET", maps, "", {{"resourceVersion", "0"}});
+    if (!user.empty()) request.caller.user = user;
+    (void)requests_.send(DoRead{request, list});
     return list;
   }
 };
@@ -219,6 +221,17 @@ TEST_F(LongListTest, of_one_user_are_limited_while_nobody_reads_them) {
   system_->run_ready();
   EXPECT_EQ(lists.front()->status, 200);
   EXPECT_EQ(lists.back()->status, 429);
+}
+
+TEST_F(LongListTest, of_a_few_users_cannot_keep_all_places) {
+  for (size_t i = 0; i < streamed_lists_max; ++i) {
+    begin_list(0, "tenant-" + std::to_string(i / streamed_lists_of_user_max));
+    system_->run_ready();
+  }
+  const auto other = begin_list(SIZE_MAX, "other");
+  system_->run_ready();
+  EXPECT_EQ(other->status, 200);
+  EXPECT_TRUE(other->finished);
 }
 
 TEST_F(LongListTest, does_not_delay_the_request_of_another_user) {

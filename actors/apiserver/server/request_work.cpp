@@ -1,5 +1,7 @@
 #include "actors/apiserver/server/request_work.hpp"
 
+#include <algorithm>
+
 #include "actors/apiserver/rest/list_writer.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
@@ -32,6 +34,7 @@ struct RequestWork::List {
   bool streams = false;
   bool waits = false;  // until the client has read more
   Bytes unsent = {};
+  MonoTime started = {};  // when it began to stream
   TimerId deadline = {};
 };
 
@@ -104,13 +107,25 @@ size_t RequestWork::step(const ListPtr& list) {
 Status RequestWork::start_stream(const ListPtr& list) {
   const std::string& user = list->writer->call().caller.user;
   const auto own = streams_.find(user);
-  if (stream_count_ >= streamed_lists_max ||
-      (own != streams_.end() && own->second.size() >= streamed_lists_of_user_max))
+  const size_t held = own == streams_.end() ? 0 : own->second.size();
+  if (stream_count_ >= streamed_lists_max) {
+    // A few users must not keep all places: the one who holds most gives one up.
+    const auto& most = std::ranges::max_element(streams_, {}, [](const auto& entry) {
+                         return entry.second.size();
+                       })->second;
+    if (most.size() > held + 1) {
+      const ListPtr evicted = *std::ranges::min_element(most, {}, &List::started);
+      close_stream(evicted);
+      evicted->exchange->abort();
+    }
+  }
+  if (stream_count_ >= streamed_lists_max || held >= streamed_lists_of_user_max)
     return {Code::too_many_requests,
             "this node is sending too many long lists; try again, or use ?limit="};
   streams_[user].insert(list);
   ++stream_count_;
   list->streams = true;
+  list->started = context_.now();
   list->deadline = context_.later(stream_time_max, [weak = std::weak_ptr(list)] {
     if (const auto late = weak.lock()) late->exchange->abort();
   });
@@ -129,7 +144,7 @@ Status RequestWork::start_stream(const ListPtr& list) {
 
 void RequestWork::close_stream(const ListPtr& list) {
   const auto own = streams_.find(list->writer->call().caller.user);
-  own->second.erase(list);
+  if (own == streams_.end() || own->second.erase(list) == 0) return;  // it was evicted
   context_.cancel(list->deadline);
   --stream_count_;
   if (own->second.empty()) streams_.erase(own);
