@@ -12,7 +12,6 @@
 namespace shoal::plugins {
 namespace {
 
-using controllers::sha256_hex;
 using objects::View;
 
 core::PersistentVolume as_persistent(const core::Pod& pod, const core::Volume& inline_volume) {
