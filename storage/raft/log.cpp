@@ -166,8 +166,8 @@ void Log::saved(SaveToken token) {
     }
     stable_ = std::max(stable_, write.last);
   }
-  SHOAL_CHECK(stable_ <= saving_ || planted::on(planted::Bug::stale_append_ack),
-              "only entries that were written count as durable");
+  if (!planted::on(planted::Bug::stale_append_ack))
+    SHOAL_CHECK(stable_ <= saving_, "only entries that were written count as durable");
   evict();
 }
 
