@@ -94,7 +94,7 @@ def printed_lines(output):
     """Returns the lines to compare. An empty line would end a block, so it is replaced by a dot."""
     lines = output.rstrip("\n").splitlines()
     if "error: timed out waiting" in output:  # kubectl may also log that its own deadline has ended the watch
-        lines = [line for line in lines if "watch ended with error" not in line]
+        lines = [line for line in lines if "reflector.go" not in line]
     return [line or "." for line in lines if not CANCELLED_WATCH.match(line)]
 
 

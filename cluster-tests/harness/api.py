@@ -11,7 +11,7 @@ class Refused(Exception):
     """The server has answered with a status of 300 or higher."""
 
     def __init__(self, status, body):
-        super().__init__(f"{status}: {body[:300]}")
+        super().__init__(f"{status}: {body[:3000]}")
         self.status = status
 
 
