@@ -11,6 +11,16 @@
 namespace shoal::controllers::testing {
 namespace {
 
+// The API accepts an issued certificate only if it can be parsed. Made by OpenSSL.
+constexpr const char* any_certificate = R"(-----BEGIN CERTIFICATE-----
+MIG+MHICAQEwBQYDK2VwMAwxCjAIBgNVBAMMAXQwHhcNMjYxMjI2MTI0MTI0WhcN
+MjYxMjI3MTI0MTI0WjAMMQowCAYDVQQDDAF0MCowBQYDK2VwAyEAkVSi088RwVOA
+4DzpnkpJ1pbYSRSQLBII95tblHxASeowBQYDK2VwA0EAgn+ZA7mA+nMGji2QQ/E+
+uH6uuS5O+kCVT36wTlL91OW/1U3IJweoYbbFZd+xqe1kMsDYISz1Rh0UKZ4SNKSO
+Cg==
+-----END CERTIFICATE-----
+)";
+
 constexpr uint64_t log_first_of = 4;  // one of this many turns tries the log before the actors
 constexpr uint64_t late_by = 3;       // number of commits that overtake a delayed one ...
 constexpr uint64_t late_turns = 500;  // ... unless nothing is committed for this many turns
@@ -68,8 +78,7 @@ std::shared_ptr<const api::Tokens> World::make_tokens() {
     std::string text = "certificate of " + order.wanted.common_name;
     for (const auto& usage : order.usages) text += ", " + usage;
     const auto life = std::chrono::floor<std::chrono::minutes>(order.not_after - order.not_before);
-    return text + ", " + std::to_string(life.count()) + " minutes" +
-           "\n-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n";  // for validation
+    return text + ", " + std::to_string(life.count()) + " minutes\n" + any_certificate;
   };
   return made;
 }
