@@ -139,36 +139,5 @@ TEST(Watch, the_leader_learns_up_to_which_revision_to_compact) {
   EXPECT_EQ(window.horizon_due({}, 0), window.last());
 }
 
-// Two stores that get the same random entries must stay equal. The environment variable
-// FUZZ_SECONDS makes the test longer.
-TEST(Fuzz, apply_is_total_and_deterministic) {
-  const auto seconds = std::getenv("FUZZ_SECONDS") ? std::atoi(std::getenv("FUZZ_SECONDS")) : 0;
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
-  const auto good = workload(5, 64);
-  Random random(17);
-  Store one, two;
-  size_t committed = 0, refused = 0;
-  for (int round = 0; round < 4000 || std::chrono::steady_clock::now() < end; ++round) {
-    std::string bytes(good[random.below(good.size())].view());
-    const auto kind = random.below(4);
-    if (kind == 0) {
-      bytes.assign(random.below(256), '\0');
-      for (auto& c : bytes) c = static_cast<char>(random.next());
-    } else if (kind != 3) {
-      for (auto flips = 1 + random.below(6); flips > 0; --flips)
-        bytes[random.below(bytes.size())] = static_cast<char>(random.next());
-      if (kind == 2) bytes.resize(random.below(bytes.size()));
-    }
-    const auto index = one.applied().next();
-    const auto applied = one.apply(index, Term{1}, Bytes::copy(bytes));
-    for (const auto& o : applied.outcomes) ++(o.outcome.committed() ? committed : refused);
-    (void)two.apply(index, Term{1}, Bytes::copy(bytes));
-    ASSERT_EQ(one.state_hash(), two.state_hash());
-  }
-  EXPECT_EQ(dump(one), dump(two));
-  EXPECT_GT(committed, 10u);
-  EXPECT_GT(refused, 100u);
-}
-
 }  // namespace
 }  // namespace shoal::store

@@ -6,7 +6,6 @@
 #include "actors/controllers/testing/story.hpp"
 #include "actors/routing/http_route.hpp"
 #include "actors/routing/table.hpp"
-#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -113,28 +112,6 @@ spec:
     const auto* rule = routes.find({{}, host, path}).rule;
     EXPECT_EQ(rule ? rule->backends[0].service : "", service) << host << path;
   }
-}
-
-TEST(HttpRoutes, of_any_content_give_valid_targets) {
-  testing::Stage stage{std::span<const ControllerRow>()};
-  const auto view = stage.world().model().view();
-  schema::Fuzz fuzz(
-      1,
-      {R"({"rules":[{"matches":[{"path":{"value":"/a%20"}}],"backendRefs":[{}],)"
-       R"("timeouts":{"request":"1s"},"filters":[{"type":"URLRewrite","urlRewrite":{"path":)"
-       R"({"type":"ReplacePrefixMatch","replacePrefixMatch":"/b"}}}]}]})"},
-      {"\\n", "%", " ", "null,", "1,"});
-  fuzz.run(20'000, [&](const std::string& text) {
-    routing::Patterns patterns;
-    const auto route =
-        routing::read_http_route(view, json::parse_or_null(text), "default", patterns);
-    for (const auto& rule : route.rules)
-      for (const auto& match : rule.matches) {
-        if (!match.accepts({}, "/a /c")) continue;
-        const auto target = changed_target(rule.url, match, "/a%20/c");
-        ASSERT_TRUE(target.starts_with('/') && target.find_first_of(" \n") == target.npos) << text;
-      }
-  });
 }
 
 TEST(IngressRoutes, are_not_read_again_after_a_status_update) {

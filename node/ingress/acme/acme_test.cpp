@@ -7,7 +7,6 @@
 #include "node/ingress/acme/certificates.hpp"
 #include "node/ingress/acme/order.hpp"
 #include "node/ingress/acme/pauses.hpp"
-#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::acme {
 namespace {
@@ -34,30 +33,6 @@ TEST_F(Acme, repeats_a_request_only_after_a_bad_nonce_and_not_forever) {
   EXPECT_EQ(answer(order, R"({"detail":"slow down"})", 429).message(),
             "the server answered with status 429: slow down");
   EXPECT_EQ(order.pause(), 7s);
-}
-
-TEST_F(Acme, survives_damaged_answers_and_accepts_no_certificate_for_another_key) {
-  const std::vector<std::string> answers{
-      R"({"newOrder":"u"})",
-      "{}",
-      R"({"status":"pending","authorizations":["u"]})",
-      R"({"status":"pending","challenges":[{"type":"http-01","status":"pending","url":"u"}]})",
-      "{}",
-      R"({"status":"valid"})",
-      R"({"status":"ready"})",
-      R"({"status":"valid"})",
-      tls::Authority::create("other", WallTime(500'000h))->certificate().to_pem()};
-  size_t round = 0, refused = 0;
-  schema::Fuzz(1, answers, {"null,", "1,"}).run(100, [&](const std::string& damaged) {
-    auto order = new_order();
-    const size_t place = round++ % answers.size();
-    Status status;
-    for (size_t i = 0; i < answers.size() && status.ok(); ++i)
-      status = answer(order, i == place ? damaged : answers[i]);
-    ASSERT_FALSE(order.certificate());
-    refused += status.message() == "the certificate is for another key";
-  });
-  EXPECT_GT(refused, 0u);
 }
 
 TEST_F(Acme, renews_after_two_thirds_or_when_the_order_changes) {

@@ -7,7 +7,6 @@
 #include "actors/controllers/testing/story.hpp"
 #include "node/network/dns/zone.hpp"
 #include "schema/base/golden/golden.hpp"
-#include "schema/model/walk/fuzz.hpp"
 
 namespace shoal::dns {
 namespace {
@@ -52,27 +51,6 @@ TEST(Zone, has_the_names_of_services_and_pods) {
     return text_of(zone.resolve(query.name, query.type));
   };
   EXPECT_EQ(golden::check_file("testdata/names.txt", run), "");
-}
-
-TEST(Messages, of_any_content_get_a_bounded_response_or_none) {
-  const Zone zone(1);
-  const auto valid = print_query("ns.dns.cluster.local", Type::a);
-  auto with_edns = *parse_query(valid);
-  with_edns.edns = true;
-  auto records = print_response(with_edns, zone.resolve(with_edns.name, Type::a)->answer, 512);
-  records[2] = 0;  // turns it into a query
-  schema::Fuzz fuzz(1, {valid, records, print_query("1-2-3-4.a.pod.cluster.local", Type::any)},
-                    {"\xc0\x0c", "\x3f", "\001."});
-  fuzz.run(50'000, [&](const std::string& message) {
-    for (const auto& address : addresses_in(message, Type::a)) ASSERT_EQ(address.size(), 4u);
-    const auto query = parse_query(message);
-    if (!query) return;
-    const auto found = zone.resolve(query->name, query->type).value_or(Resolution());
-    const auto response = print_response(*query, found.answer, query->udp_bytes_max);
-    ASSERT_LE(response.size(), query->udp_bytes_max);
-    ASSERT_FALSE(parse_query(response)) << "two servers would answer each other forever";
-    ASSERT_EQ(responds_to(response, message), !query->question.empty());
-  });
 }
 
 TEST(ResolvConf, names_at_most_three_servers) {

@@ -1,0 +1,44 @@
+# Fuzzers for all parsers of outside bytes (docs/how-to/fuzzing.md). Every build compiles them and runs their seeds.
+# Only `run` builds fuzz-engine, which has sanitizers and coverage.
+
+# fuzz-engine compiles these modules and sources again, and takes all other code from the ordinary libraries.
+set(parsers base json values descriptor walk message mail protobuf yaml patch apply cel custom pkix raft_codec log store
+            archive request auth tls http_server http_client grpc api_streams link dns runtime shim_protocol)
+set(sources schema/base/metrics/page.cpp actors/apiserver/oidc/authentication_config.cpp
+            actors/apiserver/oidc/user_of_claims.cpp actors/apiserver/rest/body.cpp
+            actors/apiserver/rest/continue_token.cpp actors/cluster/rules/join_token.cpp
+            actors/controllers/autoscaler/adapter_metrics.cpp actors/controllers/cronjob/cron_times.cpp
+            actors/routing/http_route.cpp actors/routing/route.cpp actors/writes/webhook/review.cpp
+            node/ingress/acme/order.cpp node/runtime/cri/messages/responses.cpp cluster-tests/fuzz/canary_fuzz.cpp)
+set(their_modules metrics oidc rest cluster_rules autoscaler_controller cronjob_controller routing webhook acme
+                  cri_messages)
+
+shoal_module(fuzzers LINKS ${parsers} ${their_modules} apiserver cluster_admin golden EXTERNAL asio xxhash)
+shoal_program(fuzz-seeds SOURCES seeds_main.cpp LINKS fuzzers)
+add_library(fuzz_hooks OBJECT engine_main.cpp)
+target_precompile_headers(fuzz_hooks REUSE_FROM shoal_headers)
+
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME fuzz_seeds COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/run_test.py
+                                 $<TARGET_FILE_DIR:fuzz-seeds>)
+
+list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
+foreach(module IN LISTS parsers)
+  get_target_property(files ${module} SOURCES)
+  list(FILTER files EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/generated/|/tables_[0-9]+\\.cpp$")
+  list(APPEND sources ${files})
+endforeach()
+separate_arguments(sanitizers UNIX_COMMAND "${CMAKE_CXX_FLAGS_ASAN}")
+add_library(sanitized_parsers OBJECT EXCLUDE_FROM_ALL ${sources})
+target_precompile_headers(sanitized_parsers PRIVATE ${SHOAL_STANDARD_HEADERS})
+target_compile_options(sanitized_parsers PRIVATE ${sanitizers} -U_FORTIFY_SOURCE -fno-sanitize-recover=all
+                                                 -fsanitize-coverage=trace-pc,trace-cmp)
+target_link_libraries(sanitized_parsers PRIVATE ${parsers} ${their_modules})
+
+# The linker takes the first definition of a function. Without PIE, coverage has the same addresses in each run.
+add_executable(fuzz-engine EXCLUDE_FROM_ALL $<TARGET_OBJECTS:sanitized_parsers> $<TARGET_OBJECTS:fuzz_hooks>)
+target_link_directories(fuzz-engine PRIVATE /usr/lib/llvm-19/lib)
+target_link_libraries(fuzz-engine PRIVATE fuzzers Fuzzer)
+target_link_options(fuzz-engine PRIVATE -fsanitize=address,undefined -static-libasan -static-libubsan -no-pie
+                                        -Wl,--wrap=__sanitizer_cov_trace_pc,--allow-multiple-definition)
+set_target_properties(fuzz-engine PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

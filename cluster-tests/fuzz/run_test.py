@@ -1,0 +1,52 @@
+"""Runs all parsers on their seeds, and tests the script `run` with an engine that only prints.
+
+The argument is the folder that contains fuzz-seeds."""
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from catalog import FUZZERS
+
+HERE = pathlib.Path(__file__).resolve().parent
+SEEDS = pathlib.Path(sys.argv.pop(1)).resolve() / "fuzz-seeds"
+FINDS_CANARY = 'case "$*" in *-seed=1*) echo "ERROR: AddressSanitizer: heap-buffer-overflow"; exit 1;; esac\n'
+PROGRESS = "printf '#512\\tDONE   ft: 40 corp: 7/90b lim: 4096\\n'\n"
+
+
+class Fuzzers(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (self.folder / "fuzz-seeds").symlink_to(SEEDS)
+
+    def run_script(self, engine, *arguments):
+        (self.folder / "fuzz-engine").write_text("#!/bin/sh\n" + engine)
+        (self.folder / "fuzz-engine").chmod(0o755)
+        done = subprocess.run([HERE / "run", "--json", "--programs", self.folder, "--cache", self.folder, *arguments],
+                              capture_output=True, text=True, check=False)
+        return done.returncode, json.loads(done.stdout or "null")
+
+    def test_each_parser_accepts_a_seed_and_belongs_to_a_fuzzer(self):
+        subprocess.run([SEEDS, self.folder / "seeds"], cwd=HERE, check=True)
+        self.assertEqual({folder.name for folder in (self.folder / "seeds").iterdir()}, set(FUZZERS))
+
+    def test_findings_are_reported_and_recorded(self):
+        code, (result,) = self.run_script(FINDS_CANARY + PROGRESS, "dns")
+        self.assertEqual((code, result["inputs"], result["finding"]), (0, 512, None))
+        crash = f"{self.folder}/dns/findings/crash-1"
+        report = f"echo 'a.cpp:1: runtime error: overflow'; echo 'Test unit written to {crash}'; exit 1"
+        code, (result,) = self.run_script(FINDS_CANARY + report, "dns")
+        self.assertEqual((code, result["error"], result["finding"]), (1, "overflow", crash))
+        _, (history,) = self.run_script("", "--list", "dns")
+        self.assertEqual((history["findings"], len(history["runs"]), history["clean_seconds"]), (1, 2, 0))
+
+    def test_a_broken_engine_is_not_a_success(self):
+        self.assertEqual(self.run_script(PROGRESS, "dns"), (3, None))
+        self.assertEqual(self.run_script(FINDS_CANARY + "exit 1", "dns"), (3, None))
+        self.assertEqual(self.run_script("", "unknown"), (2, None))
+
+
+if __name__ == "__main__":
+    unittest.main()
