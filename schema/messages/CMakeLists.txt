@@ -1,5 +1,3 @@
 # The files that the stock Cap'n Proto compiler reads: one library a file. Each of the others is listed in the MESSAGES
 # of the module that its $Mail.folder names.
 shoal_capnp(log_format log.capnp)
-shoal_capnp(keys_message keys.capnp)
-shoal_capnp(link_message link.capnp)

@@ -33,6 +33,8 @@ struct KeySet {
   // The certificates of all authorities, as PEM.
   std::string trusted_pem() const;
 };
+// Returns an error unless all keys that the indexes refer to exist. Decoding calls it.
+Status check_complete(const KeySet& keys);
 std::string encode(const KeySet& keys);
 Result<KeySet> decode_key_set(std::string_view bytes);
 

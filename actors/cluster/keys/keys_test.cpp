@@ -5,6 +5,7 @@
 #include "actors/cluster/keys/node_keys.hpp"
 #include "actors/cluster/keys/rotation.hpp"
 #include "actors/cluster/rules/member.hpp"
+#include "schema/base/text.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::keys {
@@ -12,6 +13,29 @@ namespace {
 
 const KeySet first_keys{
     .data_keys = {std::string(32, 'k')}, .authorities = {{"old", "key"}}, .token_keys = {"old"}};
+
+// The expected bytes were written by Cap'n Proto's own compiler.
+TEST(StoredKeys, keep_their_layout) {
+  KeySet keys{.generation = 7,
+              .data_keys = {"0123456789abcdef0123456789abcdef"},
+              .authorities = {{"c0", "k0"}, {"c1", "k1"}},
+              .token_keys = {"t0", "t1"},
+              .signer = 1};
+  const std::string stored = encode(keys);
+  EXPECT_EQ(to_hex(stored),
+            "0000000018000000000000000200030007000000000000000000000001000000090000000e000000"
+            "19000000270000003900000016000000010000000201000030313233343536373839616263646566"
+            "3031323334353637383961626364656608000000000002000d0000001a0000000d0000001a000000"
+            "0d0000001a0000000d0000001a00000063300000000000006b300000000000006331000000000000"
+            "6b31000000000000050000001a000000050000001a00000074300000000000007431000000000000");
+  EXPECT_EQ(encode(decode_key_set(stored).value()), stored);
+  EXPECT_EQ(to_hex(encode(KeyRecord{7, "s", {{"p", "c"}}}).view()),
+            "000000000a00000000000000010002000700000000000000050000000a0000000500000017000000"
+            "73000000000000000400000000000200050000000a000000050000000a0000007000000000000000"
+            "6300000000000000");
+  keys.token_keys.pop_back();
+  EXPECT_EQ(decode_key_set(encode(keys)).status().message(), "a key is missing");
+}
 
 class Rotation : public ::testing::Test {
  protected:

@@ -1,5 +1,5 @@
 #pragma once
-// The messages at the start of a connection, as values and in Cap'n Proto format. Pure. Decoding
+// The messages at the start of a connection (schema/messages/link.capnp). Pure. Decoding
 // accepts any input and returns an error if it is malformed.
 
 #include <string>
@@ -31,9 +31,7 @@ struct Refusal {
   RefusalReason reason = RefusalReason::malformed;
   std::string text;
 };
-struct Joined {
-  Bytes payload;
-};
+using Joined = Bytes;  // the encoded JoinAnswer
 using Answer = std::variant<Welcome, Refusal, Joined>;
 
 std::string encode(const Hello& hello);

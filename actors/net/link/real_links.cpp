@@ -449,7 +449,7 @@ struct JoinCall {
 Result<Bytes> join_result(const Bytes& body) {
   auto answer = decode_answer(body.view());
   if (!answer.ok()) return answer.status();
-  if (auto* joined = std::get_if<Joined>(&*answer)) return joined->payload;
+  if (auto* joined = std::get_if<Joined>(&*answer)) return *joined;
   if (auto* refusal = std::get_if<Refusal>(&*answer)) {
     if (refusal->reason == RefusalReason::ended) return Status(Code::gone, refusal->text);
     bool again = refusal->reason == RefusalReason::busy;

@@ -5,6 +5,7 @@
 #include "actors/net/link/hello.hpp"
 #include "actors/net/link/suspicion.hpp"
 #include "schema/base/random.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::link {
 namespace {
@@ -30,6 +31,15 @@ TEST(Hello, survives_a_round_trip) {
   EXPECT_EQ(std::get<Refusal>(*answer).reason, RefusalReason::key);
 }
 
+// A node must be able to tell every other version why it refuses it.
+TEST(Hello, keeps_its_layout) {
+  Hello h = hello();
+  h.token = Bytes::copy("t");
+  EXPECT_EQ(to_hex(encode(h)),
+            "000000000800000000000000010003000100020000000000090000001a000000090000001a000000"
+            "090000000a00000063310000000000006e310000000000007400000000000000");
+}
+
 TEST(Hello, any_bytes_are_read_or_refused) {
   Random random(7);
   std::string good = encode(hello());
@@ -45,9 +55,12 @@ TEST(Hello, any_bytes_are_read_or_refused) {
 
 TEST(Hello, names_and_tokens_are_bounded) {
   Hello h = hello();
-  h.name = std::string(name_max + 1, 'x');
-  EXPECT_EQ(decode_hello(encode(h)).status().code(), Code::bad_request);
-  h = hello();
+  for (std::string* name : {&h.name, &h.cluster}) {
+    *name = std::string(name_max + 1, 'x');
+    EXPECT_EQ(decode_hello(encode(h)).status().code(), Code::too_large);
+    name->pop_back();
+    EXPECT_TRUE(decode_hello(encode(h)).ok());
+  }
   h.token = Bytes::copy(std::string(join_token_max, 't'));
   EXPECT_TRUE(decode_hello(encode(h)).ok());
   h.token = Bytes::copy(std::string(join_token_max + 1, 't'));
