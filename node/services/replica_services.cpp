@@ -38,10 +38,7 @@ void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
 }
 
 void connect_to_keys(Parts& node, cluster::ClusterSetup& setup) {
-  setup.rotate = [actor = node.keys_actor](std::string step, Reply<Bytes> reply) {
-    // If this fails, the reply is destroyed and reports the error.
-    (void)actor.send(keys::Rotate{std::move(step), std::move(reply)});
-  };
+  setup.keys_actor = node.keys_actor;
   setup.data_key = std::bind_front(&ClusterKeys::data_key, node.keys.get());
   setup.rotated_keys = std::bind_front(&ClusterKeys::rotated_keys, node.keys.get());
   setup.kubeconfig = [&node](int64_t seconds, const std::string& server) -> Result<std::string> {

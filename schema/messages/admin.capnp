@@ -4,6 +4,7 @@
 
 using Mail = import "mail.capnp";
 using Cluster = import "cluster.capnp";
+using Keys = import "key_rotation.capnp";
 using Peers = import "peers.capnp";
 using Replica = import "replica.capnp";
 $Mail.folder("actors/cluster/admin");
@@ -13,12 +14,12 @@ struct AdminMail $Mail.mailbox {
   # Addressed to the path "admin".
   union {
     propose @0 :Replica.Propose;  # Replicate a transaction. The node chooses the timeout.
-    raftStatus @1 :Peers.GetRaftDocument;
+    raftStatus @1 :Peers.GetRaftReport;
     # Report what this node knows about its log and its group.
     snapshot @2 :ReadSnapshot;  # Read a part of this node's current state.
     skip @3 :SkipEntry;  # Make the cluster skip an entry that crashes its replicas.
     removeMember @4 :RemoveMember;  # Remove a member that is gone for good.
-    rotate @5 :RotateKeys;  # Carry out a step of a key rotation.
+    rotate @5 :Keys.Rotate;  # Carry out a step of a key rotation.
     createToken @6 :CreateToken;  # Create a join token.
     listTokens @7 :ListTokens;  # List the join tokens that are valid.
     revokeToken @8 :RevokeToken;  # End a join token.
@@ -53,11 +54,6 @@ struct SkipEntry {
 struct RemoveMember {
   name @0 :Text;  # A node that was declared dead.
   reply @1 :Mail.Reply(Mail.Done);  # Answered when its record is deleted.
-}
-
-struct RotateKeys {
-  step @0 :Text;  # As in Rotate of key_rotation.capnp.
-  reply @1 :Mail.Reply(Data);  # The status of the keys, as `shoal rotate -o json` prints it.
 }
 
 struct CreateToken {

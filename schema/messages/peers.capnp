@@ -9,7 +9,8 @@ using Usage = import "usage.capnp";
 $Mail.folder("actors/cluster/rules");
 $Mail.namespace("cluster");
 $Mail.includes(["actors/cluster/rules/disk_decision.hpp",
-                "actors/cluster/rules/state_hashes.hpp"]);
+                "actors/cluster/rules/state_hashes.hpp",
+                "actors/cluster/rules/upgrade.hpp"]);
 
 struct PeerMail $Mail.mailbox {
   # Addressed to the path "cluster".
@@ -145,7 +146,7 @@ struct Inspection {
   # The answers to these requests do not depend on their sender, so they may be relayed.
   union {
     status @0 :GetNodeStatus;  # The role and the position in the log.
-    raftStatus @1 :GetRaftDocument;  # All that the node knows about its log and its group.
+    raftStatus @1 :GetRaftReport;  # All that the node knows about its log and its group.
     actors @2 :ListActors;  # The actors of the node.
     killActor @3 :KillActor;  # Kill one of them.
     podUsage @4 :SampleUsage;  # The CPU and memory that its pods use.
@@ -168,9 +169,40 @@ struct NodeStatus {
   unheard @6 :List(Observation) $Mail.max(1024);  # The members that it does not hear.
 }
 
-struct GetRaftDocument {
-  reply @0 :Mail.Reply(Text);
-  # The node's item of the API resource raftstatuses, as the API serves it: in JSON.
+struct GetRaftReport {
+  reply @0 :Mail.Reply(RaftReport);  # Needs no leader and no other node.
+}
+
+struct RaftReport {
+  # What a node knows about its log and its Raft group. The API serves it as a RaftStatus.
+  node @0 :Text;  # The name of the node.
+  id @1 :Mail.MemberId;  # Its member id.
+  raft @2 :Raft.RaftStatus $Mail.optional;
+  # Absent if the Raft actor did not answer. The other fields do not depend on it.
+  logFirst @3 :Mail.LogIndex;  # The first entry on its disk.
+  logLast @4 :Mail.LogIndex;  # The last entry on its disk.
+  applied @5 :Mail.LogIndex;  # The last entry that reads on this node see.
+  offered @6 :Mail.LogIndex $Mail.optional;  # The last entry of the snapshot that it would send.
+  level @7 :LevelStatus $Mail.optional;  # Absent for a witness, which has no state.
+  members @8 :List(ReportedMember);  # The members that it knows, sorted by name.
+}
+
+struct LevelStatus $Mail.cpp("cluster::LevelStatus") {
+  level @0 :UInt32;  # The feature level of the cluster.
+  held @1 :Bool;  # An administrator keeps it from rising.
+  knownToAny @2 :Bool;  # The program of at least one member supports the next level.
+  waitsFor @3 :List(Text);  # The members whose programs do not support it.
+  strangers @4 :UInt64;  # The number of members of the Raft group that have no record.
+}
+
+struct ReportedMember {
+  name @0 :Text;  # The name of the node.
+  id @1 :Mail.MemberId;  # Its member id.
+  zone @2 :Text;  # Its failure domain.
+  lowestLevel @3 :UInt32;  # The lowest feature level that its program supports.
+  highestLevel @4 :UInt32;  # The highest one.
+  dead @5 :Bool;  # It was declared dead and has not returned.
+  edge @6 :Bool;  # It has no replica.
 }
 
 struct ListActors {

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/rules/raft_document.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
@@ -44,11 +45,11 @@ Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& re
 // On the node's own machine, this works without the API.
 std::vector<RaftAnswer> ask_one_node(const ClusterAccess& cluster, const std::string& node) {
   auto link = cluster.link(node);
-  auto item = link.ok() ? cluster::ask_node(**link, cluster::GetRaftDocument{},
-                                            std::chrono::milliseconds(answer_timeout_ms))
-                        : Result<std::string>(link.status());
-  if (!item.ok()) return {{node, "", item.status().message()}};
-  return {{node, *item, ""}};
+  auto report = link.ok() ? cluster::ask_node(**link, cluster::GetRaftReport{},
+                                              std::chrono::milliseconds(answer_timeout_ms))
+                          : Result<cluster::RaftReport>(link.status());
+  if (!report.ok()) return {{node, "", report.status().message()}};
+  return {{node, cluster::raft_item(*report), ""}};
 }
 
 const json::Value& child_of(const json::Value& parent, std::string_view key) {

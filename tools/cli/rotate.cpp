@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "actors/cluster/admin/requests.hpp"
-#include "schema/base/json/parse.hpp"
+#include "actors/cluster/rules/document_writer.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -17,10 +17,37 @@ namespace {
 constexpr Duration rotate_step_timeout = std::chrono::seconds(35);
 constexpr Duration rotate_poll = std::chrono::milliseconds(200);
 
-std::string rotation_field(const json::Value& status, std::string_view name) {
-  const json::Value* value = status.find(name);
-  if (!value) return "";
-  return value->text_or_empty().empty() ? json::print(*value) : std::string(value->text());
+std::string_view rotation_phase(const keys::RotationStatus& status) {
+  if (status.phase == keys::RotationPhase::distributing) return "Distributing";
+  return status.phase == keys::RotationPhase::encrypting ? "Encrypting" : "Complete";
+}
+
+std::string data_key_text(const keys::RotationStatus& status) {
+  return fmt::format("{:08x}", status.data_key);
+}
+
+std::string awaited_nodes(const keys::RotationStatus& status) {
+  json::Writer out;
+  out.begin_array();
+  for (const auto& name : status.waits_for) out.text(name);
+  out.end_array();
+  return out.take();
+}
+
+std::string rotation_json(const keys::RotationStatus& status) {
+  json::Writer out;
+  out.begin_object();
+  cluster::member(out, "dataKey", data_key_text(status));
+  cluster::member(out, "phase", rotation_phase(status));
+  out.plain_key("waitsFor");
+  out.raw(awaited_nodes(status));
+  cluster::member(out, "secretsCurrent", status.secrets_current);
+  cluster::member(out, "secretsOutdated", status.secrets_outdated);
+  cluster::member(out, "secretsUnreadable", status.secrets_unreadable);
+  cluster::member(out, "nextCAStep", status.next_ca_step);
+  cluster::member(out, "caBundle", status.ca_bundle);
+  out.end_object();
+  return out.take();
 }
 
 std::string_view authority_advice(const std::string& next_step) {
@@ -35,21 +62,20 @@ std::string_view authority_advice(const std::string& next_step) {
   return "no rotation is in progress";
 }
 
-std::string rotation_text(const json::Value& status) {
-  const auto field = [&](std::string_view name) { return rotation_field(status, name); };
-  std::string text = fmt::format("data key    {} ({})\n", field("dataKey"), field("phase"));
-  if (field("waitsFor") != "[]")
-    text += fmt::format("waits for   {}: start, upgrade or remove them\n", field("waitsFor"));
+std::string rotation_text(const keys::RotationStatus& status) {
+  auto text = fmt::format("data key    {} ({})\n", data_key_text(status), rotation_phase(status));
+  if (!status.waits_for.empty())
+    text += fmt::format("waits for   {}: start, upgrade or remove them\n", awaited_nodes(status));
   return text + fmt::format(
                     "Secrets     {} with this key, {} with older keys, {} with unknown keys\n"
                     "authority   {}\n",
-                    field("secretsCurrent"), field("secretsOutdated"), field("secretsUnreadable"),
-                    authority_advice(field("nextCAStep")));
+                    status.secrets_current, status.secrets_outdated, status.secrets_unreadable,
+                    authority_advice(status.next_ca_step));
 }
 
-Result<json::Value> ask_rotation(ClientLink& link, const std::string& step) {
-  const auto answer = cluster::ask_node(link, cluster::RotateKeys{step}, rotate_step_timeout);
-  if (answer.ok()) return json::parse(answer->view());
+Result<keys::RotationStatus> ask_rotation(ClientLink& link, const std::string& step) {
+  auto answer = cluster::ask_node(link, keys::Rotate{step}, rotate_step_timeout);
+  if (answer.ok()) return answer;
   const Code code = answer.status().code();
   if (code != Code::timeout && code != Code::unavailable) return answer.status();
   return Status(code, answer.status().message() +
@@ -75,15 +101,15 @@ Status run_rotate(const Arguments& arguments) {
             "a node, without KUBECONFIG and --node"};
   SHOAL_ASSIGN(auto link, cluster.link(arguments.get("node")));
   SHOAL_ASSIGN(auto status, ask_rotation(*link, reads ? "status" : step));
-  const auto pending = [&] { return !reads && rotation_field(status, "phase") != "Complete"; };
+  const auto pending = [&] { return !reads && status.phase != keys::RotationPhase::complete; };
   while (pending() && std::chrono::steady_clock::now() < deadline) {
     std::this_thread::sleep_for(rotate_poll);
     SHOAL_ASSIGN(status, ask_rotation(*link, "status"));
   }
   if (arguments.json())
-    print(json::print(status) + "\n");
+    print(rotation_json(status) + "\n");
   else
-    print(step == "ca bundle" ? rotation_field(status, "caBundle") : rotation_text(status));
+    print(step == "ca bundle" ? status.ca_bundle : rotation_text(status));
   if (changes_ca && cluster.local_record())
     SHOAL_TRY(local::refresh_kubeconfig(*cluster.local_record()));
   if (!pending() || timeout_s == 0) return {};

@@ -9,6 +9,7 @@
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/recovery/backup_keys.hpp"
 #include "actors/cluster/recovery/recovery.hpp"
+#include "actors/cluster/rules/raft_document.hpp"
 #include "actors/net/tls/pem_file.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/time.hpp"
@@ -149,8 +150,8 @@ Result<archive::Summary> run_save(const Arguments& arguments, const cluster::Bac
     return summary;
   }
   SHOAL_ASSIGN(auto link, link_to_node(arguments));
-  const auto status = cluster::ask_node(*link, cluster::GetRaftDocument{}, leader_question_timeout);
-  if (status.ok() && !view_raft({{"", *status, ""}}).led)
+  const auto status = cluster::ask_node(*link, cluster::GetRaftReport{}, leader_question_timeout);
+  if (status.ok() && !view_raft({{"", cluster::raft_item(*status), ""}}).led)
     say("warning: the node reaches no leader, so the backup may lack the newest writes");
   return cluster::save_live_snapshot(*link, now, file);
 }

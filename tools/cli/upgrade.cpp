@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "actors/cluster/rules/raft_document.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "tools/cli/cluster_access.hpp"
 #include "tools/cli/command.hpp"
@@ -23,9 +24,9 @@ Result<store::Outcome> propose(ClientLink& link, log::Transaction transaction) {
 }
 
 Result<UpgradeView> ask_node(ClientLink& link) {
-  SHOAL_ASSIGN(const auto item,
-               cluster::ask_node(link, cluster::GetRaftDocument{}, upgrade_link_timeout));
-  return view_upgrade({{"this node", item, ""}});
+  SHOAL_ASSIGN(const auto report,
+               cluster::ask_node(link, cluster::GetRaftReport{}, upgrade_link_timeout));
+  return view_upgrade({{"this node", cluster::raft_item(report), ""}});
 }
 
 Status show(const Arguments& arguments, const UpgradeView& view) {

@@ -27,6 +27,7 @@
 #include <vector>
 
 #include "actors/cluster/identity/identity.hpp"
+#include "actors/cluster/keys/key_rotation.capnp.hpp"
 #include "actors/cluster/rules/retention.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "actors/cluster/rules/state_hashes.hpp"
@@ -90,8 +91,7 @@ struct ClusterSetup {
   // Called when this node has got or lost its replica, after the members were saved with its new
   // role. The process must restart. May be called repeatedly, from any thread.
   std::function<void(bool edge)> change_role = [](bool) {};
-  // Carries out a step of `shoal rotate` (actors/cluster/keys). Not set on a witness.
-  std::function<void(std::string step, Reply<Bytes> reply)> rotate;
+  Ref<keys::KeysMail> keys_actor;  // carries out `shoal rotate`; null on a witness
   // Returns the current value of Secrets::rotated_keys, for a node that joins.
   std::function<std::string()> rotated_keys = [] { return std::string(); };
   // Returns the newest data key. Not set: keys are never rotated, so it is that of `identity`.

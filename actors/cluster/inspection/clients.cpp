@@ -19,7 +19,7 @@ struct AdminAnswers {
     // If this fails, the reply is destroyed and reports the error.
     (void)cluster->setup.proposer.send(std::move(m));
   }
-  void operator()(const GetRaftDocument& m) const { raft_status(cluster, m.reply); }
+  void operator()(const GetRaftReport& m) const { report_raft(cluster, m.reply); }
   void operator()(const ReadSnapshot& m) const { read_snapshot(cluster, client, m); }
   void operator()(const SkipEntry& m) const { serve_skip(cluster, m); }
   void operator()(const CreateToken& m) const { serve_tokens(cluster, m); }
@@ -32,10 +32,11 @@ struct AdminAnswers {
     remove_member(*cluster, m.name, Removal::gone, m.reply);
   }
 
-  void operator()(const RotateKeys& m) const {
-    if (!cluster->setup.rotate)
+  void operator()(const keys::Rotate& m) const {
+    if (!cluster->setup.keys_actor)
       return m.reply.answer(Status(Code::conflict, "a witness has no keys; ask another node"));
-    cluster->setup.rotate(m.step, m.reply);
+    // If this fails, the reply is destroyed and reports the error.
+    (void)cluster->setup.keys_actor.send(m);
   }
 
   void operator()(const IssueKubeconfig& m) const {

@@ -58,7 +58,7 @@ NodeStatus status_of(const ClusterContext& cluster) {
 struct InspectionAnswers {
   const ClusterContextPtr& cluster;
   void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
-  void operator()(const GetRaftDocument& m) const { raft_status(cluster, m.reply); }
+  void operator()(const GetRaftReport& m) const { report_raft(cluster, m.reply); }
   void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster)); }
   void operator()(const SampleUsage& m) const {
     // Only the reply holds the link's credit, which bounds the calls to the runtime.
@@ -108,7 +108,7 @@ void list_actors(const ClusterContextPtr& cluster, Reply<std::string> reply) {
          });
 }
 
-void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply) {
   auto respond = [cluster, reply](Result<raft::RaftStatus> raft) {
     const auto& log = cluster->setup.disk->log();
     RaftReport report;
@@ -121,29 +121,37 @@ void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
     if (cluster->edge()) {
       report.log_first = report.applied.next();
       report.log_last = report.applied;
-    } else {
-      report.offered = log.snapshot();
+    } else if (const auto offered = log.snapshot()) {
+      report.offered = offered->index;
     }
     if (!cluster->witness())
       report.level =
           level_status(cluster->snapshot(),
                        report.raft ? report.raft->membership.members() : std::vector<MemberId>());
-    reply.answer(raft_item(report, *cluster->directory.members()));
+    const auto members = cluster->directory.members();
+    for (const auto& [name, one] : *members)
+      report.members.push_back(
+          {name, one.id, one.zone, one.levels().lowest, one.levels().highest, one.dead, one.edge});
+    reply.answer(std::move(report));
   };
   cluster->setup.raft.send_unbounded(replica::GetStatus{Reply<raft::RaftStatus>(respond)});
 }
 
+void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply) {
+  report_raft(
+      cluster, Reply<RaftReport>([reply](const Result<RaftReport>& report) {
+        reply.answer(report.ok() ? Result<std::string>(raft_item(*report)) : report.status());
+      }));
+}
+
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply) {
-  auto with_own = [cluster, reply](Result<std::string> own) {
-    gather(cluster, GetRaftDocument{},
-           [cluster, reply, own](std::map<NodeName, std::string> items) {
-             if (own.ok()) items[cluster->name()] = *own;
-             std::vector<std::string> sorted;
-             for (auto& [name, item] : items) sorted.push_back(std::move(item));
-             reply.answer(raft_list(sorted));
-           });
+  auto with_own = [cluster, reply](Result<RaftReport> own) {
+    gather(cluster, GetRaftReport{}, [cluster, reply, own](std::map<NodeName, RaftReport> reports) {
+      if (own.ok()) reports[cluster->name()] = *own;
+      reply.answer(raft_list(reports));
+    });
   };
-  raft_status(cluster, Reply<std::string>(with_own));
+  report_raft(cluster, Reply<RaftReport>(with_own));
 }
 
 void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namespaces,

@@ -15,6 +15,7 @@ void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namesp
 void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply);
 
 // The state of Raft on this node. Works without a leader because no other node is asked.
+void report_raft(const ClusterContextPtr& cluster, Reply<RaftReport> reply);
 void raft_status(const ClusterContextPtr& cluster, Reply<std::string> reply);
 void list_raft(const ClusterContextPtr& cluster, Reply<std::string> reply);
 

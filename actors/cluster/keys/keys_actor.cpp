@@ -81,10 +81,10 @@ void KeysActor::rotate(const Rotate& m, int tries_left) {
   setup_->propose(std::move(*step), reply_here<store::Outcome>(outcome_timeout, then));
 }
 
-void KeysActor::answer_status(const Reply<Bytes>& reply) {
+void KeysActor::answer_status(const Reply<RotationStatus>& reply) {
   install();
   const auto state = setup_->state();
-  reply.answer(Bytes::copy(status_json(state, *setup_->keys->current())));
+  reply.answer(rotation_status(state, *setup_->keys->current()));
 }
 
 }  // namespace shoal::keys

@@ -31,7 +31,7 @@ class KeysActor final : public Actor<KeysActor, KeysMail> {
 
  private:
   void rotate(const Rotate& m, int tries_left);
-  void answer_status(const Reply<Bytes>& reply);
+  void answer_status(const Reply<RotationStatus>& reply);
   void install();
   log::Transaction next_work();
   log::Transaction next_secrets(const store::Snapshot& state, const KeySet& keys);

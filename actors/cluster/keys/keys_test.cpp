@@ -105,7 +105,7 @@ TEST_F(Rotation, a_new_key_is_not_used_before_a_node_that_joined_meanwhile_has_i
   distribute();
   create("a");
   EXPECT_TRUE(reads(*late, "a"));
-  EXPECT_NE(status_json(state(), *n1->current()).find(R"("waitsFor":["n2"])"), std::string::npos);
+  EXPECT_EQ(rotation_status(state(), *n1->current()).waits_for, std::vector<std::string>{"n2"});
   EXPECT_EQ(plan("ca switch").status().code(), Code::conflict);
   EXPECT_FALSE(plan_step(state(), *late->current(), "data-key", {}).ok());
   commit(plan_publication(state(), "n2", late->public_key()));

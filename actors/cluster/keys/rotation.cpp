@@ -4,7 +4,6 @@
 #include <set>
 
 #include "actors/cluster/keys/envelope.hpp"
-#include "actors/cluster/rules/document_writer.hpp"
 #include "actors/cluster/rules/member.hpp"
 #include "actors/net/tls/authority.hpp"
 #include "actors/net/tls/token.hpp"
@@ -210,37 +209,28 @@ log::Transaction plan_encryption(const store::Snapshot& state, const KeySet& key
   return transaction;
 }
 
-std::string status_json(const store::Snapshot& state, const KeySet& keys) {
+RotationStatus rotation_status(const store::Snapshot& state, const KeySet& keys) {
   const auto known = ids_of(keys);
-  const uint32_t newest = objects::data_key_id(keys.data_keys.front());
-  uint64_t current = 0, outdated = 0, unreadable = 0;
+  RotationStatus status{.data_key = objects::data_key_id(keys.data_keys.front()),
+                        .next_ca_step = std::string(next_ca_step(keys)),
+                        .ca_bundle = keys.trusted_pem()};
   state.scan(secrets_prefix, "", [&](const store::ObjectPtr& secret) {
     const auto id = objects::sealed_with(store::body_of(*secret).view());
-    ++(id == newest ? current : id && known.contains(*id) ? outdated : unreadable);
+    ++(id == status.data_key       ? status.secrets_current
+       : id && known.contains(*id) ? status.secrets_outdated
+                                   : status.secrets_unreadable);
     return true;
   });
   const KeyRecord record = record_of(state);
   const bool behind = record.generation > keys.generation && !is_abandoned(state, record);
-  const bool distributing = keys.active > 0 || behind;
-  json::Writer out;
-  out.begin_object();
-  cluster::member(out, "dataKey", to_hex(newest).substr(8));
-  cluster::member(out, "phase",
-                  distributing ? "Distributing"
-                  : outdated   ? "Encrypting"
-                               : "Complete");
-  out.plain_key("waitsFor");
-  out.begin_array();
-  if (distributing)
-    for (const auto& member : without_envelope(state, record)) out.text(member.name);
-  out.end_array();
-  cluster::member(out, "secretsCurrent", current);
-  cluster::member(out, "secretsOutdated", outdated);
-  cluster::member(out, "secretsUnreadable", unreadable);
-  cluster::member(out, "nextCAStep", next_ca_step(keys));
-  cluster::member(out, "caBundle", keys.trusted_pem());
-  out.end_object();
-  return out.take();
+  if (keys.active > 0 || behind) {
+    status.phase = RotationPhase::distributing;
+    for (const auto& member : without_envelope(state, record))
+      status.waits_for.push_back(member.name);
+  } else {
+    status.phase = status.secrets_outdated ? RotationPhase::encrypting : RotationPhase::complete;
+  }
+  return status;
 }
 
 }  // namespace shoal::keys

@@ -4,6 +4,7 @@
 // `state`. Preconditions refuse a transaction that was planned on an outdated state. A transaction
 // without writes means that there is nothing to do.
 
+#include "actors/cluster/keys/key_rotation.capnp.hpp"
 #include "actors/cluster/keys/key_set.hpp"
 #include "storage/log/transaction.hpp"
 
@@ -31,7 +32,6 @@ inline constexpr size_t batch_bytes_max = 1u << 20;  // exceeded by at most one 
 log::Transaction plan_encryption(const store::Snapshot& state, const KeySet& keys,
                                  std::string_view after);
 
-// The JSON that `shoal rotate status -o json` prints. It contains no secret.
-std::string status_json(const store::Snapshot& state, const KeySet& keys);
+RotationStatus rotation_status(const store::Snapshot& state, const KeySet& keys);
 
 }  // namespace shoal::keys

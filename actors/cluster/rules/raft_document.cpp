@@ -1,19 +1,28 @@
 #include "actors/cluster/rules/raft_document.hpp"
 
+#include <algorithm>
+
 #include "actors/cluster/rules/document_writer.hpp"
 #include "schema/base/text.hpp"
 
 namespace shoal::cluster {
 namespace {
 
-std::string name_of(const Members& members, MemberId id) {
+using ReportedMembers = std::vector<ReportedMember>;
+
+const ReportedMember* find_reported(const ReportedMembers& members, MemberId id) {
+  const auto found = std::ranges::find(members, id, &ReportedMember::id);
+  return found == members.end() ? nullptr : &*found;
+}
+
+std::string name_of(const ReportedMembers& members, MemberId id) {
   if (!id) return "";
-  const auto* member = find_member(members, id);
+  const auto* member = find_reported(members, id);
   return member ? member->name : to_hex(id.value);
 }
 
 void names(json::Writer& out, std::string_view key, const std::vector<MemberId>& ids,
-           const Members& members) {
+           const ReportedMembers& members) {
   out.plain_key(key);
   out.begin_array();
   for (MemberId id : ids) out.text(name_of(members, id));
@@ -48,7 +57,8 @@ std::string_view role_name(const raft::RaftStatus& status) {
   return status.membership.is_voter(status.id) ? "Follower" : "Learner";
 }
 
-void configuration(json::Writer& out, const raft::RaftStatus& status, const Members& members) {
+void configuration(json::Writer& out, const raft::RaftStatus& status,
+                   const ReportedMembers& members) {
   const auto& group = status.membership;
   out.plain_key("configuration");
   out.begin_object();
@@ -62,7 +72,7 @@ void configuration(json::Writer& out, const raft::RaftStatus& status, const Memb
   out.end_object();
 }
 
-void progress(json::Writer& out, const raft::RaftStatus& status, const Members& members) {
+void progress(json::Writer& out, const raft::RaftStatus& status, const ReportedMembers& members) {
   out.plain_key("peers");
   out.begin_array();
   for (const auto& peer : status.peers) {
@@ -90,7 +100,7 @@ void log_of(json::Writer& out, const RaftReport& report) {
   member(out, "entries", report.log_last.next().value - report.log_first.value);
   if (report.raft) member(out, "committed", report.raft->committed.value);
   member(out, "applied", report.applied.value);
-  if (report.offered) member(out, "snapshot", report.offered->index.value);
+  if (report.offered) member(out, "snapshot", report.offered->value);
   out.end_object();
 }
 
@@ -108,15 +118,15 @@ void feature_level(json::Writer& out, const LevelStatus& level_status) {
   out.end_object();
 }
 
-void members_of_cluster(json::Writer& out, const Members& members) {
+void members_of_cluster(json::Writer& out, const ReportedMembers& members) {
   out.plain_key("members");
   out.begin_array();
-  for (const auto& [name, one] : members) {
+  for (const auto& one : members) {
     out.begin_object();
-    member(out, "name", name);
+    member(out, "name", one.name);
     member(out, "zone", one.zone);
-    member(out, "lowestLevel", uint64_t{one.levels().lowest});
-    member(out, "highestLevel", uint64_t{one.levels().highest});
+    member(out, "lowestLevel", uint64_t{one.lowest_level});
+    member(out, "highestLevel", uint64_t{one.highest_level});
     member(out, "declaredDead", one.dead);
     out.end_object();
   }
@@ -125,12 +135,13 @@ void members_of_cluster(json::Writer& out, const Members& members) {
 
 }  // namespace
 
-std::string raft_item(const RaftReport& report, const Members& members) {
+std::string raft_item(const RaftReport& report) {
+  const auto& members = report.members;
   json::Writer out;
   begin_item(out, "RaftStatus", report.node);
   member(out, "memberId", to_hex(report.id.value));
   member(out, "answered", report.raft.has_value());
-  const Member* self = find_member(members, report.id);
+  const auto* self = find_reported(members, report.id);
   member(out, "role",
          self && self->edge ? "Edge"
          : report.raft      ? role_name(*report.raft)
@@ -153,10 +164,10 @@ std::string raft_item(const RaftReport& report, const Members& members) {
   return out.take();
 }
 
-std::string raft_list(const std::vector<std::string>& items) {
+std::string raft_list(const std::map<NodeName, RaftReport>& reports) {
   json::Writer out;
   begin_list(out, "RaftStatusList");
-  for (const auto& item : items) out.raw(item);
+  for (const auto& [name, report] : reports) out.raw(raft_item(report));
   return end_list(out);
 }
 
