@@ -82,6 +82,16 @@ void Mailbox::detach() {
   if (next) next();
 }
 
+std::string Mailbox::path() const {
+  std::lock_guard lock(mutex_);
+  return path_;
+}
+
+void Mailbox::set_path(const std::string& path) {
+  std::lock_guard lock(mutex_);
+  path_ = path;
+}
+
 void Mailbox::close() {
   Letters gone;
   std::lock_guard lock(mutex_);

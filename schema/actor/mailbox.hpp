@@ -14,6 +14,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "schema/actor/letter.hpp"
@@ -56,7 +57,11 @@ class Mailbox {
   bool put_back(std::unique_ptr<Letter> letter);
   void detach();
 
+  // The path of its actor. It is empty until a supervisor has started the actor.
+  std::string path() const;
+
   // For the supervision tree.
+  void set_path(const std::string& path);
   void close();  // drops all letters and refuses new ones, until reopen()
   void reopen();
   void suspend(bool suspended);
@@ -70,6 +75,7 @@ class Mailbox {
 
   const size_t letters_max_;
   mutable std::mutex mutex_;
+  std::string path_;
   Letters letters_;
   Wake wake_;
   Wake waiting_;  // belongs to the next incarnation, which waits until this one detaches

@@ -2,7 +2,7 @@
 // Ref: sends messages to an actor, from any thread. It can be created before the actor, stays valid
 // when the actor is restarted, and is cheap to copy. Within a process, messages are C++ values that
 // are moved to the receiver; large data should be a shared_ptr to an immutable value. They are
-// encoded only when they leave the process.
+// encoded only when they leave the process. In an encoded message, a Ref is its actor's path.
 
 #include <memory>
 #include <utility>

@@ -1,6 +1,7 @@
 #pragma once
 // Prepares a message for another process, and reads one that has come from there. Such a message
-// may contain one Reply, whose answer the transport carries back, and no other handle.
+// may contain one Reply, whose answer the transport carries back, and no other handle. Its Refs
+// travel as paths.
 
 #include "schema/actor/reply.hpp"
 #include "schema/codec/mail/mail.hpp"
@@ -24,9 +25,13 @@ RemoteMessage to_remote(const Mail& message) {
 }
 
 // Accepts any bytes. Errors are only returned, so the caller must answer the reply with them.
+// `reachable` lists the actors that the link lets this sender name; by default, there are none.
 template <mail::GeneratedMailbox Mail>
-Result<Mail> from_remote(RemoteMessage message) {
-  return mail::decode<Mail>(detail::from_remote(std::move(message)));
+Result<Mail> from_remote(RemoteMessage message,
+                         std::shared_ptr<const mail::Directory> reachable = nullptr) {
+  mail::Encoded encoded = detail::from_remote(std::move(message));
+  encoded.actors = std::move(reachable);
+  return mail::decode<Mail>(encoded);
 }
 
 template <class Value>

@@ -83,7 +83,8 @@ Result<TypeUse> MessageTypes::use_generic(SchemaType::Struct::Reader type) {
   }
   if (name == "Ref" && of.size() == 1) {
     file_.includes.insert("schema/actor/ref.hpp");
-    return TypeUse{"Ref<" + of[0].cpp + ">", "as::Handle<Ref<" + of[0].cpp + ">>"};
+    file_.table_includes.insert("schema/actor/bind_ref.hpp");
+    return TypeUse{"Ref<" + of[0].cpp + ">", "as::RefTo<" + of[0].cpp + ">"};
   }
   if (name == "Entry" && of.size() == 2)
     return TypeUse{"std::pair<" + of[0].cpp + ", " + of[1].cpp + ">",

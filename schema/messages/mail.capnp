@@ -75,8 +75,8 @@ struct Reply(Value) {
 }
 
 struct Ref(Mailbox) {
-  # An actor of this process.
-  id @0 :UInt64;  # A handle.
+  # An actor with this mailbox. The receiver's directory decides which paths it accepts.
+  path @0 :Text;  # The path of the actor, such as n1/raft. Empty: no actor.
 }
 
 struct Entry(Key, Value) {

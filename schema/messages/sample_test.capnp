@@ -40,6 +40,7 @@ struct SampleMail $Mail.mailbox {
   union {
     tick @0 :Void;  # No data.
     store @1 :Store;  # Handles and an API object.
+    introduce @2 :Introduce;  # Refs.
   }
 }
 
@@ -47,6 +48,10 @@ struct Store {
   object @0 :Core.ConfigMap;  # An object with the codec of stored objects.
   counter @1 :Counter;  # A handle.
   reply @2 :Mail.Reply(Sample);  # An answer.
+}
+
+struct Introduce {
+  actors @0 :List(Mail.Ref(SampleMail));  # Other actors.
 }
 
 struct Counter $Mail.handle("std::shared_ptr<int>") { id @0 :UInt64; }

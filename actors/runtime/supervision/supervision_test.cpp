@@ -182,6 +182,8 @@ TEST_P(Shuffled, a_requester_gets_an_error_if_there_is_no_answer) {
     got.reset();
     (void)a.send(AskOther{b, Reply<int>([&](Result<int> r) { got.emplace(r); })});
   };
+  EXPECT_EQ(MailLetter<CounterMail>(AskOther{b}).render(),
+            "(askOther = (other = <actor n1/b>, reply = <handle>))");
   ask();
   w.pass(500ms);
   EXPECT_FALSE(got);

@@ -298,6 +298,7 @@ size_t RealSystem::run_ready(size_t jobs_max) {
 std::shared_ptr<IncarnationHandle> RealSystem::spawn(const ActorSpec& spec, const std::string& path,
                                                      ChildEvent child_event, NotifyParent notify,
                                                      uint64_t seed, Scheduler inherited) {
+  spec.mailbox->set_path(path);
   IncarnationSetup world;
   world.spec = spec;
   world.path = path;

@@ -10,9 +10,10 @@ namespace {
 // Throws kj::Exception for the errors that Cap'n Proto finds, and Status for all others.
 class Decoder {
  public:
-  Decoder(const Bytes& bytes, const std::vector<std::any>& handles)
+  Decoder(const Bytes& bytes, const Encoded& message)
       : bytes_(bytes),
-        handles_(handles),
+        handles_(message.handles),
+        actors_(message.actors.get()),
         memory_left_(memory_bytes_min + memory_factor * bytes.size()) {}
 
   void pointer(const Type& type, capnp::AnyPointer::Reader in, void* value,
@@ -69,6 +70,8 @@ class Decoder {
       const uint64_t id = in.number(0, 64);
       if (id != 0 && (id > handles_.size() || !type.handle->get(handles_[id - 1], value)))
         refuse("a handle is not valid in this process");
+    } else if (type.form == Form::reference) {
+      if (in.pointers.size() != 0) reference(*type.ref, in.pointers[0].getAs<capnp::Text>(), value);
     } else {
       if (type.form == Form::nullable) reserve(type.element->size);
       write(type, value, 1, [&](void* at) { record(*type.element, reader, at); });
@@ -81,6 +84,17 @@ class Decoder {
     if (type.is_number()) return number(type, in.number(field.slot, type.bits), value);
     const bool exists = field.slot < in.pointers.size();
     pointer(type, exists ? in.pointers[field.slot] : capnp::AnyPointer::Reader(), value, &field);
+  }
+
+  // The error does not reveal whether the actor exists.
+  void reference(const RefAccess& access, capnp::Text::Reader text, void* value) const {
+    const std::string_view path(text.begin(), text.size());
+    if (path.empty()) return;
+    if (actors_)
+      if (const auto found = actors_->find(path);
+          found != actors_->end() && access.entry.get(found->second, value))
+        return;
+    throw Status(Code::forbidden, "a message names an actor that its sender may not reach");
   }
 
   static void number(const Type& type, uint64_t number, void* value) {
@@ -143,6 +157,7 @@ class Decoder {
 
   const Bytes& bytes_;
   const std::vector<std::any>& handles_;
+  const Directory* actors_;
   size_t memory_left_;
 };
 
@@ -158,7 +173,7 @@ Status decode(const Type& type, const Encoded& message, void* value) {
   try {
     // Pointers that share their target could make a small message arbitrarily large.
     capnp::FlatArrayMessageReader reader(words, {words.size() * 2 + 64, nesting_max});
-    Decoder(bytes, message.handles).pointer(type, reader.getRoot<capnp::AnyPointer>(), value);
+    Decoder(bytes, message).pointer(type, reader.getRoot<capnp::AnyPointer>(), value);
     return {};
   } catch (const Status& refused) {
     return refused;

@@ -41,7 +41,7 @@ size_t words_of(const Type& type, const void* value) {
 
 class Encoder {
  public:
-  explicit Encoder(std::vector<std::any>& handles) : handles_(handles) {}
+  explicit Encoder(Encoded& encoded) : encoded_(encoded) {}
 
   void pointer(const Type& type, const void* value, capnp::AnyPointer::Builder out) {
     if (type.form == Form::nullable)
@@ -73,8 +73,11 @@ class Encoder {
     } else if (type.form == Form::handle) {
       std::any held = type.handle->put(value);
       if (!held.has_value()) return;
-      handles_.push_back(std::move(held));
-      store_number(data, 8, handles_.size());
+      encoded_.handles.push_back(std::move(held));
+      store_number(data, 8, encoded_.handles.size());
+    } else if (type.form == Form::reference) {
+      if (auto path = type.ref->path(value))
+        out.getPointerSection()[0].setAs<capnp::Text>(enter(*type.ref, value, *path).c_str());
     } else {
       type.elements.read(value, [&](const void* at) { record(*type.element, at, out); });
     }
@@ -91,6 +94,18 @@ class Encoder {
     } else if (!is_empty(type, value)) {
       pointer(type, value, out.getPointerSection()[field.slot]);
     }
+  }
+
+  // Adds a Ref to the message's directory, and returns its key. An actor that was never started has
+  // no path, and one that has ended may have left its path to another. Their keys get a suffix, so
+  // they are found only in this directory.
+  const std::string& enter(const RefAccess& access, const void* ref, const std::string& path) {
+    if (!actors_) encoded_.actors = actors_ = std::make_shared<Directory>();
+    const auto taken = actors_->find(path);
+    const bool unique =
+        !path.empty() && (taken == actors_->end() || access.same(taken->second, ref));
+    const std::string key = unique ? path : path + "#" + std::to_string(actors_->size());
+    return actors_->emplace(key, access.entry.put(ref)).first->first;
   }
 
   static bool is_empty(const Type& type, const void* value) {
@@ -139,7 +154,8 @@ class Encoder {
       out.getPointerSection()[i].set(in.getPointerSection()[i]);
   }
 
-  std::vector<std::any>& handles_;
+  Encoded& encoded_;
+  std::shared_ptr<Directory> actors_;
 };
 
 }  // namespace
@@ -147,7 +163,7 @@ class Encoder {
 Encoded encode(const Type& type, const void* value) {
   Encoded encoded;
   Segments message(words_of(type, value) + 1);
-  Encoder(encoded.handles).pointer(type, value, message.initRoot<capnp::AnyPointer>());
+  Encoder(encoded).pointer(type, value, message.initRoot<capnp::AnyPointer>());
   encoded.bytes = message.finish();
   return encoded;
 }

@@ -5,6 +5,8 @@
 // newer one are ignored. Unknown enumerants and unknown members of unions are errors.
 
 #include <any>
+#include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,16 +17,22 @@
 
 namespace shoal::mail {
 
+// The actors that a message may name, by their paths. Each value is a Ref.
+using Directory = std::map<std::string, std::any, std::less<>>;
+
 struct Encoded {
   Bytes bytes;  // a Cap'n Proto message, with its segment table
   // The values that cannot be copied into bytes. The message contains their positions, from 1. A
   // Reply<T> is here as a Reply<Encoded>, which takes the encoded answer.
   std::vector<std::any> handles = {};
+  // The decoder refuses a Ref whose path is not listed here with the same type of mailbox. The
+  // encoder lists the Refs of its message. Null: there are none.
+  std::shared_ptr<const Directory> actors = {};
 };
 
 Encoded encode(const Type& type, const void* value);
-// Members of the type Bytes become slices of the message. The errors are Code::bad_request and
-// Code::too_large; `value` may then contain some of the fields.
+// Members of the type Bytes become slices of the message. The errors are Code::bad_request,
+// Code::too_large and, for a Ref, Code::forbidden; `value` may then contain some of the fields.
 Status decode(const Type& type, const Encoded& message, void* value);
 
 // Prints a value in Cap'n Proto's notation, for traces. It omits secret fields and the content of

@@ -1,3 +1,4 @@
+#include "schema/actor/remote.hpp"
 #include "schema/codec/mail/mail.hpp"
 
 #include <gtest/gtest.h>
@@ -162,6 +163,41 @@ TEST(Mail, a_handle_is_valid_only_with_its_message) {
   EXPECT_FALSE(mail::decode<SampleMail>(encoded).ok());
 }
 
+Ref<SampleMail> ref_at(const std::string& path) {
+  const Ref<SampleMail> ref(std::make_shared<Mailbox>());
+  ref.mailbox()->set_path(path);
+  return ref;
+}
+
+TEST(Mail, a_ref_is_traced_as_its_path) {
+  EXPECT_EQ(mail::render(Introduce{{ref_at("n1/a"), ref_at(""), {}}}),
+            "(actors = [<actor n1/a>, <actor that was never started>, null])");
+}
+
+TEST(Mail, within_its_process_a_ref_is_decoded_as_the_same_actor) {
+  const auto a = ref_at("n1/a");
+  const Introduce sent{{a, ref_at("n1/a"), a, ref_at(""), ref_at(""), {}}};
+  const auto read = mail::decode<Introduce>(mail::encode(sent));
+  ASSERT_TRUE(read.ok()) << read.status().message();
+  EXPECT_TRUE(std::ranges::equal(read->actors, sent.actors, {}, &Ref<SampleMail>::mailbox,
+                                 &Ref<SampleMail>::mailbox));
+}
+
+TEST(Mail, another_process_can_name_only_the_actors_that_its_link_lists) {
+  const auto own = ref_at("n1/a");
+  const auto reachable = std::make_shared<const mail::Directory>(
+      mail::Directory{{"n1/a", own}, {"n1/other-type", Ref<Shape>(own.mailbox())}});
+  const auto naming = [](const std::string& path) {
+    return to_remote(SampleMail(Introduce{{ref_at(path)}}));
+  };
+  const auto read = from_remote<SampleMail>(naming("n1/a"), reachable);
+  ASSERT_TRUE(read.ok()) << read.status().message();
+  EXPECT_EQ(std::get<Introduce>(*read).actors.at(0).mailbox(), own.mailbox());
+  for (const char* path : {"n1/b", "n1/other-type", ""})
+    EXPECT_EQ(from_remote<SampleMail>(naming(path), reachable).status().code(), Code::forbidden);
+  EXPECT_EQ(from_remote<SampleMail>(naming("n1/a")).status().code(), Code::forbidden);
+}
+
 TEST(Mail, an_answer_is_encoded_on_its_way_back) {
   std::optional<Result<Sample>> got;
   const Store store{.reply = Reply<Sample>([&](Result<Sample> answer) { got = answer; })};
@@ -208,6 +244,7 @@ class SampleActor final : public Actor<SampleActor, SampleMail> {
  public:
   using Actor::Actor;
   void on(const Tick&) {}
+  void on(const Introduce&) {}
   void on(const Store& m) { received = &m; }
   const Store* received = nullptr;
 };

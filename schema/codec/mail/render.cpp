@@ -25,6 +25,7 @@ class Printer {
     if (type.form == Form::structure) return structure(type, value);
     if (type.form == Form::embedded) return note(type.codec->describe(value));
     if (type.form == Form::handle) return note("handle");
+    if (type.form == Form::reference) return reference(type.ref->path(value));
     if (type.form == Form::choice) {
       const Field& held = type.fields[type.elements.count(value)];
       out_ += '(';
@@ -71,6 +72,13 @@ class Printer {
   }
   void text(std::string_view content) { out_ += '"', escaped(content), out_ += '"'; }
   void note(std::string_view content) { out_ += '<', escaped(content), out_ += '>'; }
+
+  void reference(const std::optional<std::string>& path) {
+    if (!path)
+      out_ += "null";
+    else
+      note(path->empty() ? "actor that was never started" : "actor " + *path);
+  }
 
   void list(const Type& type, const void* value) {
     size_t seen = 0;

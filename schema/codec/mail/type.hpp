@@ -5,6 +5,7 @@
 #include <any>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -34,6 +35,7 @@ enum class Form : uint8_t {
   converted,  // converted to and from the struct `element`
   embedded,   // has its own codec
   handle,     // stays in the process; the struct contains its id
+  reference,  // a Ref; the struct contains the path of its actor
 };
 
 struct Type;
@@ -81,6 +83,13 @@ struct HandleAccess {
   bool (*get)(const std::any& held, void* value);  // false if `held` has another type
 };
 
+struct RefAccess {
+  HandleAccess entry;  // converts the Ref to and from its entry in a Directory
+  // Nothing for a null Ref; empty if its actor was never started.
+  std::optional<std::string> (*path)(const void* value);
+  bool (*same)(const std::any& entry, const void* value);
+};
+
 struct Layout {
   uint16_t data_words = 0, pointers = 0;
   uint32_t discriminant = 0;  // of a choice with several alternatives: the offset in bits
@@ -97,6 +106,7 @@ struct Type {
   Elements elements = {};
   const OwnCodec* codec = nullptr;
   const HandleAccess* handle = nullptr;
+  const RefAccess* ref = nullptr;
   Status (*check)(const void* value) = nullptr;  // called for a decoded struct; may be null
 
   bool is_number() const { return form <= Form::enumeration; }
