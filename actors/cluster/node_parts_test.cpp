@@ -83,20 +83,11 @@ void TestNode::make_cluster(Identity identity) {
   setup.raft = raft;
   setup.proposer = proposer;
   setup.leadership = &leadership;
-  setup.shards.shards = {"a-0", "a-1", "b-0", "b-1", "c-0", "c-1"};
-  setup.shards.start = [this](const std::string& shard) {
-    std::lock_guard lock(machine_.mutex);
-    machine_.hosting.insert(shard);
-  };
-  setup.shards.stop = [this](const std::string& shard) {
-    std::lock_guard lock(machine_.mutex);
-    machine_.hosting.erase(shard);
-  };
+  setup.shards = machine_.shards;
   setup.disk_space = [this] {
     return disk_pressure::DiskSpace{machine_.free_mib << 20, 1000u << 20};
   };
-  setup.tree = [this] { return system->tree(); };
-  setup.kill = [this](const std::string& path) { return system->kill(path); };
+  setup.system = system.get();
   setup.hash_every = test_hash_every;
   setup.rebuild = [this](const std::string& why) { ask_rebuild(why); };
   auto made = Cluster::create(std::move(setup));
@@ -112,10 +103,8 @@ void TestNode::run() {
   setup->machine = disk.get();
   setup->peers = &cluster->peers();
   setup->leadership = &leadership;
-  setup->on_leader = [this](const replica::LeaderChanged& change) {
-    proposer.send_unbounded(change);
-    cluster->leader_changed(change);
-  };
+  setup->route = cluster.get();
+  setup->proposer = proposer;
   setup->make_entry = [this](const std::vector<Bytes>& transactions, WallTime now) {
     auto entry = log::encode_entry(disk->store().snapshot().cluster_epoch(), now, transactions);
     return entry.ok() ? *entry : Bytes();
@@ -126,7 +115,7 @@ void TestNode::run() {
                      static_cast<uint64_t>(to_unix_ns(system_clock().wall())) + ++instance};
   proposing->outbox = std::make_shared<replica::Outbox>(origin);
   proposing->feature_level = [this] { return disk->store().snapshot().feature_level(); };
-  proposing->submit = [this](std::vector<Bytes> t) { return cluster->submit(std::move(t)); };
+  proposing->route = cluster.get();
   system->run(
       {},
       {worker<replica::RaftActor>("raft", raft, std::shared_ptr<const replica::RaftSetup>(setup)),

@@ -72,9 +72,12 @@ struct TestMachine {
   std::string zone;
   size_t flush_due = store::flush_due_bytes;
   std::atomic<uint64_t> free_mib{800};  // free space on its disk of 1000 MiB
+  const std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>(
+      std::vector<std::string>{"a-0", "a-1", "b-0", "b-1", "c-0", "c-1"});
   std::vector<std::string> shards_hosted() {
-    std::lock_guard lock(mutex);
-    return {hosting.begin(), hosting.end()};
+    auto hosted = shards->all();
+    std::erase_if(hosted, [&](const std::string& shard) { return !shards->has(shard); });
+    return hosted;
   }
   // Simulates that this many processes have crashed while applying this entry.
   void blame(LogIndex index, uint32_t deaths = replica::apply_deaths_max) {
@@ -97,7 +100,6 @@ struct TestMachine {
                        [&](const auto& line) { return line.find(text) != std::string::npos; });
   }
   std::mutex mutex;
-  std::set<std::string> hosting;
   std::string rebuild;
   std::vector<std::string> lines;
   LogListener listener{[this](std::string_view line) {

@@ -66,19 +66,6 @@ std::optional<Frame> Transport::beat(const NodeName& peer) const {
   return frame_for(std::move(*message));
 }
 
-bool Transport::submit(std::vector<Bytes> transactions) {
-  MemberId leader = cluster_->setup.leadership->leader();
-  if (!leader) return false;
-  if (leader == cluster_->setup.self.id)
-    return cluster_->setup.raft.send(replica::Submit{std::move(transactions)}) ==
-           Delivery::accepted;
-  auto to = cluster_->directory.find(leader);
-  if (!to) return false;
-  for (Transactions& part : split_transactions(std::move(transactions)))
-    if (cluster_->send(to->name, std::move(part)) != Sent::queued) return false;
-  return true;
-}
-
 void Transport::take_raft(const Member& sender, raft::Message message) {
   if (message.from != sender.id || message.to != cluster_->setup.self.id) return;
   if (sender.witness && !message.entries.empty()) {

@@ -27,7 +27,6 @@ class Transport final : public replica::PeerSender, public std::enable_shared_fr
   MonoTime heard(MemberId peer) const override { return repeated_heartbeats_.heard(peer); }
   // Returns the frame to send to this peer instead of the link's own heartbeat.
   std::optional<Frame> beat(const NodeName& peer) const;
-  bool submit(std::vector<Bytes> transactions);
   void take_raft(const Member& sender, raft::Message message);
   // Saves a part of a snapshot on the thread that reads snapshots. The answer is sent when it is on
   // disk.

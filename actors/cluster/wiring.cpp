@@ -13,7 +13,6 @@
 #include "actors/cluster/membership/tokens.hpp"
 #include "actors/cluster/placement/placement_actor.hpp"
 #include "actors/cluster/retention_actor.hpp"
-#include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/senders.hpp"
 #include "actors/cluster/rules/upgrade.hpp"
 #include "actors/cluster/transport.hpp"
@@ -41,21 +40,12 @@ class RealCluster final : public Cluster {
     cluster_->read_later = [weak = std::weak_ptr(transport_)](std::function<void()> job) {
       if (auto transport = weak.lock()) transport->on_reader(std::move(job));
     };
-    cluster_->submit = [weak = std::weak_ptr(transport_)](std::vector<Bytes> transactions) {
-      auto transport = weak.lock();
-      return transport && transport->submit(std::move(transactions));
-    };
-    cluster_->notify_actors = [members = members_, watch = watch_, placement = placement_,
-                               disk = disk_, retention = retention_,
-                               has_replica = cluster_->setup.self.has_replica()] {
-      // If a mailbox is full, it already contains the same message.
-      (void)members.send(CheckMembers{});
-      (void)disk.send(CheckDisks{});
-      if (!has_replica) return;
-      (void)watch.send(CheckLiveness{});
-      (void)placement.send(CheckPlacement{});
-      (void)retention.send(CheckRetention{});
-    };
+    auto& followers = cluster_->followers;
+    followers = {{members_, CheckMembers{}}, {disk_, CheckDisks{}}};
+    if (!cluster_->setup.self.has_replica()) return;
+    followers.emplace_back(watch_, CheckLiveness{});
+    followers.emplace_back(placement_, CheckPlacement{});
+    followers.emplace_back(retention_, CheckRetention{});
   }
   ~RealCluster() override { close(); }
 
@@ -68,7 +58,8 @@ class RealCluster final : public Cluster {
 
   replica::PeerSender& peers() override { return *transport_; }
   bool submit(std::vector<Bytes> transactions) override {
-    return transport_->submit(std::move(transactions));
+    // A held replica would never see an outcome, and would repeat its transactions forever.
+    return !cluster_->setup.disk->held_at() && cluster_->submit(std::move(transactions));
   }
   void leader_changed(const replica::LeaderChanged& change) override {
     log_leader(change);
@@ -107,11 +98,6 @@ class RealCluster final : public Cluster {
   Members members() const override { return *cluster_->directory.members(); }
   bool connected(const NodeName& node) const override { return cluster_->is_up(node); }
 
-  bool hosts(std::string_view shard) const override {
-    const auto members = cluster_->directory.members();
-    if (!members->contains(cluster_->name())) return false;
-    return host_of(shard, shard_hosts(*members)) == cluster_->name();
-  }
   std::string full_disks() const override { return cluster_->disks.full_disks(); }
   void make_join_token(Duration lifetime, Reply<std::string> reply) override {
     make_token(cluster_, lifetime, JoinRole::node, std::move(reply));

@@ -12,6 +12,7 @@
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/model/walk/json_decode.hpp"
+#include "storage/replica/testing/fakes.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::agent {
@@ -22,7 +23,7 @@ struct CollectedLog : LogSink {
 };
 
 // Thread safe, because real agents propose from their own threads.
-class Replica {
+class Replica : public objects::LocalReplica {
  public:
   Replica() {
     log::Transaction open;
@@ -31,7 +32,11 @@ class Replica {
     (void)apply(std::move(open));
   }
 
-  objects::View view() const { return {store_.snapshot(), cache_}; }
+  objects::View view() const override { return {store_.snapshot(), cache_}; }
+  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+                                    size_t examined_max) const override {
+    return store_.window().changes_of(wanted, after, examined_max);
+  }
 
   store::Outcome apply(log::Transaction transaction) {
     std::lock_guard lock(mutex_);

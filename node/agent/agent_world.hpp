@@ -22,18 +22,20 @@ struct World {
     replica.make_namespaces(clock.wall());
     AgentSetup host;
     host.write_permits = permits;
-    host.view = [this] { return replica.view(); };
-    host.propose = [this](log::Transaction t, Reply<store::Outcome> r) {
-      if (node_writes_fail && t.writes.at(0).key.starts_with("/nodes/"))
-        return r.answer(Status(Code::unavailable, "no leader"));
-      replica.propose(std::move(t), r);
-    };
-    host.record_event = [this](const std::string& namespace_, const std::string& pod, const Uid&,
-                               objects::Report r) {
-      if (namespace_.empty()) return;  // about the Node
-      reported.push_back((r.warning ? "! " : "") + pod + " " + r.reason + " " + r.field + " " +
-                         r.message);
-    };
+    host.replica = &replica;
+    host.propose =
+        shoal::replica::fake_proposer([this](log::Transaction t, Reply<store::Outcome> r) {
+          if (node_writes_fail && t.writes.at(0).key.starts_with("/nodes/"))
+            return r.answer(Status(Code::unavailable, "no leader"));
+          replica.propose(std::move(t), r);
+        });
+    host.record_event =
+        EventRecorder(fake_actor<objects::EventsMail>([this](objects::EventsMail m) {
+          for (const auto& [namespace_, pod, uid, r, at] : std::get<objects::PodReports>(m).all)
+            if (!namespace_.empty())  // otherwise, it is about the Node
+              reported.push_back((r.warning ? "! " : "") + pod + " " + r.reason + " " + r.field +
+                                 " " + r.message);
+        }));
     host.facts.internal_ip = "127.0.0.1";
     std::vector<ActorSpec> children;
     int number = 0;

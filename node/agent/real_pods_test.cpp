@@ -16,6 +16,7 @@
 #include "node/agent/resources/node_shutdown.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "storage/replica/applied_gate.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -35,10 +36,8 @@ class RealPods : public testing::Test {
     ASSERT_TRUE(runtime.ok()) << runtime.status().to_string();
     auto setup = std::make_shared<AgentSetup>();
     setup->node = "real";
-    setup->view = [this] { return replica_.view(); };
-    setup->propose = [this](log::Transaction t, Reply<store::Outcome> r) {
-      replica_.propose(std::move(t), r);
-    };
+    setup->replica = &replica_;
+    setup->propose = replica::fake_proposer(std::bind_front(&Replica::propose, &replica_));
     setup->runtime = std::move(*runtime);
     setup->files = make_serial_executor(*pool_, "files");
     setup->changing_groups = make_serial_executor(*pool_, "fsgroup");
@@ -107,17 +106,20 @@ class RealPods : public testing::Test {
   std::shared_ptr<runtime::Runtime> runtime_;
   std::unique_ptr<System> system_;
   std::shared_ptr<NodeShutdown> shutdown_ = std::make_shared<NodeShutdown>();
-  std::function<void(Reply<Done>)> catch_up_;
+  replica::CatchUp catch_up_;
 };
 
 // A node whose replica is behind after a restart of shoald.
 class RestartedNode : public RealPods {
  protected:
   RestartedNode() {
-    catch_up_ = [this](const Reply<Done>& reply) {
-      reply.answer(has_leader_ ? Result<Done>(Done{}) : Status(Code::unavailable, "no leader"));
-    };
+    const auto raft = fake_actor<replica::RaftMail>([this](replica::RaftMail m) {
+      std::get<replica::ReadIndex>(m).reply.answer(
+          has_leader_ ? Result<LogIndex>(LogIndex{}) : Status(Code::unavailable, "no leader"));
+    });
+    catch_up_ = {raft, gate_, system_clock()};
   }
+  replica::AppliedGate gate_;
   std::atomic<bool> has_leader_ = false;
 };
 

@@ -4,6 +4,8 @@
 #include <mutex>
 #include <utility>
 
+#include "storage/replica/replica.capnp.hpp"
+
 namespace shoal::node {
 namespace {
 
@@ -93,7 +95,10 @@ std::string why_held(LogIndex held) {
 }
 
 std::vector<api::HealthCheck> node_health(const HealthSetup& setup) {
-  auto raft = std::make_shared<Shared<raft::RaftStatus>>(setup.raft_status, setup);
+  const auto get_status = [actor = setup.raft](Reply<raft::RaftStatus> reply) {
+    (void)actor.send(replica::GetStatus{std::move(reply)});
+  };
+  auto raft = std::make_shared<Shared<raft::RaftStatus>>(get_status, setup);
   auto replica = std::make_shared<Shared<Done>>(setup.catch_up, setup);
   std::vector<api::HealthCheck> checks;
   checks.push_back({"raft", [raft](Reply<Done> reply) {

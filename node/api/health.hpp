@@ -19,6 +19,7 @@
 #include "schema/base/time.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/raft/raft.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
@@ -30,9 +31,8 @@ inline constexpr size_t health_askers_max = 1000;
 using Later = std::function<void(Duration delay, std::function<void()> job)>;
 
 struct HealthSetup {
-  std::function<void(Reply<raft::RaftStatus>)> raft_status;
-  // Replies when this replica has applied everything committed at the time of the call.
-  std::function<void(Reply<Done>)> catch_up;
+  Ref<replica::RaftMail> raft;
+  replica::CatchUp catch_up;
   std::function<bool()> has_leader;
   // The entry before which this replica has stopped applying; 0: none.
   std::function<LogIndex()> held_at;

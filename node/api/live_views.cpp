@@ -37,27 +37,45 @@ std::string explain_no_leader(const cluster::Cluster& cluster, const raft::Membe
   return cluster::why_no_leader(members, membership, self, reached);
 }
 
-}  // namespace
+class ClusterViews final : public api::LiveViews {
+ public:
+  ClusterViews(cluster::Cluster& cluster, Ref<replica::RaftMail> raft, NodeName self)
+      : cluster_(cluster), raft_(std::move(raft)), self_(std::move(self)) {}
 
-void add_live_views(api::ApiSetup& setup, cluster::Cluster& cluster, const NodeName& self) {
-  setup.actors = std::bind_front(answer_actors, std::ref(cluster));
-  setup.peers = [&cluster](const api::Call&, AnswerDone done) {
-    cluster.list_peers(document_to(std::move(done)));
-  };
-  // Lists ask all nodes. A request for this node's own status needs no other node.
-  setup.raft_statuses = [&cluster, self](const api::Call& call, AnswerDone done) {
-    if (call.target.name != self) return cluster.list_raft(document_to(std::move(done)));
-    cluster.raft_status(document_to(std::move(done)));
-  };
-  setup.why_no_leader = [&cluster, self, raft = setup.raft](Reply<std::string> reply) {
-    const auto explain = [&cluster, self, reply](const Result<raft::RaftStatus>& status) {
+  bool serves(std::string_view plural) const override {
+    return plural == "actors" || plural == "peers" || plural == "raftstatuses";
+  }
+
+  void answer(const api::Call& call, AnswerDone done) override {
+    if (call.target.plural == "actors") return answer_actors(cluster_, call, std::move(done));
+    const auto reply = document_to(std::move(done));
+    if (call.target.plural == "peers") return cluster_.list_peers(reply);
+    // Lists ask all nodes. A request for this node's own status needs no other node.
+    call.target.name == self_ ? cluster_.raft_status(reply) : cluster_.list_raft(reply);
+  }
+
+  void why_no_leader(Reply<std::string> reply) override {
+    const auto explain = [&cluster = cluster_, self = self_,
+                          reply](const Result<raft::RaftStatus>& status) {
       if (!status.ok()) return reply.answer(status.status());
       reply.answer(explain_no_leader(cluster, status->membership, self));
     };
     replica::GetStatus ask{Reply<raft::RaftStatus>(explain)};
-    if (raft.send(ask) != Delivery::accepted)
+    if (raft_.send(ask) != Delivery::accepted)
       ask.reply.answer(Status(Code::unavailable, "the log is busy"));
-  };
+  }
+
+ private:
+  cluster::Cluster& cluster_;
+  const Ref<replica::RaftMail> raft_;
+  const NodeName self_;
+};
+
+}  // namespace
+
+std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
+                                                Ref<replica::RaftMail> raft, NodeName self) {
+  return std::make_shared<ClusterViews>(cluster, std::move(raft), std::move(self));
 }
 
 }  // namespace shoal::node

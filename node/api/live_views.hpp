@@ -6,7 +6,8 @@
 
 namespace shoal::node {
 
-// Sets the live resources of `setup`, and why_no_leader. `cluster` must outlive the API server.
-void add_live_views(api::ApiSetup& setup, cluster::Cluster& cluster, const NodeName& self);
+// `cluster` must outlive the result.
+std::shared_ptr<api::LiveViews> make_live_views(cluster::Cluster& cluster,
+                                                Ref<replica::RaftMail> raft, NodeName self);
 
 }  // namespace shoal::node

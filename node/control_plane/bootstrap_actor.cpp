@@ -32,8 +32,8 @@ void BootstrapActor::on(const Reconcile&) {
 
 // Pods must stop using the API server of a dead node soon. Everything else may wait.
 bool BootstrapActor::is_due() {
-  const Revision members =
-      setup_->view().snapshot().last_change(store::Resources::place_of(cluster::members_prefix));
+  const Revision members = setup_->replica->view().snapshot().last_change(
+      store::Resources::place_of(cluster::members_prefix));
   if (std::exchange(members_seen_, members) == members && context().now() < due_) return false;
   due_ = context().now() + check_rarely;
   return true;
@@ -41,7 +41,7 @@ bool BootstrapActor::is_due() {
 
 // Returns true if something was missing and is written now.
 bool BootstrapActor::write_missing() {
-  auto view = setup_->view();
+  auto view = setup_->replica->view();
   auto plan = controllers::plan_bootstrap(view, setup_->servers());
   add_defaults(view, plan);
   api::WriteContext write;

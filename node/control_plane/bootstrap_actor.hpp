@@ -11,15 +11,15 @@
 #include "actors/controllers/bootstrap/default_objects.hpp"
 #include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 #include "storage/replica/leadership.hpp"
-#include "storage/replica/proposer_actor.hpp"
 
 namespace shoal::node {
 
 struct BootstrapSetup {
-  std::function<objects::View()> view;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  const objects::LocalReplica* replica = nullptr;
+  replica::Proposer propose;
   std::function<controllers::ApiServers()> servers;
   // Set when a new cluster has its objects, or another node is responsible for them.
   std::shared_ptr<std::atomic<bool>> done;

@@ -8,13 +8,6 @@ namespace {
 constexpr const char* scheduler_shard = "scheduler";
 constexpr const char* autoscaler_shard = "horizontal-pod-autoscaler-0";
 
-std::function<Result<store::Changes>(store::Resources, Revision, size_t)> changes_of(
-    const store::Store& store) {
-  return [&store](const store::Resources& wanted, Revision after, size_t examined_max) {
-    return store.window().changes_of(wanted, after, examined_max);
-  };
-}
-
 }  // namespace
 
 ControlPlane::ControlPlane(ControlPlaneSetup setup)
@@ -29,7 +22,7 @@ std::span<const controllers::ControllerRow> ControlPlane::rows() const {
 
 ActorSpec ControlPlane::bootstrap() const {
   auto setup = std::make_shared<BootstrapSetup>();
-  setup->view = setup_.view;
+  setup->replica = setup_.replica;
   setup->propose = setup_.propose;
   setup->done = bootstrapped_;
   setup->leadership = setup_.leadership;
@@ -70,23 +63,18 @@ std::vector<ActorSpec> ControlPlane::tree() const {
                               events_setup("kubelet", "system:node:" + setup_.node))};
 }
 
-cluster::ShardHost ControlPlane::shard_host() {
-  cluster::ShardHost host;
-  for (const auto& row : rows()) {
-    for (uint32_t shard = 0; shard < row.shards; ++shard) host.shards.push_back(row.shard(shard));
+std::shared_ptr<cluster::HostedShards> ControlPlane::make_shards() const {
+  std::vector<std::string> all;
+  std::vector<Notifier> runners;
+  for (const auto& row : rows())
+    for (uint32_t shard = 0; shard < row.shards; ++shard) all.push_back(row.shard(shard));
+  for (const auto& shard : controllers_.shards)
+    runners.emplace_back(shard.ref, controllers::Changed{});
+  if (!setup_.api_only) {
+    all.push_back(scheduler_shard);
+    runners.emplace_back(scheduler_, scheduler::Changed{});
   }
-  if (!setup_.api_only) host.shards.push_back(scheduler_shard);
-  auto notify = [this] {
-    controllers_.changed();
-    (void)scheduler_.send(scheduler::Changed{});
-  };
-  host.start = [this, notify](const std::string& shard) {
-    if (hosted_.add(shard)) notify();
-  };
-  host.stop = [this, notify](const std::string& shard) {
-    if (hosted_.remove(shard)) notify();
-  };
-  return host;
+  return std::make_shared<cluster::HostedShards>(std::move(all), std::move(runners));
 }
 
 void ControlPlane::changed(const store::Resources& of) const {
@@ -101,11 +89,10 @@ std::shared_ptr<const controllers::ControllersSetup> ControlPlane::controllers_s
   setup->usage = [this] { return usage_.load(); };
   setup->metrics = setup_.metrics;
   setup->node = setup_.node;
-  setup->view = setup_.view;
+  setup->replica = setup_.replica;
   setup->cache = setup_.cache;
-  setup->changes = changes_of(*setup_.store);
   setup->propose = setup_.propose;
-  setup->hosts = [this](std::string_view shard) { return hosted_.has(shard); };
+  setup->hosts = [this](std::string_view shard) { return hosted_->has(shard); };
   setup->webhooks = setup_.webhooks;
   setup->disabled_plugins = setup_.disabled_plugins;
   setup->not_ready_toleration = setup_.not_ready_toleration;
@@ -122,26 +109,21 @@ std::shared_ptr<const scheduler::SchedulerSetup> ControlPlane::scheduler_setup()
   setup->node = setup_.node;
   setup->shard = scheduler_shard;
   setup->profiles = setup_.scheduler_profiles;
-  setup->view = setup_.view;
+  setup->replica = setup_.replica;
   setup->cache = setup_.cache;
-  setup->changes = changes_of(*setup_.store);
   setup->propose = setup_.propose;
-  setup->hosts = [this](std::string_view shard) { return hosted_.has(shard); };
-  setup->report = [events = events_](std::vector<scheduler::PodReport> reports) {
-    (void)events.send(PodReports{std::move(reports)});
-  };
+  setup->hosts = [this](std::string_view shard) { return hosted_->has(shard); };
+  setup->events = events_;
   return setup;
 }
 
 std::shared_ptr<const UsageSetup> ControlPlane::usage_setup() const {
   auto setup = std::make_shared<UsageSetup>();
-  setup->view = setup_.view;
-  setup->hosts_autoscalers = [this] { return hosted_.has(autoscaler_shard); };
-  setup->collect = setup_.collect_samples;
-  setup->ask_adapter = setup_.ask_adapter;
-  setup->publish = [this](usage::Table table) {
-    usage_ = std::make_shared<const usage::Table>(std::move(table));
-  };
+  setup->replica = setup_.replica;
+  setup->hosts_autoscalers = [this] { return hosted_->has(autoscaler_shard); };
+  setup->sampler = setup_.sampler;
+  setup->api_services = setup_.api_services;
+  setup->latest = &usage_;
   return setup;
 }
 
@@ -152,7 +134,7 @@ std::shared_ptr<const EventsSetup> ControlPlane::events_setup(std::string compon
   setup->component = std::move(component);
   setup->user = std::move(user);
   setup->host = setup_.node;
-  setup->view = setup_.view;
+  setup->replica = setup_.replica;
   setup->propose = setup_.propose;
   return setup;
 }

@@ -21,8 +21,9 @@
 #include "actors/scheduler/runner/scheduler_actor.hpp"
 #include "node/control_plane/bootstrap_actor.hpp"
 #include "node/control_plane/events_actor.hpp"
-#include "node/control_plane/hosted_shards.hpp"
 #include "node/control_plane/usage_actor.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
@@ -31,12 +32,10 @@ namespace shoal::node {
 struct ControlPlaneSetup {
   NodeName node;
   MemberId self;
-  std::function<objects::View()> view;  // the newest state of the local replica
+  const objects::LocalReplica* replica = nullptr;
   std::shared_ptr<objects::Cache> cache;
-  const store::Store* store = nullptr;
   const replica::Leadership* leadership = nullptr;
-  // Proposes a transaction. The reply is its outcome (see runner/messages.hpp).
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   // The addresses of the API for pods: all live members, with this port and CA certificate.
   std::function<cluster::Members()> members;
   uint16_t api_port = 0;
@@ -51,8 +50,8 @@ struct ControlPlaneSetup {
   bool lease_bound_statefulsets = false;
   bool serves_dns = false;  // see ApiServers
   webhook::Webhooks webhooks;
-  CollectSamples collect_samples = [](const auto&, auto reply) { reply.answer(usage::Samples()); };
-  AskAdapter ask_adapter = [](const auto&, auto reply) { reply.answer(std::string()); };
+  Ref<cluster::SamplerMail> sampler;
+  Ref<aggregator::AvailabilityMail> api_services;  // see UsageSetup
   std::shared_ptr<const api::Tokens> tokens;  // null: controllers cannot issue any
   metrics::Registry* metrics = nullptr;       // null: no metrics
   // Run only the controllers that are a part of the API server in Kubernetes, and no scheduler.
@@ -65,8 +64,8 @@ class ControlPlane {
 
   ActorSpec bootstrap() const;
   std::vector<ActorSpec> tree() const;
-  // Starts and stops the shards of this node when their placement changes.
-  cluster::ShardHost shard_host();
+  // For the placement, which decides which shards run on this node.
+  const std::shared_ptr<cluster::HostedShards>& shards() const { return hosted_; }
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of) const;
   // Whether a new cluster has the objects that it needs.
@@ -76,6 +75,7 @@ class ControlPlane {
 
  private:
   std::span<const controllers::ControllerRow> rows() const;
+  std::shared_ptr<cluster::HostedShards> make_shards() const;
   controllers::ApiServers api_servers() const;
   std::shared_ptr<const controllers::ControllersSetup> controllers_setup() const;
   std::shared_ptr<const scheduler::SchedulerSetup> scheduler_setup() const;
@@ -83,14 +83,13 @@ class ControlPlane {
   std::shared_ptr<const EventsSetup> events_setup(std::string component, std::string user) const;
 
   ControlPlaneSetup setup_;
-  HostedShards hosted_;
-  mutable std::atomic<std::shared_ptr<const usage::Table>> usage_{
-      std::make_shared<const usage::Table>()};
+  mutable LatestUsage usage_{std::make_shared<const usage::Table>()};
   std::shared_ptr<std::atomic<bool>> bootstrapped_ = std::make_shared<std::atomic<bool>>(false);
   scheduler::SchedulerRef scheduler_ = make_ref<scheduler::SchedulerActor>();
   EventsRef events_ = make_ref<EventsActor>();
   EventsRef pod_events_ = make_ref<EventsActor>();
   controllers::ControllersTree controllers_;
+  const std::shared_ptr<cluster::HostedShards> hosted_ = make_shards();
 };
 
 }  // namespace shoal::node

@@ -15,7 +15,7 @@ EventsActor::EventsActor(Context& context, std::shared_ptr<const EventsSetup> se
       setup_(std::move(setup)),
       book_(setup_->component, setup_->host, {}, setup_->of_machine) {}
 
-void EventsActor::on(const PodReports& m) {
+void EventsActor::on(const objects::PodReports& m) {
   for (const auto& about : m.all)
     book_.note(
         {"v1", about.namespace_.empty() ? "Node" : "Pod", about.namespace_, about.name, about.uid},
@@ -28,7 +28,7 @@ void EventsActor::on(const PodReports& m) {
 
 void EventsActor::write_some() {
   due_ = false;
-  auto view = setup_->view();
+  auto view = setup_->replica->view();
   api::WriteContext write;
   write.caller = {setup_->user, "", {}};
   write.manager.name = std::string(setup_->of_machine ? api::manager_node : api::manager_scheduler);

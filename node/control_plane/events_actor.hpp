@@ -6,9 +6,10 @@
 #include <memory>
 
 #include "actors/controllers/framework/event_aggregator.hpp"
-#include "actors/scheduler/runner/scheduler_actor.hpp"
-#include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/objects/report.capnp.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
@@ -17,14 +18,14 @@ struct EventsSetup {
   bool of_machine = false;  // whether the host is named as the source of the Events
   std::string user;         // the user that writes the Events
   std::string host;
-  std::function<objects::View()> view;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  const objects::LocalReplica* replica = nullptr;
+  replica::Proposer propose;
 };
 
-class EventsActor final : public Actor<EventsActor, EventsMail> {
+class EventsActor final : public Actor<EventsActor, objects::EventsMail> {
  public:
   EventsActor(Context& context, std::shared_ptr<const EventsSetup> setup);
-  void on(const PodReports& m);
+  void on(const objects::PodReports& m);
 
  private:
   void write_some();

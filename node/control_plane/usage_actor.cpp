@@ -14,6 +14,14 @@ constexpr size_t rounds_max = 4;
 constexpr Duration ask_every = 15s, adapter_timeout = 10s, readings_age_max = 60s;
 constexpr size_t queries_inflight_max = 16, queries_per_namespace_max = 256;
 
+// The manifests of adapters grant access to this account.
+api::Caller autoscaler_account() {
+  return {"system:serviceaccount:kube-system:horizontal-pod-autoscaler",
+          "",
+          {"system:serviceaccounts", "system:serviceaccounts:kube-system",
+           std::string(api::group_authenticated)}};
+}
+
 usage::Namespaces namespaces_with_autoscalers(const objects::View& view) {
   usage::Namespaces namespaces;
   view.snapshot().scan("autoscaling/horizontalpodautoscalers/", {},
@@ -33,19 +41,22 @@ Status UsageActor::start() {
 
 void UsageActor::on(const MeasureUsage&) {
   usage::Namespaces namespaces;
-  if (setup_->hosts_autoscalers()) namespaces = namespaces_with_autoscalers(setup_->view());
+  if (setup_->hosts_autoscalers())
+    namespaces = namespaces_with_autoscalers(setup_->replica->view());
   update_queries(namespaces);
   ask_adapters();
   if (namespaces.empty()) return finish_round({}, {});
   const auto finish = [this, namespaces](Result<usage::Samples> samples) {
     finish_round(namespaces, samples.ok() ? std::move(*samples) : usage::Samples());
   };
-  setup_->collect(namespaces, reply_here<usage::Samples>(measure_every, finish));
+  // If this fails, the reply is destroyed and reports the error.
+  (void)setup_->sampler.send(
+      cluster::CollectUsage{namespaces, reply_here<usage::Samples>(measure_every, finish)});
 }
 
 void UsageActor::update_queries(const usage::Namespaces& namespaces) {
   using controllers::AutoscalerController;
-  const auto view = setup_->view();
+  const auto view = setup_->replica->view();
   const auto needs_adapter = [&](auto& metric) { return controllers::needs_adapter(view, metric); };
   const MonoTime now = context().now();
   auto before = std::exchange(queries_, {});
@@ -84,7 +95,9 @@ void UsageActor::ask_adapters() {
       }
       ask_adapters();
     };
-    setup_->ask_adapter(path, reply_here<std::string>(adapter_timeout, done));
+    // If this fails, the reply is destroyed and reports the error.
+    (void)setup_->api_services.send(aggregator::ReadPath{
+        autoscaler_account(), path, reply_here<std::string>(adapter_timeout, done)});
   }
 }
 
@@ -101,7 +114,7 @@ void UsageActor::finish_round(usage::Namespaces namespaces, usage::Samples sampl
     table.readings.emplace(path, *query.readings);
   }
   measured_ = std::move(namespaces);
-  setup_->publish(std::move(table));
+  setup_->latest->store(std::make_shared<const usage::Table>(std::move(table)));
   send_later(measure_every, MeasureUsage{});
 }
 

@@ -4,29 +4,28 @@
 // average of the last fifteen. Without autoscalers, it asks nobody. It also reads the autoscalers'
 // metrics from adapters, every fifteen seconds.
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <vector>
 
+#include "actors/apiserver/aggregator/aggregator.capnp.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/usage/usage.hpp"
 #include "node/control_plane/control_plane.capnp.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
 
 namespace shoal::node {
 
-// Collects samples of the pods in these namespaces (none: in all) from the nodes that answer.
-using CollectSamples = std::function<void(const usage::Namespaces&, Reply<usage::Samples>)>;
-
-// Reads a path of an aggregated API as the autoscaler's service account, and replies with the body.
-using AskAdapter = std::function<void(const std::string& path, Reply<std::string>)>;
+using LatestUsage = std::atomic<std::shared_ptr<const usage::Table>>;
 
 struct UsageSetup {
-  std::function<objects::View()> view;
+  const objects::LocalReplica* replica = nullptr;
   std::function<bool()> hosts_autoscalers;
-  CollectSamples collect;
-  AskAdapter ask_adapter;
-  std::function<void(usage::Table)> publish;
+  Ref<cluster::SamplerMail> sampler;
+  Ref<aggregator::AvailabilityMail> api_services;  // null: no adapter can be read
+  LatestUsage* latest = nullptr;                   // receives the results; must outlive the actor
 };
 
 class UsageActor final : public Actor<UsageActor, UsageMail> {

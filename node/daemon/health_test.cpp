@@ -5,6 +5,8 @@
 #include <fstream>
 
 #include "node/daemon/testing/one_node.hpp"
+#include "storage/replica/applied_gate.hpp"
+#include "storage/replica/testing/fakes.hpp"
 
 namespace shoal::node {
 namespace {
@@ -15,17 +17,21 @@ struct HealthFixture {
   bool raft_answers = true, has_leader = true, bootstrapped = true, stopping = false;
   LogIndex held_at;
   disk_pressure::DiskSpace space{256u << 20, uint64_t{100} << 30};
-  std::vector<Reply<Done>> catching_up;
+  replica::AppliedGate gate;
+  std::vector<Reply<LogIndex>> catching_up;
   std::vector<Reply<raft::RaftStatus>> unanswered;
   std::vector<std::function<void()>> timers;
   std::vector<api::HealthCheck> checks = node_health(made());
 
   HealthSetup made() {
     HealthSetup health;
-    health.raft_status = [this](Reply<raft::RaftStatus> reply) {
+    health.raft = fake_actor<replica::RaftMail>([this](replica::RaftMail m) {
+      if (auto* read = std::get_if<replica::ReadIndex>(&m))
+        return catching_up.push_back(read->reply);
+      const auto& reply = std::get<replica::GetStatus>(m).reply;
       raft_answers ? reply.answer(status) : unanswered.push_back(reply);
-    };
-    health.catch_up = [this](Reply<Done> reply) { catching_up.push_back(reply); };
+    });
+    health.catch_up = {health.raft, gate, system_clock()};
     health.has_leader = [this] { return has_leader; };
     health.held_at = [this] { return held_at; };
     health.disk_space = [this] { return space; };
@@ -43,7 +49,7 @@ struct HealthFixture {
       check.ask(Reply<Done>([&reported](Result<Done> result) {
         reported = result.ok() ? "ok" : result.status().message();
       }));
-      for (auto& reply : catching_up) reply.answer(Done{});
+      for (auto& reply : catching_up) reply.answer(LogIndex{});
       time_passes();
     }
     return reported;
@@ -95,10 +101,10 @@ TEST(NodeHealth, a_replica_that_is_behind_is_not_ready_until_it_has_caught_up) {
   health.time_passes();
   const std::string late = "not caught up with the leader: no answer within a second";
   EXPECT_EQ(reported, (std::vector<std::string>{late, late}));
-  health.catching_up[0].answer(Done{});
+  health.catching_up[0].answer(LogIndex{});
   EXPECT_EQ(reported.size(), 2u) << "too late";
   ask();
-  health.catching_up[1].answer(Done{});
+  health.catching_up[1].answer(LogIndex{});
   EXPECT_EQ(reported.back(), "ok");
 }
 

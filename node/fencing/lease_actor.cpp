@@ -17,7 +17,7 @@ Status LeaseActor::start() {
 
 std::vector<Uid> LeaseActor::renewable_pods() const {
   std::vector<Uid> uids;
-  const objects::View view = setup_.view();
+  const objects::View view = setup_.replica->view();
   for (const auto& pod : view.by_index<core::Pod>("node", setup_.node))
     if (pod && core::is_lease_renewable(*pod)) uids.push_back(pod->metadata.uid);
   return uids;

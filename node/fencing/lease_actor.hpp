@@ -6,14 +6,15 @@
 #include "node/fencing/fencing.capnp.hpp"
 #include "node/fencing/pod_leases.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
 struct LeaseSetup {
   NodeName node;
-  std::function<objects::View()> view;
-  std::function<void(Reply<Done>)> catch_up;  // as in AgentSetup
+  const objects::LocalReplica* replica = nullptr;
+  replica::CatchUp catch_up;
   std::shared_ptr<PodLeases> leases;
 };
 

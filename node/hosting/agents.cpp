@@ -42,7 +42,7 @@ std::string simulated_cidr(const std::string& host_cidr, uint32_t n) {
 std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const AgentsSetup& common) {
   auto setup = std::make_shared<agent::AgentSetup>();
   setup->node = options.name;
-  setup->view = common.view;
+  setup->replica = common.replica;
   setup->catch_up = common.catch_up;
   setup->propose = common.propose;
   setup->tokens = common.tokens;
@@ -155,7 +155,7 @@ ActorSpec fence_pods(agent::AgentSetup& setup) {
   auto leases = std::make_shared<PodLeases>(cgroup, setup.machine->driver);
   setup.check_lease = [leases](const Uid& pod) { return leases->check(pod); };
   return worker<LeaseActor>("leases", make_ref<LeaseActor>(),
-                            LeaseSetup{setup.node, setup.view, setup.catch_up, leases});
+                            LeaseSetup{setup.node, setup.replica, setup.catch_up, leases});
 }
 
 }  // namespace
@@ -226,7 +226,7 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
     agents->own_ = {own.setup, own.agent};
   }
   auto host = *setup;
-  host.record_event = nullptr;
+  host.record_event = {};
   host.write_permits = std::make_shared<agent::WritePermits>(replica::proposals_in_flight_max / 2);
   host.drivers = nullptr;
   host.facts.kubelet_port = 0;

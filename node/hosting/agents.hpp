@@ -10,17 +10,17 @@
 #include "node/agent/agent.hpp"
 #include "node/options/options.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
 // What all agents of a process share.
 struct AgentsSetup {
-  std::function<objects::View()> view;
-  std::function<void(Reply<Done>)> catch_up;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
-  // Receives Events about pods of the real node. Simulated nodes report none.
-  std::function<void(const std::string&, const std::string&, const Uid&, objects::Report)>
-      record_event;
+  const objects::LocalReplica* replica = nullptr;
+  replica::CatchUp catch_up;
+  replica::Proposer propose;
+  agent::EventRecorder record_event;  // for the real node; simulated nodes report none
   std::shared_ptr<const api::Tokens> tokens;
   metrics::Registry* metrics = nullptr;
   const Clock* clock = nullptr;

@@ -2,11 +2,8 @@
 
 #include <unistd.h>
 
-#include <future>
-
 #include "node/agent/drivers/driver_sync.hpp"
 #include "node/agent/parts/node_writes.hpp"
-#include "node/agent/parts/policy_gate.hpp"
 #include "node/agent/volumes/claims/volume_folders.hpp"
 #include "node/ingress/acme/issuer.hpp"
 #include "node/ingress/ingress_sync.hpp"
@@ -62,16 +59,6 @@ std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
   return std::make_shared<network::KeptSockets>(wanted);
 }
 
-// Passes a callback to `ask`, and blocks until `who` has called it.
-template <class T>
-Result<T> await_answer(const std::string& who, Duration timeout, const auto& ask) {
-  const auto promise = std::make_shared<std::promise<Result<T>>>();
-  auto answer = promise->get_future();
-  ask([promise](Result<T> result) { promise->set_value(std::move(result)); });
-  if (answer.wait_for(timeout) == std::future_status::ready) return answer.get();
-  return Status(Code::timeout, who + " does not answer");
-}
-
 Result<std::vector<network::Sandbox>> running_sandboxes(
     const Result<std::vector<runtime::SandboxStatus>>& all) {
   if (!all.ok()) return all.status();
@@ -79,12 +66,6 @@ Result<std::vector<network::Sandbox>> running_sandboxes(
   for (const auto& each : *all)
     if (each.ready) running.push_back({each.ip, each.uid, each.pod_namespace, each.name});
   return running;
-}
-
-std::optional<objects::View> current_view(const SyncSetup& setup) {
-  const auto ask = [&](auto done) { setup.catch_up(Reply<Done>(done)); };
-  if (!await_answer<Done>("the leader", 2s, ask).ok()) return std::nullopt;
-  return setup.view();
 }
 
 SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
@@ -104,21 +85,16 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
                                           const Clock& clock) {
   const agent::AgentSetup& own = agents.own_setup();
   std::vector<SyncSpec> specs;
-  const WriterSetup writer{
-      options.name, [send = own.propose](log::Transaction each) { send(std::move(each), {}); },
-      &clock};
+  const WriterSetup writer{options.name, own.propose, &clock};
   const auto sockets = kept_sockets(options);
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
     const auto sandboxes = [&own](auto done) {
       own.runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
     };
-    const auto enforced = [gate = own.policy_gate](bool policies, auto pods) {
-      if (gate) gate->update(policies, std::move(pods));
-    };
     specs = network::network_syncs({node, &state.store().window(), options.resolv_conf, writer,
-                                    sandboxes, [setup] { return current_view(setup); }, sockets,
-                                    enforced});
+                                    sandboxes, setup.replica, setup.catch_up, sockets,
+                                    own.policy_gate});
   }
   specs.push_back(acme::issuer_sync(writer));
   if (options.serves_ingress()) {

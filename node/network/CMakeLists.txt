@@ -1,4 +1,4 @@
 # The network of a node: routes to other nodes, Services, NetworkPolicies and DNS.
 shoal_module(network
-             LINKS node_sync network_rules network_kernel dns_server kept_sockets cluster_rules http_server logging)
+             LINKS agent_parts node_sync network_rules network_kernel dns_server kept_sockets cluster_rules http_server logging)
 shoal_subfolders()

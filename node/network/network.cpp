@@ -6,6 +6,7 @@
 
 #include "actors/cluster/rules/member.hpp"
 #include "actors/controllers/load_balancer/load_balancer.hpp"
+#include "node/agent/parts/policy_gate.hpp"
 #include "node/network/dns/server/server.hpp"
 #include "node/network/health_ports.hpp"
 #include "node/network/kernel/arp.hpp"
@@ -19,6 +20,15 @@
 
 namespace shoal::network {
 namespace {
+
+// Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
+std::optional<objects::View> current_view(const NetworkSetup& setup) {
+  const auto promise = std::make_shared<std::promise<bool>>();
+  auto caught_up = promise->get_future();
+  setup.catch_up(Reply<Done>([promise](const Result<Done>& r) { promise->set_value(r.ok()); }));
+  if (caught_up.wait_for(2s) != std::future_status::ready || !caught_up.get()) return std::nullopt;
+  return setup.replica->view();
+}
 
 constexpr std::string_view service_ranges_prefix = "networking.k8s.io/servicecidrs/";
 
@@ -114,7 +124,7 @@ class PolicySync final : public node::Sync {
 
   explicit PolicySync(const NetworkSetup& setup)
       : node_(setup.node),
-        on_enforced_(setup.on_enforced),
+        policy_gate_(setup.policy_gate),
         sandboxes_(setup),
         writer_("network", setup.writer) {}
 
@@ -137,7 +147,7 @@ class PolicySync final : public node::Sync {
     SHOAL_TRY(apply_table(table_, verify));
     if (kernel_has_ipv6()) SHOAL_TRY(apply_table(ipv6_table_, verify));
     if (has_bridge_) SHOAL_TRY(enable_bridge_filter());
-    on_enforced_(has_policies_, interfaces_.connected());
+    policy_gate_->update(has_policies_, interfaces_.connected());
     return runtime_status_;
   }
 
@@ -189,7 +199,7 @@ class PolicySync final : public node::Sync {
   }
 
   const LocalNode node_;
-  const decltype(NetworkSetup::on_enforced) on_enforced_;
+  const std::shared_ptr<agent::PolicyGate> policy_gate_;
   SandboxQuery sandboxes_;
   Revision asked_at_;       // the last change before the query began
   bool ask_again_ = false;  // its answer may be older than a pod
@@ -205,7 +215,7 @@ class PolicySync final : public node::Sync {
 
 class AnnouncementSync final : public node::Sync {
  public:
-  AnnouncementSync(NetworkSetup setup, std::function<void()> wake)
+  AnnouncementSync(NetworkSetup setup, node::SyncWaker wake)
       : setup_(std::move(setup)), wake_(std::move(wake)) {}
 
   Status run(const objects::View& view, bool verify) override {
@@ -222,7 +232,7 @@ class AnnouncementSync final : public node::Sync {
     if (verify) announced_.clear();
     if (own == announced_) return {};
     // A node without a leader does not know whether another node has taken over.
-    const auto current = setup_.current_view();
+    const auto current = current_view(setup_);
     if (!current) return {};
     for (const auto ip : answer_for_own(*current, true)) {
       const Status status = announced_.insert(ip).second ? responder_->announce(ip) : Status();
@@ -253,7 +263,7 @@ class AnnouncementSync final : public node::Sync {
   }
 
   const NetworkSetup setup_;
-  const std::function<void()> wake_;
+  const node::SyncWaker wake_;
   ServiceIndex index_;
   std::unique_ptr<ArpResponder> responder_;
   std::set<uint32_t> announced_;
@@ -293,7 +303,7 @@ class DnsSync final : public node::Sync {
 }  // namespace
 
 std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
-  const auto wake = std::make_shared<std::function<void()>>();
+  const node::SyncWaker wake;
   return {
       {"routes",
        {cluster::members_prefix, service_ranges_prefix},
@@ -308,7 +318,7 @@ std::vector<node::SyncSpec> network_syncs(const NetworkSetup& setup) {
       {.name = "announcements",
        .sources = {services_prefix, slices_prefix, cluster::members_prefix,
                    controllers::LoadBalancerAddresses::sources[0]},
-       .make = [=] { return std::make_unique<AnnouncementSync>(setup, *wake); },
+       .make = [=] { return std::make_unique<AnnouncementSync>(setup, wake); },
        .leader_wait_max = 0s,
        .wake = wake},
       {.name = "dns",

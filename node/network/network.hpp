@@ -8,6 +8,10 @@
 #include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
 
+namespace shoal::agent {
+class PolicyGate;
+}
+
 namespace shoal::network {
 
 struct NetworkSetup {
@@ -17,11 +21,11 @@ struct NetworkSetup {
   node::WriterSetup writer;
   // Does not block. Calls its argument once, on any thread.
   std::function<void(std::function<void(Result<std::vector<Sandbox>>)>)> list_sandboxes;
-  // Blocks until the replica has caught up with the leader. Returns nothing if that takes too long.
-  std::function<std::optional<objects::View>()> current_view;
+  const objects::LocalReplica* replica = nullptr;
+  replica::CatchUp catch_up;
   std::shared_ptr<KeptSockets> sockets;
-  // Called whenever the kernel has the current rules for NetworkPolicies. Must not block.
-  std::function<void(bool has_policies, ConnectedPods)> on_enforced;
+  // Is updated whenever the kernel has the current rules for NetworkPolicies.
+  std::shared_ptr<agent::PolicyGate> policy_gate;
 };
 
 // Returns the Syncs `routes`, `services`, `policies`, `announcements` and `dns`.

@@ -3,7 +3,6 @@
 #include "actors/apiserver/aggregator/availability_actor.hpp"
 #include "actors/apiserver/fairness/gate/flow_gate.hpp"
 #include "actors/apiserver/metrics_api/metrics_actor.hpp"
-#include "actors/apiserver/server/answer.hpp"
 #include "actors/apiserver/server/kubelet_responder.hpp"
 #include "actors/apiserver/server/measures.hpp"
 #include "actors/runtime/services/io_loop.hpp"
@@ -14,7 +13,6 @@
 #include "node/api/api_files.hpp"
 #include "node/api/health.hpp"
 #include "node/api/live_views.hpp"
-#include "node/hosting/pod_usage.hpp"
 #include "node/services/services.hpp"
 #include "schema/base/log/logging.hpp"
 
@@ -23,9 +21,7 @@ namespace {
 
 std::vector<api::HealthCheck> health_checks(Parts& node) {
   HealthSetup setup;
-  setup.raft_status = [raft = node.raft](Reply<raft::RaftStatus> reply) {
-    (void)raft.send(replica::GetStatus{std::move(reply)});
-  };
+  setup.raft = node.raft;
   setup.catch_up = node.catch_up();
   setup.held_at = [&node] { return node.state->disk().held_at(); };
   setup.has_leader = [&node] { return bool(node.state->leadership().leader()); };
@@ -54,16 +50,6 @@ void set_admission(const Parts& node, api::ApiSetup& setup) {
     if (!held.at) return std::nullopt;
     return api::HeldState{why_held(held.at), held.readable};
   };
-}
-
-aggregator::BuiltInApi metrics_api(const std::string& version,
-                                   Ref<usage::MetricsActor::Mail> actor) {
-  const auto serve = [actor](const api::Call& call, std::shared_ptr<http::Exchange> exchange) {
-    const auto reply = api::reply_to(std::move(exchange));
-    if (actor.send(usage::ReadMetrics{call, reply}) != Delivery::accepted)
-      reply.answer(Status(Code::too_many_requests, "the metrics API is busy; try again"));
-  };
-  return {usage::metrics_group, version, usage::metrics_resources(version), serve};
 }
 
 bool is_available(const auto& api_service) {
@@ -135,7 +121,7 @@ Status add_api(Parts& node) {
   setup->health = health_checks(node);
   SHOAL_ASSIGN(setup->audit, open_audit_log(options, node.clock, node.metrics));
   set_admission(node, *setup);
-  add_live_views(*setup, *node.cluster, options.name);
+  setup->live = make_live_views(*node.cluster, node.raft, options.name);
   node.responder = std::make_shared<api::ApiResponder>(setup, node.api_actors);
   node.add(api::api_tree(node.api_actors, setup));
   state.on_changed([open = setup->watches, watches = node.api_actors.watches](
@@ -152,8 +138,7 @@ Status add_streams(Parts& node) {
   node.streams = std::make_unique<PodStreams>(
       StreamsSetup{node.options, *node.state, *node.cluster, *node.agents, *node.keys,
                    *node.certificates, node.metrics, node.clock, node.proxy, kubelet});
-  node.api->connect = std::bind_front(&PodStreams::connect, node.streams.get());
-  node.api->log = std::bind_front(&PodStreams::stream_log, node.streams.get());
+  node.api->streams = node.streams.get();
   if (!node.options.api_only) node.add(worker<kubelet::KubeletActor>("kubelet-api", kubelet));
   return {};
 }
@@ -161,39 +146,28 @@ Status add_streams(Parts& node) {
 // Aggregated APIs, the metrics API, and the requests of the shoal command.
 Status add_extensions(Parts& node) {
   aggregator::AggregatorSetup setup{
-      node.view(), &node.clock, node.proxy, node.keys->front_proxy(), {}};
+      node.state.get(), &node.clock, node.proxy, node.keys->front_proxy(), {}};
   if (!node.options.api_only) {
     const auto actor = make_ref<usage::MetricsActor>();
-    const auto collect = [&node](Reply<usage::Samples> reply) {
-      node.cluster->ask_usage({}, std::move(reply));
-    };
     node.add(worker<usage::MetricsActor>("metrics-api", actor,
-                                         usage::MetricsSetup{setup.view, collect}));
+                                         usage::MetricsSetup{setup.replica, node.sampler}));
     for (const auto* served : usage::metrics_versions)
-      setup.built_in.push_back(metrics_api(served, actor));
+      setup.built_in.push_back(
+          {usage::metrics_group, served, usage::metrics_resources(served), actor});
   }
   const auto made = std::make_shared<aggregator::Aggregator>(std::move(setup));
-  node.ask_adapter = [made](const std::string& path, Reply<std::string> reply) {
-    // The manifests of adapters grant access to this account.
-    const api::Caller autoscaler{"system:serviceaccount:kube-system:horizontal-pod-autoscaler",
-                                 "",
-                                 {"system:serviceaccounts", "system:serviceaccounts:kube-system",
-                                  std::string(api::group_authenticated)}};
-    made->read_as(autoscaler, path, [reply](auto body) { reply.answer(std::move(body)); });
-  };
   measure_api_services(node);
   using aggregator::AvailabilityActor;
   const auto leads = std::bind_front(&State::leads, node.state.get());
-  node.add(worker<AvailabilityActor>("api-services", make_ref<AvailabilityActor>(),
+  node.add(worker<AvailabilityActor>("api-services", node.api_services,
                                      aggregator::AvailabilitySetup{made, leads, node.propose()}));
   node.api->extensions = with_admin_api(made, *node.cluster, *node.state);
   return {};
 }
 
 Status open_api_ports(Parts& node) {
-  const auto kubelet = std::make_shared<api::KubeletResponder>(
-      node.api, node.api_actors, node.options.name,
-      std::bind_front(&PodStreams::answer_kubelet, node.streams.get()));
+  const auto kubelet =
+      std::make_shared<api::KubeletResponder>(node.api, node.api_actors, node.options.name);
   node.listeners = std::make_unique<ApiListeners>(node.options, node.responder, kubelet,
                                                   node.api_actors.supervisor);
   return node.certificates->open(*node.listeners);

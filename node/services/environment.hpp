@@ -47,6 +47,8 @@ class Environment {
   virtual Result<std::unique_ptr<State>> open_state(metrics::Registry& metrics) = 0;
   // Raft applies entries to the result. The simulator observes them there.
   virtual replica::StateMachine& state_machine(replica::Disk& disk) { return disk; }
+  // Raft reports changes of the leader to the result. The simulator observes them there.
+  virtual replica::LeaderRoute& leader_route(cluster::Cluster& cluster) { return cluster; }
   virtual disk_pressure::DiskSpace disk_space() const = 0;  // of the disk with the state
   // Sets how the node reaches the other members, and where it saves their addresses.
   virtual void set_links(cluster::ClusterSetup& setup) = 0;

@@ -36,7 +36,7 @@ Status add_key_rotation(Parts& node) {
   auto setup = std::make_shared<keys::KeysSetup>();
   setup->node = node.options.name;
   setup->keys = node.keys->node_keys();
-  setup->state = [&node] { return node.state->store().snapshot(); };
+  setup->replica = node.state.get();
   setup->leads = std::bind_front(&State::leads, node.state.get());
   setup->propose = node.propose();
   setup->install = [&node](const keys::KeySet& keys) {

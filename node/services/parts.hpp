@@ -27,10 +27,9 @@ struct Parts {
   void add(ActorSpec actor) { tree.push_back(std::move(actor)); }
   void add(std::vector<ActorSpec> actors);
   std::function<objects::View()> view() const;
-  // Replies when the replica has applied everything that was committed at the time of the call.
-  std::function<void(Reply<Done>)> catch_up() const;
+  replica::CatchUp catch_up() const { return {raft, state->gate(), clock}; }
   // Refuses to create objects while a disk is low on space.
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose();
+  replica::Proposer propose();
   // Returns the node that is low on disk space, as disk_pressure::refusal takes it; empty: none.
   std::string shortage() const;
 
@@ -39,12 +38,14 @@ struct Parts {
   const Clock& clock = environment.clock();
   metrics::Registry metrics;
   std::atomic<bool> stopping{false};
-  std::atomic<bool> runs_pods{false};  // other nodes can ask before the agents exist
+  std::atomic<bool> runs_pods{false};
 
   // These exist before their actors, so that any service can send messages to them.
   Ref<replica::RaftActor::Mail> raft = make_ref<replica::RaftActor>();
   replica::ProposerRef proposer = make_ref<replica::ProposerActor>(8192);
   Ref<keys::KeysActor::Mail> keys_actor = make_ref<keys::KeysActor>();
+  Ref<cluster::SamplerMail> sampler{std::make_shared<Mailbox>()};
+  Ref<aggregator::AvailabilityMail> api_services{std::make_shared<Mailbox>()};
   api::ApiActors api_actors = api::make_api_actors(environment.system_options().threads);
 
   api::DisabledPlugins disabled_plugins;
@@ -61,7 +62,6 @@ struct Parts {
   std::unique_ptr<Syncs> syncs;
   std::shared_ptr<http::Proxy> proxy;
   std::unique_ptr<PodStreams> streams;
-  AskAdapter ask_adapter = ControlPlaneSetup().ask_adapter;
   std::shared_ptr<api::ApiSetup> api;  // services may add to it until the actors run
   std::shared_ptr<http::Responder> responder;
   std::vector<ActorSpec> tree;  // until the actors run

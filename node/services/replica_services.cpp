@@ -5,7 +5,6 @@
 #include "actors/cluster/identity/cluster_epoch.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/health.hpp"
-#include "node/hosting/pod_usage.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/services/exits.hpp"
 #include "node/services/services.hpp"
@@ -22,14 +21,9 @@ constexpr size_t witness_cache_bytes = 1u << 20;
 
 // A witness has none of these.
 void connect_to_state(Parts& node, cluster::ClusterSetup& setup) {
-  setup.shards = node.control_plane->shard_host();
+  setup.shards = node.control_plane->shards();
   setup.catch_up = node.catch_up();
-  setup.usage = [&node](const usage::Namespaces& namespaces, Reply<usage::Samples> reply) {
-    if (!node.runs_pods) return reply.answer(Status(Code::unavailable, "this node is starting"));
-    const auto machine = node.options.runtime == RuntimeChoice::simulated ? "" : node.options.name;
-    answer_usage(node.agents->runtimes(), node.agents->api_uids(), machine, node.clock, namespaces,
-                 std::move(reply));
-  };
+  if (!node.options.api_only) setup.sampler = node.sampler;
   setup.rebuild = std::bind_front(&Environment::rebuild, &node.environment);
   setup.change_role = std::bind_front(&Environment::change_role, &node.environment);
   setup.metrics = &node.metrics;
@@ -75,8 +69,7 @@ Status open_links(Parts& node) {
   setup.raft = node.raft;
   setup.proposer = node.proposer;
   setup.leadership = &state.leadership();
-  setup.tree = [&node] { return node.system->tree(); };
-  setup.kill = [&node](const std::string& path) { return node.system->kill(path); };
+  setup.system = node.system.get();
   setup.disk_space = std::bind_front(&Environment::disk_space, &node.environment);
   setup.disk_limits = node.options.disk_limits;
   setup.hash_every = node.environment.tuning().hash_every;
@@ -85,7 +78,6 @@ Status open_links(Parts& node) {
   if (node.keys) connect_to_keys(node, setup);
   node.environment.set_links(setup);
   SHOAL_ASSIGN(node.cluster, cluster::Cluster::create(std::move(setup)));
-  state.on_leader(std::bind_front(&cluster::Cluster::leader_changed, node.cluster.get()));
   if (node.options.witness) return {};
   // These listeners are early, so that whoever is notified later finds the current members.
   state.on_applied(std::bind_front(&cluster::Cluster::applied, node.cluster.get()));
@@ -114,7 +106,8 @@ Status add_raft(Parts& node) {
   setup->peers = &node.cluster->peers();
   setup->metrics = &node.metrics;
   setup->leadership = &state.leadership();
-  setup->on_leader = std::bind_front(&State::leader_changed, &state);
+  setup->route = &node.environment.leader_route(*node.cluster);
+  if (!node.options.witness) setup->proposer = node.proposer;
   setup->make_entry = [&state](const std::vector<Bytes>& transactions, WallTime now) {
     auto entry = log::encode_entry(state.store().snapshot().cluster_epoch(), now, transactions);
     // The size of a batch is limited when its transactions are accepted.
@@ -137,15 +130,9 @@ Status add_proposer(Parts& node) {
       log::Origin{origin, static_cast<uint64_t>(to_unix_ns(node.clock.wall()))});
   setup->feature_level = [&state] { return state.store().snapshot().feature_level(); };
   setup->metrics = &node.metrics;
-  setup->submit = [&node](std::vector<Bytes> transactions) {
-    // A held replica would never see an outcome, and would repeat its transactions forever.
-    return !node.state->disk().held_at() && node.cluster->submit(std::move(transactions));
-  };
+  setup->route = node.cluster.get();
   node.add(
       worker<replica::ProposerActor>("proposer", node.proposer, setup).on(Scheduler::consensus));
-  state.on_leader([proposer = node.proposer](const replica::LeaderChanged& change) {
-    proposer.send_unbounded(change);
-  });
   state.on_applied([proposer = node.proposer, origin](const store::Applied& applied) {
     std::vector<store::TransactionOutcome> own;
     std::ranges::copy_if(applied.outcomes, std::back_inserter(own),

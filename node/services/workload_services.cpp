@@ -2,7 +2,7 @@
 
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "node/api/api_files.hpp"
-#include "node/hosting/pod_usage.hpp"
+#include "node/hosting/sampler_actor.hpp"
 #include "node/hosting/syncs.hpp"
 #include "node/identity/credentials.hpp"
 #include "node/services/services.hpp"
@@ -46,16 +46,13 @@ Status open_control_plane(Parts& node) {
   setup.api_only = options.api_only;
   setup.node = options.name;
   setup.self = node.state->member();
-  setup.view = node.view();
+  setup.replica = node.state.get();
   setup.cache = node.state->cache();
-  setup.store = &node.state->store();
   setup.leadership = &node.state->leadership();
   setup.propose = node.propose();
   setup.members = [&node] { return node.cluster->members(); };
-  setup.ask_adapter = [&node](const auto& path, auto reply) { node.ask_adapter(path, reply); };
-  setup.collect_samples = [&node](const auto& namespaces, auto reply) {
-    node.cluster->ask_usage(namespaces, std::move(reply));
-  };
+  setup.sampler = node.sampler;
+  if (node.keys) setup.api_services = node.api_services;  // without keys, that actor does not run
   setup.api_port = options.listen_api.port;
   setup.serves_dns = options.manage_network;
   setup.service_range = options.service_range;
@@ -74,16 +71,12 @@ Status open_control_plane(Parts& node) {
 
 Status open_agents(Parts& node) {
   AgentsSetup setup;
-  setup.view = node.view();
+  setup.replica = node.state.get();
   setup.catch_up = node.catch_up();
   setup.propose = node.propose();
   setup.tokens = node.tokens;
   setup.metrics = &node.metrics;
-  setup.record_event = [events = node.control_plane->pod_events()](
-                           const std::string& namespace_, const std::string& pod, const Uid& uid,
-                           objects::Report report) {
-    (void)events.send(PodReports{{{namespace_, pod, uid, std::move(report)}}});
-  };
+  setup.record_event = agent::EventRecorder(node.control_plane->pod_events());
   setup.clock = &node.clock;
   setup.pod_cidr = own_pod_cidr(node);
   setup.facts = node.environment.measure_machine();
@@ -106,7 +99,7 @@ Status add_controllers(Parts& node) {
 }
 
 Status add_machine(Parts& node) {
-  const SyncSetup setup{node.view(), node.catch_up(), &node.metrics};
+  const SyncSetup setup{node.state.get(), node.catch_up(), &node.metrics};
   SHOAL_ASSIGN(node.syncs, open_syncs(node.options, setup, *node.state, *node.agents, node.clock));
   node.add(supervisor("machine", {}, node.syncs->actors()));
   node.state->on_changed(
@@ -118,6 +111,10 @@ Status add_agents(Parts& node) {
   State& state = *node.state;
   Agents& agents = *node.agents;
   node.add(agents.tree());
+  const bool simulated = node.options.runtime == RuntimeChoice::simulated;
+  node.add(worker<SamplerActor>(
+      "sampler", node.sampler,
+      SamplerSetup{&agents, node.cluster.get(), simulated ? "" : node.options.name}));
   state.on_changed(std::bind_front(&Agents::changed, &agents));
   state.on_applied(
       [&agents](const store::Applied& applied) { agents.notify_simulated(applied.changes); });

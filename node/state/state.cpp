@@ -45,14 +45,6 @@ void State::on_changed(std::function<void(const store::Resources&, Revision)> li
   changed_listeners_.push_back(std::move(listener));
 }
 
-void State::on_leader(std::function<void(const replica::LeaderChanged&)> listener) {
-  leader_listeners_.push_back(std::move(listener));
-}
-
-void State::leader_changed(const replica::LeaderChanged& change) const {
-  for (const auto& listener : leader_listeners_) listener(change);
-}
-
 void State::replaced() {
   const Revision revision = store().snapshot().revision();
   for (const auto& listener : replaced_listeners_) listener();

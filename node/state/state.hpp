@@ -6,11 +6,11 @@
 #include <memory>
 #include <vector>
 
-#include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/cluster/identity/identity.hpp"
 #include "schema/actor/actor_spec.hpp"
 #include "schema/base/executor.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/applied_gate.hpp"
 #include "storage/replica/disk.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/replica.capnp.hpp"
@@ -29,11 +29,11 @@ struct StateParts {
   std::vector<ActorSpec> executor_actors;  // supervise their threads, if they have any
 };
 
-class State {
+class State final : public objects::LocalReplica {
  public:
   // Loads the state. Returns an error if it is damaged.
   static Result<std::unique_ptr<State>> open(StateParts parts);
-  ~State();
+  ~State() override;
 
   // Ends the executors. Afterwards, nothing is written or applied.
   void close();
@@ -47,23 +47,24 @@ class State {
   const store::Store& store() const { return disk_->store(); }
   replica::Leadership& leadership() { return leadership_; }
   bool leads() const { return leadership_.leader() == member(); }
-  api::AppliedGate& gate() { return gate_; }
+  replica::AppliedGate& gate() { return gate_; }
   const std::shared_ptr<objects::Cache>& cache() const { return cache_; }
   // Sizes of the files.
   uint64_t log_bytes() const { return bytes_of(*parts_.log_engine); }
   uint64_t state_bytes() const { return bytes_of(*parts_.state_engine); }
-  objects::View view() const { return {store().snapshot(), cache_}; }
+  objects::View view() const override { return {store().snapshot(), cache_}; }
+  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+                                    size_t examined_max) const override {
+    return store().window().changes_of(wanted, after, examined_max);
+  }
 
-  // Add listeners before the actors run. They must return quickly. The first three kinds run on the
-  // executor that applies entries.
+  // Add listeners before the actors run. They run on the executor that applies entries, and
+  // must only pass the news on.
   void on_applied(std::function<void(const store::Applied&)> listener);
   // A snapshot has replaced the whole state.
   void on_replaced(std::function<void()> listener);
   // Objects of these resources have changed, by an entry or by a snapshot. Runs after the above.
   void on_changed(std::function<void(const store::Resources&, Revision)> listener);
-  // Runs in the Raft actor, which calls leader_changed().
-  void on_leader(std::function<void(const replica::LeaderChanged&)> listener);
-  void leader_changed(const replica::LeaderChanged& change) const;
 
  private:
   explicit State(StateParts parts) : parts_(std::move(parts)) {}
@@ -75,9 +76,8 @@ class State {
   std::vector<std::function<void(const store::Applied&)>> applied_listeners_;
   std::vector<std::function<void()>> replaced_listeners_;
   std::vector<std::function<void(const store::Resources&, Revision)>> changed_listeners_;
-  std::vector<std::function<void(const replica::LeaderChanged&)>> leader_listeners_;
   replica::Leadership leadership_;
-  api::AppliedGate gate_;
+  replica::AppliedGate gate_;
   // Must hold what one reconcile reads: for a DaemonSet, 5,000 nodes and as many pods.
   static constexpr size_t cache_bytes_max = 192u << 20;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>(cache_bytes_max);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "actors/apiserver/rest/connect.hpp"
+#include "actors/apiserver/server/setup.hpp"
 #include "actors/cluster/context/cluster.hpp"
 #include "actors/net/client/proxy.hpp"
 #include "node/hosting/agents.hpp"
@@ -29,16 +30,15 @@ struct StreamsSetup {
   Ref<kubelet::KubeletActor::Mail> kubelet;
 };
 
-class PodStreams {
+class PodStreams final : public api::Streams {
  public:
   explicit PodStreams(StreamsSetup setup) : setup_(std::move(setup)) {}
 
-  // See ApiSetup::log and ApiSetup::connect.
-  Status stream_log(const api::Call& call, std::shared_ptr<http::Exchange> exchange) const;
+  Status stream_log(const api::Call& call, std::shared_ptr<http::Exchange> exchange) const override;
   void connect(const api::Call& call, const api::Connection& connection,
-               std::shared_ptr<http::Exchange> exchange) const;
+               std::shared_ptr<http::Exchange> exchange) const override;
   void answer_kubelet(const api::KubeletRequest& request,
-                      std::shared_ptr<http::Exchange> exchange) const;
+                      std::shared_ptr<http::Exchange> exchange) const override;
 
  private:
   // Forwards a request to the process that runs the pods of `node`. Errors begin with `failure`.

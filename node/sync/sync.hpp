@@ -4,6 +4,7 @@
 // supervised actor decides when it runs: after a change, after a failure, and every few seconds, so
 // that it can repair what other programs have changed.
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -11,7 +12,8 @@
 #include <vector>
 
 #include "schema/actor/actor_spec.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 #include "storage/store/resources.hpp"
 
 namespace shoal::metrics {
@@ -32,6 +34,22 @@ class Sync {
   virtual bool in_progress() const { return false; }
 };
 
+struct SyncMail;
+
+// The handle with which any thread asks for a run of a Sync. It contains the Ref of the Sync's
+// actor. Copies refer to the same Sync.
+class SyncWaker {
+ public:
+  void operator()() const;
+  // For the actor. take() returns whether a run was asked for since its last call.
+  const Ref<SyncMail>& actor() const { return actor_; }
+  bool take() const { return wanted_->exchange(false); }
+
+ private:
+  Ref<SyncMail> actor_{std::make_shared<Mailbox>()};
+  std::shared_ptr<std::atomic<bool>> wanted_ = std::make_shared<std::atomic<bool>>(false);
+};
+
 struct SyncSpec {
   std::string name;                       // of the actor, and the label of its metrics
   std::vector<std::string_view> sources;  // key prefixes of the resources that it reads
@@ -41,13 +59,12 @@ struct SyncSpec {
   // process stay in place.
   std::optional<Duration> leader_wait_max = {};
   Duration poll_gap = std::chrono::milliseconds(50);
-  // If not null, it receives a function with which any thread can ask for a run.
-  std::shared_ptr<std::function<void()>> wake = {};
+  SyncWaker wake = {};
 };
 
 struct SyncSetup {
-  std::function<objects::View()> view;
-  std::function<void(Reply<Done>)> catch_up;
+  const objects::LocalReplica* replica = nullptr;
+  replica::CatchUp catch_up;
   metrics::Registry* metrics = nullptr;  // must outlive the Syncs
 };
 

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <atomic>
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/sync/sync.capnp.hpp"
@@ -36,8 +35,6 @@ struct SyncWorker {
   SyncSetup setup;
   SyncSpec spec;
   store::Resources sources;
-  Ref<SyncActor::Mail> ref = make_ref<SyncActor>();
-  std::shared_ptr<std::atomic<bool>> changed = std::make_shared<std::atomic<bool>>(false);
   metrics::Histogram* durations = nullptr;
   metrics::Counter* failures = nullptr;
   std::unique_ptr<Sync> sync;  // used only by `executor`
@@ -51,6 +48,10 @@ constexpr Duration backoff_min = std::chrono::milliseconds(50);
 constexpr Duration pause_max = std::chrono::seconds(1);
 
 }  // namespace
+
+void SyncWaker::operator()() const {
+  if (!wanted_->exchange(true)) (void)actor_.send(SourcesChanged{});
+}
 
 Status SyncActor::start() {
   if (!worker_.executor)
@@ -85,13 +86,13 @@ void SyncActor::verify_regularly() {
 }
 
 void SyncActor::run_if_due() {
-  if (waiting_ || busy_ || !(worker_.changed->exchange(false) || verify_)) return;
+  if (waiting_ || busy_ || !(worker_.spec.wake.take() || verify_)) return;
   busy_ = true;
   worker_.executor->post([this, &worker = worker_, verify = std::exchange(verify_, false),
                           back = context().reentry(), began = context().now()] {
     if (!worker.sync) return;  // make() has failed, which ends the actor
     const objects::ReadCheck reads;
-    Status status = worker.sync->run(worker.setup.view(), verify);
+    Status status = worker.sync->run(worker.setup.replica->view(), verify);
     if (!reads.ok()) status = reads.status();
     const bool again = worker.sync->in_progress();
     back.post([=, this] { finish(status, context().now() - began, again); }, "finished");
@@ -111,7 +112,7 @@ void SyncActor::finish(const Status& status, Duration took, bool again) {
     worker_.failures->add();
     verify_ = true;
   }
-  if (again) *worker_.changed = true;
+  if (again) worker_.spec.wake();
   const Duration pause_min = std::max(backoff_, again ? worker_.spec.poll_gap : Duration());
   // The pause limits a slow Sync to about half of a core while its sources change all the time.
   context().later(std::max(pause_min, std::min(took - backoff_min, pause_max)), [this] {
@@ -134,10 +135,6 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
     worker.durations = &durations.with({spec.name});
     worker.failures = &failures.with({spec.name});
     worker.setup = setup;
-    if (spec.wake)
-      *spec.wake = [changed = worker.changed, ref = worker.ref] {
-        if (!changed->exchange(true)) (void)ref.send(SourcesChanged{});
-      };
     worker.spec = std::move(spec);
   }
 }
@@ -154,14 +151,13 @@ void Syncs::stop() {
 std::vector<ActorSpec> Syncs::actors() const {
   std::vector<ActorSpec> specs;
   for (const auto& each : workers_)
-    specs.push_back(worker<SyncActor>(each->spec.name, each->ref, each.get()));
+    specs.push_back(worker<SyncActor>(each->spec.name, each->spec.wake.actor(), each.get()));
   return specs;
 }
 
 void Syncs::changed(const store::Resources& resources) const {
   for (const auto& worker : workers_)
-    if (worker->sources.meet(resources) && !worker->changed->exchange(true))
-      (void)worker->ref.send(SourcesChanged{});
+    if (worker->sources.meet(resources)) worker->spec.wake();
 }
 
 }  // namespace shoal::node

@@ -36,7 +36,7 @@ TEST(Syncs, repeat_a_run_that_could_not_read_an_object) {
   ASSERT_TRUE(model.commit(std::move(damage)).committed());
   metrics::Registry registry;
   std::promise<void> third_run;
-  Syncs syncs({[&] { return model.view(); }, [](auto reply) { reply.answer(Done{}); }, &registry},
+  Syncs syncs({&model, {}, &registry},
               {{"careless", {}, [&] { return std::make_unique<CarelessSync>(third_run); }}});
   const auto system = System::create({.clock = &system_clock()});
   system->run({}, syncs.actors());

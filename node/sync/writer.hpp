@@ -4,13 +4,13 @@
 
 #include "actors/controllers/framework/event_aggregator.hpp"
 #include "schema/base/result.hpp"
-#include "storage/log/transaction.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
 struct WriterSetup {
   std::string node;
-  std::function<void(log::Transaction)> propose;
+  replica::Proposer propose;
   const Clock* clock = nullptr;  // must outlive the Writer
 };
 

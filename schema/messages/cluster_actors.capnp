@@ -1,8 +1,10 @@
 @0xf82dc9eb41bb524a;
-# The actors that keep the cluster together. Their messages carry no data: the receiver reads the
-# current state, so a message may be lost or repeated.
+# The actors that keep the cluster together. Their checks carry no data: the receiver reads the
+# current state, so such a message may be lost or repeated.
 
 using Mail = import "mail.capnp";
+using Peers = import "peers.capnp";
+using Usage = import "usage.capnp";
 $Mail.folder("actors/cluster/rules");
 $Mail.namespace("cluster");
 
@@ -30,4 +32,17 @@ struct RetentionMail $Mail.mailbox {
 
 struct HeldMail $Mail.mailbox {
   checkPositions @0 :Void;  # Ask the other replicas how far they have applied the log.
+}
+
+struct SamplerMail $Mail.mailbox {
+  union {
+    sample @0 :Peers.SampleUsage;  # Measure the pods of this process.
+    collect @1 :CollectUsage;  # Measure the pods of all nodes that answer within a second.
+  }
+}
+
+struct CollectUsage {
+  namespaces @0 :List(Text) $Mail.type("usage::Namespaces");  # An empty list asks for all.
+  reply @1 :Mail.Reply(List(Mail.Entry(Text, Usage.PodSample)));
+  # The samples, by the uid of the pod.
 }

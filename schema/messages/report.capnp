@@ -1,5 +1,5 @@
 @0x845e91831319e89c;
-# A message for users, which becomes an Event.
+# A message for users, which becomes an Event, and the actors that write such Events.
 
 using Mail = import "mail.capnp";
 $Mail.folder("storage/objects");
@@ -11,4 +11,22 @@ struct Report $Mail.cpp("objects::Report") {
   reason @1 :Text;  # One word, such as SuccessfulCreate.
   message @2 :Text;  # The text for people.
   field @3 :Text;  # The part of the object that it is about, if any.
+}
+
+struct EventsMail $Mail.mailbox {
+  podReports @0 :PodReports;  # Write these reports as Events.
+}
+
+struct PodReports {
+  all @0 :List(PodReport);  # They are lost if the actor dies before it has written them.
+}
+
+struct PodReport {
+  # A report about a pod or, if the namespace is empty, about a node.
+  namespace @0 :Text;  # The namespace of the pod.
+  name @1 :Text;  # Its name.
+  uid @2 :Text;  # Its uid.
+  report @3 :Report;  # What has happened, such as Scheduled, FailedScheduling or Preempted.
+  at @4 :Mail.WallTime;
+  # When it was decided. The node may run the pod before the report is written. Zero: now.
 }

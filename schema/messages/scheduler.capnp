@@ -2,7 +2,6 @@
 # The scheduler.
 
 using Mail = import "mail.capnp";
-using Report = import "report.capnp";
 $Mail.folder("actors/scheduler/runner");
 $Mail.namespace("scheduler");
 $Mail.includes(["actors/scheduler/model/explanation.hpp"]);
@@ -33,14 +32,4 @@ struct NodeReasons $Mail.cpp("scheduler::NodeReasons") {
   node @0 :Text;  # The name of the node.
   reasons @1 :List(Text);  # Why it does not fit, such as "Insufficient cpu".
   detail @2 :Text;  # More details than the message has, such as the taint.
-}
-
-struct PodReport {
-  # A report about a pod or, if the namespace is empty, about a node.
-  namespace @0 :Text;  # The namespace of the pod.
-  name @1 :Text;  # Its name.
-  uid @2 :Text;  # Its uid.
-  report @3 :Report.Report;  # What has happened, such as Scheduled, FailedScheduling or Preempted.
-  at @4 :Mail.WallTime;
-  # When it was decided. The node may run the pod before the report is written. Zero: now.
 }

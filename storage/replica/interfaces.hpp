@@ -15,6 +15,8 @@
 
 namespace shoal::replica {
 
+struct LeaderChanged;
+
 // Callbacks run on the executor, so they must only pass the result on.
 class LogDisk {
  public:
@@ -57,6 +59,17 @@ class PeerSender {
                                        MonoTime until) = 0;
   virtual void renew_repeated_heartbeats(MonoTime until) = 0;
   virtual MonoTime heard(MemberId peer) const = 0;  // MonoTime::min(): not yet
+};
+
+// The way from this node to the current leader, which may be this node itself. Thread safe; nothing
+// blocks.
+class LeaderRoute {
+ public:
+  virtual ~LeaderRoute() = default;
+  // Sends encoded transactions to the leader. Returns false if they cannot be sent now.
+  virtual bool submit(std::vector<Bytes> transactions) = 0;
+  // Called by the Raft actor, before it informs the proposer.
+  virtual void leader_changed(const LeaderChanged& change) = 0;
 };
 
 }  // namespace shoal::replica

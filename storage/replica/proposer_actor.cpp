@@ -98,8 +98,8 @@ void ProposerActor::submit(std::vector<Bytes> transactions) {
   size_t from = 0;
   while (from < transactions.size()) {
     size_t to = std::min(transactions.size(), from + submit_batch_max);
-    if (!setup_->submit({transactions.begin() + static_cast<long>(from),
-                         transactions.begin() + static_cast<long>(to)}))
+    if (!setup_->route->submit({transactions.begin() + static_cast<long>(from),
+                                transactions.begin() + static_cast<long>(to)}))
       return;  // there is no leader; the next leader gets all waiting transactions
     from = to;
   }

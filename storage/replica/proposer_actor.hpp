@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "schema/actor/actor.hpp"
+#include "storage/replica/interfaces.hpp"
 #include "storage/replica/outbox.hpp"
 #include "storage/replica/replica.capnp.hpp"
 
@@ -22,8 +23,7 @@ struct ProposerMeasures;
 
 struct ProposerSetup {
   std::shared_ptr<Outbox> outbox;
-  // Sends encoded transactions to the leader. Returns false if no leader is known.
-  std::function<bool(std::vector<Bytes>)> submit;
+  LeaderRoute* route = nullptr;  // must outlive the actor
   // The cluster's feature level, as known to this node's replica. Transactions of a higher level
   // are refused.
   std::function<uint32_t()> feature_level = [] { return log::level_first; };

@@ -360,7 +360,9 @@ void RaftActor::announce(const raft::SoftState& state) {
   setup_->leadership->set(state.leader, raft_->term());
   if (state.role != raft::Role::leader) drop_submits();
   update_sole_replica();
-  setup_->on_leader({state.leader, raft_->term(), state.role == raft::Role::leader});
+  const LeaderChanged change{state.leader, raft_->term(), state.role == raft::Role::leader};
+  setup_->route->leader_changed(change);
+  setup_->proposer.send_unbounded(change);
 }
 
 void RaftActor::log_election(const raft::SoftState& state) {

@@ -47,7 +47,8 @@ struct RaftSetup {
   StateMachine* machine = nullptr;
   PeerSender* peers = nullptr;
   Leadership* leadership = nullptr;
-  std::function<void(const LeaderChanged&)> on_leader;  // must only pass the message on
+  LeaderRoute* route = nullptr;
+  Ref<ProposerMail> proposer;  // null on a witness
   // Creates an entry's payload from encoded transactions, with the leader's timestamp.
   std::function<Bytes(const std::vector<Bytes>& transactions, WallTime now)> make_entry;
   metrics::Registry* metrics = nullptr;  // may be null

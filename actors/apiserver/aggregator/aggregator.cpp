@@ -38,6 +38,13 @@ bool has_kinds(const objects::View& view, std::string_view group, std::string_vi
   });
 }
 
+void ask_built_in(const BuiltInApi& own, const api::Call& call,
+                  std::shared_ptr<http::Exchange> exchange) {
+  const auto reply = api::reply_to(std::move(exchange));
+  if (own.actor.send(usage::ReadMetrics{call, reply}) != Delivery::accepted)
+    reply.answer(Status(Code::too_many_requests, "the metrics API is busy; try again"));
+}
+
 bool is_replaced(const BuiltInApi& own, const ApiServices& services) {
   return std::ranges::any_of(
       services.remote, [&](const auto& entry) { return entry.second->spec.group == own.group; });
@@ -79,7 +86,7 @@ bool Aggregator::serve(const api::Call& call, const std::shared_ptr<http::Exchan
     if (own.group != wanted->group || own.version != wanted->version) continue;
     if (openapi || is_replaced(own, *services)) return false;
     if (call.target.resource)
-      own.serve(call, exchange);
+      ask_built_in(own, call, exchange);
     else
       api::respond(*exchange, {.body = json::print(own.resources)});
     return true;

@@ -10,8 +10,11 @@
 #include "actors/apiserver/aggregator/front_proxy.hpp"
 #include "actors/apiserver/aggregator/rules/api_services.hpp"
 #include "actors/apiserver/aggregator/rules/merged_discovery.hpp"
+#include "actors/apiserver/metrics_api/metrics_api.capnp.hpp"
 #include "actors/apiserver/server/extensions.hpp"
 #include "actors/net/client/proxy.hpp"
+#include "schema/actor/ref.hpp"
+#include "storage/objects/local_replica.hpp"
 
 namespace shoal::aggregator {
 
@@ -19,12 +22,11 @@ namespace shoal::aggregator {
 struct BuiltInApi {
   std::string group, version;
   json::Value resources;  // an APIResourceList
-  // Answers a request for a resource. Must not block.
-  std::function<void(const api::Call&, std::shared_ptr<http::Exchange>)> serve;
+  Ref<usage::MetricsMail> actor;  // answers the requests for resources
 };
 
 struct AggregatorSetup {
-  std::function<objects::View()> view;
+  const objects::LocalReplica* replica = nullptr;
   const Clock* clock = nullptr;
   std::shared_ptr<http::Proxy> proxy;
   std::shared_ptr<FrontProxy> front_proxy;
@@ -41,7 +43,7 @@ class Aggregator final : public api::Extensions {
   bool serve(const api::Call& call, const std::shared_ptr<http::Exchange>& exchange) override;
   void add_to_document(const api::Call& call, api::Answer& answer) const override;
 
-  objects::View view() const { return setup_.view(); }
+  objects::View view() const { return setup_.replica->view(); }
   // Reads a document of an aggregated server within discovery_timeout. `done` runs on any thread.
   void fetch(const APIService& api, std::string path,
              std::function<void(Result<http::Response>)> done);

@@ -17,6 +17,11 @@ Status AvailabilityActor::start() {
   return {};
 }
 
+void AvailabilityActor::on(const ReadPath& m) {
+  setup_.aggregator->read_as(m.caller, m.path,
+                             [reply = m.reply](auto body) { reply.answer(std::move(body)); });
+}
+
 void AvailabilityActor::on(const CheckServers&) {
   send_later(check_every, CheckServers{});
   const auto view = setup_.aggregator->view();

@@ -1,20 +1,19 @@
 #pragma once
 // AvailabilityActor regularly reads the discovery document of each aggregated API server. Every
 // node needs the result for its own discovery. Only the leader writes the condition Available, so
-// nodes that disagree do not make it flap.
+// nodes that disagree do not make it flap. Other actors read from these servers through it.
 
 #include "actors/apiserver/aggregator/aggregator.capnp.hpp"
 #include "actors/apiserver/aggregator/aggregator.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/log/transaction.hpp"
-#include "storage/store/outcome.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::aggregator {
 
 struct AvailabilitySetup {
   std::shared_ptr<Aggregator> aggregator;
   std::function<bool()> is_leader;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
 };
 
 class AvailabilityActor final : public Actor<AvailabilityActor, AvailabilityMail> {
@@ -23,6 +22,7 @@ class AvailabilityActor final : public Actor<AvailabilityActor, AvailabilityMail
       : Actor(context), setup_(std::move(setup)) {}
   Status start() override;
   void on(const CheckServers&);
+  void on(const ReadPath& m);
 
  private:
   using Api = objects::Typed<APIService>;

@@ -23,8 +23,10 @@ void MetricsActor::on(const ReadMetrics& m) {
 }
 
 void MetricsActor::on(const TakeSamples&) {
-  setup_.collect(reply_here<Samples>(
-      collect_timeout, [this](Result<Samples> samples) { add_round(std::move(samples)); }));
+  const auto reply = reply_here<Samples>(
+      collect_timeout, [this](Result<Samples> samples) { add_round(std::move(samples)); });
+  // If this fails, the reply is destroyed and reports the error.
+  (void)setup_.sampler.send(cluster::CollectUsage{{}, reply});
 }
 
 void MetricsActor::add_round(Result<Samples> samples) {
@@ -47,7 +49,7 @@ void MetricsActor::add_round(Result<Samples> samples) {
 }
 
 void MetricsActor::answer(const ReadMetrics& m) const {
-  const auto document = read_metrics(m.call, setup_.view(), measured_);
+  const auto document = read_metrics(m.call, setup_.replica->view(), measured_);
   m.reply.answer(document.ok() ? api::Answer{.body = json::print(*document)}
                                : api::status_answer(document.status(), {}));
 }

@@ -3,17 +3,17 @@
 // clients ask it, and at most once a second. A rate needs two samples, so a request after a long
 // pause takes a second.
 
-#include <functional>
-
 #include "actors/apiserver/metrics_api/metrics_api.capnp.hpp"
 #include "actors/apiserver/metrics_api/metrics_api.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/local_replica.hpp"
 
 namespace shoal::usage {
 
 struct MetricsSetup {
-  std::function<objects::View()> view;
-  std::function<void(Reply<Samples>)> collect;  // of all namespaces, from all nodes
+  const objects::LocalReplica* replica = nullptr;
+  Ref<cluster::SamplerMail> sampler;
 };
 
 class MetricsActor final : public Actor<MetricsActor, MetricsMail> {

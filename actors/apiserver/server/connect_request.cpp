@@ -12,7 +12,7 @@
 namespace shoal::api {
 
 void RequestActor::connect(const DoRead& m) {
-  if (!setup_->connect) return respond(*m.exchange, status_answer(no_such_resource(), {}));
+  if (!setup_->streams) return respond(*m.exchange, status_answer(no_such_resource(), {}));
   if (const auto still = held_state())
     return respond(*m.exchange, status_answer({Code::unavailable, still->why}, {}));
   when_current({context().now() + request_timeout, [this, m](Status status) {
@@ -33,7 +33,7 @@ void RequestActor::admit_connection(const DoRead& m, const WriteContext& admissi
                             [this, m, admission, view] { admit_connection(m, admission, view); });
   if (!connection.ok())
     return respond(*m.exchange, refusal_answer(connection.status(), {}, admission));
-  setup_->connect(m.call, *connection, with_warnings(connection->warnings, m.exchange));
+  setup_->streams->connect(m.call, *connection, with_warnings(connection->warnings, m.exchange));
 }
 
 }  // namespace shoal::api

@@ -56,7 +56,7 @@ void KubeletResponder::handle_from(Authentication who, const http::Request& requ
                                    std::shared_ptr<http::Exchange> exchange) {
   const auto allowed = check(who, request);
   if (!allowed.ok()) return respond(*exchange, status_answer(allowed.status(), {}));
-  serve_(*allowed, std::move(exchange));
+  setup_->streams->answer_kubelet(*allowed, std::move(exchange));
 }
 
 }  // namespace shoal::api

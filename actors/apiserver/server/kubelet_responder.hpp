@@ -9,14 +9,9 @@ namespace shoal::api {
 
 class KubeletResponder final : public AuthenticatingResponder {
  public:
-  using Serve = std::function<void(const KubeletRequest&, std::shared_ptr<http::Exchange>)>;
-
-  // `serve` gets the requests that are allowed. It must not block.
-  KubeletResponder(std::shared_ptr<const ApiSetup> setup, ApiActors actors, std::string node,
-                   Serve serve)
-      : AuthenticatingResponder(std::move(setup), std::move(actors)),
-        node_(std::move(node)),
-        serve_(std::move(serve)) {}
+  // The requests that are allowed go to setup->streams.
+  KubeletResponder(std::shared_ptr<const ApiSetup> setup, ApiActors actors, std::string node)
+      : AuthenticatingResponder(std::move(setup), std::move(actors)), node_(std::move(node)) {}
 
  private:
   void handle_from(Authentication who, const http::Request& request,
@@ -24,7 +19,6 @@ class KubeletResponder final : public AuthenticatingResponder {
   Result<KubeletRequest> check(const Authentication& who, const http::Request& request) const;
 
   const std::string node_;
-  const Serve serve_;
 };
 
 }  // namespace shoal::api

@@ -69,11 +69,11 @@ Status prepare_live(const ApiSetup& setup, Call& call, std::string_view accept) 
 
 }  // namespace
 
-void answer_live(const ApiSetup& setup, const LiveResource& source, Call call,
-                 std::string_view accept, std::function<void(Answer)> done) {
+void answer_live(const ApiSetup& setup, Call call, std::string_view accept,
+                 std::function<void(Answer)> done) {
   const Status prepared = prepare_live(setup, call, accept);
   if (!prepared.ok()) return done(status_answer(prepared, {}));
-  source(call, [call, done = std::move(done), clock = setup.clock](Answer found) {
+  setup.live->answer(call, [call, done = std::move(done), clock = setup.clock](Answer found) {
     if (found.status != 200) return done(std::move(found));
     if (call.target.verb == Verb::remove) return done(status_answer(deleted_live(call), {}));
     auto answer = print_live(call, found.body, clock->wall());

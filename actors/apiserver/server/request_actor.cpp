@@ -12,12 +12,12 @@
 #include "actors/apiserver/rest/read.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
-#include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/apiserver/server/resolve.hpp"
 #include "actors/apiserver/server/unstored.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/custom_kinds/custom_kind.hpp"
+#include "storage/replica/applied_gate.hpp"
 
 namespace shoal::api {
 
@@ -282,8 +282,8 @@ void RequestActor::ask_again() {
 
 void RequestActor::explain(std::function<void(std::string)> then) {
   const std::string unknown = "the cluster has no leader";
-  if (!setup_->why_no_leader) return then(unknown);
-  setup_->why_no_leader(reply_here<std::string>(
+  if (!setup_->live) return then(unknown);
+  setup_->live->why_no_leader(reply_here<std::string>(
       explain_timeout,
       [then, unknown](const Result<std::string>& why) { then(why.ok() ? *why : unknown); }));
 }
@@ -314,7 +314,8 @@ void RequestActor::read_at(const DoRead& m, Revision at_least) {
     });
   };
   expire_later();
-  setup_->applied->wait_revision(at_least, context().now() + read_wait_max, std::move(done));
+  setup_->applied->wait_revision(at_least, context().now() + replica::read_wait_max,
+                                 std::move(done));
 }
 
 void RequestActor::read(const Call& call, const std::shared_ptr<http::Exchange>& exchange) {
@@ -343,7 +344,7 @@ void RequestActor::read(const Call& call, const std::shared_ptr<http::Exchange>&
       respond(*exchange, std::move(answer));
       return bytes;
     });
-  const auto status = setup_->log(call, exchange);
+  const auto status = setup_->streams->stream_log(call, exchange);
   if (!status.ok()) respond(*exchange, status_answer(status, response_format));
 }
 

@@ -5,12 +5,12 @@
 #include <deque>
 
 #include "actors/apiserver/rest/testing.hpp"
-#include "actors/apiserver/server/applied_gate.hpp"
 #include "actors/apiserver/server/testing.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "actors/runtime/supervision/system.hpp"
 #include "actors/writes/webhook/hooks.hpp"
 #include "schema/base/json/parse.hpp"
+#include "storage/replica/applied_gate.hpp"
 
 namespace shoal::api {
 namespace {
@@ -25,7 +25,7 @@ constexpr const char* one = "/api/v1/namespaces/default/configmaps/v";
 struct Group {
   testing::Log log;
   store::Store replica;
-  AppliedGate applied;
+  replica::AppliedGate applied;
   replica::Leadership leadership;
   size_t questions = 0;               // requests for a read index
   std::optional<LogIndex> committed;  // reported by the leader; if not set, the end of the log
@@ -90,6 +90,25 @@ class Hooks final : public webhook::WebhookDispatcher {
   std::deque<std::pair<webhook::Question, std::function<void(webhook::Response)>>> asked;
 };
 
+// Explains a missing leader, and has the log of a pod once the replica has caught up.
+struct RestOfNode final : LiveViews, Streams {
+  using ExchangePtr = std::shared_ptr<http::Exchange>;
+  explicit RestOfNode(Group& g) : group(g) {}
+  bool serves(std::string_view) const override { return false; }
+  void answer(const Call&, std::function<void(Answer)>) override { ADD_FAILURE(); }
+  void why_no_leader(Reply<std::string> reply) override {
+    reply.answer(std::string("n2 is missing"));
+  }
+  Status stream_log(const Call&, ExchangePtr exchange) const override {
+    if (group.replica.applied() < group.log.store().applied()) return {Code::not_found, "p"};
+    exchange->respond(http::Response{200, {}, Bytes::copy("a line")});
+    return {};
+  }
+  void connect(const Call&, const Connection&, ExchangePtr) const override { ADD_FAILURE(); }
+  void answer_kubelet(const KubeletRequest&, ExchangePtr) const override { ADD_FAILURE(); }
+  Group& group;
+};
+
 class RequestActorTest : public ::testing::Test {
  protected:
   explicit RequestActorTest(bool new_cluster = false) {
@@ -106,14 +125,8 @@ class RequestActorTest : public ::testing::Test {
     setup->applied = &group_.applied;
     setup->clock = &clock_;
     setup->webhooks = {hooks_, std::make_shared<webhook::HookTable>()};
-    setup->why_no_leader = [](const Reply<std::string>& reply) {
-      reply.answer(std::string("n2 is missing"));
-    };
-    setup->log = [this](const Call&, const std::shared_ptr<http::Exchange>& exchange) -> Status {
-      if (group_.replica.applied() < group_.log.store().applied()) return {Code::not_found, "p"};
-      exchange->respond(http::Response{200, {}, Bytes::copy("a line")});
-      return {};
-    };
+    setup->live = node_;
+    setup->streams = node_.get();
     const std::shared_ptr<const ApiSetup> served = setup;
     SystemOptions options;
     options.clock = &clock_;
@@ -139,6 +152,7 @@ class RequestActorTest : public ::testing::Test {
   void pass(shoal::Duration time) { run_for(*system_, clock_, time); }
 
   Group group_;
+  std::shared_ptr<RestOfNode> node_ = std::make_shared<RestOfNode>(group_);
   std::shared_ptr<Hooks> hooks_ = std::make_shared<Hooks>();
   ManualClock clock_;
   RequestRef requests_ = make_ref<RequestActor>();

@@ -120,7 +120,7 @@ void ApiResponder::route(Call call, Status served, const Status& permission,
 }
 
 void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
-  if (call.subresource && call.subresource->name == "log" && !setup_->log)
+  if (call.subresource && call.subresource->name == "log" && !setup_->streams)
     return respond(*exchange, status_answer(no_such_resource(), call.response_format));
   if (call.subresource && call.subresource->name == "log")
     return stream_log(std::move(call), exchange);
@@ -137,7 +137,7 @@ void ApiResponder::serve(Call call, std::shared_ptr<http::Exchange> exchange) {
 // A pod that this replica does not know, or not on a node, may be newer than the replica.
 void ApiResponder::stream_log(Call call, const std::shared_ptr<http::Exchange>& exchange) {
   const bool current = setup_->leadership->sole_replica();
-  const auto status = setup_->log(call, exchange);
+  const auto status = setup_->streams->stream_log(call, exchange);
   if (status.ok()) return;
   if (current) return respond(*exchange, status_answer(status, call.response_format));
   const auto response_format = call.response_format;

@@ -32,24 +32,46 @@ class Exchange;
 namespace shoal::metrics {
 class Registry;
 }
+namespace shoal::replica {
+class AppliedGate;
+}
 
 namespace shoal::api {
 
-class AppliedGate;
 class AuditLog;
 struct Connection;
 class Extensions;
 struct ClientTrust;
 class ExternalTokens;
+struct KubeletRequest;
 class Measures;
 
-// Handles requests for resources of this node that are not stored (shoal.dev): GET lists them,
-// DELETE performs an action. `done` may be called from any thread.
-using LiveResource = std::function<void(const Call& call, std::function<void(Answer)> done)>;
-// Streams that a node serves itself (logs). Takes the exchange over, or answers with the reason why
-// this node's replica has nothing to stream from.
-using NodeStream =
-    std::function<Status(const Call& call, std::shared_ptr<http::Exchange> exchange)>;
+// Asks the members of the cluster about their current state. Nothing blocks.
+class LiveViews {
+ public:
+  virtual ~LiveViews() = default;
+  // Answers a request for a resource of shoal.dev that is not stored. For a get or a list, the body
+  // is JSON: the list of all objects, or the object that was asked for. A deletion is an action.
+  // `done` is called once, on any thread.
+  virtual void answer(const Call& call, std::function<void(Answer)> done) = 0;
+  virtual bool serves(std::string_view plural) const = 0;
+  // Replies with a sentence about the voters that are missing.
+  virtual void why_no_leader(Reply<std::string> reply) = 0;
+};
+
+// Hands exchanges over to the agents and the pods. Nothing blocks.
+class Streams {
+ public:
+  virtual ~Streams() = default;
+  // Takes the exchange over, or returns why this node's replica has no log to stream.
+  virtual Status stream_log(const Call& call, std::shared_ptr<http::Exchange> exchange) const = 0;
+  // Carries out an admitted request for exec, attach, portforward or proxy.
+  virtual void connect(const Call& call, const Connection& connection,
+                       std::shared_ptr<http::Exchange> exchange) const = 0;
+  // Carries out an authorized request to the port of the kubelet API.
+  virtual void answer_kubelet(const KubeletRequest& request,
+                              std::shared_ptr<http::Exchange> exchange) const = 0;
+};
 
 // The state of a node that has stopped applying log entries because the next one crashes it.
 struct HeldState {
@@ -64,7 +86,7 @@ struct ApiSetup {
   const replica::Leadership* leadership = nullptr;
   Ref<replica::RaftActor::Mail> raft;
   replica::ProposerRef proposer;
-  AppliedGate* applied = nullptr;
+  replica::AppliedGate* applied = nullptr;
   const Clock* clock = nullptr;
   std::shared_ptr<const Tokens> tokens;             // null: no tokens are accepted
   std::shared_ptr<ExternalTokens> external_tokens;  // null: tokens of others are refused
@@ -85,16 +107,10 @@ struct ApiSetup {
   std::function<std::string()> shortage;
   // Returns the reason if this node has stopped applying entries. Not set: this never happens.
   std::function<std::optional<HeldState>()> held_state;
-  // Answers with a sentence about the voters that are missing. None: nothing is known about them.
-  std::function<void(Reply<std::string>)> why_no_leader;
-  // Carries out an admitted request for exec, attach, portforward or proxy. May be empty.
-  std::function<void(const Call&, const Connection&, std::shared_ptr<http::Exchange>)> connect;
+  std::shared_ptr<LiveViews> live;         // may be null
+  const Streams* streams = nullptr;        // may be null
   std::shared_ptr<Extensions> extensions;  // may be null
   webhook::Webhooks webhooks;
-  LiveResource actors;                   // shoal.dev/v1alpha1/actors
-  LiveResource peers;                    // shoal.dev/v1alpha1/peers
-  LiveResource raft_statuses;            // shoal.dev/v1alpha1/raftstatuses
-  NodeStream log;                        // pods/log
   metrics::Registry* metrics = nullptr;  // of the whole node
   std::shared_ptr<Measures> measures;    // null: requests are not counted
   // Number of open watches. If it is 0, the WatchActor need not be notified about changes.

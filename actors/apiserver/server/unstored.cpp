@@ -17,14 +17,6 @@ bool asks_for_health(std::string_view path) {
   return false;
 }
 
-const LiveResource& live_resource(const ApiSetup& setup, std::string_view plural) {
-  static const LiveResource none;
-  if (plural == "actors") return setup.actors;
-  if (plural == "peers") return setup.peers;
-  if (plural == "raftstatuses") return setup.raft_statuses;
-  return none;
-}
-
 }  // namespace
 
 bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHeaders& headers,
@@ -41,9 +33,8 @@ bool answer_unstored(const ApiSetup& setup, const Call& call, const DocumentHead
     if (setup.extensions) setup.extensions->add_to_document(call, found);
     answer(std::move(found));
   } else if (call.target.group == live_group) {
-    const auto& live = live_resource(setup, call.target.plural);
-    if (live)
-      answer_live(setup, live, call, headers.accept, answer);
+    if (setup.live && setup.live->serves(call.target.plural))
+      answer_live(setup, call, headers.accept, answer);
     else
       answer(status_answer(no_such_resource(), {}));
   } else {

@@ -11,10 +11,7 @@
 //                  on_replaced = [&] { cluster->replaced(); ...others }})
 //    4. refs  = make_ref<RaftActor>(), make_ref<ProposerActor>()   before the actors run
 //    5. cluster = Cluster::create({...})                           opens the peer port
-//    6. RaftSetup.peers = &cluster->peers()
-//       RaftSetup.on_leader = [&](const LeaderChanged& c) { proposer.send(c);
-//                                                           cluster->leader_changed(c); }
-//       ProposerSetup.submit = [&](auto t) { return cluster->submit(std::move(t)); }
+//    6. RaftSetup.peers = &cluster->peers(); the route of Raft and of the proposer is `cluster`
 //    7. system->run(): raft, proposer, supervisor("cluster", {}, cluster->actors()), ...
 //    8. to stop: first cluster->close(), which closes the links, then the system, then the disk
 //
@@ -26,8 +23,10 @@
 #include <string>
 #include <vector>
 
+#include "actors/cluster/context/hosted_shards.hpp"
 #include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/keys/key_rotation.capnp.hpp"
+#include "actors/cluster/rules/cluster_actors.capnp.hpp"
 #include "actors/cluster/rules/retention.hpp"
 #include "actors/cluster/rules/roles.hpp"
 #include "actors/cluster/rules/state_hashes.hpp"
@@ -38,19 +37,15 @@
 #include "schema/base/link.hpp"
 #include "storage/disk_pressure/disk_pressure.hpp"
 #include "storage/replica/disk.hpp"
+#include "storage/replica/handles.hpp"
 #include "storage/replica/proposer_actor.hpp"
 #include "storage/replica/raft_actor.hpp"
 
-namespace shoal::cluster {
+namespace shoal {
+class System;
+}
 
-// Starts and stops the controllers of shards on this node. Called by one actor, in order. After a
-// restart, the actor calls start again for shards that are already running, which must have no
-// effect. If `shards` is empty, the controllers call hosts() themselves.
-struct ShardHost {
-  std::vector<std::string> shards;  // all shards of the cluster, such as "deployments-0"
-  std::function<void(const std::string& shard)> start;
-  std::function<void(const std::string& shard)> stop;
-};
+namespace shoal::cluster {
 
 struct ClusterSetup {
   Identity identity;
@@ -68,21 +63,14 @@ struct ClusterSetup {
   Ref<replica::RaftActor::Mail> raft;
   replica::ProposerRef proposer;
   replica::Leadership* leadership = nullptr;
-  ShardHost shards;
+  std::shared_ptr<HostedShards> shards = std::make_shared<HostedShards>();
   Duration spread_after = cluster::spread_after;
   Retention retention;
   // Reports the cluster's feature level to a witness, which cannot read it from its own state.
   // Called on the links' thread.
   std::function<void(uint32_t level)> on_feature_level;
-  // Returns this node's actors for the view of all actors in the cluster. Paths begin with the
-  // node's name.
-  std::function<std::vector<ActorView>()> tree;
-  std::function<Status(const std::string& path)> kill;
-  // Answers a question about the resources that this node's pods use (actors/usage/usage.hpp).
-  std::function<void(const usage::Namespaces&, Reply<usage::Samples>)> usage = [](const auto&,
-                                                                                  auto reply) {
-    reply.answer(Status(Code::unavailable, "this node runs no pods"));
-  };
+  System* system = nullptr;  // runs this node's actors, which administrators can list and kill
+  Ref<SamplerMail> sampler;  // null if this node runs no pods
   // Called if this replica's state must not be used any more. It must then be rebuilt from other
   // members, after a restart of the process. Called at most once, from any thread.
   std::function<void(const std::string& why)> rebuild;
@@ -96,8 +84,7 @@ struct ClusterSetup {
   std::function<std::string()> rotated_keys = [] { return std::string(); };
   // Returns the newest data key. Not set: keys are never rotated, so it is that of `identity`.
   std::function<std::string()> data_key;
-  // Replies when this node has applied everything that was committed at the time of the call.
-  std::function<void(Reply<Done>)> catch_up = [](Reply<Done> reply) { reply.answer(Done{}); };
+  replica::CatchUp catch_up;
   // Answers IssueKubeconfig (schema/messages/admin.capnp). Not set on a witness.
   std::function<Result<std::string>(int64_t seconds, const std::string& server)> kubeconfig;
   // Kills this process soon, so that an answer can still be sent. Not set on a witness.
@@ -120,17 +107,13 @@ struct Held {
   bool readable = false;
 };
 
-class Cluster {
+class Cluster : public replica::LeaderRoute {
  public:
   [[nodiscard]] static Result<std::unique_ptr<Cluster>> create(ClusterSetup setup);
-  virtual ~Cluster() = default;
   virtual void close() = 0;
   virtual uint16_t port() const = 0;
 
-  // For Raft and the proposer.
   virtual replica::PeerSender& peers() = 0;
-  virtual bool submit(std::vector<Bytes> transactions) = 0;  // false: no leader is known
-  virtual void leader_changed(const replica::LeaderChanged& change) = 0;
   // Called on the executor that applies entries, when the new state can be read.
   virtual void applied(const store::Applied& applied) = 0;
   virtual void replaced() = 0;
@@ -147,10 +130,6 @@ class Cluster {
   // All members, sorted by name. The node's own record contains its range of pod addresses.
   virtual Members members() const = 0;
   virtual bool connected(const NodeName& node) const = 0;
-
-  // Whether this node should host the shard now. For controllers that ask instead of being started.
-  // They ask again after every applied change.
-  virtual bool hosts(std::string_view shard) const = 0;
 
   // Names the other members whose disks are too full to create objects, in the format of
   // disk_pressure::refusal. Empty if there are none.
@@ -173,7 +152,7 @@ class Cluster {
   // list of peers.
   virtual void list_peers(Reply<std::string> reply) = 0;
   virtual void list_actors(Reply<std::string> reply) = 0;
-  // Merges the answers of ClusterSetup::usage on this node and on all that answer within a second.
+  // Merges the answers of the samplers of this node and of all that answer within a second.
   virtual void ask_usage(const usage::Namespaces& namespaces, Reply<usage::Samples> reply) = 0;
   // The state of Raft on every node that answers, and on this node alone.
   virtual void list_raft(Reply<std::string> reply) = 0;

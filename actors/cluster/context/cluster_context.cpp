@@ -134,7 +134,7 @@ void ClusterContext::send_disk_report(const NodeName& to) const {
 }
 
 void ClusterContext::receive_disk_report(const NodeName& from, const DiskReport& report) {
-  if (disks.note(from, report) && notify_actors) notify_actors();
+  if (disks.note(from, report)) notify_actors();
 }
 
 void ClusterContext::follow(Members now) {
@@ -154,7 +154,7 @@ void ClusterContext::follow(Members now) {
     moved_.erase(gone);
   }
   for (const auto& member : news.remember) remember(member);
-  if (notify_actors) notify_actors();
+  notify_actors();
 }
 
 void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since) {
@@ -164,7 +164,7 @@ void ClusterContext::see(const NodeName& peer, PeerHealth health, MonoTime since
   // The peer gets the report too: as a leader, it must know since when this node hears a majority.
   for (const auto& [other, member] : *members)
     if (other != name() && !member.edge) (void)send(other, observation);
-  if (notify_actors) notify_actors();
+  notify_actors();
 }
 
 void ClusterContext::receive_unheard(const NodeName& from,
@@ -178,7 +178,7 @@ void ClusterContext::receive_unheard(const NodeName& from,
   bool changed = false;
   for (const auto& [peer, member] : *members)
     if (peer != from) changed |= peer_observations.note(from, peer, health[peer], now);
-  if (changed && notify_actors) notify_actors();
+  if (changed) notify_actors();
 }
 
 void ClusterContext::beats_began() const {
@@ -256,6 +256,18 @@ Status ClusterContext::refuse(const NodeName& from, std::string_view message) {
   lock.unlock();
   if (first) log_warning("message_refused", {{"peer", from}, {"reason", why.message()}});
   return why;
+}
+
+bool ClusterContext::submit(std::vector<Bytes> transactions) const {
+  MemberId leader = setup.leadership->leader();
+  if (!leader) return false;
+  if (leader == setup.self.id)
+    return setup.raft.send(replica::Submit{std::move(transactions)}) == Delivery::accepted;
+  auto to = directory.find(leader);
+  if (!to) return false;
+  for (Transactions& part : split_transactions(std::move(transactions)))
+    if (send(to->name, std::move(part)) != Sent::queued) return false;
+  return true;
 }
 
 void ClusterContext::propose(log::Transaction transaction, Duration timeout,

@@ -33,11 +33,8 @@ struct ClusterContext {
   // The last entry that Cluster::applied() was called for. It is behind the store's index while the
   // applier waits for the disk.
   std::atomic<uint64_t> notified{0};
-  // Called when the members or their observed states have changed. Set before anything runs.
-  std::function<void()> notify_actors;
-  // Sends transactions to the leader, without this node's proposer. Returns false if no leader is
-  // known. Set before anything runs.
-  std::function<bool(std::vector<Bytes> transactions)> submit;
+  // The actors that follow the members. Set before anything runs.
+  std::vector<Notifier> followers;
   // Runs a job on the thread that reads snapshots. Set before anything runs.
   std::function<void(std::function<void()> job)> read_later;
 
@@ -67,6 +64,10 @@ struct ClusterContext {
   // Replaces all observations of another member: it hears everybody except these.
   void receive_unheard(const NodeName& from, const std::vector<Observation>& unheard);
 
+  // Call this when the members or their observed states have changed.
+  void notify_actors() const {
+    for (const Notifier& follower : followers) follower.notify();
+  }
   // Reads the members from the replicated state again and updates the links.
   void refresh();
   // Members send each other the list of members. This is for nodes whose own state lacks it: a
@@ -90,6 +91,9 @@ struct ClusterContext {
   // Like Links::join(): for a node that may not know this one.
   void ask_stranger(const PeerAddress& at, const KeyPin& pin, Bytes request, Duration deadline,
                     std::function<void(Result<Bytes>)> done) const;
+  // Sends transactions to the leader, without this node's proposer. Returns false if no leader is
+  // known or its link is full.
+  bool submit(std::vector<Bytes> transactions) const;
   // Proposes a transaction through this node's proposer. `done` gets the outcome after this replica
   // has applied it.
   void propose(log::Transaction transaction, Duration timeout,

@@ -6,6 +6,7 @@
 #include "actors/cluster/rules/documents.hpp"
 #include "actors/cluster/rules/placement.hpp"
 #include "actors/cluster/rules/raft_document.hpp"
+#include "actors/runtime/supervision/system.hpp"
 #include "schema/base/actor_path.hpp"
 
 namespace shoal::cluster {
@@ -39,8 +40,7 @@ ActorRow row_of(const ActorView& view) {
 
 std::vector<ActorRow> local_rows(const ClusterContext& cluster) {
   std::vector<ActorRow> rows;
-  if (!cluster.setup.tree) return rows;
-  for (const auto& view : cluster.setup.tree()) rows.push_back(row_of(view));
+  for (const auto& view : cluster.setup.system->tree()) rows.push_back(row_of(view));
   if (rows.size() > actor_rows_max) rows.resize(actor_rows_max);
   return rows;
 }
@@ -55,6 +55,11 @@ NodeStatus status_of(const ClusterContext& cluster) {
           cluster.peer_observations.unheard_by(cluster.name())};
 }
 
+void ask_sampler(const ClusterContext& cluster, const SampleUsage& request) {
+  if (cluster.setup.sampler.send(request) != Delivery::accepted)
+    request.reply.answer(Status(Code::unavailable, "this node cannot measure pods now"));
+}
+
 struct InspectionAnswers {
   const ClusterContextPtr& cluster;
   void operator()(const GetNodeStatus& m) const { m.reply.answer(status_of(*cluster)); }
@@ -62,12 +67,10 @@ struct InspectionAnswers {
   void operator()(const ListActors& m) const { m.reply.answer(local_rows(*cluster)); }
   void operator()(const SampleUsage& m) const {
     // Only the reply holds the link's credit, which bounds the calls to the runtime.
-    if (m.reply) cluster->setup.usage(m.namespaces, m.reply);
+    if (m.reply) ask_sampler(*cluster, m);
   }
   void operator()(const KillActor& m) const {
-    const auto& kill = cluster->setup.kill;
-    const Status status =
-        kill ? kill(m.path) : Status(Code::unavailable, "no actor can be killed here");
+    const Status status = cluster->setup.system->kill(m.path);
     m.reply.answer(status.ok() ? Result<Done>(Done{}) : status);
   }
 };
@@ -82,7 +85,7 @@ void list_peers(const ClusterContextPtr& cluster, Reply<std::string> reply) {
   gather(cluster, GetNodeStatus{}, [cluster, reply](const std::map<NodeName, NodeStatus>& answers) {
     std::vector<PeerRow> rows;
     const auto members = cluster->directory.members();
-    const auto placed = hosts(cluster->setup.shards.shards, shard_hosts(*members));
+    const auto placed = hosts(cluster->setup.shards->all(), shard_hosts(*members));
     for (const auto& [name, member] : *members) {
       PeerRow row{member, {}, name == cluster->name()};
       for (const auto& [shard, host] : placed)
@@ -164,7 +167,7 @@ void ask_usage(const ClusterContextPtr& cluster, const usage::Namespaces& namesp
              reply.answer(std::move(all));
            });
   };
-  cluster->setup.usage(namespaces, Reply<usage::Samples>(with_own));
+  ask_sampler(*cluster, {namespaces, Reply<usage::Samples>(with_own)});
 }
 
 void kill_actor(const ClusterContextPtr& cluster, const std::string& name, Reply<Done> reply) {

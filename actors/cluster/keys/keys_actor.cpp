@@ -39,7 +39,7 @@ void KeysActor::on(const CheckKeys&) {
 }
 
 log::Transaction KeysActor::next_work() {
-  const auto state = setup_->state();
+  const auto state = setup_->replica->view().snapshot();
   const auto keys = setup_->keys->current();
   const bool leads = setup_->leads();
   auto work = plan_publication(state, setup_->node, setup_->keys->public_key());
@@ -69,7 +69,7 @@ void KeysActor::on(const Rotate& m) {
 }
 
 void KeysActor::rotate(const Rotate& m, int tries_left) {
-  const auto state = setup_->state();
+  const auto state = setup_->replica->view().snapshot();
   auto step = plan_step(state, *setup_->keys->current(), m.step, context().wall());
   if (!step.ok()) return m.reply.answer(step.status());
   const auto then = [this, m, tries_left](Result<store::Outcome> outcome) {
@@ -83,7 +83,7 @@ void KeysActor::rotate(const Rotate& m, int tries_left) {
 
 void KeysActor::answer_status(const Reply<RotationStatus>& reply) {
   install();
-  const auto state = setup_->state();
+  const auto state = setup_->replica->view().snapshot();
   reply.answer(rotation_status(state, *setup_->keys->current()));
 }
 

@@ -6,17 +6,17 @@
 #include "actors/cluster/keys/key_rotation.capnp.hpp"
 #include "actors/cluster/keys/node_keys.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/log/transaction.hpp"
-#include "storage/store/outcome.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::keys {
 
 struct KeysSetup {
   NodeName node;
   std::shared_ptr<const NodeKeys> keys;
-  std::function<store::Snapshot()> state;
+  const objects::LocalReplica* replica = nullptr;
   std::function<bool()> leads;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   // Saves changed keys and renews certificates. If it returns false, it is called again later.
   std::function<bool(const KeySet&)> install;
 };

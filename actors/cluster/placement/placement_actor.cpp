@@ -11,27 +11,19 @@ Status PlacementActor::start() {
 }
 
 void PlacementActor::on(const CheckPlacement&) {
-  const auto& shards = cluster_->setup.shards;
+  HostedShards& shards = *cluster_->setup.shards;
   const auto members = cluster_->directory.members();
   log_stalls(*members);
-  std::set<std::string> wanted;
+  HostedShards::Names wanted;
   // A node hosts no shards before it is a member.
   if (members->contains(cluster_->name()))
-    for (const auto& [shard, node] : hosts(shards.shards, shard_hosts(*members))) {
+    for (const auto& [shard, node] : hosts(shards.all(), shard_hosts(*members))) {
       const bool here = node == cluster_->name();
       if (here) wanted.insert(shard);
-      if (here && !running_.contains(shard)) log_info("shard_started", {{"shard", shard}});
-      if (!here && running_.contains(shard))
-        log_info("shard_moved", {{"shard", shard}, {"to", node}});
+      if (here && !shards.has(shard)) log_info("shard_started", {{"shard", shard}});
+      if (!here && shards.has(shard)) log_info("shard_moved", {{"shard", shard}, {"to", node}});
     }
-  // A new incarnation does not know which shards are running, so it stops all that should not.
-  for (const auto& shard : shards.shards)
-    if (!wanted.contains(shard) && (first_reconcile_ || running_.contains(shard)) && shards.stop)
-      shards.stop(shard);
-  for (const auto& shard : wanted)
-    if (!running_.contains(shard) && shards.start) shards.start(shard);
-  running_ = std::move(wanted);
-  first_reconcile_ = false;
+  shards.set(wanted);
 }
 
 void PlacementActor::log_stalls(const Members& members) {

@@ -26,9 +26,7 @@ class PlacementActor final : public Actor<PlacementActor, PlacementMail> {
   void log_stalls(const Members& members);
 
   ClusterContextPtr cluster_;
-  std::set<std::string> running_;  // the shards started by this incarnation
   std::set<NodeName> stalled_;
-  bool first_reconcile_ = true;
 };
 
 }  // namespace shoal::cluster

@@ -148,7 +148,8 @@ void ControllerActor::check_everything(const objects::View& view) {
 
 void ControllerActor::read_changes() {
   if (phase_ != Phase::hosting) return;
-  auto changes = world_.setup->changes(watched_resources_, seen_, world_.setup->bounds.changes_max);
+  auto changes = world_.setup->replica->changes_of(watched_resources_, seen_,
+                                                   world_.setup->bounds.changes_max);
   objects::View view = world_.setup->view();
   if (!changes.ok()) {  // the watch window no longer contains all changes since seen_
     check_everything(view);

@@ -12,7 +12,7 @@ void ControllersTree::changed(const store::Resources& of) const {
 
 ControllersTree controllers_tree(std::span<const ControllerRow> rows,
                                  std::shared_ptr<const ControllersSetup> setup) {
-  index_pods(setup->cache, setup->changes);
+  index_pods(setup->cache, std::bind_front(&objects::LocalReplica::changes_of, setup->replica));
   ControllersTree tree;
   std::vector<ActorSpec> branches;
   for (const auto& row : rows) {

@@ -13,9 +13,8 @@
 #include "actors/controllers/framework/work_queue.hpp"
 #include "actors/controllers/runner/controllers.capnp.hpp"
 #include "actors/writes/webhook/webhook_calls.hpp"
-#include "schema/actor/reply.hpp"
-#include "storage/store/outcome.hpp"
-#include "storage/store/watch_window.hpp"
+#include "storage/objects/local_replica.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::metrics {
 class Registry;
@@ -49,17 +48,9 @@ struct ControllerBounds {
 // must not block. The setup outlives all actors that use it.
 struct ControllersSetup {
   NodeName node;
-  // The newest state of the local replica.
-  std::function<objects::View()> view;
+  const objects::LocalReplica* replica = nullptr;
   std::shared_ptr<objects::Cache> cache;
-  // The local replica's WatchWindow::changes_of.
-  std::function<Result<store::Changes>(store::Resources wanted, Revision after,
-                                       size_t examined_max)>
-      changes;
-  // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
-  // The error `timeout` or `unavailable` means that the outcome will never be known; after any
-  // other error the transaction was not written to the log.
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   // Whether this node should host the shard ("deployment-0") according to the current placement.
   std::function<bool(std::string_view shard)> hosts;
   api::DisabledPlugins disabled_plugins;
@@ -74,6 +65,8 @@ struct ControllersSetup {
   std::function<std::shared_ptr<const usage::Table>()> usage = [] { return nullptr; };
   ControllerBounds bounds;
   metrics::Registry* metrics = nullptr;  // may be null
+
+  objects::View view() const { return replica->view(); }
 };
 
 using ReconciliationPtr = std::shared_ptr<Reconciliation>;

@@ -7,17 +7,21 @@
 
 #include "actors/writes/registry/write.hpp"
 #include "schema/base/random.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/local_replica.hpp"
 #include "storage/store/store.hpp"
 
 namespace shoal::controllers::testing {
 
-class Model {
+class Model : public objects::LocalReplica {
  public:
   // Creates the namespaces default and kube-system. The clock must outlive the model.
   explicit Model(const Clock& clock, uint64_t seed = 1);
 
-  objects::View view() const { return {store_.snapshot(), cache_}; }
+  objects::View view() const override { return {store_.snapshot(), cache_}; }
+  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+                                    size_t examined_max) const override {
+    return store_.window().changes_of(wanted, after, examined_max);
+  }
   const std::shared_ptr<objects::Cache>& cache() const { return cache_; }
   const store::Store& store() const { return store_; }
 

@@ -7,6 +7,7 @@
 #include "actors/controllers/framework/pod_facts.hpp"
 #include "actors/scheduler/model/match.hpp"
 #include "schema/kinds/core/pod.hpp"
+#include "storage/replica/testing/fakes.hpp"
 
 namespace shoal::controllers::testing {
 namespace {
@@ -86,14 +87,9 @@ std::shared_ptr<const api::Tokens> World::make_tokens() {
 std::shared_ptr<ControllersSetup> World::setup() {
   auto made = std::make_shared<ControllersSetup>();
   made->node = "n1";
-  made->view = [this] { return local_; };
+  made->replica = this;
   made->cache = model_.cache();
-  made->changes = [this](store::Resources wanted, Revision after, size_t max) {
-    return changes(wanted, after, max);
-  };
-  made->propose = [this](log::Transaction transaction, Reply<store::Outcome> reply) {
-    propose(std::move(transaction), std::move(reply));
-  };
+  made->propose = replica::fake_proposer(std::bind_front(&World::propose, this));
   made->hosts = [](std::string_view) { return true; };
   made->tokens = tokens_;
   made->usage = [this] { return usage(); };
@@ -101,8 +97,9 @@ std::shared_ptr<ControllersSetup> World::setup() {
 }
 
 // Returns only changes that the local replica has applied.
-Result<store::Changes> World::changes(store::Resources wanted, Revision after, size_t max) const {
-  auto all = model_.store().window().changes_of(wanted, after, max);
+Result<store::Changes> World::changes_of(const store::Resources& wanted, Revision after,
+                                         size_t examined_max) const {
+  auto all = model_.store().window().changes_of(wanted, after, examined_max);
   if (!all.ok()) return all;
   std::erase_if(all->changes,
                 [&](const auto& change) { return change.revision > local_.revision(); });

@@ -32,7 +32,7 @@ struct Faults {
   std::function<bool()> frozen;
 };
 
-class World {
+class World : private objects::LocalReplica {
  public:
   explicit World(std::span<const ControllerRow> rows, uint64_t seed = 1, Faults faults = {});
   ~World();
@@ -97,7 +97,9 @@ class World {
   };
   static std::shared_ptr<const api::Tokens> make_tokens();
   std::shared_ptr<ControllersSetup> setup();
-  Result<store::Changes> changes(store::Resources wanted, Revision after, size_t max) const;
+  objects::View view() const override { return local_; }
+  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+                                    size_t examined_max) const override;
   void propose(log::Transaction transaction, Reply<store::Outcome> reply);
   void check_not_blind(const log::Transaction& transaction);
   void note_foreign_writes();

@@ -89,7 +89,7 @@ struct SchedulerActor::State {
     loading.reset();
     for (size_t bytes = 0; seen < target->revision();) {
       if (bytes > step_bytes_max) return Duration{};
-      auto got = setup->changes(watched_resources(), seen, setup->bounds.changes_max);
+      auto got = setup->replica->changes_of(watched_resources(), seen, setup->bounds.changes_max);
       if (!got.ok()) return begin_redraw(), Duration{};
       if (got->through <= seen) return window_lag;
       Revision end = std::min(got->through, target->revision());
@@ -134,7 +134,7 @@ struct SchedulerActor::State {
 
   template <class Pod>
   void record_event(const Pod& pod, bool warning, std::string reason, std::string message) {
-    if (!setup->report || round.reports.size() >= setup->bounds.reports_max) return;
+    if (!setup->events || round.reports.size() >= setup->bounds.reports_max) return;
     round.reports.push_back({pod.namespace_,
                              pod.name,
                              pod.uid,
@@ -338,7 +338,8 @@ void SchedulerActor::measure(const std::vector<size_t>& pods,
 
 void SchedulerActor::hand_over_reports() {
   auto& reports = state_->round.reports;
-  if (!reports.empty()) state_->setup->report(std::exchange(reports, {}));
+  if (!reports.empty())
+    (void)state_->setup->events.send(objects::PodReports{std::exchange(reports, {})});
 }
 
 void SchedulerActor::on(const Explain& m) {

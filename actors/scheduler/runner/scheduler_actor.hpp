@@ -21,17 +21,18 @@
 #include "actors/scheduler/model/explanation.hpp"
 #include "actors/scheduler/runner/scheduler.capnp.hpp"
 #include "schema/actor/actor.hpp"
-#include "storage/log/transaction.hpp"
+#include "storage/objects/local_replica.hpp"
 #include "storage/objects/plan.hpp"
-#include "storage/objects/view.hpp"
-#include "storage/store/outcome.hpp"
-#include "storage/store/watch_window.hpp"
+#include "storage/objects/report.capnp.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::metrics {
 class Registry;
 }
 
 namespace shoal::scheduler {
+
+using objects::PodReport;
 
 struct Profiles;
 struct Proposal;
@@ -55,25 +56,19 @@ struct SchedulerBounds {
 // must not block. The setup outlives all incarnations.
 struct SchedulerSetup {
   NodeName node;  // this node, which hosts the shard
-  // The newest state of the local replica, and WatchWindow::changes_of.
-  std::function<objects::View()> view;
+  const objects::LocalReplica* replica = nullptr;
   std::shared_ptr<objects::Cache> cache;
-  std::function<Result<store::Changes>(store::Resources wanted, Revision after,
-                                       size_t examined_max)>
-      changes;
-  // Proposes a transaction. The reply is its outcome, sent after the local replica has applied it.
-  // The error `timeout` or `unavailable` means that the outcome will never be known; after any
-  // other error the transaction was not written to the log.
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   // Whether this node should host the shard ("scheduler") according to the current placement.
   // Without this function, it always does.
   std::function<bool(std::string_view shard)> hosts;
-  // Receives the reports about a round's pods. It may drop them.
-  std::function<void(std::vector<PodReport>)> report;
+  Ref<objects::EventsMail> events;  // gets the reports about the pods of a round; may be null
   std::string shard = "scheduler";
   std::shared_ptr<const Profiles> profiles;  // null: only the default profile
   SchedulerBounds bounds;
   metrics::Registry* metrics = nullptr;  // may be null
+
+  objects::View view() const { return replica->view(); }
 };
 
 class SchedulerActor final : public Actor<SchedulerActor, SchedulerMail> {

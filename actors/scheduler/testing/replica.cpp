@@ -4,6 +4,7 @@
 #include "schema/model/walk/defaults.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/replica/testing/fakes.hpp"
 
 namespace shoal::scheduler::testing {
 
@@ -16,21 +17,23 @@ Replica::Replica() {
 std::shared_ptr<SchedulerSetup> Replica::setup() {
   auto setup = std::make_shared<SchedulerSetup>();
   setup->node = "n1";
-  setup->view = [this] { return view(); };
+  setup->replica = this;
   setup->cache = cache_;
-  setup->changes = [this](store::Resources wanted, Revision after,
-                          size_t max) -> Result<store::Changes> {
-    if (history_is_gone) return Status(Code::expired, "gone");
-    return store_.window().changes_of(wanted, after, max);
-  };
-  setup->propose = [this](log::Transaction transaction, Reply<store::Outcome> reply) {
-    waiting_.push_back({std::move(transaction), std::move(reply)});
-  };
+  setup->propose =
+      replica::fake_proposer([this](log::Transaction transaction, Reply<store::Outcome> reply) {
+        waiting_.push_back({std::move(transaction), std::move(reply)});
+      });
   setup->hosts = [this](std::string_view) { return hosts; };
-  setup->report = [this](std::vector<PodReport> more) {
-    for (auto& report : more) reports.push_back(std::move(report));
-  };
+  setup->events = fake_actor<objects::EventsMail>([this](objects::EventsMail m) {
+    for (auto& report : std::get<objects::PodReports>(m).all) reports.push_back(std::move(report));
+  });
   return setup;
+}
+
+Result<store::Changes> Replica::changes_of(const store::Resources& wanted, Revision after,
+                                           size_t examined_max) const {
+  if (history_is_gone) return Status(Code::expired, "gone");
+  return store_.window().changes_of(wanted, after, examined_max);
 }
 
 store::Outcome Replica::commit(log::Transaction transaction) {

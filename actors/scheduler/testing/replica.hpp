@@ -12,12 +12,14 @@
 
 namespace shoal::scheduler::testing {
 
-class Replica {
+class Replica : public objects::LocalReplica {
  public:
   Replica();
 
   std::shared_ptr<SchedulerSetup> setup();
-  objects::View view() const { return {store_.snapshot(), cache_}; }
+  objects::View view() const override { return {store_.snapshot(), cache_}; }
+  Result<store::Changes> changes_of(const store::Resources& wanted, Revision after,
+                                    size_t examined_max) const override;
   const store::Store& store() const { return store_; }
 
   // These write as another client, each in one transaction. `words` are lines as in notation.hpp.

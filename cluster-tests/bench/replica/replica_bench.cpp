@@ -40,7 +40,7 @@ T must(Result<T> result) {
   return std::move(result).value();
 }
 
-struct Node : replica::PeerSender {
+struct Node : replica::PeerSender, replica::LeaderRoute {
   Node(uint64_t id, const std::string& directory, std::array<Node*, members>& all);
   void send(const raft::Message& message) override {
     auto decoded = raft::decode_message(raft::encode(message));
@@ -52,6 +52,13 @@ struct Node : replica::PeerSender {
                                MonoTime until) override {}
   void renew_repeated_heartbeats(MonoTime until) override {}
   MonoTime heard(MemberId peer) const override { return system_clock().mono(); }
+  bool submit(std::vector<Bytes> transactions) override {
+    const auto leader = leadership.leader();
+    if (!leader) return false;
+    return all_[leader.value - 1]->raft.send(replica::Submit{std::move(transactions)}) ==
+           Delivery::accepted;
+  }
+  void leader_changed(const replica::LeaderChanged&) override {}
   void run();
 
   MemberId id;
@@ -90,21 +97,15 @@ void Node::run() {
   setup->machine = disk.get();
   setup->peers = this;
   setup->leadership = &leadership;
-  setup->on_leader = [this](const replica::LeaderChanged& change) {
-    proposer.send_unbounded(change);
-  };
+  setup->route = this;
+  setup->proposer = proposer;
   setup->make_entry = [](const std::vector<Bytes>& transactions, WallTime now) {
     return *log::encode_entry(ClusterEpoch{1}, now, transactions);
   };
   auto proposing = std::make_shared<replica::ProposerSetup>();
   proposing->outbox = std::make_shared<replica::Outbox>(
       log::Origin{log::node_origin("n" + std::to_string(id.value)), 1});
-  proposing->submit = [this](std::vector<Bytes> transactions) {
-    const auto leader = leadership.leader();
-    if (!leader) return false;
-    return all_[leader.value - 1]->raft.send(replica::Submit{std::move(transactions)}) ==
-           Delivery::accepted;
-  };
+  proposing->route = this;
   SystemOptions options;
   options.node = "n" + std::to_string(id.value);
   options.clock = &system_clock();

@@ -54,9 +54,6 @@ Status SimProcess::start() {
   node::State& state = *parts().state;
   state.on_applied(std::bind_front(&SimNode::applied, &machine_));
   state.on_replaced(std::bind_front(&SimNode::replaced, &machine_));
-  state.on_leader([this](const replica::LeaderChanged& change) {
-    if (!dead_ && change.self) machine_.parts_.events.led(machine_.name(), change.term);
-  });
   return {};
 }
 
@@ -64,6 +61,16 @@ Status SimProcess::start() {
 SimProcess::~SimProcess() {
   dead_ = true;
   node_.reset();
+}
+
+replica::LeaderRoute& SimProcess::leader_route(cluster::Cluster& cluster) {
+  route_ = &cluster;
+  return *this;
+}
+
+void SimProcess::leader_changed(const replica::LeaderChanged& change) {
+  route_->leader_changed(change);
+  if (!dead_ && change.self) machine_.parts_.events.led(machine_.name(), change.term);
 }
 
 node::Tuning SimProcess::tuning() const {

@@ -9,7 +9,7 @@
 
 namespace shoal::sim {
 
-class SimProcess final : public node::Environment {
+class SimProcess final : public node::Environment, private replica::LeaderRoute {
  public:
   explicit SimProcess(SimNode& machine) : machine_(machine) {}
   ~SimProcess() override;  // as SIGKILL
@@ -27,6 +27,7 @@ class SimProcess final : public node::Environment {
 
   Result<std::unique_ptr<node::State>> open_state(metrics::Registry& metrics) override;
   replica::StateMachine& state_machine(replica::Disk& disk) override;
+  replica::LeaderRoute& leader_route(cluster::Cluster& cluster) override;
   disk_pressure::DiskSpace disk_space() const override;
   void set_links(cluster::ClusterSetup& setup) override;
 
@@ -39,12 +40,16 @@ class SimProcess final : public node::Environment {
   void rebuild(const std::string& why) override { machine_.rebuild(why); }
   void change_role(bool) override { machine_.change_role(); }
 
+  bool submit(std::vector<Bytes> all) override { return route_->submit(std::move(all)); }
+  void leader_changed(const replica::LeaderChanged& change) override;
+
   cluster::Identity identity() const;
   std::unique_ptr<SimExecutor> make_executor() const;
 
   SimNode& machine_;
   bool dead_ = false;
   SimExecutor* log_executor_ = nullptr;  // owned by the node
+  replica::LeaderRoute* route_ = nullptr;  // owned by the node
   std::unique_ptr<replica::StateMachine> watched_machine_;
   std::unique_ptr<node::Node> node_;
 };

@@ -54,7 +54,7 @@ bool is_worth_reporting(const Status& status, const PodRequest& request, MonoTim
 
 class DriverSync final : public node::Sync {
  public:
-  DriverSync(DriverSetup setup, const std::function<void()>& wake)
+  DriverSync(DriverSetup setup, const node::SyncWaker& wake)
       : setup_(std::move(setup)),
         folders_{setup_.kubelet_dir},
         registry_(folders_.registry(), [this](const DriverName& name) { driver_changed(name); }),
@@ -339,11 +339,11 @@ Status DriverSync::write_one(const Round& round) {
 }  // namespace
 
 node::SyncSpec driver_sync(DriverSetup setup) {
-  const auto wake = std::make_shared<std::function<void()>>();
+  const node::SyncWaker wake;
   return {.name = "drivers",
           .sources = {"/persistentvolumeclaims/", "storage.k8s.io/csidrivers/",
                       "storage.k8s.io/volumeattachments/"},
-          .make = [setup, wake] { return std::make_unique<DriverSync>(setup, *wake); },
+          .make = [setup, wake] { return std::make_unique<DriverSync>(setup, wake); },
           .poll_gap = poll_gap,
           .wake = wake};
 }

@@ -4,9 +4,8 @@
 
 #include "node/runtime/runtime.hpp"
 #include "node/sync/sync.hpp"
-#include "storage/log/transaction.hpp"
 #include "storage/objects/plan.hpp"
-#include "storage/store/outcome.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal {
 class BlockingPool;
@@ -27,7 +26,7 @@ struct DriverSetup {
   std::function<Result<std::optional<log::Transaction>>(const objects::View&,
                                                         const objects::Operation&)>
       plan;
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   std::shared_ptr<const api::Tokens> tokens;
   const Clock* clock = nullptr;
   runtime::Runtime* runtime = nullptr;  // it, the clock and the pool must outlive the Sync

@@ -12,14 +12,14 @@ PodAnswer PodRequests::ask(const Uid& pod, PodRequest request) {
     return known->second.answer;
   }
   requests_[pod] = std::move(request);
-  if (wake_) wake_();
+  if (wake_) (*wake_)();
   return {};
 }
 
 void PodRequests::before_start(StartRequest request) {
   std::lock_guard lock(mutex_);
   starts_[{request.pod, request.container}] = request;
-  if (wake_) wake_();
+  if (wake_) (*wake_)();
 }
 
 bool PodRequests::may_have_plugin(const std::string& resource) const {
@@ -39,7 +39,7 @@ void PodRequests::set_plugin_resources(std::set<std::string> resources) {
   plugin_resources_ = std::move(resources);
 }
 
-void PodRequests::on_request(std::function<void()> wake) {
+void PodRequests::on_request(node::SyncWaker wake) {
   std::lock_guard lock(mutex_);
   wake_ = std::move(wake);
 }

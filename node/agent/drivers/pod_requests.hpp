@@ -8,6 +8,7 @@
 
 #include "node/agent/drivers/rules/prepared.hpp"
 #include "node/agent/parts/pod.capnp.hpp"
+#include "node/sync/sync.hpp"
 #include "schema/actor/ref.hpp"
 #include "schema/actor/reply.hpp"
 
@@ -52,7 +53,7 @@ class PodRequests {
   bool may_have_plugin(const std::string& resource) const;
 
   // For the Sync.
-  void on_request(std::function<void()> wake);
+  void on_request(node::SyncWaker wake);
   std::map<Uid, PodRequest> all() const;
   void answer(const Uid& pod, const PodAnswer& answer);
   void forget(const Uid& pod);
@@ -67,7 +68,7 @@ class PodRequests {
   std::optional<std::set<Uid>> restored_;
   std::map<std::pair<Uid, std::string>, StartRequest> starts_;
   std::optional<std::set<std::string>> plugin_resources_;
-  std::function<void()> wake_;
+  std::optional<node::SyncWaker> wake_;
 };
 
 }  // namespace shoal::plugins

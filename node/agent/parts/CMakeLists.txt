@@ -1,4 +1,4 @@
 # What the actors of a node's agent share: the setup, their messages, and the tables that outlive them.
 shoal_module(agent_parts
-             LINKS base runtime agent_lifecycle objects registry http_client metrics actor supervision
+             LINKS replica base runtime agent_lifecycle objects registry http_client metrics actor supervision
              MESSAGES runtime_state.capnp agent.capnp pod.capnp)

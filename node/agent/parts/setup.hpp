@@ -7,16 +7,15 @@
 #include <utility>
 #include <vector>
 
+#include "node/agent/parts/event_recorder.hpp"
 #include "node/agent/parts/host_ports.hpp"
 #include "node/agent/parts/write_permits.hpp"
 #include "node/runtime/runtime.hpp"
-#include "schema/actor/reply.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/model/values/quantity.hpp"
-#include "storage/log/transaction.hpp"
+#include "storage/objects/local_replica.hpp"
 #include "storage/objects/plan.hpp"
-#include "storage/objects/view.hpp"
-#include "storage/store/outcome.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal {
 class BlockingPool;
@@ -76,14 +75,9 @@ struct AgentSetup {
   // For a simulated node: the name of the node whose process simulates it. Both die together.
   NodeName hosted_by;
   std::shared_ptr<WritePermits> write_permits;  // null: only the limit for each node applies
-  // Returns the newest state of this process's replica. May be called from any thread.
-  std::function<objects::View()> view;
-  // Replies when this replica has applied everything that was committed at the time of the call.
-  // The agent retries after an error. Null: the view is always up to date.
-  std::function<void(Reply<Done>)> catch_up;
-  // Proposes a transaction unchanged. The reply is its outcome, sent once after this replica has
-  // applied it.
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  const objects::LocalReplica* replica = nullptr;
+  replica::CatchUp catch_up;
+  replica::Proposer propose;
   // Issues the service account tokens in the volumes of pods. Null: such volumes cannot be created.
   std::shared_ptr<const api::Tokens> tokens;
   std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
@@ -93,11 +87,7 @@ struct AgentSetup {
   std::function<void()> advance;
   std::shared_ptr<HostPorts> host_ports;  // null: the runtime forwards them, or nobody does
   std::vector<uint16_t> own_ports;        // TCP ports of shoald, which no pod gets as a hostPort
-  // Records an Event of a pod, or of the Node if the namespace is empty. Any thread; never blocks.
-  // Null: no Events are recorded.
-  std::function<void(const std::string& namespace_, const std::string& pod, const Uid&,
-                     objects::Report)>
-      record_event;
+  EventRecorder record_event;
   std::shared_ptr<PodMeasures> measures;  // null without a metrics registry
   BlockingPool* pool = nullptr;           // runs the following executors; null for simulated nodes
   // Runs file operations for volumes. Null: no volumes are written, and mounts have no source
@@ -135,6 +125,7 @@ struct AgentSetup {
   runtime::Resolver node_resolver;
   uint64_t seed = 1;  // for uids of the Node and Lease objects
 
+  objects::View view() const { return replica->view(); }
   // A process may simulate thousands of nodes, whose pods would drown its own in the log.
   bool logs_pods() const { return hosted_by.empty(); }
 };

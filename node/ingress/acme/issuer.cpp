@@ -205,7 +205,7 @@ class Issuer final : public node::Sync {
 
   void propose(log::Transaction transaction) const {
     transaction.preconditions.push_back(log::precondition::AtShardEpoch{shard, epoch_});
-    setup_.propose(std::move(transaction));
+    setup_.propose(std::move(transaction), {});
   }
 
   const node::WriterSetup setup_;

@@ -3,15 +3,14 @@
 // PersistentVolume is never deleted: it may be retained, or newer than a restored snapshot.
 
 #include "node/sync/sync.hpp"
-#include "storage/log/transaction.hpp"
-#include "storage/store/outcome.hpp"
+#include "storage/replica/handles.hpp"
 
 namespace shoal::node {
 
 struct VolumeFoldersSetup {
   std::string volumes_dir;
   std::function<bool(const std::string& node)> is_here;  // this node, or one that it simulates
-  std::function<void(log::Transaction, Reply<store::Outcome>)> propose;
+  replica::Proposer propose;
   const Clock* clock = nullptr;
 };
 

@@ -1,6 +1,6 @@
-#include "actors/apiserver/server/applied_gate.hpp"
+#include "storage/replica/applied_gate.hpp"
 
-namespace shoal::api {
+namespace shoal::replica {
 
 void AppliedGate::wait_index(LogIndex index, MonoTime deadline, std::function<void(bool)> done) {
   {
@@ -67,4 +67,4 @@ bool AppliedGate::expire(MonoTime now) {
   return more;
 }
 
-}  // namespace shoal::api
+}  // namespace shoal::replica

@@ -1,8 +1,8 @@
-#include "actors/apiserver/server/applied_gate.hpp"
+#include "storage/replica/applied_gate.hpp"
 
 #include <gtest/gtest.h>
 
-namespace shoal::api {
+namespace shoal::replica {
 namespace {
 
 MonoTime at(int seconds) {
@@ -35,4 +35,4 @@ TEST(AppliedGate, a_wait_for_an_index_that_never_comes_times_out) {
 }
 
 }  // namespace
-}  // namespace shoal::api
+}  // namespace shoal::replica

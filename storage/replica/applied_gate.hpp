@@ -11,9 +11,9 @@
 #include "schema/base/ids.hpp"
 #include "schema/base/time.hpp"
 
-namespace shoal::api {
+namespace shoal::replica {
 
-inline constexpr shoal::Duration read_wait_max = std::chrono::seconds(3);
+inline constexpr Duration read_wait_max = std::chrono::seconds(3);
 
 class AppliedGate {
  public:
@@ -41,4 +41,4 @@ class AppliedGate {
   Queue by_revision_;
 };
 
-}  // namespace shoal::api
+}  // namespace shoal::replica
