@@ -5,6 +5,8 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
+#include "actors/net/client/name_lookup.hpp"
+
 namespace shoal::http {
 namespace asio = boost::asio;
 using asio::ip::tcp;
@@ -19,7 +21,7 @@ class SocketClient final : public ClientConnection,
                            public std::enable_shared_from_this<SocketClient> {
  public:
   SocketClient(std::shared_ptr<IoLoop> loop, std::shared_ptr<const TlsContext> tls)
-      : loop_(std::move(loop)), resolver_(loop_->context()), socket_(loop_->context()) {
+      : loop_(std::move(loop)), socket_(loop_->context()) {
     if (tls) channel_ = std::make_unique<TlsChannel>(std::move(tls));
   }
 
@@ -34,7 +36,7 @@ class SocketClient final : public ClientConnection,
   void probe_often(bool often) override;
 
  private:
-  void connect(const tcp::resolver::results_type& endpoints);
+  void connect(const std::vector<std::string>& addresses, uint16_t port);
   void on_connected();
   std::optional<tcp_info> tcp_state();
   void wait_readable();
@@ -47,7 +49,7 @@ class SocketClient final : public ClientConnection,
   void fail(const char* doing, const error_code& error);
 
   const std::shared_ptr<IoLoop> loop_;
-  tcp::resolver resolver_;
+  std::unique_ptr<NameLookup> lookup_;
   tcp::socket socket_;
   std::unique_ptr<TlsChannel> channel_;
   ConnectionEvents events_;
@@ -66,27 +68,21 @@ void SocketClient::fail(const char* doing, const error_code& error) {
 }
 
 void SocketClient::open(const std::string& host, uint16_t port) {
-  // A loop resolves one name at a time. Probes of localhost must not wait for slow names.
-  if (host == "localhost") {
-    const tcp::endpoint loopback[] = {{asio::ip::address_v4::loopback(), port},
-                                      {asio::ip::address_v6::loopback(), port}};
-    return connect(tcp::resolver::results_type::create(std::begin(loopback), std::end(loopback),
-                                                       host, std::to_string(port)));
-  }
-  error_code error;
-  auto address = asio::ip::make_address(host, error);
-  if (!error) {
-    tcp::endpoint endpoint(address, port);
-    return connect(tcp::resolver::results_type::create(endpoint, host, std::to_string(port)));
-  }
-  resolver_.async_resolve(host, std::to_string(port),
-                          [self = shared_from_this()](error_code e, auto endpoints) {
-                            if (e) return self->fail("resolve", e);
-                            if (!self->closed_) self->connect(endpoints);
-                          });
+  error_code not_an_address;
+  asio::ip::make_address(host, not_an_address);
+  if (!not_an_address) return connect({host}, port);
+  lookup_ = std::make_unique<NameLookup>(
+      *loop_, host, [self = shared_from_this(), port](Result<std::vector<std::string>> found) {
+        self->lookup_.reset();
+        if (found.ok()) return self->connect(*found, port);
+        self->end(Status(Code::unavailable, "resolve: " + found.status().message()));
+      });
 }
 
-void SocketClient::connect(const tcp::resolver::results_type& endpoints) {
+void SocketClient::connect(const std::vector<std::string>& addresses, uint16_t port) {
+  std::vector<tcp::endpoint> endpoints;
+  for (const auto& address : addresses)
+    endpoints.emplace_back(asio::ip::make_address(address), port);
   asio::async_connect(socket_, endpoints,
                       [self = shared_from_this()](error_code error, const tcp::endpoint&) {
                         if (self->closed_) return;
@@ -226,7 +222,7 @@ void SocketClient::close() {
   if (std::exchange(closed_, true)) return;
   open_ = false;
   error_code ignored;
-  resolver_.cancel();
+  lookup_.reset();
   if (channel_ && writing_.empty() && socket_.is_open()) {
     std::string farewell;
     channel_->close(farewell);
