@@ -444,6 +444,7 @@ void AgentActor::on(const PodGone& m) {
         admission_.forget(id);  // the pod's actor may have noticed the deletion first
         parts_->table->erase(id);
         parts_->resources->forget(uid);
+        if (parts_->prober) parts_->prober.send_unbounded(EndNetworkChecks{uid});
         seen_.erase(id);
         check_soon();
       });

@@ -187,11 +187,19 @@ struct CheckOutcome {
 # ---- The prober
 
 struct ProberMail $Mail.mailbox {
-  runNetworkCheck @0 :RunNetworkCheck;  # Send one request for a probe or a hook.
+  union {
+    runNetworkCheck @0 :RunNetworkCheck;  # Send one request for a probe or a hook.
+    endNetworkChecks @1 :EndNetworkChecks;  # A pod is gone. End its requests without an outcome.
+  }
+}
+
+struct EndNetworkChecks {
+  pod @0 :Text;  # Its UID.
 }
 
 struct RunNetworkCheck {
   check @0 :NetworkCheck;  # The request.
   timeout @1 :Mail.Duration;  # Its time limit.
   reply @2 :Mail.Reply(CheckOutcome);  # An error says nothing about the container.
+  pod @3 :Text;  # The UID of the pod, whose limit the request counts against.
 }

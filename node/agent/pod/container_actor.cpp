@@ -36,8 +36,8 @@ void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
         key(attempt), check.command, timeout,
         [reply](const Result<runtime::ExecResult>& result) { reply.answer(outcome_of(result)); });
   if (!node->prober) return reply.answer(CheckOutcome{.success = true});
-  if (node->prober.send(RunNetworkCheck{*check.network, timeout, reply}) != Delivery::accepted)
-    reply.answer(Status(Code::unavailable, "too many probes are waiting on this node"));
+  // The limit is the pod's own, in the prober. A shared one would refuse the probes of others.
+  node->prober.send_unbounded(RunNetworkCheck{*check.network, timeout, reply, pod->uid});
 }
 
 ContainerActor::ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,

@@ -50,21 +50,20 @@ Task<Result<CheckOutcome>> run_check(std::shared_ptr<IoLoop> loop, NetworkCheck 
 
 }  // namespace
 
-// Connections that are being closed share the loop, and must not end it from its own thread.
-ProberActor::~ProberActor() {
-  checks_.cancel();
-  loop_->stop();
-}
-
 Status ProberActor::start() {
   loop_->run_in_thread("shoal-probes");
   return {};
 }
 
 void ProberActor::on(const RunNetworkCheck& m) {
-  Turns& turns = m.check.of_hook ? hooks_ : probes_;
-  checks_.start(turns.run({}, run_check(loop_, m.check, m.timeout)),
-                [reply = m.reply](Result<CheckOutcome> outcome) { reply.answer(outcome); });
+  PodChecks& pod = pods_.try_emplace(m.pod, loop_).first->second;
+  Turns& turns = m.check.of_hook ? pod.hooks : pod.probes;
+  pod.tasks.start(turns.run({}, run_check(loop_, m.check, m.timeout)),
+                  [reply = m.reply](Result<CheckOutcome> outcome) { reply.answer(outcome); });
+}
+
+void ProberActor::on(const EndNetworkChecks& m) {
+  pods_.erase(m.pod);
 }
 
 }  // namespace shoal::agent

@@ -1,7 +1,9 @@
 #pragma once
 // ProberActor sends the requests of all TCP, HTTP and gRPC probes and hooks of a node, on one I/O
-// loop. A request that hangs costs a socket. If the actor dies, open requests end without an
-// outcome.
+// loop. A request that hangs costs a socket, and delays only requests of the same pod. If the actor
+// dies, open requests end without an outcome.
+
+#include <map>
 
 #include "actors/runtime/tasks/task_group.hpp"
 #include "actors/runtime/tasks/turns.hpp"
@@ -10,20 +12,26 @@
 
 namespace shoal::agent {
 
-// Hooks have a limit of their own, because they may take long and must not delay probes.
-inline constexpr size_t network_checks_max = 512;
+// The requests of one pod that run at the same time. Its hooks have such a limit of their own,
+// because they may take long and must not delay its probes.
+inline constexpr size_t pod_network_checks_max = 16;
 
 class ProberActor final : public Actor<ProberActor, ProberMail> {
  public:
   using Actor::Actor;
-  ~ProberActor() override;
   Status start() override;
   void on(const RunNetworkCheck& m);
+  void on(const EndNetworkChecks& m);
 
  private:
+  struct PodChecks {
+    const std::shared_ptr<IoLoop> loop;
+    Turns probes{loop, pod_network_checks_max}, hooks{loop, pod_network_checks_max};
+    TaskGroup tasks{loop};
+  };
+
   const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
-  Turns probes_{loop_, network_checks_max}, hooks_{loop_, network_checks_max};
-  TaskGroup checks_{loop_};
+  std::map<Uid, PodChecks> pods_;
 };
 
 }  // namespace shoal::agent

@@ -26,13 +26,16 @@ class Probing : public testing::Test {
     system_ = System::create(std::move(options));
     system_->run({}, {worker<ProberActor>("prober", prober_)});
   }
-  // Starts a probe, and returns the head of its request.
-  std::string hang() {
+  void start(const Uid& pod) {
     const Reply<CheckOutcome> reply([this](const Result<CheckOutcome>& outcome) {
       EXPECT_FALSE(outcome.ok()) << outcome->message;
       ++abandoned_;
     });
-    prober_.send_unbounded(RunNetworkCheck{check_, 60s, reply});
+    prober_.send_unbounded(RunNetworkCheck{check_, 1h, reply, pod});
+  }
+  // Starts a probe, and returns the head of its request.
+  std::string hang(const Uid& pod = "pod") {
+    start(pod);
     run_for(*system_, clock_, 1s);
     const int fd = connections_.emplace_back(accept(listener_.get(), nullptr, nullptr)).get();
     std::string head;
@@ -50,11 +53,22 @@ class Probing : public testing::Test {
 };
 
 TEST_F(Probing, probes_that_hang_delay_no_others_and_have_no_outcome_if_the_prober_dies) {
-  for (int i = 0; i < 20; ++i) hang();
+  for (int i = 0; i < 20; ++i) hang(std::to_string(i));
   ASSERT_TRUE(system_->kill("n1/prober").ok());
   run_for(*system_, clock_, 1s);
   EXPECT_EQ(abandoned_, 20);
   EXPECT_TRUE(hang().starts_with("GET / "));
+}
+
+TEST_F(Probing, thousands_of_hanging_probes_delay_only_their_pod_and_end_with_it) {
+  check_.path = "/hostile";
+  for (size_t i = 0; i < pod_network_checks_max; ++i) hang("hostile");
+  for (size_t i = pod_network_checks_max; i < 2000; ++i) start("hostile");
+  check_.path = "/other";
+  EXPECT_TRUE(hang("other").starts_with("GET /other "));
+  prober_.send_unbounded(EndNetworkChecks{"hostile"});
+  run_for(*system_, clock_, 1s);
+  EXPECT_EQ(abandoned_, 2000);
 }
 
 TEST_F(Probing, sends_the_headers_of_the_kubelet_unless_the_pod_replaces_them) {

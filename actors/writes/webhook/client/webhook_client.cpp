@@ -96,9 +96,9 @@ void WebhookClient::ask(Question question, std::function<void(Response)> done) {
   std::lock_guard lock(mutex_);
   const auto to = destination_of(question.address, view_(), asked_++);
   if (!to.ok()) return fail(post + to.status().message());
-  if (*under_way_ >= calls_max)
-    return done(Status(Code::too_many_requests, post + "this node calls too many webhooks"));
   Server& used = server(*to, question.address.ca_pem);
+  if (!has_room_for_call(used.under_way, *under_way_))
+    return done(Status(Code::too_many_requests, post + "this node calls too many webhooks"));
   ++used.under_way;
   ++*under_way_;
   // The server is not removed while it is in use.

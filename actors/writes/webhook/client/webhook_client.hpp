@@ -22,6 +22,12 @@ namespace shoal::webhook {
 inline constexpr size_t servers_max = 64;  // with open connections
 inline constexpr size_t calls_max = 1024;  // that wait for an answer
 
+// A server gets another call only while it has fewer than are free. One that hangs, or whose name
+// does, therefore holds half of the calls, and the others keep working.
+constexpr bool has_room_for_call(size_t calls_of_server, size_t calls) {
+  return calls + calls_of_server < calls_max;
+}
+
 class WebhookClient final : public WebhookDispatcher {
  public:
   // Gets the URL and the reason of each call that fails. Called on any thread.
