@@ -83,9 +83,7 @@ Status open_webhooks(Parts& node) {
   const auto log_failure = [](const std::string& url, const std::string& why) {
     log_warning("webhook_failed", {{"url", url}, {"reason", why}});
   };
-  // Connections keep their loop alive, so the last reference could end on the loop's own thread.
-  const auto loop = node.webhook_loop = std::make_shared<IoLoop>();
-  node.webhook_loop_stopper = {loop.get(), [loop](void*) { loop->stop(); }};
+  node.webhook_loop = std::make_shared<IoLoop>();
   node.webhooks.hooks = std::make_shared<webhook::HookTable>();
   node.webhooks.webhook_dispatcher =
       std::make_shared<webhook::WebhookClient>(node.view(), log_failure, node.webhook_loop);

@@ -54,7 +54,6 @@ struct Parts {
   std::shared_ptr<const api::Tokens> tokens;
   std::unique_ptr<NodeCertificates> certificates;
   std::shared_ptr<IoLoop> webhook_loop;
-  std::shared_ptr<void> webhook_loop_stopper;  // ends after the clients below
   webhook::Webhooks webhooks;
   std::unique_ptr<cluster::Cluster> cluster;
   std::unique_ptr<ControlPlane> control_plane;

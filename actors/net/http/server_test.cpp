@@ -142,7 +142,6 @@ TEST(ClientService, a_kill_ends_the_calls_and_later_ones_work) {
   system->run_ready();
   EXPECT_EQ(outcome.get(), Code::unavailable);
   EXPECT_TRUE(get(client, "/").ok());
-  options.loop->stop();  // otherwise its last job could destroy it on its own thread
 }
 
 TEST(Server, answers_over_tls_and_knows_a_client_by_its_certificate) {

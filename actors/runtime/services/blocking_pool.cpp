@@ -18,11 +18,11 @@ constexpr Duration thread_idle_max = 5s;
 // A job, and who has posted it.
 struct PostedJob {
   std::function<void()> work;
-  Reentry owner = current_actor();
+  OwningActor owner = {};
   TraceContext trace = current_trace();
 
   void run() {
-    const ActorScope actor(owner);
+    const OwnerScope actor(owner);
     const TraceScope traced(trace);
     run_supervised(work);
     work = nullptr;

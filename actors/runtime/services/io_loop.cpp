@@ -4,36 +4,60 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <future>
+#include <optional>
 
 namespace shoal {
 
-IoLoop::IoLoop() : context_(std::make_unique<boost::asio::io_context>(1)) {}
+struct IoLoop::Core {
+  // Handlers run until `run` returns without an exception.
+  void run_as_owner(const std::function<void()>& run) {
+    work_for(OwningActor(owner));
+    while (!run_supervised(run)) {
+    }
+    scope.reset();
+  }
+  void work_for(OwningActor next) {
+    scope.reset();
+    owner = std::move(next);
+    scope.emplace(owner);
+  }
+
+  // These two belong to the thread that runs the handlers.
+  OwningActor owner;
+  std::optional<OwnerScope> scope;
+  boost::asio::io_context context{1};
+};
+
+IoLoop::IoLoop() : core_(std::make_shared<Core>()) {}
 
 IoLoop::~IoLoop() {
+  if (thread_.is_current()) thread_.detach();
   stop();
+}
+
+boost::asio::io_context& IoLoop::context() {
+  return core_->context;
 }
 
 void IoLoop::run_in_thread(const std::string& name) {
   std::lock_guard lock(mutex_);
-  owner_ = current_actor();
+  core_->owner = OwningActor();
   running_ = true;
-  thread_ = Thread(name, [this] { run(); });
+  thread_ = Thread(name, [this, core = core_] {
+    thread_id_ = std::this_thread::get_id();
+    const auto work = boost::asio::make_work_guard(core->context);
+    core->run_as_owner([&core] { core->context.run(); });
+  });
 }
 
-void IoLoop::run() {
-  thread_id_ = std::this_thread::get_id();
-  const ActorScope scope(owner_);
-  const auto work = boost::asio::make_work_guard(*context_);
-  while (!run_supervised([this] { context_->run(); })) {
-  }
-}
-
-void IoLoop::hand_over(Reentry owner) {
-  post([this, owner = std::move(owner)] { owner_ = owner; });
+void IoLoop::adopt() {
+  post([core = core_.get(), owner = OwningActor()] {
+    if (core->scope) core->work_for(owner);
+  });
 }
 
 void IoLoop::stop() {
-  context_->stop();
+  context().stop();
   if (!thread_.joinable()) return;
   thread_.join();
   {
@@ -43,13 +67,12 @@ void IoLoop::stop() {
   // Remaining jobs may own objects that own this loop. Run them now; their sockets are already
   // closed.
   thread_id_ = std::this_thread::get_id();
-  context_->restart();
-  while (!run_supervised([this] { context_->poll(); })) {
-  }
+  context().restart();
+  core_->run_as_owner([this] { context().poll(); });
 }
 
 void IoLoop::post(std::function<void()> job) {
-  boost::asio::post(*context_, std::move(job));
+  boost::asio::post(context(), std::move(job));
 }
 
 void IoLoop::call(const std::function<void()>& job) {

@@ -22,24 +22,26 @@ namespace shoal {
 class IoLoop {
  public:
   IoLoop();
-  ~IoLoop();  // stops
-  // The loop belongs to the current actor, unless hand_over() names another.
+  // Stops the loop. One of its own jobs may release the last reference; the thread then ends after
+  // that job, and drops the remaining ones.
+  ~IoLoop();
+  // The loop belongs to the current actor, until another one calls adopt().
   void run_in_thread(const std::string& name);
-  // The loop belongs to `owner` from now on. For a loop that outlives incarnations (service.hpp).
-  void hand_over(Reentry owner);
+  // The loop belongs to the current actor from now on. For a loop that outlives incarnations
+  // (service.hpp).
+  void adopt();
   void stop();  // joins the thread; runs jobs that were posted before
   void post(std::function<void()> job);
   // Runs the job on the loop's thread and waits for it. Without a thread, it runs the job directly.
   void call(const std::function<void()>& job);
   bool here() const { return std::this_thread::get_id() == thread_id_.load(); }
   MonoTime now() const { return system_clock().mono(); }
-  boost::asio::io_context& context() { return *context_; }
+  boost::asio::io_context& context();
 
  private:
-  void run();
+  struct Core;  // the thread shares it
 
-  std::unique_ptr<boost::asio::io_context> context_;
-  Reentry owner_;     // used on the loop's thread
+  const std::shared_ptr<Core> core_;
   std::mutex mutex_;  // for running_
   bool running_ = false;
   std::atomic<std::thread::id> thread_id_{};

@@ -75,11 +75,10 @@ ActorSpec service(std::string id, std::string_view kind, OpenService open) {
 
 ActorSpec loop_service(std::string id, std::string_view kind, std::shared_ptr<IoLoop> loop,
                        std::function<void()> reset) {
-  return service(std::move(id), kind,
-                 [loop, reset](Context& context) -> Result<std::unique_ptr<Service>> {
-                   loop->hand_over(context.reentry());
-                   return std::unique_ptr<Service>(std::make_unique<LoopService>(loop, reset));
-                 });
+  return service(std::move(id), kind, [loop, reset](Context&) -> Result<std::unique_ptr<Service>> {
+    loop->adopt();
+    return std::unique_ptr<Service>(std::make_unique<LoopService>(loop, reset));
+  });
 }
 
 }  // namespace shoal

@@ -3,6 +3,7 @@
 #include <future>
 #include <latch>
 #include <semaphore>
+#include <set>
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "actors/runtime/services/io_loop.hpp"
@@ -125,6 +126,39 @@ TEST(Service, a_loop_is_reset_after_an_exception_and_continues) {
   ASSERT_TRUE(started.try_acquire_for(patience));
   loop->post(throw_error);
   EXPECT_TRUE(reset.try_acquire_for(patience));
+}
+
+TEST(IoLoop, its_own_job_may_release_the_last_reference) {
+  auto loop = std::make_shared<IoLoop>();
+  loop->run_in_thread("test");
+  Signal released(0);
+  const auto dropped = std::make_shared<Signal>(0);
+  loop->post([loop, &released] { released.acquire(); });
+  loop->post([witness = std::shared_ptr<void>(nullptr, [dropped](void*) { dropped->release(); })] {
+    ADD_FAILURE() << "a job has run after the end of its loop";
+  });
+  loop.reset();
+  released.release();
+  EXPECT_TRUE(dropped->try_acquire_for(patience));
+}
+
+TEST(Service, log_lines_of_threads_loops_and_blocking_jobs_name_their_actor) {
+  std::set<std::string> lines;
+  Signal logged(0);
+  const LogListener listener([&](std::string_view line) { lines.emplace(line), logged.release(); });
+  const auto say = [](const char* event) { return [event] { log_info(event); }; };
+  const auto loop = std::make_shared<IoLoop>();
+  loop->run_in_thread("test");
+  const auto system = run_with_threads(
+      {loop_service("loop", "Test", loop, [] {}), starting_with([&](Context& context) {
+         Thread("test", say("thread"));
+         loop->post(say("loop"));
+         EXPECT_TRUE(context.blocking_pool().post({"test"}, say("job")).ok());
+       })});
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(logged.try_acquire_for(patience));
+  EXPECT_EQ(lines, (std::set<std::string>{"level=info event=thread actor=n1/s",
+                                          "level=info event=loop actor=n1/loop",
+                                          "level=info event=job actor=n1/s"}));
 }
 
 TEST(Service, a_loop_that_runs_no_job_ends_its_actor) {

@@ -2,8 +2,6 @@
 
 #include <pthread.h>
 
-#include "schema/base/log/logging.hpp"
-
 namespace shoal {
 
 Status run_contained(const std::function<void()>& action) {
@@ -34,10 +32,10 @@ void name_this_thread(const std::string& name) {
   pthread_setname_np(pthread_self(), name.substr(0, 15).c_str());
 }
 
-Thread::Thread(std::string name, std::function<void()> body, Reentry owner)
-    : thread_([name = std::move(name), body = std::move(body), owner = std::move(owner)] {
+Thread::Thread(std::string name, std::function<void()> body)
+    : thread_([name = std::move(name), body = std::move(body), owner = OwningActor()] {
         name_this_thread(name);
-        const ActorScope scope(owner);
+        const OwnerScope scope(owner);
         run_supervised(body);
       }) {}
 

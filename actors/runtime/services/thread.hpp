@@ -1,16 +1,33 @@
 #pragma once
-// Thread is the only way to start a thread in shoald. A thread belongs to an actor, by default the
-// one that starts it (current_actor()). An exception on the thread ends that actor, whose
-// supervisor then builds it anew. Threads that the thread starts belong to the same actor.
+// Thread is the only way to start a thread in shoald. A thread belongs to the actor that starts it.
+// Its log lines name that actor, and an exception on it ends that actor, whose supervisor then
+// builds it anew. Threads that the thread starts belong to the same actor.
 
 #include <functional>
 #include <string>
 #include <thread>
 
 #include "schema/actor/context.hpp"
+#include "schema/base/log/logging.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal {
+
+// The actor that a thread or a job works for. A new value names that of the calling thread.
+struct OwningActor {
+  Reentry reentry = current_actor();
+  std::string path{log_context().actor};
+};
+
+// While it exists, the calling thread works for `owner`, which must outlive it and not change.
+class OwnerScope {
+ public:
+  explicit OwnerScope(const OwningActor& owner) : actor_(owner.reentry), log_(owner.path) {}
+
+ private:
+  const ActorScope actor_;
+  const LogScope log_;
+};
 
 // Runs `action`. If it throws an exception, this logs it and returns it as an error. Use it where
 // the damage has a known limit, such as one connection.
@@ -24,12 +41,14 @@ void name_this_thread(const std::string& name);
 class Thread {
  public:
   Thread() = default;
-  Thread(std::string name, std::function<void()> body, Reentry owner = current_actor());
+  Thread(std::string name, std::function<void()> body);
   Thread(Thread&&) = default;
   Thread& operator=(Thread&&) = default;  // joins the previous thread, as the destructor does
 
   bool joinable() const { return thread_.joinable(); }
   void join() { thread_ = {}; }  // does nothing if there is no thread
+  void detach() { thread_.detach(); }
+  bool is_current() const { return thread_.get_id() == std::this_thread::get_id(); }
 
  private:
   std::jthread thread_;

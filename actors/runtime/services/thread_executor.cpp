@@ -62,7 +62,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
     OwnThreadExecutor* executor;
     std::mutex mutex = {};
   };
-  void hand_over(Reentry owner);
+  void adopt();
   MonoTime now() const { return measures_ ? options_.clock->mono() : MonoTime(); }
   void run();
   void run_job(Job& job);
@@ -75,7 +75,7 @@ class OwnThreadExecutor final : public ThreadExecutor {
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Job> jobs_;
-  std::optional<Reentry> next_owner_;  // set while the thread has to be replaced
+  std::optional<OwningActor> next_owner_;  // set while the thread has to be replaced
   bool stopping_ = false;
   Thread thread_, predecessor_;
 };
@@ -101,17 +101,17 @@ void OwnThreadExecutor::post(std::function<void()> job) {
 }
 
 ActorSpec OwnThreadExecutor::actor(std::string id) {
-  const auto open = [handle = handle_](Context& context) -> Result<std::unique_ptr<Service>> {
+  const auto open = [handle = handle_](Context&) -> Result<std::unique_ptr<Service>> {
     std::lock_guard lock(handle->mutex);
-    if (handle->executor) handle->executor->hand_over(context.reentry());
+    if (handle->executor) handle->executor->adopt();
     return std::make_unique<Service>();
   };
   return service(std::move(id), "ThreadExecutor", open);
 }
 
-void OwnThreadExecutor::hand_over(Reentry owner) {
+void OwnThreadExecutor::adopt() {
   std::lock_guard lock(mutex_);
-  next_owner_ = std::move(owner);
+  next_owner_.emplace();
   wake_.notify_one();
 }
 
@@ -144,12 +144,18 @@ void OwnThreadExecutor::run_job(Job& job) {
   if (measures_) measures_->ran(job.posted, began, now());
 }
 
-// If no thread can be created, the actor fails, and this thread continues.
+// If no thread can be created, the actor fails, and this thread continues. This holds the lock and
+// must not log, because the log posts to an executor.
 bool OwnThreadExecutor::start_successor() {
-  const Reentry owner = *std::exchange(next_owner_, std::nullopt);
-  const ActorScope scope(owner);
-  return run_supervised(
-      [this] { predecessor_ = std::exchange(thread_, Thread(name_, [this] { run(); })); });
+  const OwningActor owner = *std::exchange(next_owner_, std::nullopt);
+  const OwnerScope scope(owner);
+  try {
+    predecessor_ = std::exchange(thread_, Thread(name_, [this] { run(); }));
+    return true;
+  } catch (const std::exception& error) {
+    owner.reentry.fail(std::string("cannot start a thread: ") + error.what());
+    return false;
+  }
 }
 
 }  // namespace

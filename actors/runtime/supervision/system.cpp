@@ -73,19 +73,19 @@ class ManualPool final : public BlockingPool {
   Status post(BlockingCall call, std::function<void()> job) override {
     if (jobs_.size() >= blocking_jobs_waiting_max)
       return {Code::too_many_requests, "too many calls are waiting"};
-    jobs_.emplace_back(current_actor(), std::move(job));
+    jobs_.emplace_back(OwningActor(), std::move(job));
     return {};
   }
   bool has_job() const { return !jobs_.empty(); }
   void run_one() {
     const auto [owner, job] = std::move(jobs_.front());
     jobs_.pop_front();
-    const ActorScope scope(owner);
+    const OwnerScope scope(owner);
     run_supervised(job);
   }
 
  private:
-  std::deque<std::pair<Reentry, std::function<void()>>> jobs_;
+  std::deque<std::pair<OwningActor, std::function<void()>>> jobs_;
 };
 
 std::unique_ptr<TimerQueue> make_timers(const SystemOptions& options) {

@@ -39,7 +39,7 @@ class AuditLog::Writing final : public Service {
  public:
   Writing(std::shared_ptr<AuditLog> log, Context& context) : log_(std::move(log)) {
     std::lock_guard lock(log_->mutex_);
-    log_->actor_ = context.reentry();
+    log_->actor_ = OwningActor();
     log_->pool_ = &context.blocking_pool();
     log_->reopen_ = context.generation() > 1;
     log_->write_soon();
@@ -73,7 +73,7 @@ void AuditLog::add(AuditEvent event) {
 // Needs the lock.
 void AuditLog::write_soon() {
   if (!pool_ || write_posted_) return;
-  const ActorScope scope(actor_);
+  const OwnerScope scope(actor_);
   const auto job = [self = shared_from_this()] { self->write_queue(); };
   write_posted_ = pool_->post({"audit-log", "audit-log"}, job).ok();
 }

@@ -11,6 +11,7 @@
 
 #include "actors/apiserver/audit/event.hpp"
 #include "actors/apiserver/audit/log/rotating_file.hpp"
+#include "actors/runtime/services/thread.hpp"
 #include "schema/actor/actor_spec.hpp"
 
 namespace shoal::http {
@@ -74,7 +75,7 @@ class AuditLog : public std::enable_shared_from_this<AuditLog> {
   std::mutex mutex_;
   std::deque<AuditEvent> queue_;
   size_t queued_bytes_ = 0;
-  Reentry actor_;
+  OwningActor actor_;
   BlockingPool* pool_ = nullptr;  // null between two incarnations
   bool write_posted_ = false;
   bool reopen_ = false;
