@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/runtime/services/log_thread.hpp"
 #include "node/agent/resources/eviction/shutdown.hpp"
 #include "node/daemon/fsync.hpp"
 #include "node/daemon/real_environment.hpp"
@@ -93,6 +94,7 @@ Status run(int argc, char** argv) {
   SHOAL_TRY(settle_runtime(options));
   if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
   replace_lost_guard(options.data_dir, argc, argv);
+  log_thread();
   log_to_stderr(options.log_level);
   log_restarts(options.data_dir);
   prepare_machine(options);

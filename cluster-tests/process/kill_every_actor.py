@@ -183,7 +183,8 @@ class KillEveryActor(unittest.TestCase):
         writer = Writer(self.client(self.asked))
         writer.start()
         victims = self.victims()
-        services = ["api/listener", f"links/{self.asked}", "peer-listener", "webhooks", "proxy", "disk/log", "disk/apply"]
+        services = ["api/listener", f"links/{self.asked}", "peer-listener", "webhooks", "proxy", "disk/log", "disk/apply",
+                    "log", "guard-watch", "epoch-check"]
         self.assertLessEqual({f"{self.victim}/{service}" for service in services}, set(victims))
         times = {path: self.kill_actor(path) for path in victims}
         until("a write after the last kill", lambda: writer.last > time.monotonic() - 1)

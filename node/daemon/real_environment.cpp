@@ -3,7 +3,7 @@
 #include <unistd.h>
 #include <csignal>
 #include <cstdio>
-#include <thread>
+#include <ctime>
 
 #include "actors/runtime/services/blocking_pool.hpp"
 #include "node/daemon/data_directory.hpp"
@@ -16,13 +16,18 @@
 namespace shoal::node {
 namespace {
 
-constexpr Duration kill_after_answer = std::chrono::milliseconds(100);
+constexpr std::chrono::nanoseconds kill_after_answer = std::chrono::milliseconds(100);
 
+// A timer of the kernel sends the signal, so this needs no thread and no actor that still works.
 void kill_process_soon() {
-  std::thread([] {
-    std::this_thread::sleep_for(kill_after_answer);
+  sigevent event{};
+  event.sigev_notify = SIGEV_SIGNAL;
+  event.sigev_signo = SIGKILL;
+  const itimerspec once{.it_value = {.tv_nsec = kill_after_answer.count()}};
+  timer_t timer{};
+  if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0 ||
+      timer_settime(timer, 0, &once, nullptr) != 0)
     std::raise(SIGKILL);
-  }).detach();
 }
 
 // A witness applies no entries, so the other members report the level to it.

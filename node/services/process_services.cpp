@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <thread>
 
+#include "actors/runtime/services/log_thread.hpp"
 #include "node/guard/watchdog/watchdog.hpp"
 #include "node/services/measures.hpp"
 #include "node/services/services.hpp"
@@ -49,8 +50,14 @@ Status open_metrics(Parts& node) {
   return {};
 }
 
+Status add_log(Parts& node) {
+  node.add(log_thread().actor("log"));
+  return {};
+}
+
 Status add_guard(Parts& node) {
   node.add(worker<GuardActor>("guard", make_ref<GuardActor>()).on(Scheduler::consensus));
+  if (auto watch = guard_watch("guard-watch")) node.add(std::move(*watch));
   return {};
 }
 

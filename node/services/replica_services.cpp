@@ -54,9 +54,12 @@ Status open_state(Parts& node) {
 
 Status check_cluster_epoch(Parts& node) {
   State& state = *node.state;
-  return cluster::check_cluster_epoch(state.identity(), node.keys->data_key(), state.self(),
-                                      cluster::cluster_epoch_of(state.disk().log(), state.store()),
-                                      exit_former_member);
+  const ClusterEpoch epoch = cluster::cluster_epoch_of(state.disk().log(), state.store());
+  SHOAL_ASSIGN(auto late_check,
+               cluster::check_cluster_epoch(state.identity(), node.keys->data_key(), state.self(),
+                                            epoch, exit_former_member));
+  node.add(std::move(late_check));
+  return {};
 }
 
 Status open_links(Parts& node) {

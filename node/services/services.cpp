@@ -27,6 +27,7 @@ constexpr Service service_table[] = {
     {open_agents,              serving_roles},
 
     // The supervision tree, and the changes of the state that each branch is notified of.
+    {add_log,                  all_roles,     needs_host},
     {add_disk,                 all_roles,     needs_host},
     {add_links,                all_roles,     needs_sockets},
     {add_raft,                 raft_roles},

@@ -52,6 +52,7 @@ Status add_agents(Parts& node);
 // process_services.cpp
 Status open_actor_system(Parts& node);
 Status open_metrics(Parts& node);
+Status add_log(Parts& node);
 Status add_guard(Parts& node);
 Status await_first_state(Parts& node);
 Status run_actors(Parts& node);

@@ -2,10 +2,10 @@
 
 #include <condition_variable>
 #include <mutex>
-#include <thread>
 
 #include "actors/cluster/identity/ask_to_join.hpp"
 #include "actors/cluster/identity/join_key.hpp"
+#include "actors/runtime/services/service.hpp"
 #include "storage/log/transaction.hpp"
 
 namespace shoal::cluster {
@@ -14,27 +14,75 @@ namespace {
 // Number of recent entries to search for the epoch. Entries of elections do not contain it.
 constexpr uint64_t entries_examined_max = 64;
 
-// The answers of the members.
-struct Answers {
+// A question, and the members that have not answered it yet.
+struct Inquiry {
+  using Take = std::function<void(const NodeName&, const Status&)>;
+
+  // `take` runs on the thread of the returned links. Destroying them ends the questions.
+  Result<std::unique_ptr<RealLinks>> ask(const Take& take) const {
+    SHOAL_ASSIGN(auto links, asking_links(question.self.name, question.cluster, key));
+    MembershipQuestion sent = question;
+    sent.send = [links = links.get()](const auto& at, const auto& pin, Bytes request, auto done) {
+      links->join(at, pin, std::move(request), cluster_epoch_late_timeout, std::move(done));
+    };
+    for (const auto& [name, member] : unanswered)
+      ask_membership(sent, member.address(), member.pin, std::bind_front(take, name));
+    return links;
+  }
+  void note(const NodeName& name, const Status& answer) {
+    unanswered.erase(name);
+    if (answer.code() == Code::gone) ended = answer;
+  }
+  bool is_over() const { return unanswered.empty() || !ended.ok(); }
+
+  MembershipQuestion question;
+  NodeKey key;
+  std::map<NodeName, Member> unanswered = {};
+  Status ended = {};
+};
+
+// Returns the inquiry with the answers that have arrived within cluster_epoch_timeout.
+Result<Inquiry> ask_briefly(const Inquiry& inquiry) {
+  if (inquiry.is_over()) return inquiry;
   std::mutex mutex;
   std::condition_variable changed;
-  size_t missing = 0;
-  Status ended;
-
-  void take(const Status& answer) {
+  Inquiry answered = inquiry;
+  const auto take = [&](const NodeName& name, const Status& answer) {
     std::lock_guard lock(mutex);
-    --missing;
-    if (answer.code() == Code::gone) ended = answer;
+    answered.note(name, answer);
     changed.notify_all();
-  }
-  // Returns nothing if answers are still missing after `timeout`.
-  std::optional<Status> wait(Duration timeout) {
-    std::unique_lock lock(mutex);
-    if (!changed.wait_for(lock, timeout, [this] { return missing == 0 || !ended.ok(); }))
-      return std::nullopt;
-    return ended;
-  }
+  };
+  SHOAL_ASSIGN(const auto links, inquiry.ask(take));
+  std::unique_lock lock(mutex);
+  changed.wait_for(lock, cluster_epoch_timeout, [&] { return answered.is_over(); });
+  return Inquiry(answered);  // a copy, because the end of the links fails the open questions
+}
+
+struct LateInquiry final : Service {
+  std::unique_ptr<RealLinks> links;  // while answers are missing
 };
+
+// An unreachable member must not delay the start, but the answer of a slow one still counts.
+ActorSpec ask_patiently(std::shared_ptr<Inquiry> inquiry,
+                        std::function<void(const Status&)> ended_later) {
+  const auto open = [=](Context& context) -> Result<std::unique_ptr<Service>> {
+    auto late = std::make_unique<LateInquiry>();
+    const auto note = [=, late = late.get()](const NodeName& name, const Status& answer) {
+      if (inquiry->is_over()) return;
+      inquiry->note(name, answer);
+      if (inquiry->is_over()) late->links.reset();
+      if (!inquiry->ended.ok()) ended_later(inquiry->ended);
+    };
+    const auto take = [note, back = context.reentry()](const NodeName& name, const Status& answer) {
+      back.post(std::bind_front(note, name, answer), "membership");
+    };
+    if (!inquiry->is_over()) {
+      SHOAL_ASSIGN(late->links, inquiry->ask(take));
+    }
+    return std::unique_ptr<Service>(std::move(late));
+  };
+  return service("epoch-check", "EpochCheck", open);
+}
 
 Bytes membership_request(const MembershipQuestion& question, bool wants_introduction) {
   return encode(JoinRequest{{}, {}, question.self, question.epoch, wants_introduction, true});
@@ -85,34 +133,22 @@ void ask_membership(const MembershipQuestion& question, const PeerAddress& at, c
   });
 }
 
-Status check_cluster_epoch(const Identity& identity, std::string_view newest_data_key,
-                           const Member& self, ClusterEpoch epoch,
-                           void (*ended_later)(const Status&)) {
-  std::vector<Member> others;
+Result<ActorSpec> check_cluster_epoch(const Identity& identity, std::string_view newest_data_key,
+                                      const Member& self, ClusterEpoch epoch,
+                                      std::function<void(const Status&)> ended_later) {
+  Inquiry inquiry{{self, epoch, identity.secrets.cluster}, identity.key};
+  inquiry.question.self.pin = identity.key.pin;
+  const bool has_just_joined = !epoch && !self.edge;
   for (const auto& [name, member] : identity.known)
-    if (name != self.name && member.has_replica()) others.push_back(member);
-  // A replica without an epoch has just joined.
-  if ((!epoch && !self.edge) || others.empty()) return {};
-  SHOAL_ASSIGN(const auto key, JoinKey::of(newest_data_key));
-  SHOAL_ASSIGN(auto links, asking_links(self.name, identity.secrets.cluster, identity.key));
-  MembershipQuestion question{
-      self, epoch, identity.secrets.cluster, key.issuer(),
-      [links = links.get()](const auto& at, const auto& pin, Bytes request, auto done) {
-        links->join(at, pin, std::move(request), cluster_epoch_late_timeout, std::move(done));
-      }};
-  question.self.pin = identity.key.pin;
-  auto answers = std::make_shared<Answers>();
-  answers->missing = others.size();
-  for (const auto& member : others)
-    ask_membership(question, member.address(), member.pin,
-                   [answers](const Status& answer) { answers->take(answer); });
-  if (auto status = answers->wait(cluster_epoch_timeout)) return *status;
-  // An unreachable member must not delay the start, but the answer of a slow one still counts.
-  std::thread([links = std::move(links), answers, ended_later] {
-    const auto status = answers->wait(cluster_epoch_late_timeout);
-    if (status && !status->ok()) ended_later(*status);
-  }).detach();
-  return {};
+    if (!has_just_joined && name != self.name && member.has_replica())
+      inquiry.unanswered.emplace(name, member);
+  if (!inquiry.is_over()) {
+    SHOAL_ASSIGN(const auto key, JoinKey::of(newest_data_key));
+    inquiry.question.issuer = key.issuer();
+  }
+  SHOAL_ASSIGN(auto answered, ask_briefly(inquiry));
+  SHOAL_TRY(answered.ended);
+  return ask_patiently(std::make_shared<Inquiry>(std::move(answered)), std::move(ended_later));
 }
 
 }  // namespace shoal::cluster

@@ -10,6 +10,7 @@
 
 #include "actors/cluster/identity/identity.hpp"
 #include "actors/cluster/rules/join.hpp"
+#include "schema/actor/actor_spec.hpp"
 #include "storage/log/log_store.hpp"
 #include "storage/store/store.hpp"
 
@@ -39,10 +40,11 @@ void ask_membership(const MembershipQuestion& question, const PeerAddress& at, c
 
 // Asks all replicas that this node knows, simultaneously. Blocks until all have answered, at most
 // for cluster_epoch_timeout. Returns gone if one reports that this membership has ended.
-// Otherwise returns ok. If a slow member reports the end within cluster_epoch_late_timeout,
-// `ended_later` is called on another thread, which may outlive the caller.
-[[nodiscard]] Status check_cluster_epoch(const Identity& identity, std::string_view newest_data_key,
-                                         const Member& self, ClusterEpoch epoch,
-                                         void (*ended_later)(const Status&));
+// Otherwise returns the actor "epoch-check", which asks the members that have not answered again.
+// It calls `ended_later` if one reports the end within cluster_epoch_late_timeout.
+[[nodiscard]] Result<ActorSpec> check_cluster_epoch(const Identity& identity,
+                                                    std::string_view newest_data_key,
+                                                    const Member& self, ClusterEpoch epoch,
+                                                    std::function<void(const Status&)> ended_later);
 
 }  // namespace shoal::cluster

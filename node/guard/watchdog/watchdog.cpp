@@ -10,8 +10,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
-#include <thread>
 
+#include "actors/runtime/services/service.hpp"
+#include "actors/runtime/tasks/waits.hpp"
 #include "node/guard/crash_record.hpp"
 #include "node/guard/page.hpp"
 #include "node/runtime/process/process_runtime.hpp"
@@ -45,6 +46,22 @@ class GuardedPage final : public RunningPage {
   }
   guard::Page* page_;
 };
+
+// Calls `replace` when the guard's end of the pipe is closed.
+struct GuardWatch {
+  void watch() {
+    pollfd state{alive, POLLIN, 0};
+    if (poll(&state, 1, 0) > 0) replace();
+    wait = Wait(*loop, alive, Readiness::readable, MonoTime::max(), [this](bool) { watch(); });
+  }
+
+  const int alive;
+  const std::function<void()> replace;
+  const std::shared_ptr<IoLoop> loop = std::make_shared<IoLoop>();
+  Wait wait = {};
+};
+
+GuardWatch* running_watch = nullptr;  // a process has one guard, and watches it until its end
 
 void set_store_flags(int flags) {
   if (!getenv(guard::store_variable)) return;
@@ -122,16 +139,22 @@ void replace_lost_guard(const std::string& data_dir, int argc, char** argv) {
   // systemd replaces its main process itself, and could not stop a guard that it has not started.
   const char* main_process = getenv("SYSTEMD_EXEC_PID");
   const bool supervised = main_process && std::atoi(main_process) == getppid();
-  std::thread([alive, supervised, data_dir, argc, argv] {
-    pollfd wait{alive, POLLIN | POLLHUP, 0};
-    while (poll(&wait, 1, -1) < 0 && errno == EINTR) {
-    }
+  const auto replace = [supervised, data_dir, argc, argv] {
     unsetenv(guard::page_variable);
     unsetenv(guard::alive_variable);
     set_store_flags(0);  // the next guard inherits it
     if (!supervised) (void)exec_under_guard(data_dir, argc, argv);
     _exit(1);
-  }).detach();
+  };
+  running_watch = new GuardWatch{alive, replace};
+  running_watch->loop->run_in_thread("guard-watch");
+  running_watch->loop->post([] { running_watch->watch(); });
+}
+
+std::optional<ActorSpec> guard_watch(std::string id) {
+  if (!running_watch) return std::nullopt;
+  return loop_service(std::move(id), "GuardWatch", running_watch->loop,
+                      [] { running_watch->watch(); });
 }
 
 Status GuardActor::start() {

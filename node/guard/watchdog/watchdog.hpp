@@ -4,12 +4,14 @@
 // one has died. Without a guard (in a debugger, or with --no-guard) all of this does nothing.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/runtime/supervision/running_page.hpp"
 #include "node/guard/watchdog/watchdog.capnp.hpp"
 #include "schema/actor/actor.hpp"
+#include "schema/actor/actor_spec.hpp"
 #include "schema/base/status.hpp"
 
 namespace shoal::guard {
@@ -37,10 +39,13 @@ void announce_shutdown_time(Duration time);
 // Returns null without a guard.
 std::unique_ptr<RunningPage> open_running_page();
 
-// Starts a thread that waits until the guard ends and then calls exec_under_guard(). If the guard
+// Starts a loop that waits until the guard ends and then calls exec_under_guard(). If the guard
 // is the main process of a systemd service, it ends this process instead.
 // Call this after all signals have been blocked.
 void replace_lost_guard(const std::string& data_dir, int argc, char** argv);
+// Returns the actor that supervises this loop, if it was started. The loop does not depend on the
+// actors, because a node without a guard must get one also while they have not started or hang.
+std::optional<ActorSpec> guard_watch(std::string id);
 
 // The actor "guard" in the node's tree. It updates the heartbeat from the actors' own scheduler.
 // The guard therefore sees that messages are handled, and not only that a thread is alive.

@@ -1,6 +1,5 @@
 #include "schema/base/log/line_writer.hpp"
 
-#include <signal.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -21,34 +20,29 @@ void write_lines(int fd, std::string_view text) {
 
 }  // namespace
 
-// The thread starts with all signals blocked, because the main thread waits for them.
-LineWriter::LineWriter(int fd) : fd_(fd) {
-  sigset_t all, before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);
-  thread_ = std::thread([this] { run(); });
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+LineWriter::~LineWriter() {
+  std::unique_lock lock(mutex_);
+  written_.wait(lock, [this] { return !busy_; });
 }
 
-LineWriter::~LineWriter() {
-  {
-    std::lock_guard lock(mutex_);
-    ending_ = true;
-  }
-  added_.notify_one();
-  thread_.join();
+void LineWriter::write_on(Executor& executor) {
+  std::lock_guard lock(mutex_);
+  executor_ = &executor;
 }
 
 void LineWriter::add(std::string_view line) {
-  {
-    std::lock_guard lock(mutex_);
-    ++lines_added_;
-    if (waiting_.size() + line.size() > unwritten_bytes_max)
-      ++lines_dropped_;
-    else
-      waiting_ += line;
-  }
-  added_.notify_one();
+  std::unique_lock lock(mutex_);
+  ++lines_added_;
+  if (waiting_.size() + line.size() > unwritten_bytes_max)
+    ++lines_dropped_;
+  else
+    waiting_ += line;
+  if (busy_) return;
+  if (executor_) executor_->post([this] { write_all(); });
+  busy_ = true;
+  if (executor_) return;
+  lock.unlock();
+  write_all();
 }
 
 void LineWriter::flush(std::chrono::milliseconds patience) {
@@ -58,12 +52,9 @@ void LineWriter::flush(std::chrono::milliseconds patience) {
                       [this, wanted = lines_added_] { return lines_done_ >= wanted; });
 }
 
-void LineWriter::run() {
-  pthread_setname_np(pthread_self(), "shoal-logging");
+void LineWriter::write_all() {
   std::unique_lock lock(mutex_);
-  for (;;) {
-    added_.wait(lock, [this] { return ending_ || lines_done_ < lines_added_; });
-    if (lines_done_ == lines_added_) return;
+  while (lines_done_ < lines_added_) {
     const uint64_t reached = lines_added_;
     std::string text = std::exchange(waiting_, {});
     if (const auto dropped = std::exchange(lines_dropped_, 0))
@@ -77,6 +68,13 @@ void LineWriter::run() {
     lines_done_ = reached;
     written_.notify_all();
   }
+  busy_ = false;
+  written_.notify_all();
+}
+
+LineWriter& stderr_writer() {
+  static auto* writer = new LineWriter(STDERR_FILENO);
+  return *writer;
 }
 
 }  // namespace shoal

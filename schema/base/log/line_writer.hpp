@@ -1,7 +1,7 @@
 #pragma once
-// LineWriter writes lines to a file descriptor on a thread of its own. The descriptor may block for
-// any time, as a file on a disk that hangs or a pipe that nobody reads does, and the threads that
-// log continue. Thread safe.
+// LineWriter writes lines to a file descriptor in the jobs of an executor. The descriptor may block
+// for any time, as a file on a disk that hangs or a pipe that nobody reads does, and the threads
+// that log continue. Thread safe.
 
 #include <chrono>
 #include <condition_variable>
@@ -9,7 +9,8 @@
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <thread>
+
+#include "schema/base/executor.hpp"
 
 namespace shoal {
 
@@ -18,26 +19,33 @@ inline constexpr size_t unwritten_bytes_max = 1u << 20;
 
 class LineWriter {
  public:
-  explicit LineWriter(int fd);
+  explicit LineWriter(int fd) : fd_(fd) {}
   ~LineWriter();  // waits until everything is written
 
-  // `line` includes its line break. Returns at once.
+  // Until this call, the thread that adds a line writes it. The executor must outlive the writer.
+  void write_on(Executor& executor);
+
+  // `line` includes its line break.
   void add(std::string_view line);
   // Waits until all earlier lines are written, at most until the write in progress or this call has
   // taken `patience`. While the descriptor hangs, it therefore returns at once.
   void flush(std::chrono::milliseconds patience);
 
  private:
-  void run();
+  void write_all();
 
   const int fd_;
   std::mutex mutex_;
-  std::condition_variable added_, written_;
+  std::condition_variable written_;
+  Executor* executor_ = nullptr;
   std::string waiting_;
   uint64_t lines_added_ = 0, lines_done_ = 0, lines_dropped_ = 0;
-  bool writing_ = false, ending_ = false;
+  bool busy_ = false;  // write_all() is posted or running
+  bool writing_ = false;
   std::chrono::steady_clock::time_point writing_since_;
-  std::thread thread_;
 };
+
+// The writer of the lines that log_to_stderr() enables. It is never destroyed.
+LineWriter& stderr_writer();
 
 }  // namespace shoal

@@ -1,7 +1,6 @@
 #include "schema/base/log/logging.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <ctime>
@@ -19,7 +18,6 @@ constexpr std::string_view level_names[] = {"debug", "info", "warning", "error"}
 struct LogOutputs {
   std::mutex mutex;
   LogLevel stderr_level = LogLevel::off;
-  LineWriter* stderr_lines = nullptr;  // null until log_to_stderr()
   std::vector<const LogListener*> listeners;
 
   void update_lowest_level() const {
@@ -82,8 +80,8 @@ void log_line(LogLevel level, std::string_view event, LogFields fields) {
     if (level >= listener->lowest) listener->receive(line);
   if (level < outputs.stderr_level) return;
   lock.unlock();
-  outputs.stderr_lines->add(fmt::format("time={} {}\n", log_timestamp(), line));
-  if (level >= LogLevel::warning) outputs.stderr_lines->flush(line_patience);
+  stderr_writer().add(fmt::format("time={} {}\n", log_timestamp(), line));
+  if (level >= LogLevel::warning) stderr_writer().flush(line_patience);
 }
 
 }  // namespace
@@ -114,16 +112,12 @@ LogContext& log_context() {
 void log_to_stderr(LogLevel lowest) {
   LogOutputs& outputs = log_outputs();
   std::lock_guard lock(outputs.mutex);
-  if (!outputs.stderr_lines) outputs.stderr_lines = new LineWriter(STDERR_FILENO);
   outputs.stderr_level = lowest;
   outputs.update_lowest_level();
 }
 
 void flush_log() {
-  std::unique_lock lock(log_outputs().mutex);
-  LineWriter* lines = log_outputs().stderr_lines;
-  lock.unlock();
-  if (lines) lines->flush(exit_patience);
+  stderr_writer().flush(exit_patience);
 }
 
 LogListener::LogListener(Receive function, LogLevel lowest_level)

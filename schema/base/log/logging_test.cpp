@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <regex>
+#include <thread>
 
 #include "schema/base/log/line_writer.hpp"
 
@@ -71,7 +72,12 @@ TEST(Logging, the_fields_of_a_debug_line_are_computed_only_if_it_is_wanted) {
 TEST(Logging, a_log_that_hangs_stops_nobody_and_reports_what_it_has_dropped) {
   int ends[2];
   ASSERT_EQ(pipe(ends), 0);
+  struct : Executor {
+    void post(std::function<void()> job) override { threads.emplace_back(std::move(job)); }
+    std::vector<std::jthread> threads;
+  } executor;
   auto writer = std::make_unique<LineWriter>(ends[1]);
+  writer->write_on(executor);
   const std::string line = std::string(1023, 'x') + "\n";
   for (size_t bytes = 0; bytes < 4 * unwritten_bytes_max; bytes += line.size()) {
     writer->add(line);
