@@ -100,6 +100,7 @@ void TestNode::run() {
   setup->id = self_.id;
   setup->timing.election_ticks = 40;  // so that a busy machine causes no elections
   setup->disk = disk.get();
+  setup->read_executor = apply_executor.get();
   setup->machine = disk.get();
   setup->peers = &cluster->peers();
   setup->leadership = &leadership;

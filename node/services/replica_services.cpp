@@ -105,6 +105,7 @@ Status add_raft(Parts& node) {
   setup->cache_bytes_max =
       node.options.witness ? witness_cache_bytes : node.environment.tuning().raft_cache_bytes;
   setup->disk = &state.disk();
+  setup->read_executor = &state.scrub_executor();  // the only one that neither writes nor syncs
   setup->machine = &node.environment.state_machine(state.disk());
   setup->peers = &node.cluster->peers();
   setup->metrics = &node.metrics;

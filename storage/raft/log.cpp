@@ -68,6 +68,13 @@ std::optional<std::vector<Entry>> Log::entries(LogIndex from, LogIndex end,
   return out;
 }
 
+// Entries that are not committed may be replaced while they are being loaded. They are outside the
+// tail only after a restart, and are read at once.
+bool Log::prefetch(LogIndex from) const {
+  const LogIndex end = std::min(tail_first_, committed_.next());
+  return from >= end || from < first_index() || reader_->prefetch(from, end);
+}
+
 LogIndex Log::agreement(LogIndex from, Term bound) const {
   LogIndex index = std::min(from, last_index());
   while (index.value > 0) {
@@ -189,7 +196,7 @@ LogIndex Log::apply_limit() const {
 
 bool Log::can_apply() const {
   return !restoring_ && !state_missing_ && !unreadable_ && applying_ < apply_limit() &&
-         batch_bytes_ < bounds_.apply_bytes_max;
+         batch_bytes_ < bounds_.apply_bytes_max && prefetch(applying_.next());
 }
 
 std::vector<Entry> Log::take_apply() {

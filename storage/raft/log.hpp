@@ -36,6 +36,8 @@ class Log {
   bool up_to_date(LogIndex last, Term last_term) const;
   // Entries [from, end), up to bytes_max but at least one. Nothing if `from` was compacted.
   std::optional<std::vector<Entry>> entries(LogIndex from, LogIndex end, size_t bytes_max) const;
+  // Returns false while the reader loads the entries from this index on (LogReader::prefetch).
+  bool prefetch(LogIndex from) const;
   // The highest index <= `from` whose term is <= `bound`. Up to there the two logs may agree.
   LogIndex agreement(LogIndex from, Term bound) const;
   // The size of the entries (after, last], with overhead. They must be in the tail.

@@ -1,8 +1,7 @@
 #pragma once
 // LogReader: Raft's read access to the durable log. The storage layer implements it. Raft asks only
 // for entries that were reported as saved, so a reader never sees a write in progress. It is called
-// on Raft's thread. Reading recent entries must be cheap, although Raft also keeps a bounded cache
-// of its own.
+// on Raft's thread. Raft keeps the newest entries in a bounded cache of its own.
 
 #include <optional>
 #include <vector>
@@ -25,6 +24,10 @@ class LogReader {
   // be read. In the latter case the implementation also reports the error to the owner of the disk,
   // who stops this member.
   virtual std::vector<Entry> entries(LogIndex from, LogIndex end, size_t bytes_max) const = 0;
+  // Raft calls this before it reads committed entries [from, end) to apply or replicate them. A
+  // reader that would have to wait for the disk returns false and begins to load them. Its owner
+  // then calls Raft::entries_loaded().
+  virtual bool prefetch(LogIndex from, LogIndex end) const { return true; }
   // The snapshot that a follower would be sent now; its index is at least first_index() - 1.
   // Nothing: try again later. A new member always needs a snapshot first, even if the log is
   // complete, because only the snapshot contains the membership.

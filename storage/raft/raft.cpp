@@ -243,6 +243,10 @@ void Raft::applied(LogIndex index) {
   core.history.forget_before(std::min(core.log.applied(), core.log.first_index().previous()));
 }
 
+void Raft::entries_loaded() {
+  if (core_->is_leader()) core_->append_wanted = true;
+}
+
 void Raft::release() {
   core_->log.hold_from({});
 }

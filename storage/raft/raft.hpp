@@ -165,6 +165,7 @@ class Raft {
   // Reports of completed work, in order.
   void saved(SaveToken token);
   void applied(LogIndex index);
+  void entries_loaded();  // see LogReader::prefetch()
   void release();  // the state machine can now apply the entry at which it was held
 
   // Reports about connections and snapshots.

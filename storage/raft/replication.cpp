@@ -93,7 +93,7 @@ bool send_append(RaftState& core, MemberId to, Empty empty) {
   const std::optional<Term> after_term = core.log.term(after);
   if (!after_term) return send_snapshot(core, to, peer);
   std::optional<std::vector<Entry>> entries{std::in_place};
-  if (!full) {
+  if (!full && core.log.prefetch(peer.next)) {
     entries =
         core.log.entries(peer.next, core.log.last_index().next(), core.config.append_bytes_max);
   }

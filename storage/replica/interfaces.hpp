@@ -17,7 +17,7 @@ namespace shoal::replica {
 
 struct LeaderChanged;
 
-// Callbacks run on the executor, so they must only pass the result on.
+// Callbacks run on the executor, so they must not use the state of the actor.
 class LogDisk {
  public:
   virtual ~LogDisk() = default;

@@ -6,6 +6,7 @@
 #include "schema/base/log/logging.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/replica/measures.hpp"
+#include "storage/replica/paged_reader.hpp"
 
 namespace shoal::replica {
 namespace {
@@ -30,15 +31,27 @@ RaftActor::~RaftActor() {
 }
 
 Status RaftActor::start() {
-  setup_->disk->open(context().generation(), [back = context().reentry(),
-                                              this](Result<raft::Start> start) {
-    back.post([this, start = std::move(start)]() mutable { opened(std::move(start)); }, "opened");
-  });
+  const auto back = context().reentry();
+  const auto take = [this](PagedReader::Page page) {
+    (void)awake();
+    reader_->offer(std::move(page), [this] { raft_->entries_loaded(), drain(); });
+  };
+  reader_ = std::make_shared<PagedReader>(
+      setup_->disk->reader(), *setup_->read_executor, [back, take](PagedReader::Page page) {
+        back.post(std::bind_front(take, std::move(page)), "page_loaded");
+      });
+  // Raft is created on the disk's executor, because it searches the log for memberships.
+  const auto create = [this, back, config = config(), reader = reader_](Result<raft::Start> start) {
+    if (!start.ok()) return back.fail("the log cannot be opened: " + start.status().message());
+    const auto raft = std::make_shared<std::unique_ptr<raft::Raft>>(
+        std::make_unique<raft::Raft>(config, *start, *reader));
+    back.post([this, start = *start, raft] { opened(start, std::move(*raft)); }, "opened");
+  };
+  setup_->disk->open(context().generation(), create);
   return {};
 }
 
-void RaftActor::opened(Result<raft::Start> start) {
-  if (!start.ok()) context().die("the log cannot be opened: " + start.status().message());
+raft::Config RaftActor::config() {
   raft::Config config;
   config.id = setup_->id;
   config.seed = context().random().next();
@@ -49,9 +62,13 @@ void RaftActor::opened(Result<raft::Start> start) {
   config.election_retry_ms = setup_->timing.election_retry_ms;
   config.stall_ticks = static_cast<int>(setup_->timing.disk_stall / setup_->timing.tick);
   config.repeated_heartbeats = true;
-  raft_ = std::make_unique<raft::Raft>(config, *start, setup_->disk->reader());
-  if (start->applied >= start->membership_as_of)
-    setup_->machine->began(context().generation(), raft_->membership_at(start->applied));
+  return config;
+}
+
+void RaftActor::opened(const raft::Start& start, std::unique_ptr<raft::Raft> raft) {
+  raft_ = std::move(raft);
+  if (start.applied >= start.membership_as_of)
+    setup_->machine->began(context().generation(), raft_->membership_at(start.applied));
   const auto& membership = raft_->membership();
   // The only voter need not wait for an election timeout, because there can be no other leader.
   if (membership.voters.size() == 1 && membership.voters[0] == setup_->id && !membership.joint())

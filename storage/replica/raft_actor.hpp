@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "schema/actor/actor.hpp"
+#include "schema/base/executor.hpp"
 #include "storage/replica/interfaces.hpp"
 #include "storage/replica/leadership.hpp"
 #include "storage/replica/replica.capnp.hpp"
@@ -22,6 +23,7 @@ class Registry;
 
 namespace shoal::replica {
 
+class PagedReader;
 struct RaftMeasures;
 
 struct RaftTiming {
@@ -44,6 +46,7 @@ struct RaftSetup {
   // Size of the saved entries that Raft keeps in memory for followers.
   size_t cache_bytes_max = 8u << 20;
   LogDisk* disk = nullptr;
+  Executor* read_executor = nullptr;  // loads old entries (paged_reader.hpp)
   StateMachine* machine = nullptr;
   PeerSender* peers = nullptr;
   Leadership* leadership = nullptr;
@@ -79,7 +82,8 @@ class RaftActor final : public Actor<RaftActor, RaftMail> {
   void on(const Stalled& m);
 
  private:
-  void opened(Result<raft::Start> start);
+  raft::Config config();
+  void opened(const raft::Start& start, std::unique_ptr<raft::Raft> raft);
   bool awake();  // false: the disk is not open yet
   void pass_time(int ticks_max);
   MonoTime repeat_until() const;
@@ -102,6 +106,7 @@ class RaftActor final : public Actor<RaftActor, RaftMail> {
   void measure();
 
   std::shared_ptr<const RaftSetup> setup_;
+  std::shared_ptr<PagedReader> reader_;
   std::unique_ptr<raft::Raft> raft_;  // null until the disk is open
   MonoTime ticked_{};                 // the time up to which Raft has received ticks
   MonoTime waking_{};                 // when the next timer is due

@@ -8,7 +8,8 @@ namespace shoal {
 
 ThreadCounts ThreadCounts::for_cores(size_t cores) {
   ThreadCounts counts;
-  // Raft may read old entries from a slow disk. The heartbeat of the guard must not wait for that.
+  // After a restart, Raft may read from a slow disk. The heartbeat of the guard must not wait for
+  // that.
   counts.consensus = 2;
   counts.control = std::clamp<size_t>(cores / 2, 2, 8);
   counts.short_requests = std::clamp<size_t>(cores / 2, 2, 8);

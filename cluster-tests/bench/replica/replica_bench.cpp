@@ -94,6 +94,7 @@ void Node::run() {
   auto setup = std::make_shared<replica::RaftSetup>();
   setup->id = id;
   setup->disk = disk.get();
+  setup->read_executor = apply_executor.get();
   setup->machine = disk.get();
   setup->peers = this;
   setup->leadership = &leadership;
