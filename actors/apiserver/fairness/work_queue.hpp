@@ -23,7 +23,8 @@ class WorkQueue {
 
   size_t size() const { return size_; }
   void push(const std::string& user, Job job);
-  // Runs the next job, which may call push(), and charges its user. There must be a job.
+  // Runs the next job, which may call push(), and charges its user for the time that passes on
+  // `clock`. There must be a job.
   void run_next(const Clock& clock);
 
  private:

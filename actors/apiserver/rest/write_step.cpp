@@ -8,7 +8,6 @@
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/filter.hpp"
 #include "actors/apiserver/rest/forced_removal.hpp"
-#include "actors/apiserver/rest/patch_body.hpp"
 #include "actors/apiserver/rest/print.hpp"
 #include "actors/apiserver/rest/required_version.hpp"
 #include "actors/apiserver/rest/reviews.hpp"
@@ -174,9 +173,23 @@ void WriteStep::add_warnings(Answer& answer) const {
         "this warning");
 }
 
+bool WriteStep::prepare(const objects::View& view) {
+  if (!read_) {
+    read_ = read_request();
+    if (read_->ok() && call_.target.verb == Verb::patch && patch_type_ != PatchType::apply)
+      patch_ = read_patch(patch_type_, call_.body.view());
+    return patch_ && part_of(call_);
+  }
+  if (const auto existing = view.get(*call_.kind, call_.target.namespace_, call_.target.name)) {
+    patched_version_ = objects::metadata_of(*call_.kind, *existing).resourceVersion;
+    patched_ = patched(*existing);
+  }
+  return false;
+}
+
 WriteDecision WriteStep::plan(const objects::View& view, const WriteContext& context) {
   now_ = context.now;
-  const auto read = read_request();
+  const Status read = read_ ? *std::exchange(read_, std::nullopt) : read_request();
   auto decision = read.ok() ? decide(view, context) : status_answer(read, call_.response_format);
   auto* answer = std::get_if<Answer>(&decision);
   if (!answer) return decision;
@@ -386,6 +399,22 @@ Result<PlannedWrite> WriteStep::update(const objects::View& view, const WriteCon
   return planned;
 }
 
+Result<Body> WriteStep::patched(const schema::Box& existing) {
+  auto expected = expected_body(call_);
+  schema::Box current = existing.clone();
+  if (!part_of(call_)) {
+    SHOAL_ASSIGN(current, scale_to_patch(*call_.kind, existing));
+  }
+  auto text = print_value(expected.api_version, expected.kind, current, {});
+  SHOAL_ASSIGN(auto document, json::parse(text));
+  if (!patch_) patch_ = read_patch(patch_type_, call_.body.view());
+  SHOAL_ASSIGN(const Patch patch, *std::exchange(patch_, std::nullopt));
+  SHOAL_ASSIGN(document, patch.applied_to(std::move(document), *expected.structure));
+  if (patch.type != PatchType::strategic)  // which ignores apiVersion and kind
+    SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
+  return read_patched(expected, patch, document, options_.field_validation);
+}
+
 Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteContext& context) {
   const auto part = part_of(call_);
   if (!part && call_.subresource->name != "scale") return method_not_allowed();
@@ -394,18 +423,10 @@ Result<PlannedWrite> WriteStep::patch(const objects::View& view, const WriteCont
                 : plan_apply_scale(context, view, call_, options_);
   auto existing = view.get(*call_.kind, call_.target.namespace_, call_.target.name);
   if (!existing) return not_found(resource_name(*call_.kind), call_.target.name);
-  auto expected = expected_body(call_);
-  schema::Box current = existing->clone();
-  if (!part) {
-    SHOAL_ASSIGN(current, scale_to_patch(*call_.kind, *existing));
-  }
-  auto text = print_value(expected.api_version, expected.kind, current, {});
-  SHOAL_ASSIGN(auto document, json::parse(text));
-  SHOAL_ASSIGN(const Patch patch, read_patch(patch_type_, call_.body.view()));
-  SHOAL_ASSIGN(document, patch.applied_to(std::move(document), *expected.structure));
-  if (patch.type != PatchType::strategic)  // which ignores apiVersion and kind
-    SHOAL_TRY(check_patched_type(expected, document, call_.target.name));
-  SHOAL_ASSIGN(body_, read_patched(expected, patch, document, options_.field_validation));
+  auto prepared = std::exchange(patched_, std::nullopt);
+  if (!prepared || patched_version_ != objects::metadata_of(*call_.kind, *existing).resourceVersion)
+    prepared = patched(*existing);
+  SHOAL_ASSIGN(body_, std::move(*prepared));
   if (!part) {
     SHOAL_TRY(check_patched_scale(*call_.kind, body_.value));
     return plan_scale(context, view, *call_.kind, call_.target.namespace_, call_.target.name,

@@ -16,6 +16,7 @@
 #include "actors/apiserver/rest/body.hpp"
 #include "actors/apiserver/rest/call.hpp"
 #include "actors/apiserver/rest/filter.hpp"
+#include "actors/apiserver/rest/patch_body.hpp"
 #include "actors/writes/registry/write.hpp"
 #include "storage/log/transaction.hpp"
 #include "storage/store/outcome.hpp"
@@ -46,6 +47,9 @@ class WriteStep {
 
   // From now on, all views include everything that was acknowledged before the request arrived.
   void views_are_current() { current_ = true; }
+  // Does a part of the work of the first plan() in advance: the first call parses the body, and
+  // the second applies a patch. Returns true if another call has work to do. Calls are optional.
+  bool prepare(const objects::View& view);
   WriteDecision plan(const objects::View& view, const WriteContext& context);
   // `outcomes` contains one outcome for each transaction of the last plan, in order. Returns
   // nothing if plan() must be called again.
@@ -61,6 +65,7 @@ class WriteStep {
   Result<PlannedWrite> create(const objects::View& view, const WriteContext& context);
   Result<PlannedWrite> update(const objects::View& view, const WriteContext& context);
   Result<PlannedWrite> patch(const objects::View& view, const WriteContext& context);
+  Result<Body> patched(const schema::Box& existing);
   Result<PlannedWrite> remove(const objects::View& view, const WriteContext& context);
   WriteDecision plan_collection(const objects::View& view, const WriteContext& context);
   WriteDecision plan_batch(const objects::View& view, const WriteContext& context,
@@ -75,6 +80,11 @@ class WriteStep {
   WriteOptions options_;
   Body body_;  // of a create or update; parsed again for each plan, which consumes it
   PatchType patch_type_{};
+  // The results of prepare(), until a plan consumes them.
+  std::optional<Status> read_;
+  std::optional<Result<Patch>> patch_;
+  std::optional<Result<Body>> patched_;
+  std::string patched_version_;  // of the object that the patch was applied to
   RemoveOptions remove_options_;
   // A Job is deleted by a request that does not mention its pods. They are kept, as in Kubernetes.
   bool keeps_pods_ = false;

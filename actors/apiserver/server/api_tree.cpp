@@ -23,11 +23,12 @@ ApiActors make_api_actors(const ThreadCounts& threads) {
 ActorSpec api_tree(const ApiActors& actors, const std::shared_ptr<const ApiSetup>& setup) {
   std::vector<ActorSpec> children;
   if (setup->audit) children.push_back(setup->audit->actor("audit"));
-  for (const auto& [name, group] : {std::pair("requests-", &actors.requests),
-                                    std::pair("long-requests-", &actors.long_requests)})
+  for (const auto& [name, group, size] :
+       {std::tuple("requests-", &actors.requests, RequestSize::short_requests),
+        std::tuple("long-requests-", &actors.long_requests, RequestSize::long_requests)})
     for (size_t i = 0; i < group->size(); ++i)
       children.push_back(
-          worker<RequestActor>(name + std::to_string(i), (*group)[i], setup, actors.watches));
+          worker<RequestActor>(name + std::to_string(i), (*group)[i], setup, actors.watches, size));
   children.push_back(worker<WatchActor>("watches", actors.watches, setup));
   if (const auto& gate = setup->flow_gate)
     children.push_back(worker<fairness::QueuesActor>("queues", gate->actor(), gate));

@@ -89,6 +89,8 @@ struct Measures::Series {
   metrics::Family<metrics::Gauge>& longrunning;
   metrics::Family<metrics::Histogram>& response_bytes;
   metrics::Family<metrics::Counter>& watch_events;
+  metrics::Family<metrics::Histogram>& step_waits;
+  metrics::Family<metrics::Histogram>& step_seconds;
   metrics::Gauge& reading;
   metrics::Gauge& writing;
 };
@@ -195,11 +197,22 @@ Measures::Series::Series(metrics::Registry& registry, const Clock& of_node)
       watch_events(registry.counters("apiserver_watch_events_total",
                                      "Events sent to clients that watch",
                                      {"group", "version", "resource"})),
+      step_waits(registry.histograms("shoal_request_queue_duration_seconds",
+                                     "Time that steps of requests waited for their user's turn",
+                                     {"size"}, metrics::queue_seconds)),
+      step_seconds(registry.histograms("shoal_request_step_duration_seconds",
+                                       "Time that steps of requests took", {"size"},
+                                       metrics::queue_seconds)),
       reading(inflight(registry, "readOnly")),
       writing(inflight(registry, "mutating")) {}
 
 Measures::Measures(metrics::Registry& registry, const Clock& clock)
     : series_(std::make_shared<const Series>(registry, clock)) {}
+
+Measures::Steps Measures::steps(bool of_long_requests) {
+  const std::string_view size = of_long_requests ? "long" : "short";
+  return {series_->step_waits.with({size}), series_->step_seconds.with({size})};
+}
 
 metrics::Counter& Measures::watch_events(const Call& call) {
   auto names = names_of(call);

@@ -24,6 +24,11 @@ class Measures {
   std::shared_ptr<http::Exchange> measured(const Call& call, std::shared_ptr<http::Exchange> under);
   // Returns the counter of events sent by watches like this one.
   metrics::Counter& watch_events(const Call& call);
+  // For the steps of short or long requests in their actors.
+  struct Steps {
+    metrics::Histogram &waited, &ran;
+  };
+  Steps steps(bool of_long_requests);
 
  private:
   friend class MeasuredExchange;

@@ -57,8 +57,11 @@ void refuse(const Call& call, http::Exchange& exchange, const HeldState& still) 
 }  // namespace
 
 RequestActor::RequestActor(Context& context, std::shared_ptr<const ApiSetup> setup,
-                           WatchRef watches)
-    : Actor(context), setup_(std::move(setup)), watches_(std::move(watches)) {}
+                           WatchRef watches, RequestSize size)
+    : Actor(context),
+      setup_(std::move(setup)),
+      watches_(std::move(watches)),
+      work_(context, size, setup_->measures.get()) {}
 
 std::optional<HeldState> RequestActor::held_state() const {
   return setup_->held_state ? setup_->held_state() : std::nullopt;
@@ -92,12 +95,23 @@ void RequestActor::on(const DoWrite& m) {
   }
   auto write =
       std::make_shared<Write>(Write{m.step, m.exchange, write_context(m.step->call()), {}, {}, 0});
-  if (needs_conversion(*setup_, m.step->call()))
+  const bool converts = needs_conversion(*setup_, m.step->call());
+  if (converts)
     m.step->set_kind(
         custom::with_converter(*m.step->call().kind, write->context.webhook_calls->conversions()));
   write->deadline = context().now() + request_timeout;
   if (setup_->leadership->sole_replica()) m.step->views_are_current();
-  if (!setup_->external_tokens || !ask_issuers(write)) plan(write);
+  if (setup_->external_tokens && ask_issuers(write)) return;
+  // A patch needs the stored object, which may be complete only after a webhook has converted it.
+  work_.is_long() && !converts ? prepare(write) : plan(write);
+}
+
+// Other users get their turn between the phases of a long write.
+void RequestActor::prepare(const WritePtr& write) {
+  work_.run(write->step->call(), write->exchange, [this, write] {
+    write->step->prepare(setup_->view()) ? prepare(write) : plan(write);
+    return 0;
+  });
 }
 
 // Returns true if the write is a TokenReview that is planned when other issuers have answered.
@@ -182,9 +196,17 @@ void RequestActor::outcome(const WritePtr& write, size_t i, Result<store::Outcom
                           "the write was not confirmed in time and may still happen: " + why};
       respond(*write->exchange, status_answer(status, write->step->call().response_format));
     });
+  if (!work_.is_long()) return void(finish(write));
+  work_.run_always(write->step->call(), write->exchange, [this, write] { return finish(write); });
+}
+
+// Returns the size of the answer.
+size_t RequestActor::finish(const WritePtr& write) {
   auto answer = write->step->finish(write->outcomes);
-  if (answer) return respond(*write->exchange, std::move(*answer));
-  plan(write);
+  if (!answer) return plan(write), 0;
+  const size_t bytes = answer->body.size();
+  respond(*write->exchange, std::move(*answer));
+  return bytes;
 }
 
 void RequestActor::on(const DoRead& m) {

@@ -24,7 +24,8 @@ inline constexpr size_t leaderless_max = 10'000;  // for each actor: requests th
 
 class RequestActor final : public Actor<RequestActor, RequestMail> {
  public:
-  RequestActor(Context& context, std::shared_ptr<const ApiSetup> setup, WatchRef watches);
+  RequestActor(Context& context, std::shared_ptr<const ApiSetup> setup, WatchRef watches,
+               RequestSize size);
   void on(const DoWrite& m);
   void on(const DoRead& m);
   void on(const DoUnresolved& m);
@@ -42,6 +43,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
   WriteContext write_context(const Call& call);
   void connect(const DoRead& m);
   void admit_connection(const DoRead& m, const WriteContext& admission, const objects::View& view);
+  void prepare(const WritePtr& write);
   // Plans when it is the turn of the write's user: with `view`, or else with the newest one.
   void plan(const WritePtr& write, std::optional<objects::View> view = {});
   size_t plan_now(const WritePtr& write, const objects::View& view);
@@ -49,6 +51,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
   void ask_webhooks(const WritePtr& write, const objects::View& view);
   void propose(const WritePtr& write, std::vector<log::Transaction> transactions);
   void outcome(const WritePtr& write, size_t i, Result<store::Outcome> outcome);
+  size_t finish(const WritePtr& write);
   void read(const Call& call, const std::shared_ptr<http::Exchange>& exchange);
   void read_document(const DoRead& m);
   void read_converted(const Call& call, const std::shared_ptr<http::Exchange>& exchange,
@@ -67,7 +70,7 @@ class RequestActor final : public Actor<RequestActor, RequestMail> {
 
   std::shared_ptr<const ApiSetup> setup_;
   WatchRef watches_;
-  RequestWork work_{context()};
+  RequestWork work_;
   fairness::WriteSlots write_slots_;
   bool expiry_due_ = false;
   std::vector<CurrentWait> leaderless_;

@@ -135,7 +135,10 @@ class RequestActorTest : public ::testing::Test {
     system_ = System::create(options);
     system_->run({}, {worker<GroupRaft>("raft", raft, &group_),
                       worker<GroupProposer>("proposer", proposer, &group_),
-                      worker<RequestActor>("requests", requests_, served, watches_),
+                      worker<RequestActor>("requests", requests_, served, watches_,
+                                           RequestSize::short_requests),
+                      worker<RequestActor>("long-requests", long_requests_, served, watches_,
+                                           RequestSize::long_requests),
                       worker<WatchActor>("watches", watches_, served)});
   }
   ~RequestActorTest() override { system_->stop(); }
@@ -149,6 +152,12 @@ class RequestActorTest : public ::testing::Test {
     system_->run_ready();
     return answered;
   }
+  std::shared_ptr<Answered> send_long_write(Call request, const std::string& user) {
+    auto answered = std::make_shared<Answered>();
+    request.caller.user = user;
+    (void)long_requests_.send(DoWrite{std::make_shared<WriteStep>(request), answered});
+    return answered;
+  }
   void pass(shoal::Duration time) { run_for(*system_, clock_, time); }
 
   Group group_;
@@ -156,6 +165,7 @@ class RequestActorTest : public ::testing::Test {
   std::shared_ptr<Hooks> hooks_ = std::make_shared<Hooks>();
   ManualClock clock_;
   RequestRef requests_ = make_ref<RequestActor>();
+  RequestRef long_requests_ = make_ref<RequestActor>();
   WatchRef watches_ = make_ref<WatchActor>();
   std::unique_ptr<System> system_;
 };
@@ -175,6 +185,29 @@ TEST_F(RequestActorTest, a_stale_replica_does_not_answer_a_delete_with_not_found
   EXPECT_EQ(removed->status, 200);
   EXPECT_EQ(group_.questions, 1u);
   EXPECT_FALSE(group_.log.view().get(*find_kind("", "v1", "configmaps"), "default", "v"));
+}
+
+TEST_F(RequestActorTest, a_long_write_ends_between_its_phases_if_its_client_has_left) {
+  ask(call("POST", maps, R"({"metadata":{"name":"v"}})"));
+  const auto stays = send_long_write(call("PATCH", one, R"({"data":{"stays":"1"}})"), "a");
+  const auto leaves = send_long_write(call("PATCH", one, R"({"data":{"leaves":"1"}})"), "b");
+  send_long_write(call("POST", maps, "malformed"), "c")->on_response = [&] { leaves->left = true; };
+  system_->run_ready();
+  EXPECT_EQ(stays->status, 200);
+  EXPECT_EQ(leaves->status, 499);
+  EXPECT_EQ(ask(call("GET", one))->body.find("leaves"), std::string::npos);
+}
+
+TEST_F(RequestActorTest, a_prepared_patch_is_applied_again_if_the_object_has_changed) {
+  ask(call("POST", maps, R"({"metadata":{"name":"v"}})"));
+  const auto step = std::make_shared<WriteStep>(call("PATCH", one, R"({"data":{"a":"1"}})"));
+  while (step->prepare(group_.log.view())) {
+  }
+  ask(call("PATCH", one, R"({"data":{"b":"2"}})"));
+  const auto answered = std::make_shared<Answered>();
+  (void)requests_.send(DoWrite{step, answered});
+  system_->run_ready();
+  EXPECT_PRED_FORMAT2(::testing::IsSubstring, R"("data":{"a":"1","b":"2"})", answered->body);
 }
 
 class LongListTest : public RequestActorTest {

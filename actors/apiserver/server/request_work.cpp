@@ -5,6 +5,7 @@
 #include "actors/apiserver/rest/list_writer.hpp"
 #include "actors/apiserver/rest/warnings.hpp"
 #include "actors/apiserver/server/answer.hpp"
+#include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/trace.hpp"
 
@@ -16,7 +17,7 @@ constexpr shoal::Duration turn_time_max = 1ms;
 constexpr int turn_jobs_max = 32;
 // A list that is being sent holds an old state in memory, and one of a limited number of places.
 constexpr shoal::Duration stream_time_max = std::chrono::minutes(5);
-// Nobody receives this status. It shows cancelled requests in metrics and in the audit log.
+// Metrics and the audit log show this status for a request whose client has left.
 constexpr int client_closed_request = 499;
 
 Bytes joined_body(const Answer& answer, size_t size) {
@@ -38,22 +39,35 @@ struct RequestWork::List {
   TimerId deadline = {};
 };
 
+RequestWork::RequestWork(Context& context, RequestSize size, Measures* measures)
+    : context_(context), size_(size) {
+  if (measures) measures_.emplace(measures->steps(is_long()));
+}
+
 Status RequestWork::has_room(size_t others) const {
   if (queue_.size() + others < request_jobs_max) return {};
   return {Code::too_many_requests, "this node has too many requests under way; try again"};
 }
 
 void RequestWork::run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job) {
-  queue_.push(call.caller.user,
-              [exchange = std::move(exchange), job = std::move(job), trace = call.trace] {
-                const TraceScope scope({trace, 0});
-                size_t bytes = 0;
-                if (exchange->closed())
-                  exchange->respond({client_closed_request});
-                else if (!run_contained([&] { bytes = job(); }).ok())
-                  exchange->abort();
-                return bytes;
-              });
+  http::Exchange& client = *exchange;
+  run_always(call, std::move(exchange), [&client, job = std::move(job)]() -> size_t {
+    return client.closed() ? (client.respond({client_closed_request}), 0) : job();
+  });
+}
+
+void RequestWork::run_always(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job) {
+  queue_.push(call.caller.user, [this, exchange = std::move(exchange), job = std::move(job),
+                                 trace = call.trace, queued = context_.now()] {
+    const TraceScope scope({trace, 0});
+    const MonoTime began = context_.now();
+    size_t bytes = 0;
+    if (!run_contained([&] { bytes = job(); }).ok()) exchange->abort();
+    if (!measures_) return bytes;
+    measures_->waited.observe(began - queued);
+    measures_->ran.observe(context_.now() - began);
+    return bytes;
+  });
   work_soon();
 }
 
@@ -63,9 +77,14 @@ void RequestWork::work_soon() {
 }
 
 void RequestWork::work() {
+  // A simulation must not depend on the real CPU time.
+  const bool simulated = &context_.clock() != &system_clock();
+  const Clock& charged = simulated ? context_.clock() : thread_cpu_clock();
+  std::optional<LowPriority> low_priority;
+  if (is_long() && !simulated) low_priority.emplace();
   const MonoTime until = context_.now() + turn_time_max;
   for (int i = 0; i < turn_jobs_max && queue_.size() > 0 && context_.now() < until; ++i)
-    queue_.run_next(context_.clock());
+    queue_.run_next(charged);
   working_ = false;
   work_soon();
 }

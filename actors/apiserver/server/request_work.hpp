@@ -1,14 +1,17 @@
 #pragma once
 // RequestWork runs the parts of requests that need CPU time, for one RequestActor. Users take turns
 // (fairness::WorkQueue), and the actor reads its mailbox in between. A request whose client has
-// left gets no more time, and an exception costs only its request.
+// left gets no more time, and an exception costs only its request. Long requests run with a low
+// priority, so that they take little CPU time from short ones, from the log and from the links.
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 
 #include "actors/apiserver/fairness/work_queue.hpp"
 #include "actors/apiserver/rest/call.hpp"
+#include "actors/apiserver/server/measures.hpp"
 #include "actors/net/http/exchange.hpp"
 #include "schema/actor/context.hpp"
 
@@ -23,14 +26,19 @@ inline constexpr size_t whole_list_bytes_max = 1u << 20;
 inline constexpr size_t streamed_lists_max = 256;
 inline constexpr size_t streamed_lists_of_user_max = 64;
 
+enum class RequestSize : uint8_t { short_requests, long_requests };  // see fairness/cost.hpp
+
 class RequestWork {
  public:
   using ExchangePtr = std::shared_ptr<http::Exchange>;
-  explicit RequestWork(Context& context) : context_(context) {}
+  RequestWork(Context& context, RequestSize size, Measures* measures);  // `measures` may be null
 
+  bool is_long() const { return size_ == RequestSize::long_requests; }
   // Returns an error if no further request should be accepted. `others` wait elsewhere.
   Status has_room(size_t others = 0) const;
   void run(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
+  // The job also runs if the client has left. For the answer to a write, which the audit log needs.
+  void run_always(const Call& call, ExchangePtr exchange, fairness::WorkQueue::Job job);
   void list(std::shared_ptr<ListWriter> writer, ExchangePtr exchange);
 
  private:
@@ -44,6 +52,8 @@ class RequestWork {
   void close_stream(const ListPtr& list);
 
   Context& context_;
+  const RequestSize size_;
+  std::optional<Measures::Steps> measures_;
   fairness::WorkQueue queue_;
   bool working_ = false;                              // work() will be called
   std::map<std::string, std::set<ListPtr>> streams_;  // by user

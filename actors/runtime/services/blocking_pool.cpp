@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 
+#include "actors/runtime/services/cpu.hpp"
 #include "actors/runtime/services/thread.hpp"
 #include "schema/actor/trace.hpp"
 #include "schema/base/check.hpp"
@@ -148,6 +149,7 @@ bool ThreadPool::add_thread() {
 
 void ThreadPool::work() {
   name_this_thread("blocking");
+  use_normal_priority();
   std::unique_lock lock(mutex_);
   for (;;) {
     has_work_.wait_for(lock, thread_idle_max, [this] { return ending_ || !started_.empty(); });

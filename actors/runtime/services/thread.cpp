@@ -2,6 +2,8 @@
 
 #include <pthread.h>
 
+#include "actors/runtime/services/cpu.hpp"
+
 namespace shoal {
 
 Status run_contained(const std::function<void()>& action) {
@@ -35,6 +37,7 @@ void name_this_thread(const std::string& name) {
 Thread::Thread(std::string name, std::function<void()> body)
     : thread_([name = std::move(name), body = std::move(body), owner = OwningActor()] {
         name_this_thread(name);
+        use_normal_priority();
         const OwnerScope scope(owner);
         run_supervised(body);
       }) {}

@@ -1,0 +1,33 @@
+#pragma once
+// The CPU time and the priority of the calling thread.
+
+#include <optional>
+
+#include "schema/base/time.hpp"
+
+namespace shoal {
+
+// Its mono() advances only while the calling thread runs on a core.
+const Clock& thread_cpu_clock();
+
+// A thread with this much more niceness gets a third of the CPU time of another busy thread. A
+// larger step would starve it while it holds a lock, or until the guard takes it for stuck.
+inline constexpr int low_priority_nice = 5;
+
+// While it exists, the calling thread has a low priority. It has no effect if the process may not
+// raise the priority again, as without root.
+class LowPriority {
+ public:
+  LowPriority();
+  ~LowPriority();
+  LowPriority(const LowPriority&) = delete;
+  LowPriority& operator=(const LowPriority&) = delete;
+
+ private:
+  std::optional<int> nice_before_;
+};
+
+// A new thread calls this, because it inherits the priority of the thread that has started it.
+void use_normal_priority();
+
+}  // namespace shoal
