@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -190,6 +189,18 @@ struct RegistryLogin {
   bool operator==(const RegistryLogin&) const = default;
 };
 
+struct Repository {
+  std::string host, port;
+  std::string path;  // begins and ends with a slash
+};
+
+struct ScopedLogin {
+  Repository scope;
+  RegistryLogin login;
+  bool fallback = false;  // applies only if no other login does
+};
+using Keyring = std::vector<ScopedLogin>;
+
 enum class PullPolicy : uint8_t { if_not_present, always, never };
 
 struct ImageRequest {
@@ -198,9 +209,9 @@ struct ImageRequest {
   std::string image;
   PullPolicy policy = PullPolicy::if_not_present;
   std::vector<RegistryLogin> logins;  // tried in order; empty: pull anonymously
-  // The runtime chooses the registry for a name without one. If the pull fails, this function
-  // returns further logins for the full name that the runtime has used. Any thread; may be null.
-  std::function<std::vector<RegistryLogin>(const std::string&)> logins_for_full_name;
+  // The runtime chooses the registry for a name without one. If the pull fails, it tries those of
+  // these logins that match the full name (logins.hpp).
+  Keyring keyring;
 };
 
 // An interactive session with a container or a pod.

@@ -1,55 +1,17 @@
 #include "node/agent/lifecycle/images.hpp"
 
 #include <fmt/format.h>
-#include <fnmatch.h>
 
 #include <algorithm>
 
 #include "node/agent/lifecycle/containers.hpp"
+#include "node/runtime/logins.hpp"
 #include "schema/base/base64.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/model/walk/json_decode.hpp"
 
 namespace shoal::agent {
 namespace {
-
-struct Repository {
-  std::string host, port;
-  std::string path;  // begins and ends with a slash
-};
-
-Repository split_repository(std::string text) {
-  if (!text.ends_with('/')) text += '/';
-  const size_t slash = text.find('/'), colon = std::min(text.find(':'), slash);
-  return {text.substr(0, colon), text.substr(colon, slash - colon), text.substr(slash)};
-}
-
-// The result is empty if the name does not say which registry the runtime will contact.
-Repository repository_of_image(std::string image) {
-  image = image.substr(0, image.find('@'));
-  image = image.substr(0, image.find(':', image.rfind('/') + 1));
-  const std::string first = image.substr(0, image.find('/'));
-  const bool has_host = first == "localhost" || first.find_first_of(".:") != first.npos;
-  return has_host && first != image ? split_repository(image) : Repository();
-}
-
-// The key of a login may be a URL that includes the version of the registry's API.
-Repository repository_of_login(std::string key) {
-  if (const size_t scheme = key.find("://"); scheme != key.npos) key.erase(0, scheme + 3);
-  Repository parts = split_repository(key);
-  if (parts.path.starts_with("/v1/") || parts.path.starts_with("/v2/")) parts.path.erase(0, 3);
-  return parts;
-}
-
-bool covers(Repository login, Repository image) {
-  // With slashes for dots, an asterisk matches only within one label.
-  std::replace(login.host.begin(), login.host.end(), '.', '/');
-  std::replace(image.host.begin(), image.host.end(), '.', '/');
-  constexpr size_t host_bytes_max = 253;
-  return login.port == image.port && image.path.starts_with(login.path) &&
-         std::max(login.host.size(), image.host.size()) <= host_bytes_max &&
-         fnmatch(login.host.c_str(), image.host.c_str(), FNM_PATHNAME) == 0;
-}
 
 runtime::RegistryLogin login_of(const json::Value& entry) {
   auto text = [&](const char* key) {
@@ -75,36 +37,6 @@ json::Value logins_in(const core::Secret& secret, size_t& bytes_left) {
   return logins ? *logins : json::Value();
 }
 
-struct ScopedLogin {
-  Repository scope;
-  runtime::RegistryLogin login;
-  bool fallback = false;  // applies only if no other login does
-};
-using Keyring = std::vector<ScopedLogin>;
-
-// `docker login` stores the login for its default registry HOST as https://index.HOST/v1/.
-void add_login(Keyring& keyring, const std::string& key, const runtime::RegistryLogin& login) {
-  constexpr std::string_view index = "index.";
-  const Repository scope = repository_of_login(key);
-  keyring.push_back({scope, login});
-  if (scope.host.starts_with(index) && scope.port.empty() && scope.path == "/")
-    keyring.push_back({{scope.host.substr(index.size()), "", "/"}, login, true});
-}
-
-// As in Kubernetes, exact hosts come before wildcards, and longer paths before shorter ones.
-std::vector<runtime::RegistryLogin> logins_for(Keyring keyring, const std::string& name) {
-  const Repository image = repository_of_image(name);
-  std::erase_if(keyring, [&](const ScopedLogin& each) { return !covers(each.scope, image); });
-  std::ranges::stable_sort(keyring, std::greater(), [](const ScopedLogin& each) {
-    return std::tuple(!each.fallback, each.scope.host, each.scope.path);
-  });
-  std::vector<runtime::RegistryLogin> logins;
-  for (const ScopedLogin& each : keyring)
-    if (each.fallback == keyring.front().fallback && logins.size() < registry_logins_max)
-      logins.push_back(each.login);
-  return logins;
-}
-
 }  // namespace
 
 runtime::ImageRequest image_request(const core::Pod& pod, const core::Container& container,
@@ -112,7 +44,7 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
   runtime::ImageRequest request{pod.metadata.uid, container.name, container.image};
   if (container.imagePullPolicy == "Always") request.policy = runtime::PullPolicy::always;
   if (container.imagePullPolicy == "Never") request.policy = runtime::PullPolicy::never;
-  Keyring keyring;
+  runtime::Keyring keyring;
   size_t bytes_left = 256 << 10;  // each container reads all secrets again
   for (const auto& reference : pod.spec.imagePullSecrets) {
     if (reference.name.empty()) continue;
@@ -124,12 +56,10 @@ runtime::ImageRequest image_request(const core::Pod& pod, const core::Container&
     }
     for (const auto& [key, entry] : logins.members()) add_login(keyring, key, login_of(entry));
   }
-  if (!repository_of_image(container.image).host.empty())
+  if (runtime::names_registry(container.image))
     request.logins = logins_for(keyring, container.image);
-  else if (!keyring.empty())
-    request.logins_for_full_name = [keyring](const std::string& name) {
-      return logins_for(keyring, name);
-    };
+  else
+    request.keyring = std::move(keyring);
   return request;
 }
 

@@ -8,7 +8,6 @@ namespace shoal::agent {
 
 // A failed pull is shown as ErrImagePull for this long, and as ImagePullBackOff afterwards.
 inline constexpr Duration pull_error_reported = 2s;
-inline constexpr size_t registry_logins_max = 16;
 
 // The request contains the logins from the pod's imagePullSecrets that match the image, the most
 // specific one first. Secrets that do not exist or cannot be parsed are named in `unusable`.
@@ -21,7 +20,7 @@ core::Container next_image(const core::Pod& pod, core::Container container, Imag
 // Replaces the volume name in each mount of an image volume with the ID of the image.
 void set_image_ids(const ImageMemory& memory, std::vector<runtime::Mount>& mounts);
 
-// Records the answer of Runtime::ensure_image.
+// Records the answer of EnsureImage.
 void note_image(ImageMemory& memory, const Result<runtime::Image>& answer, MonoTime now);
 // Returns the time until the status changes or the image may be requested again; zero if it may.
 Duration image_wait(const ImageMemory& memory, MonoTime now);

@@ -1,5 +1,7 @@
 #include "node/runtime/cri/images.hpp"
 
+#include "node/runtime/logins.hpp"
+
 #include <sys/statvfs.h>
 
 #include "actors/runtime/tasks/waits.hpp"
@@ -46,8 +48,8 @@ Task<Result<Image>> Images::pull(ImageRequest request) {
     failure = image.status();
     if (failure.ok() || failure.code() == Code::unavailable) co_return image;
     if (failure.code() == Code::timeout) break;
-    if (i > 0 || !request.logins_for_full_name) continue;
-    const auto more = request.logins_for_full_name(read_pulled_name(failure.message()));
+    if (i > 0 || request.keyring.empty()) continue;
+    const auto more = logins_for(request.keyring, read_pulled_name(failure.message()));
     logins.insert(logins.end(), more.begin(), more.end());
   }
   const bool malformed = failure.message().starts_with("failed to parse image reference");

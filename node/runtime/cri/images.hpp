@@ -12,7 +12,7 @@ class Images {
 
   // Returns not_found if the node does not have the image. Counts as a use of the image.
   Task<Result<Image>> find(std::string name);
-  // Returns the errors of Runtime::ensure_image.
+  // Returns the errors of EnsureImage.
   Task<Result<Image>> pull(ImageRequest request);
   // Removes unused images if their file system is fuller than the policy allows.
   Task<Status> collect_garbage(ImagePolicy policy);
