@@ -36,8 +36,7 @@ bool Shim::read_client(Client& client) {
   if (n < 0) return errno == EAGAIN || errno == EINTR;
   if (n == 0) return false;
   client.in.feed({buffer, size_t(n)});
-  Frame frame;
-  while (client.in.next(frame)) carry_out({client.id, frame.verb, frame.id}, frame);
+  for (std::string message; client.in.next(message);) carry_out(client.id, message);
   return !client.in.broken();
 }
 
@@ -52,17 +51,18 @@ bool Shim::flush(Client& client) {
   return true;
 }
 
-void Shim::answer(const Waiter& to, AnswerCode code, std::string message, std::string result) {
-  ShimAnswer answer{code, std::move(message), std::move(result)};
+void Shim::answer(const Waiter& to, AnswerCode code, std::string message, Content content) {
+  message.resize(std::min(message.size(), answer_message_bytes_max));
+  const Response response{to.id, code, std::move(message), std::move(content)};
   for (Client& client : clients_)
     if (client.id == to.client) {
-      client.out += encode_frame(to.verb, to.id, encode(answer));
+      client.out += frame_of(encode(response));
       flush(client);
     }
 }
 
 void Shim::announce(const Container& container) {
-  std::string frame = encode_frame(Verb::exited, 0, encode(container.status()));
+  const std::string frame = frame_of(encode(Response{.content = container.status()}));
   for (Client& client : clients_) {
     client.out += frame;
     flush(client);

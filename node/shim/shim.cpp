@@ -1,4 +1,3 @@
-#include "node/runtime/hosts_file.hpp"
 #include "node/shim/shim.hpp"
 
 #include <errno.h>
@@ -11,6 +10,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+
+#include "node/runtime/hosts_file.hpp"
+#include "node/runtime/runtime.hpp"
 
 namespace shoal::shim {
 
@@ -92,7 +94,7 @@ void Shim::check_execs() {
     if (n == sizeof status) {
       exec->result.exit_code = status.code;
       exec->result.timed_out = status.timed_out != 0;
-      answer(exec->waiter, AnswerCode::ok, {}, encode(exec->result));
+      answer(exec->waiter, AnswerCode::ok, {}, exec->result);
     } else if (over) {
       answer(exec->waiter, AnswerCode::not_found, "the container has ended");
     }
@@ -139,38 +141,40 @@ void Shim::container_ended(Held& held, int status) {
   if (container.status().started != WallTime()) announce(container);
 }
 
-void Shim::carry_out(const Waiter& from, const Frame& frame) {
-  switch (frame.verb) {
-    case Verb::sandbox:
-      return on_sandbox(from, frame.payload);
-    case Verb::start:
-      return on_start(from, frame.payload);
-    case Verb::stop:
-    case Verb::signal:
-    case Verb::remove:
-      return on_container_verb(from, frame);
-    case Verb::exec:
-      return on_exec(from, frame.payload);
-    case Verb::list:
-      return answer(from, AnswerCode::ok, {}, encode(status()));
-    case Verb::end:
-      ending_ = true;
-      end_askers_.push_back(from);
-      for (auto at = containers_.begin(); at != containers_.end();) {
-        at->second.container->kill_now();
-        at = at->second.container->init() == 0 ? containers_.erase(at) : std::next(at);
-      }
-      for (const Exec& exec : execs_) kill(exec.run.pid, SIGKILL);
-      return;
-    case Verb::exited:
-      break;
-  }
-  answer(from, AnswerCode::invalid, "this shim does not know the verb");
+void Shim::carry_out(uint64_t client, const std::string& message) {
+  if (Request request; decode(message, request))
+    return std::visit([&](auto& call) { on({client, request.id}, call); }, request.call);
+  if (Envelope envelope; decode(message, envelope))
+    answer({client, envelope.id}, AnswerCode::unsupported,
+           "the pod's shim cannot read the request");
 }
 
-void Shim::on_sandbox(const Waiter& from, const std::string& payload) {
-  runtime::SandboxSpec spec;
-  if (!decode(payload, spec)) return answer(from, AnswerCode::invalid, malformed_request);
+// Answers a call whose spec cannot be run as it is meant.
+bool Shim::accepts(const Waiter& from, uint32_t version, const Status& checked) {
+  if (version > spec_version)
+    answer(from, AnswerCode::unsupported, "the pod's shim is too old for the request");
+  else if (!checked.ok())
+    answer(from, AnswerCode::invalid, checked.message());
+  return version <= spec_version && checked.ok();
+}
+
+void Shim::on(const Waiter& from, List&) {
+  answer(from, AnswerCode::ok, {}, status());
+}
+
+void Shim::on(const Waiter& from, End&) {
+  ending_ = true;
+  end_askers_.push_back(from);
+  for (auto at = containers_.begin(); at != containers_.end();) {
+    at->second.container->kill_now();
+    at = at->second.container->init() == 0 ? containers_.erase(at) : std::next(at);
+  }
+  for (const Exec& exec : execs_) kill(exec.run.pid, SIGKILL);
+}
+
+void Shim::on(const Waiter& from, CreateSandbox& call) {
+  runtime::SandboxSpec& spec = call.spec;
+  if (!accepts(from, call.spec_version, check_sandbox(spec))) return;
   if (!has_sandbox_) {
     std::string error;
     if (pod_.isolation == Isolation::root && !make_sandbox(spec, pod_.namespaces, error))
@@ -183,7 +187,7 @@ void Shim::on_sandbox(const Waiter& from, const std::string& payload) {
     created_ = wall_now();
     has_sandbox_ = true;
     write_record(pod_.folder, sandbox_file, encode(status()), false);
-    write_record(pod_.folder, "spec", encode(pod_.sandbox), false);
+    write_record(pod_.folder, spec_file, encode(pod_.sandbox), false);
     write_hosts();
     write_resolver();
   }
@@ -215,9 +219,12 @@ void Shim::write_resolver() const {
   chmod((pod_.folder + "/resolv.conf").c_str(), 0644);
 }
 
-void Shim::on_start(const Waiter& from, const std::string& payload) {
-  runtime::ContainerSpec spec;
-  if (!decode(payload, spec)) return answer(from, AnswerCode::invalid, malformed_request);
+void Shim::on(const Waiter& from, Start& call) {
+  runtime::ContainerSpec& spec = call.spec;
+  if (!accepts(from, call.spec_version, check_container(spec))) return;
+  if (spec.command.empty() && spec.args.empty())
+    return answer(from, AnswerCode::invalid,
+                  "containers.command: Required value: this runtime runs programs of the node");
   if (!has_sandbox_ || ending_)
     return answer(from, AnswerCode::not_found, "the pod has no sandbox");
   Key key(spec.name, spec.attempt);
@@ -226,7 +233,7 @@ void Shim::on_start(const Waiter& from, const std::string& payload) {
     there->second.waiting.push_back(from);
     return;
   }
-  if (containers_.size() >= 4 * runtime::containers_per_pod_max)
+  if (containers_.size() >= attempts_per_pod_max)
     return answer(from, AnswerCode::invalid, "too many containers: remove ended ones first");
   auto container = std::make_unique<Container>(pod_, std::move(spec));
   std::string error;
@@ -236,33 +243,29 @@ void Shim::on_start(const Waiter& from, const std::string& payload) {
   held.waiting.push_back(from);
 }
 
-void Shim::on_container_verb(const Waiter& from, const Frame& frame) {
-  ContainerRef ref;
-  if (!decode(frame.payload, ref)) return answer(from, AnswerCode::invalid, malformed_request);
-  auto at = containers_.find({ref.name, ref.attempt});
-  if (at == containers_.end()) {
-    if (frame.verb == Verb::remove) return answer(from, AnswerCode::ok);
-    return answer(from, AnswerCode::not_found, "no such container");
-  }
-  Container& container = *at->second.container;
-  bool over = container.status().state == runtime::ContainerState::exited;
-  if (frame.verb == Verb::stop) container.stop(ref.argument, boot_now_ns());
-  if (frame.verb == Verb::signal && !over) {
-    if (ref.argument < 1 || ref.argument > 64 || !container.signal(int(ref.argument)))
-      return answer(from, AnswerCode::invalid, "cannot send this signal");
-  }
-  if (frame.verb == Verb::remove && !over) {
-    at->second.removers.push_back(from);
-    return container.kill_now();
-  }
-  if (frame.verb == Verb::remove) container.forget(), containers_.erase(at);
+void Shim::on(const Waiter& from, Stop& call) {
+  const auto at = containers_.find({call.name, call.attempt});
+  if (at == containers_.end()) return answer(from, AnswerCode::not_found, "no such container");
+  constexpr Duration grace_max = std::chrono::years(100);  // the deadline must not overflow
+  at->second.container->stop(std::clamp(call.grace, {}, grace_max).count(), boot_now_ns());
   answer(from, AnswerCode::ok);
 }
 
-void Shim::on_exec(const Waiter& from, const std::string& payload) {
-  ExecRequest request;
-  if (!decode(payload, request) || request.command.empty())
-    return answer(from, AnswerCode::invalid, malformed_request);
+void Shim::on(const Waiter& from, Remove& call) {
+  const auto at = containers_.find({call.name, call.attempt});
+  if (at == containers_.end()) return answer(from, AnswerCode::ok);
+  Container& container = *at->second.container;
+  if (container.status().state != runtime::ContainerState::exited) {
+    at->second.removers.push_back(from);
+    return container.kill_now();
+  }
+  container.forget();
+  containers_.erase(at);
+  answer(from, AnswerCode::ok);
+}
+
+void Shim::on(const Waiter& from, Execute& request) {
+  if (request.command.empty()) return answer(from, AnswerCode::invalid, "the command is empty");
   auto at = containers_.find({request.name, request.attempt});
   if (at == containers_.end() ||
       at->second.container->status().state != runtime::ContainerState::running)
@@ -274,7 +277,7 @@ void Shim::on_exec(const Waiter& from, const std::string& payload) {
                     container.cgroup()};
   Exec& exec = execs_.emplace_back();
   exec.waiter = from;
-  int64_t timeout = std::clamp<int64_t>(request.timeout_ns, 1'000'000, 3'600'000'000'000);
+  int64_t timeout = std::clamp<int64_t>(request.timeout.count(), 1'000'000, 3'600'000'000'000);
   if (start_exec(target, container.spec(), request.command, timeout, exec.run)) return;
   execs_.pop_back();
   answer(from, AnswerCode::internal, with_errno("cannot start a process"));

@@ -1,6 +1,6 @@
 #pragma once
 // The shim of a pod: one thread with one poll loop. It owns the pod's namespaces, cgroups,
-// containers, logs and records, and answers requests (shim_protocol/protocol.hpp) on its socket. It
+// containers, logs and records, and answers requests (schema/messages/shim.capnp) on its socket. It
 // works without shoald. After a restart, shoald gets the current state with the request `list`, or
 // from the shim's folder if the shim has died, too.
 
@@ -38,7 +38,6 @@ class Shim {
   };
   struct Waiter {  // a client that will be answered later
     uint64_t client = 0;
-    Verb verb = Verb::list;
     uint32_t id = 0;
   };
   struct Held {
@@ -59,14 +58,18 @@ class Shim {
   void accept_client();
   bool read_client(Client& client);
   bool flush(Client& client);
-  void answer(const Waiter& to, AnswerCode code, std::string message = {}, std::string result = {});
+  void answer(const Waiter& to, AnswerCode code, std::string message = {}, Content content = {});
   void announce(const Container& container);
 
-  void carry_out(const Waiter& from, const Frame& frame);
-  void on_sandbox(const Waiter& from, const std::string& payload);
-  void on_start(const Waiter& from, const std::string& payload);
-  void on_container_verb(const Waiter& from, const Frame& frame);
-  void on_exec(const Waiter& from, const std::string& payload);
+  void carry_out(uint64_t client, const std::string& message);
+  bool accepts(const Waiter& from, uint32_t version, const Status& checked);
+  void on(const Waiter& from, List&);
+  void on(const Waiter& from, CreateSandbox& call);
+  void on(const Waiter& from, Start& call);
+  void on(const Waiter& from, Stop& call);
+  void on(const Waiter& from, Remove& call);
+  void on(const Waiter& from, Execute& call);
+  void on(const Waiter& from, End&);
   runtime::SandboxStatus status() const;
   void write_hosts() const;
   void write_resolver() const;

@@ -2,7 +2,7 @@
 # The state of pods and containers as a container runtime reports it (node/runtime/state.hpp).
 
 using Mail = import "mail.capnp";
-$Mail.folder("node/agent/parts");
+$Mail.folder("node/runtime");
 $Mail.namespace("runtime");
 $Mail.includes(["node/runtime/state.hpp"]);
 
@@ -67,4 +67,10 @@ struct Exit $Mail.cpp("runtime::Exit") {
   finished @5 :Mail.WallTime;  # When it ended.
   message @6 :Text $Mail.secret;  # Its termination message, which may contain its output.
   startFailed @7 :Bool;  # Its program could not be executed.
+}
+
+struct ExecResult $Mail.cpp("runtime::ExecResult") {
+  exitCode @0 :Int32;  # The exit code of the command.
+  timedOut @1 :Bool;  # The command was killed.
+  output @2 :Text $Mail.secret;  # The beginning of its standard output and standard error.
 }

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "node/runtime/host/files.hpp"
+#include "node/runtime/runtime.hpp"
 #include "node/runtime/shim_protocol/protocol.hpp"
 
 namespace shoal::runtime {
@@ -23,8 +24,10 @@ void mark_lost(ContainerStatus& status, WallTime lost_at) {
 
 }  // namespace
 
-bool read_records(const std::string& folder, WallTime lost_at, SandboxStatus& status) {
+bool read_records(const std::string& folder, const Uid& uid, WallTime lost_at,
+                  SandboxStatus& status) {
   if (!shim::decode(shim::read_file(folder + "/" + shim::sandbox_file), status)) return false;
+  if (!shim::is_plausible(status, uid)) return false;
   status.ready = false;
   std::map<std::pair<std::string, uint32_t>, ContainerStatus> found;
   std::error_code error;
@@ -34,6 +37,7 @@ bool read_records(const std::string& folder, WallTime lost_at, SandboxStatus& st
     if (!exit && !file.ends_with(".started")) continue;
     ContainerStatus container;
     if (!shim::decode(shim::read_file(entry.path()), container)) continue;
+    if (!shim::is_plausible(container)) continue;
     if (!exit) mark_lost(container, lost_at);
     std::pair key(container.name, container.attempt);
     if (exit)
@@ -46,8 +50,9 @@ bool read_records(const std::string& folder, WallTime lost_at, SandboxStatus& st
   return true;
 }
 
-bool read_sandbox_spec(const std::string& folder, SandboxSpec& spec) {
-  return shim::decode(shim::read_file(folder + "/spec"), spec);
+bool read_sandbox_spec(const std::string& folder, const Uid& uid, SandboxSpec& spec) {
+  return shim::decode(shim::read_file(folder + "/" + shim::spec_file), spec) && spec.uid == uid &&
+         check_sandbox(spec).ok();
 }
 
 void remove_folder(const std::string& path) {

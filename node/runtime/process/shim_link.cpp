@@ -10,18 +10,34 @@
 namespace shoal::runtime {
 namespace {
 
-Result<std::string> outcome(shim::ShimAnswer answer) {
-  switch (answer.code) {
+constexpr int reads_per_turn_max = 64;  // a shim that floods its socket must not hold the loop
+
+Status unreadable() {
+  return Status(Code::internal, "the pod's shim answered something unreadable");
+}
+
+bool is_plausible(const shim::Content& content, const Uid& uid) {
+  if (const auto* ip = std::get_if<std::string>(&content)) return shim::is_plausible_address(*ip);
+  if (const auto* pod = std::get_if<SandboxStatus>(&content)) return shim::is_plausible(*pod, uid);
+  if (const auto* run = std::get_if<ContainerStatus>(&content)) return shim::is_plausible(*run);
+  const auto* result = std::get_if<ExecResult>(&content);
+  return !result || result->output.size() <= exec_output_bytes_max;
+}
+
+ShimLink::Answer outcome(shim::Response response) {
+  switch (response.code) {
     case shim::AnswerCode::ok:
-      return std::move(answer.result);
+      return std::move(response.content);
     case shim::AnswerCode::not_found:
-      return Status(Code::not_found, std::move(answer.message));
+      return Status(Code::not_found, std::move(response.message));
     case shim::AnswerCode::invalid:
-      return Status(Code::invalid, std::move(answer.message));
+      return Status(Code::invalid, std::move(response.message));
+    case shim::AnswerCode::unsupported:
+      return Status(Code::method_not_allowed, std::move(response.message));
     case shim::AnswerCode::internal:
       break;
   }
-  return Status(Code::internal, std::move(answer.message));
+  return Status(Code::internal, std::move(response.message));
 }
 
 }  // namespace
@@ -43,14 +59,16 @@ bool ShimLink::connect(const std::string& folder) {
   return true;
 }
 
-void ShimLink::ask(shim::Verb verb, const std::string& payload, MonoTime deadline, Reply reply) {
+void ShimLink::ask(shim::Call call, MonoTime deadline, Reply reply) {
   if (!fd_) return reply(Status(Code::unavailable, "the pod's shim is gone"));
-  if (payload.size() + shim::frame_head_bytes > shim::frame_bytes_max)
+  if (pending_.size() >= shim_requests_max || out_.size() > shim::frame_bytes_max)
+    return reply(Status(Code::unavailable, "too many requests wait for the pod's shim"));
+  if (++next_id_ == 0) ++next_id_;
+  const std::string message = shim::encode(shim::Request{next_id_, std::move(call)});
+  if (message.size() > shim::frame_bytes_max)
     return reply(Status(Code::invalid, "the container's specification is too large"));
-  uint32_t id = ++next_id_;
-  if (id == 0) id = ++next_id_;
-  pending_[id] = {std::move(reply), deadline};
-  out_ += shim::encode_frame(verb, id, payload);
+  pending_[next_id_] = {std::move(reply), deadline};
+  out_ += shim::frame_of(message);
 }
 
 bool ShimLink::move(const Exited& exited) {
@@ -61,34 +79,30 @@ bool ShimLink::move(const Exited& exited) {
     if (n < 0) return false;
     out_.erase(0, size_t(n));
   }
-  for (;;) {
+  for (int reads = 0; reads < reads_per_turn_max; ++reads) {
     char buffer[16 << 10];
     ssize_t n = read(fd_.get(), buffer, sizeof buffer);
     if (n < 0 && errno == EINTR) continue;
     if (n < 0 && errno == EAGAIN) return true;
     if (n <= 0) return false;
     in_.feed({buffer, size_t(n)});
-    shim::Frame frame;
-    while (in_.next(frame)) take(frame, exited);
+    for (std::string message; in_.next(message);) take(message, exited);
     if (in_.broken()) return false;
   }
+  return true;
 }
 
-void ShimLink::take(const shim::Frame& frame, const Exited& exited) {
-  if (frame.verb == shim::Verb::exited) {
-    ContainerStatus status;
-    if (shim::decode(frame.payload, status)) exited(status);
+void ShimLink::take(const std::string& message, const Exited& exited) {
+  shim::Response response;
+  const bool usable = shim::decode(message, response) && is_plausible(response.content, uid_);
+  if (usable && response.id == 0) {
+    if (const auto* status = std::get_if<ContainerStatus>(&response.content)) exited(*status);
     return;
   }
-  auto asked = pending_.find(frame.id);
-  if (asked == pending_.end()) return;
-  Reply reply = std::move(asked->second.reply);
-  pending_.erase(asked);
-  shim::ShimAnswer answer;
-  if (shim::decode(frame.payload, answer))
-    reply(outcome(std::move(answer)));
-  else
-    reply(Status(Code::internal, "the pod's shim answered something unreadable"));
+  shim::Envelope envelope{response.id};
+  if (!usable && !shim::decode(message, envelope)) return;
+  if (auto asked = pending_.extract(envelope.id))
+    asked.mapped().reply(usable ? outcome(std::move(response)) : unreadable());
 }
 
 void ShimLink::expire(MonoTime now) {

@@ -7,96 +7,60 @@
 namespace shoal::shim {
 namespace {
 
-runtime::ContainerSpec full_spec() {
-  runtime::ContainerSpec spec;
-  spec.name = "app", spec.attempt = 3, spec.command = {"sh", "-c"}, spec.args = {"exit"};
-  spec.env = {{"A", "b"}}, spec.mounts = {{"/h", "/c", true}}, spec.log_path = "/l";
-  spec.resources.memory_limit_bytes = 5, spec.run_as_user = 7;
-  spec.image = "web:1", spec.groups = {8, 9}, spec.capabilities = 1ull << 40;
-  return spec;
-}
+using runtime::SandboxStatus;
 
-TEST(Protocol, a_spec_survives_a_round_trip_and_any_truncation_is_refused) {
-  const std::string bytes = encode(full_spec());
-  // An older shoald ends here.
-  const size_t first_version = bytes.find("web:1") - sizeof(uint32_t);
-  runtime::ContainerSpec back;
+TEST(Protocol, a_request_survives_a_round_trip_and_any_truncation_is_refused) {
+  runtime::ContainerSpec spec;
+  spec.name = "app", spec.env = {{"B", "1"}, {"A", "2"}, {"B", "3"}}, spec.run_as_user = 0;
+  spec.mounts = {{"/h", "/c", true}}, spec.termination_message_path = "";
+  const std::string bytes = encode(Request{9, Start{spec_version, spec}});
+  Request back;
   ASSERT_TRUE(decode(bytes, back));
-  EXPECT_EQ(encode(back), bytes);
-  EXPECT_EQ(back.mounts[0].container_path, "/c");
-  EXPECT_EQ(back.run_as_user, 7u);
-  EXPECT_FALSE(back.run_as_group);
-  for (size_t cut = 0; cut < bytes.size(); ++cut) {
-    runtime::ContainerSpec part;
-    EXPECT_EQ(decode(std::string_view(bytes).substr(0, cut), part), cut == first_version) << cut;
-  }
-  runtime::ContainerSpec longer;
-  EXPECT_FALSE(decode(bytes + "x", longer));
+  const runtime::ContainerSpec& read = std::get<Start>(back.call).spec;
+  EXPECT_EQ(read.env, spec.env);
+  EXPECT_EQ(read.mounts.at(0).container_path, "/c");
+  EXPECT_EQ(read.termination_message_path, "");
+  EXPECT_EQ(read.run_as_user, 0u);
+  EXPECT_FALSE(read.run_as_group);
+  for (size_t cut = 0; cut < bytes.size(); ++cut)
+    EXPECT_FALSE(decode(std::string_view(bytes).substr(0, cut), back)) << cut;
 }
 
-TEST(Protocol, an_older_shim_gets_only_specs_that_it_can_carry_out) {
-  runtime::ContainerSpec spec;
-  spec.name = "app", spec.image = "web:1", spec.message_from_log = true;
-  ASSERT_EQ(forms(spec).size(), 2u);
-  EXPECT_EQ(forms(spec)[0], encode(spec));
-  runtime::ContainerSpec older;
-  ASSERT_TRUE(decode(forms(spec)[1], older));
-  EXPECT_EQ(older.name, "app");
-  EXPECT_EQ(older.image, "");
-  auto needs = [](auto set) {
-    runtime::ContainerSpec newer;
-    set(newer);
-    return forms(newer).size() == 1;
+TEST(Protocol, a_state_that_no_correct_shim_reports_is_not_plausible) {
+  const auto plausible_after = [](auto change) {
+    SandboxStatus pod{.uid = "u", .ip = "10.0.0.1", .containers = {{.name = "app"}}};
+    change(pod);
+    return is_plausible(pod, "u");
   };
-  EXPECT_TRUE(needs([](auto& s) { s.groups = {7}; }));
-  EXPECT_TRUE(needs([](auto& s) { s.capabilities = 0; }));
-  EXPECT_TRUE(needs([](auto& s) { s.no_new_privileges = true; }));
-  EXPECT_TRUE(needs([](auto& s) { s.stop_signal = 3; }));
-}
-
-TEST(Protocol, a_status_of_a_newer_shim_is_read_without_its_new_fields) {
-  runtime::SandboxStatus pod, read;
-  pod.uid = "u", pod.containers.emplace_back().image = "web:1";
-  ASSERT_TRUE(decode(encode(pod) + "new", read));
-  EXPECT_EQ(read.containers.at(0).image, "web:1");
-  runtime::ContainerStatus container;
-  ASSERT_TRUE(decode(encode(pod.containers[0]) + "new", container));
-  EXPECT_EQ(container.image, "web:1");
-}
-
-TEST(Protocol, a_forged_length_allocates_nothing) {
-  std::string bytes(64, '\xff');
-  runtime::ContainerSpec spec;
-  runtime::SandboxStatus status;
-  ExecRequest request;
-  EXPECT_FALSE(decode(bytes, spec));
-  EXPECT_FALSE(decode(bytes, status));
-  EXPECT_FALSE(decode(bytes, request));
+  const auto with_attempts = [](size_t count) {
+    return [count](SandboxStatus& pod) { pod.containers.resize(count, pod.containers[0]); };
+  };
+  EXPECT_TRUE(plausible_after(with_attempts(attempts_per_pod_max)));
+  EXPECT_FALSE(plausible_after(with_attempts(attempts_per_pod_max + 1)));
+  EXPECT_FALSE(plausible_after([](auto& pod) { pod.uid = "other"; }));
+  EXPECT_FALSE(plausible_after([](auto& pod) { pod.ip = "10.0.0.1\nx"; }));
+  EXPECT_FALSE(plausible_after([](auto& pod) { pod.containers[0].name = "a/b"; }));
+  EXPECT_FALSE(plausible_after([](auto& pod) { pod.containers[0].started = WallTime::min(); }));
+  EXPECT_FALSE(plausible_after([](auto& pod) { pod.containers[0].exit.message.resize(4097); }));
 }
 
 TEST(Protocol, frames_are_reassembled_however_the_input_is_split) {
-  std::string bytes = encode_frame(Verb::start, 9, "abc") + encode_frame(Verb::list, 10, "");
   FrameReader reader;
-  std::vector<Frame> got;
-  for (char byte : bytes) {
+  std::vector<std::string> got;
+  for (char byte : frame_of("abc") + frame_of("d")) {
     reader.feed({&byte, 1});
-    for (Frame frame; reader.next(frame);) got.push_back(frame);
+    for (std::string message; reader.next(message);) got.push_back(message);
   }
-  ASSERT_EQ(got.size(), 2u);
-  EXPECT_EQ(got[0].payload, "abc");
-  EXPECT_EQ(got[0].id, 9u);
-  EXPECT_EQ(got[1].verb, Verb::list);
+  EXPECT_EQ(got, (std::vector<std::string>{"abc", "d"}));
 }
 
 TEST(Protocol, a_frame_out_of_bounds_breaks_the_connection) {
-  for (uint32_t size : {0u, 4u, uint32_t(frame_bytes_max + 1), ~0u}) {
-    WireWriter w;
-    w.u32(size), w.i64(0);
+  for (const size_t size : {size_t{0}, frame_bytes_max, frame_bytes_max + 1}) {
     FrameReader reader;
-    reader.feed(w.take());
-    Frame frame;
-    EXPECT_FALSE(reader.next(frame));
-    EXPECT_TRUE(reader.broken()) << size;
+    reader.feed(frame_of(std::string(size, 'x')));
+    std::string message;
+    EXPECT_EQ(reader.next(message), size == frame_bytes_max);
+    EXPECT_EQ(reader.broken(), size != frame_bytes_max);
   }
 }
 
