@@ -9,16 +9,16 @@
 //   <node>/static-pods              StaticPodsActor: runs the manifests of a folder
 //   <node>/pods/<namespace>/<name>  PodActor: decides for one pod; below its path are the actors of
 //                                   its containers and probes (pod/pod_children.hpp)
-//   <node>/runtime                  supervises the I/O loop of the container runtime's driver
+//   <node>/runtime                  serves the messages for the container runtime
 //   <node>/host-ports               supervises the proxies for host ports, if the runtime has none
 //   <node>/prober                   ProberActor: sends the requests of probes and hooks
 //
 // Those of a simulated node are below <host>/simulated/<node>/. Killing any of them does not affect
 // containers: the next incarnation asks the runtime which containers are running, and continues.
 //
-// To start an agent: call make_agent(), open the runtime with agent_events(agent) as its event
-// sink, fill in AgentSetup, add agent_children(...) to the tree, and send Changed whenever the
-// replica has applied changes of watched_resources().
+// To start an agent: call make_agent(), open the runtime, fill in AgentSetup, add
+// agent_children(...) to the tree, and send Changed whenever the replica has applied changes of
+// watched_resources().
 
 #include "node/agent/parts/agent.capnp.hpp"
 #include "node/agent/parts/setup.hpp"
@@ -32,8 +32,6 @@ namespace shoal::agent {
 store::Resources watched_resources();
 
 AgentRef make_agent();
-runtime::EventSink agent_events(AgentRef agent);
-std::function<void(MonoTime)> agent_wake(AgentRef agent);
 
 // Returns the actors of one node in their start order. For the real node, they are added to the
 // root's table. Simulated nodes have their own supervisor (simulated_node).

@@ -52,8 +52,7 @@ AgentActor::AgentActor(Context& context, std::shared_ptr<const NodeParts> parts)
 }
 
 Status AgentActor::start() {
-  // Asks for the timers again that an earlier incarnation had requested.
-  if (setup().advance) on(RuntimeDue{context().now()});
+  await_exits();
   setup().view().snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
     before_start_[object->uid] = object;
     return true;
@@ -77,7 +76,7 @@ void AgentActor::check_soon() {
                                 : std::max(reconcile_gap - since, Duration::zero()),
       [this] {
         reconcile_due_ = false;
-        const Duration credit = reconcile_gap * (setup().advance ? 0 : reconcile_burst);
+        const Duration credit = reconcile_gap * (setup().simulated ? 0 : reconcile_burst);
         const MonoTime now = context().now();
         reconciled_ = std::clamp(reconciled_ + reconcile_gap, now - credit, now);
         reconcile();
@@ -123,7 +122,7 @@ void AgentActor::adopt(NodeEpoch epoch) {
     (void)context().later(
         retry_after, [this, epoch] { adopt(epoch); }, "adopt");
   });
-  setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
+  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
 }
 
 void AgentActor::adopted(NodeEpoch epoch, std::vector<runtime::SandboxStatus> all, MonoTime asked) {
@@ -168,22 +167,18 @@ bool AgentActor::stop_orphan(const RuntimeStatusPtr& orphan, size_t namesakes) {
 }
 
 void AgentActor::kill_orphan(const Uid& uid) {
-  auto done = [back = context().reentry(), this, uid](const Status& status) {
-    back.post(
-        [this, uid, status] {
-          if (!status.ok() && status.code() != Code::not_found)
-            return (void)context().later(
-                retry_after, [this, uid] { kill_orphan(uid); }, "kill");
-          parts_->table->release_address(uid);
-          if (setup().files)
-            setup().files->post(
-                [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
-          orphans_.erase(uid);
-          if (orphans_.empty()) finish_adoption(epoch_);
-        },
-        "killed");
-  };
-  setup().runtime->remove_sandbox(uid, done);
+  const auto done = reply_in<Done>(context(), "killed", [this, uid](const Result<Done>& removed) {
+    if (!removed.ok() && removed.status().code() != Code::not_found)
+      return (void)context().later(
+          retry_after, [this, uid] { kill_orphan(uid); }, "kill");
+    parts_->table->release_address(uid);
+    if (setup().files)
+      setup().files->post(
+          [folder = pod_folder(setup().pods_dir, uid)] { remove_pod_folder(folder); });
+    orphans_.erase(uid);
+    if (orphans_.empty()) finish_adoption(epoch_);
+  });
+  ask(setup().runtime.ref, runtime::RemoveSandbox{uid, done});
 }
 
 void AgentActor::finish_adoption(NodeEpoch epoch) {
@@ -244,7 +239,7 @@ void AgentActor::relist() {
     if (!runtime_status.empty()) adopted_.reset();
     check_soon();
   });
-  setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
+  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
 }
 
 void AgentActor::bring_pods(const objects::View& view) {
@@ -336,9 +331,12 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
   if (!entry || (entry->uid == name.uid && first)) {
     start_pod_actor(parts_, name, runtime_status == found_.end() ? nullptr : runtime_status->second,
                     std::move(rejection), {stored, epoch_});
-  } else if (entry->uid == name.uid) {
-    entry->last_seen = {stored, epoch_};
-    parts_->table->put(id, *entry);
+  } else {
+    if (entry->uid == name.uid) {
+      entry->last_seen = {stored, epoch_};
+      parts_->table->put(id, *entry);
+    }
+    (void)entry->ref.send(ReconcilePod{!first});
   }
   seen.references = claim_keys(pod);
   // Changes of its configuration do not matter to a finished pod.
@@ -350,7 +348,6 @@ void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
     seen.references.push_back(
         objects::key_of(objects::View::kind_of<core::Secret>(), name.namespace_, each));
   if (uses_trust_bundles(pod.spec)) seen.references.emplace_back(trust_bundles_prefix);
-  if (auto at = parts_->table->find(id)) (void)at->ref.send(ReconcilePod{!first});
 }
 
 // A running pod whose object cannot be read still gets an actor, which reports the problem and
@@ -415,22 +412,19 @@ void AgentActor::check_node(const store::Snapshot& snapshot) {
   (void)parts_->registrar.send(NodeChanged{});
 }
 
-void AgentActor::on(const RuntimeExit& m) {
-  if (auto ref = parts_->table->find_uid(m.exited.key.pod_uid)) (void)ref.send(PodExit{m.exited});
+// The call fails only if a later incarnation has replaced it, or if the node's actors stop.
+void AgentActor::await_exits() {
+  using Exits = std::vector<runtime::ContainerExited>;
+  const Reply<Exits> reply([self = self()](Result<Exits> exits) {
+    if (exits.ok()) self.send_unbounded(RuntimeExits{std::move(*exits)});
+  });
+  setup().runtime.ref.send_unbounded(runtime::AwaitExits{reply});
 }
 
-void AgentActor::on(const RuntimeDue& m) {
-  if (!setup().advance) return;
-  if (due_ && due_->first <= m.at) return;
-  if (due_) context().cancel(*due_);
-  Duration left = std::max<Duration>(m.at - context().now(), Duration::zero());
-  due_ = context().later(
-      left,
-      [this] {
-        due_.reset();
-        setup().advance();
-      },
-      "advance");
+void AgentActor::on(const RuntimeExits& m) {
+  for (const runtime::ContainerExited& exited : m.exits)
+    if (auto ref = parts_->table->find_uid(exited.key.pod_uid)) (void)ref.send(PodExit{exited});
+  await_exits();
 }
 
 // The actor of the pod is finished. It must be stopped, because another pod may have the same name.

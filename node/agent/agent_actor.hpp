@@ -24,8 +24,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   AgentActor(Context& context, std::shared_ptr<const NodeParts> parts);
   Status start() override;
   void on(const Changed& m);
-  void on(const RuntimeExit& m);
-  void on(const RuntimeDue& m);
+  void on(const RuntimeExits& m);
   void on(const PodStatusReport& m) { status_writer_.add(m); }
   void on(const PermitGranted& m) { status_writer_.add_permit(m.permit); }
   void on(const PodGone& m);
@@ -39,6 +38,7 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
     std::vector<std::string> references;  // keys of the objects that configure the pod
   };
 
+  void await_exits();
   void check_soon();
   void reconcile();
   void catch_up();
@@ -83,7 +83,6 @@ class AgentActor final : public Actor<AgentActor, AgentMail> {
   Admission admission_;
   std::set<std::string> mirrors_;   // mirror pods, which have no actors
   std::set<std::string> stopping_;  // pods whose actors are being stopped
-  std::optional<TimerId> due_;
   StatusWriter status_writer_{context(), *parts_, adopted_};
   LogReaders log_readers_{context(), setup()};
 };

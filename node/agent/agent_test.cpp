@@ -259,11 +259,12 @@ TEST_P(Shuffled, a_running_pod_that_the_agent_does_not_know_gets_the_default_gra
   runtime::SandboxSpec sandbox;
   sandbox.uid = "orphan", sandbox.pod_namespace = "default", sandbox.name = "web";
   sandbox.annotations = {{"shoal.dev/simulated-stop-ms", "100000"}};
-  w.runtimes[0]->run_sandbox(sandbox, [](const auto&) {});
+  ask(w.runtimes[0], runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(sandbox)});
   w.pass(100ms);
   runtime::ContainerSpec container;
   container.name = "app";
-  w.runtimes[0]->start_container("orphan", container, [](const auto&) {});
+  ask(w.runtimes[0],
+      runtime::StartContainer{"orphan", std::make_shared<runtime::ContainerSpec>(container)});
   w.pass(100ms);
   w.replica.raise_epoch("sim-1", 7);
   w.create("web");  // a successor with the same name has to wait

@@ -15,23 +15,13 @@ AgentRef make_agent() {
   return make_ref<AgentActor>(2 * pods_per_node_max);
 }
 
-runtime::EventSink agent_events(AgentRef agent) {
-  return [agent](const runtime::ContainerExited& exited) {
-    agent.send_unbounded(RuntimeExit{exited});
-  };
-}
-
-std::function<void(MonoTime)> agent_wake(AgentRef agent) {
-  return [agent](MonoTime at) { agent.send_unbounded(RuntimeDue{at}); };
-}
-
 std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, AgentRef agent) {
   auto parts = std::make_shared<NodeParts>();
-  parts->runtime_name = setup->runtime->capabilities().name;
-  parts->runs_images = setup->runtime->capabilities().images;
+  parts->runtime_name = setup->runtime.capabilities.name;
+  parts->runs_images = setup->runtime.capabilities.images;
   parts->table = std::make_shared<PodTable>(setup->pod_cidr);
   parts->resources = std::make_shared<ResourceState>();
-  if (!setup->advance) parts->prober = make_ref<ProberActor>();
+  if (!setup->simulated) parts->prober = make_ref<ProberActor>();
   if (setup->machine)
     for (const auto& [pod, eviction] : setup->machine->recorded_evictions())
       parts->resources->evict(pod, eviction);
@@ -40,10 +30,7 @@ std::vector<ActorSpec> agent_children(std::shared_ptr<const AgentSetup> setup, A
   parts->registrar = make_ref<RegistrarActor>();
   if (parts->setup->static_pods) parts->static_pods = make_ref<StaticPodsActor>();
   std::shared_ptr<const NodeParts> shared = parts;
-  std::vector<ActorSpec> children;
-  if (runtime::Runtime* runtime = parts->setup->runtime.get(); runtime->loop())
-    children.push_back(
-        loop_service("runtime", "RuntimeDriver", runtime->loop(), [runtime] { runtime->reset(); }));
+  std::vector children{parts->setup->runtime.actor};
   if (parts->prober) children.push_back(worker<ProberActor>("prober", parts->prober));
   if (HostPorts* ports = parts->setup->host_ports.get())
     children.push_back(loop_service("host-ports", "HostPorts", ports->loop(),
@@ -68,13 +55,11 @@ ActorSpec simulated_node(std::shared_ptr<const AgentSetup> setup, AgentRef agent
 SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::string pod_cidr,
                                   const Clock& clock) {
   AgentRef agent = make_agent();
-  auto runtime =
-      std::make_shared<runtime::SimulatedRuntime>(clock, agent_wake(agent), agent_events(agent));
   auto setup = std::make_shared<AgentSetup>(host);
   if (node != host.node) setup->hosted_by = host.node;
   setup->node = std::move(node);
-  setup->advance = [runtime] { runtime->advance(); };
-  setup->runtime = std::move(runtime);
+  setup->runtime = runtime::open_simulated_runtime(clock);
+  setup->simulated = true;
   setup->host_ports = nullptr;
   setup->pool = nullptr;
   setup->files = nullptr;

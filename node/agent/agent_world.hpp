@@ -42,7 +42,7 @@ struct World {
     for (const auto& node : nodes) {
       auto made =
           make_simulated_node(host, node, "10.1." + std::to_string(++number) + ".0/24", clock);
-      runtimes.push_back(made.setup->runtime);
+      runtimes.push_back(made.setup->runtime.ref);
       replica.agents.push_back(made.agent);
       children.push_back(simulated_node(made.setup, made.agent));
     }
@@ -65,8 +65,9 @@ struct World {
   }
   std::vector<runtime::SandboxStatus> list(size_t node = 0) {
     std::vector<runtime::SandboxStatus> all;
-    runtimes[node]->list([&](Result<std::vector<runtime::SandboxStatus>> r) { all = *r; });
-    static_cast<runtime::SimulatedRuntime&>(*runtimes[node]).advance();
+    const Reply<decltype(all)> reply([&](const auto& listed) { all = *listed; });
+    ask(runtimes[node], runtime::ListSandboxes{reply});
+    system->run_ready();
     return all;
   }
 
@@ -74,7 +75,7 @@ struct World {
   bool node_writes_fail = false;
   ManualClock clock;
   Replica replica;
-  std::vector<std::shared_ptr<runtime::Runtime>> runtimes;
+  std::vector<runtime::RuntimeRef> runtimes;
   std::vector<std::string> crashes;
   std::vector<std::string> reported;  // Events, in order
   std::unique_ptr<System> system;

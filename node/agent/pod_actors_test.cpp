@@ -118,6 +118,54 @@ TEST_P(PodActors, a_killed_container_actor_finishes_the_start_and_the_hooks_on_t
   EXPECT_EQ(w.replica.phase("web"), "gone");
 }
 
+TEST_P(PodActors, the_pod_is_not_ready_before_its_hook_has_ended_although_its_actor_is_killed) {
+  w.create("web", "    lifecycle: {postStart: {sleep: {seconds: 3}}}\n");
+  w.pass(500ms);
+  kill(web_actor);
+  w.pass(2s);
+  EXPECT_FALSE(w.replica.is_ready("web"));
+  w.pass(1s);
+  EXPECT_TRUE(w.replica.is_ready("web"));
+}
+
+TEST_P(PodActors, a_hook_that_fails_while_the_actor_of_the_pod_restarts_ends_the_container) {
+  w.create("web",
+           "    lifecycle: {postStart: {exec: {command: [no-good]}}}\n  restartPolicy: Never\n",
+           "shoal.dev/simulated-probe-code: '1', shoal.dev/simulated-start-ms: '500'");
+  w.pass(200ms);
+  ASSERT_TRUE(w.system->suspend(web_actor).ok());
+  w.pass(1s);
+  kill(web_actor);
+  (void)w.system->resume(web_actor);
+  w.pass(2s);
+  EXPECT_EQ(w.replica.phase("web"), "Failed");
+}
+
+TEST_P(PodActors, no_exit_is_lost_when_the_runtime_or_the_agent_is_killed) {
+  w.create("web", "  restartPolicy: Never\n", "shoal.dev/simulated-exit-after-ms: '2000'");
+  w.pass(1s);
+  kill("n1/simulated/sim-1/agent");
+  w.pass(500ms);
+  kill("n1/simulated/sim-1/runtime");
+  w.pass(1s);
+  EXPECT_EQ(w.replica.phase("web"), "Succeeded");
+}
+
+// Each message and each timer counts. Thousands of pods may start at the same time.
+TEST_P(PodActors, a_start_takes_few_messages) {
+  const auto handled = [this] {
+    uint64_t sum = 0;
+    for (const auto& actor : w.system->tree()) sum += actor.handled;
+    return sum;
+  };
+  w.pass(1s);
+  const uint64_t before = handled();
+  w.create("web");
+  w.pass(3s);
+  ASSERT_TRUE(w.replica.is_ready("web"));
+  EXPECT_LE(handled() - before, 21u);
+}
+
 TEST_P(PodActors, an_exit_may_overtake_the_result_of_its_start) {
   w.create("web", "",
            "shoal.dev/simulated-start-ms: '500', shoal.dev/simulated-exit-after-ms: '200'");

@@ -32,13 +32,13 @@ class RealPods : public testing::Test {
     AgentRef agent = make_agent();
     runtime::ProcessOptions options{
         .pool = pool_.get(), .shim_path = SHOAL_SHIM, .pods_dir = dir_ + "/pods"};
-    auto runtime = runtime::open_process_runtime(options, agent_events(agent));
+    auto runtime = runtime::open_process_driver(options);
     ASSERT_TRUE(runtime.ok()) << runtime.status().to_string();
     auto setup = std::make_shared<AgentSetup>();
     setup->node = "real";
     setup->replica = &replica_;
     setup->propose = replica::fake_proposer(std::bind_front(&Replica::propose, &replica_));
-    setup->runtime = std::move(*runtime);
+    setup->runtime = runtime::runtime_of(*runtime);
     setup->files = make_serial_executor(*pool_, "files");
     setup->changing_groups = make_serial_executor(*pool_, "fsgroup");
     setup->facts = measure_node(dir_);
@@ -50,7 +50,7 @@ class RealPods : public testing::Test {
     setup->machine =
         std::make_shared<Machine>(Machine{{.hard = {}}, setup->pods_dir, setup->cgroup_parent});
     setup->measuring = setup->counting_files = setup->files;
-    runtime_ = setup->runtime;
+    runtime_ = setup->runtime.ref;
     SystemOptions system;
     system.clock = &system_clock();
     system.on_crash = [](const CrashReport& report) {
@@ -67,7 +67,6 @@ class RealPods : public testing::Test {
     system_->stop();
     replica_.agents.clear();
     system_.reset();
-    runtime_.reset();
     shim::remove_cgroup(shim::host_cgroups(), "/" + name_);
     std::filesystem::remove_all(dir_);
   }
@@ -81,9 +80,11 @@ class RealPods : public testing::Test {
     return holds();
   }
   std::vector<runtime::SandboxStatus> list() {
-    std::promise<std::vector<runtime::SandboxStatus>> promise;
-    auto future = promise.get_future();
-    runtime_->list([&](Result<std::vector<runtime::SandboxStatus>> r) { promise.set_value(*r); });
+    using All = std::vector<runtime::SandboxStatus>;
+    const auto promise = std::make_shared<std::promise<All>>();
+    auto future = promise->get_future();
+    const Reply<All> reply([promise](const Result<All>& all) { promise->set_value(*all); });
+    ask(runtime_, runtime::ListSandboxes{reply});
     return future.get();
   }
   std::string log(const std::string& pod, LogOptions options = {}) {
@@ -103,7 +104,7 @@ class RealPods : public testing::Test {
   std::string name_, dir_;
   Replica replica_;
   std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(16);
-  std::shared_ptr<runtime::Runtime> runtime_;
+  runtime::RuntimeRef runtime_;
   std::unique_ptr<System> system_;
   std::shared_ptr<NodeShutdown> shutdown_ = std::make_shared<NodeShutdown>();
   replica::CatchUp catch_up_;

@@ -9,6 +9,7 @@ namespace {
 
 constexpr Duration write_retry_after = 500ms;
 constexpr Duration lease_retry = 1s;
+constexpr Duration capabilities_timeout = 1s;
 
 using Verb = objects::Operation::Verb;
 
@@ -75,6 +76,20 @@ void RegistrarActor::reconcile() {
     again_ = true;
     return;
   }
+  if (!runtime_.images) return update_node();  // the capabilities of other runtimes never change
+  writing_ = true;
+  using runtime::Capabilities;
+  const auto answer = reply_here<Capabilities>(capabilities_timeout, [this](auto capabilities) {
+    if (capabilities.ok()) runtime_ = std::move(*capabilities);
+    writing_ = false;
+    // The answer may be older than the change that was reported meanwhile.
+    if (std::exchange(again_, false)) return reconcile();
+    update_node();
+  });
+  ask(setup().runtime.ref, runtime::ReadCapabilities{answer});
+}
+
+void RegistrarActor::update_node() {
   const objects::View view = setup().view();
   auto after = [this](bool written) {
     writing_ = false;
@@ -89,13 +104,12 @@ void RegistrarActor::reconcile() {
     return write(operation(Verb::update, "", std::move(next)), view, after);
   // Reports Ready only under the epoch that the agent has taken over. After a restart, this has not
   // happened yet, and the stored condition is kept. It is not Ready if the node was declared dead.
-  const auto runtime = setup().runtime->capabilities();
-  bool ready = runtime.problem.empty() && (ready_ ? ready_ == epoch : is_ready(*stored));
+  bool ready = runtime_.problem.empty() && (ready_ ? ready_ == epoch : is_ready(*stored));
   const auto measured = parts_->resources->report();
   const NodeReport report = measured          ? *measured
                             : setup().machine ? report_in(stored->status)
                                               : NodeReport{.images = stored->status.images};
-  next.status = node_status(setup(), runtime, stored->status, report, ready, context().wall());
+  next.status = node_status(setup(), runtime_, stored->status, report, ready, context().wall());
   auto reported = [this, after, events = node_events(stored->status, next.status),
                    uid = stored->metadata.uid](bool written) {
     if (written && setup().record_event)

@@ -19,6 +19,7 @@ class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
 
  private:
   void reconcile();
+  void update_node();
   void requeue_in(Duration delay);
   void renew();
   void renew_in(Duration delay);
@@ -28,7 +29,8 @@ class RegistrarActor final : public Actor<RegistrarActor, RegistrarMail> {
 
   std::shared_ptr<const NodeParts> parts_;
   std::optional<NodeEpoch> ready_;  // the epoch with which the node has become ready
-  bool writing_ = false;
+  runtime::Capabilities runtime_ = setup().runtime.capabilities;  // the last known ones
+  bool writing_ = false;                                          // or waiting for the runtime
   bool again_ = false;  // something has changed during the write
   std::optional<TimerId> timer_;
 };

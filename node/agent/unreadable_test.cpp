@@ -53,7 +53,7 @@ TEST(Unreadable, a_pod_that_ran_before_the_agent_started_is_kept_and_reported) {
   sandbox.uid = w.replica.pod("web")->metadata.uid;
   sandbox.pod_namespace = "default", sandbox.name = "web";
   replace_body(w, "/pods/default/web", Bytes::copy("damaged"));
-  w.runtimes[0]->run_sandbox(sandbox, [](const auto&) {});
+  ask(w.runtimes[0], runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(sandbox)});
   w.pass(100ms);
   w.replica.agents = agents;
   w.replica.raise_epoch("sim-1", 7);

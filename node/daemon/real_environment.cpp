@@ -90,11 +90,10 @@ std::string RealEnvironment::pod_range(const std::string& assigned) const {
   return "127." + std::to_string(c % 254 + 1) + ".0.0/16";
 }
 
-Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& setup,
-                                                             const agent::AgentRef& agent) {
+Result<std::vector<ActorSpec>> RealEnvironment::open_runtime(agent::AgentSetup& setup) {
   if (options_.runtime == RuntimeChoice::simulated) return std::vector<ActorSpec>();
   setup.pool = pool_.get();
-  return open_containers(options_, setup, agent);
+  return open_containers(options_, setup);
 }
 
 void RealEnvironment::report_damage(const Status& damage) {

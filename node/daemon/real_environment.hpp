@@ -25,8 +25,7 @@ class RealEnvironment final : public Environment {
 
   agent::NodeFacts measure_machine() const override;
   std::string pod_range(const std::string& assigned) const override;
-  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup,
-                                              const agent::AgentRef& agent) override;
+  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup) override;
 
   void report_damage(const Status& damage) override;
   void rebuild(const std::string& why) override;

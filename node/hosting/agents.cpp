@@ -73,19 +73,17 @@ std::shared_ptr<agent::AgentSetup> common_setup(const Options& options, const Ag
   return setup;
 }
 
-Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
-                                                       const agent::AgentSetup& setup,
-                                                       runtime::EventSink events) {
+Result<std::shared_ptr<runtime::Driver>> open_driver(const Options& options,
+                                                     const agent::AgentSetup& setup) {
   // The kernel should kill any container before this process. This needs CAP_SYS_RESOURCE.
   shim::write_file("/proc/self/oom_score_adj", "-999");
   if (options.runtime == RuntimeChoice::process)
-    return runtime::open_process_runtime(
+    return runtime::open_process_driver(
         {.pool = setup.pool,
          .pods_dir = setup.pods_dir,
-         .hidden_paths = {options.data_dir, options.volumes_path()}},
-        std::move(events));
+         .hidden_paths = {options.data_dir, options.volumes_path()}});
   const ContainerOptions& containers = options.containers;
-  return runtime::open_cri_runtime(
+  return runtime::open_cri_driver(
       {.pool = setup.pool,
        .socket = containers.socket,
        .node = setup.node,
@@ -98,11 +96,9 @@ Result<std::unique_ptr<runtime::Runtime>> open_runtime(const Options& options,
        .pull_timeout = containers.pull_timeout,
        .images = {containers.image_gc_threshold_percent, containers.image_gc_age},
        .cgroup_driver = containers.cgroup_driver,
-       .on_call =
-           [measures = setup.measures](std::string_view method, Duration took, bool ok) {
-             if (measures) measures->runtime_call(method, took, ok);
-           }},
-      std::move(events));
+       .on_call = [measures = setup.measures](std::string_view method, Duration took, bool ok) {
+         if (measures) measures->runtime_call(method, took, ok);
+       }});
 }
 
 // Without root, cgroups cannot be created, so pods have no limits.
@@ -190,17 +186,17 @@ void stop_pod_that_fills_disk(const Options& options) {
     log_warning("evicted_from_full_disk", {{"pod", *pod}});
 }
 
-Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup,
-                                               const agent::AgentRef& agent) {
+Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup) {
   SHOAL_TRY(claim_folders(options));
   setup.node_resolver = agent::parse_resolv_conf(shim::read_resolv_conf(options.resolv_conf));
-  SHOAL_ASSIGN(setup.runtime, open_runtime(options, setup, agent::agent_events(agent)));
+  SHOAL_ASSIGN(const auto driver, open_driver(options, setup));
+  setup.runtime = runtime::runtime_of(driver);
   if (options.runtime == RuntimeChoice::cri)
     setup.drivers = std::make_shared<plugins::PodRequests>();
   if (options.manage_network) setup.own_ports = options.own_ports();
   // Without networks of their own, the nodes of a local cluster share the machine's ports.
-  bool own_network = setup.runtime->capabilities().pod_network;
-  if (!setup.runtime->capabilities().images)
+  bool own_network = setup.runtime.capabilities.pod_network;
+  if (!setup.runtime.capabilities.images)
     setup.host_ports =
         std::make_shared<agent::HostPorts>(own_network ? "0.0.0.0" : setup.facts.internal_ip);
   setup.files = make_serial_executor(*setup.pool, "pod-files");
@@ -220,8 +216,8 @@ Result<std::unique_ptr<Agents>> Agents::create(const Options& options, AgentsSet
   setup->record_event = common.record_event;
   if (common.metrics) setup->measures = std::make_shared<agent::PodMeasures>(*common.metrics);
   agents->own_ = {setup, agent::make_agent()};
-  SHOAL_ASSIGN(agents->runtime_actors_, common.open_runtime(*setup, agents->own_.agent));
-  if (!setup->runtime) {
+  SHOAL_ASSIGN(agents->runtime_actors_, common.open_runtime(*setup));
+  if (!setup->runtime.ref) {
     auto own = agent::make_simulated_node(*setup, options.name, common.pod_cidr, *common.clock);
     agents->own_ = {own.setup, own.agent};
   }
@@ -256,9 +252,9 @@ std::vector<ActorSpec> Agents::tree() {
   return children;
 }
 
-std::vector<std::shared_ptr<runtime::Runtime>> Agents::runtimes() const {
-  std::vector all{own_.setup->runtime};
-  for (const auto& node : simulated_) all.push_back(node.setup->runtime);
+std::vector<runtime::RuntimeRef> Agents::runtimes() const {
+  std::vector all{own_.setup->runtime.ref};
+  for (const auto& node : simulated_) all.push_back(node.setup->runtime.ref);
   return all;
 }
 
@@ -318,11 +314,6 @@ std::shared_ptr<const agent::AgentSetup> Agents::setup_of(const std::string& nod
   for (const auto& hosted : simulated_)
     if (hosted.setup->node == node) return hosted.setup;
   return nullptr;
-}
-
-std::shared_ptr<runtime::Runtime> Agents::runtime_of(const std::string& node) const {
-  const auto setup = setup_of(node);
-  return setup ? setup->runtime : nullptr;
 }
 
 }  // namespace shoal::node

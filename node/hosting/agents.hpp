@@ -28,8 +28,7 @@ struct AgentsSetup {
   agent::NodeFacts facts;  // of the machine
   uint64_t seed = 1;
   // See Environment::open_runtime.
-  std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&, const agent::AgentRef&)>
-      open_runtime;
+  std::function<Result<std::vector<ActorSpec>>(agent::AgentSetup&)> open_runtime;
 };
 
 // Without --runtime, a node keeps the runtime that it has used. Writes no files. The error says why
@@ -42,8 +41,7 @@ void stop_pod_that_fills_disk(const Options& options);
 // Opens the runtime that the options select, and adds it to `setup` with everything else that real
 // containers need. Returns the actors that belong to it. The error says what the runtime needs on
 // this machine, and what to do.
-Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup,
-                                               const agent::AgentRef& agent);
+Result<std::vector<ActorSpec>> open_containers(const Options& options, agent::AgentSetup& setup);
 
 class Agents {
  public:
@@ -53,15 +51,14 @@ class Agents {
   // Returns the actors for the node's tree: agent, registrar and pods. Those of simulated nodes are
   // below "simulated".
   std::vector<ActorSpec> tree();
-  std::vector<std::shared_ptr<runtime::Runtime>> runtimes() const;
+  std::vector<runtime::RuntimeRef> runtimes() const;
   const agent::AgentSetup& own_setup() const { return *own_.setup; }
   // Stops the pods of the real node for good, and blocks until then. The time is bounded.
   void stop_pods(const Clock& clock) const;
   // Call this when the local replica has applied changes of these kinds.
   void changed(const store::Resources& of, Revision revision) const;
-  // These return null unless this process represents the node.
+  // Returns null unless this process represents the node.
   std::shared_ptr<const agent::AgentSetup> setup_of(const std::string& node) const;
-  std::shared_ptr<runtime::Runtime> runtime_of(const std::string& node) const;
   // Convert the uids of pods, which differ for a static pod and its mirror pod.
   Uid runtime_uid(const Uid& in_api) const;
   std::function<Uid(const Uid&)> api_uids() const;

@@ -8,7 +8,7 @@
 namespace shoal::node {
 namespace {
 
-// Shared by the callbacks of all runtimes. It answers when the last of them has been destroyed.
+// Shared by the replies of all runtimes. It answers when the last of them has been destroyed.
 struct Sampling {
   usage::Namespaces namespaces;
   Reply<usage::Samples> reply;
@@ -34,18 +34,20 @@ struct Sampling {
   }
 };
 
-// A runtime that calls back with a list still exists, so the callback does not have to own it.
-void sample_runtime(runtime::Runtime& runtime, const Clock& clock,
+void sample_runtime(const runtime::RuntimeRef& ref, const Clock& clock,
                     const std::shared_ptr<Sampling>& sampling) {
-  runtime.list([&runtime, &clock, sampling](Result<std::vector<runtime::SandboxStatus>> pods) {
+  const Reply<std::vector<runtime::SandboxStatus>> listed([ref, &clock, sampling](auto pods) {
     if (!pods.ok()) return;
     for (const auto& pod : *pods) {
       if (!sampling->wants(pod)) continue;
-      runtime.stats(pod.uid, [&clock, sampling, uid = pod.uid](const auto& containers) {
-        if (containers.ok()) sampling->add(uid, clock.mono(), *containers);
-      });
+      const Reply<std::vector<runtime::ContainerStats>> measured(
+          [&clock, sampling, uid = pod.uid](const auto& containers) {
+            if (containers.ok()) sampling->add(uid, clock.mono(), *containers);
+          });
+      ask(ref, runtime::ReadStats{pod.uid, measured});
     }
   });
+  ask(ref, runtime::ListSandboxes{listed});
 }
 
 std::string proc_text(const char* path) {
@@ -56,7 +58,7 @@ std::string proc_text(const char* path) {
 
 }  // namespace
 
-void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
+void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
                   std::function<Uid(const Uid&)> api_uid, const std::string& machine,
                   const Clock& clock, const usage::Namespaces& namespaces,
                   Reply<usage::Samples> reply) {
@@ -68,7 +70,7 @@ void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes
     if (const auto counters =
             usage::machine_counters(proc_text("/proc/stat"), proc_text("/proc/meminfo")))
       sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
-  for (const auto& runtime : runtimes) sample_runtime(*runtime, clock, sampling);
+  for (const auto& runtime : runtimes) sample_runtime(runtime, clock, sampling);
 }
 
 }  // namespace shoal::node

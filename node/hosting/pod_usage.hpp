@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/usage/usage.hpp"
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
 #include "schema/actor/reply.hpp"
 
 namespace shoal::node {
@@ -15,7 +15,7 @@ namespace shoal::node {
 // Answers with samples of the pods in these namespaces. Pods that a runtime cannot measure are
 // omitted. The clock must outlive the runtimes. Unless `machine` is empty, a question about all
 // namespaces also gets a sample of this machine, under that node name.
-void answer_usage(const std::vector<std::shared_ptr<runtime::Runtime>>& runtimes,
+void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
                   std::function<Uid(const Uid&)> api_uid, const std::string& machine,
                   const Clock& clock, const usage::Namespaces& namespaces,
                   Reply<usage::Samples> reply);

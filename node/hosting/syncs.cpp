@@ -75,7 +75,7 @@ SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, cons
     return agent::plan_as_node(agent, epoch, view, write, clock.wall(), entropy());
   };
   return plugins::driver_sync({agent.node, folder, agent.drivers, plan, agent.propose, agent.tokens,
-                               &clock, agent.runtime.get(), agent.pool});
+                               &clock, agent.runtime.ref, agent.pool});
 }
 
 }  // namespace
@@ -90,7 +90,9 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
     const auto sandboxes = [&own](auto done) {
-      own.runtime->list([done](const auto& all) { done(running_sandboxes(all)); });
+      const Reply<std::vector<runtime::SandboxStatus>> reply(
+          [done](const auto& all) { done(running_sandboxes(all)); });
+      ask(own.runtime.ref, runtime::ListSandboxes{reply});
     };
     specs = network::network_syncs({node, &state.store().window(), options.resolv_conf, writer,
                                     sandboxes, setup.replica, setup.catch_up, sockets,

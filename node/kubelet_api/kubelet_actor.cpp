@@ -245,7 +245,7 @@ void KubeletActor::measure_pods(const agent::AgentSetup& setup, Measurements& no
             node.next.incomplete = true;
           finish_part(node);
         });
-    setup.runtime->stats(uid, [reply](Result<Stats> stats) { reply.answer(std::move(stats)); });
+    ask(setup.runtime.ref, runtime::ReadStats{uid, reply});
   }
 }
 

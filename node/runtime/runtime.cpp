@@ -5,16 +5,6 @@
 namespace shoal::runtime {
 namespace {
 
-// Whether the name can be used as a file name. Names of Kubernetes objects can, but this input
-// comes from outside.
-bool is_file_name(const std::string& name) {
-  if (name.empty() || name.size() > name_bytes_max || name[0] == '.') return false;
-  return std::all_of(name.begin(), name.end(), [](unsigned char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '.' || c == '_';
-  });
-}
-
 bool is_plain(const std::string& text) {
   return text.find('\0') == std::string::npos;
 }
@@ -32,19 +22,12 @@ Status invalid(std::string message) {
 
 }  // namespace
 
-void Runtime::ensure_image(ImageRequest, std::function<void()>, Answer<Image> answer) {
-  answer(Image{});
-}
-
-void Runtime::resize_container(const ContainerKey&, Resources, Done done) {
-  done({Code::method_not_allowed,
-        "the " + capabilities().name + " runtime cannot resize containers"});
-}
-
-void Runtime::stream_url(StreamRequest, Answer<std::string> answer) {
-  answer({Code::method_not_allowed,
-          "the " + capabilities().name +
-              " runtime does not support exec, attach and port-forward; use --runtime cri"});
+bool is_file_name(const std::string& name) {
+  if (name.empty() || name.size() > name_bytes_max || name[0] == '.') return false;
+  return std::all_of(name.begin(), name.end(), [](unsigned char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '.' || c == '_';
+  });
 }
 
 Status check_sandbox(const SandboxSpec& spec) {

@@ -58,8 +58,7 @@ class Environment {
   virtual std::string pod_range(const std::string& assigned) const { return assigned; }
   // Adds the container runtime to `setup`, and returns the actors that belong to it. If it adds
   // none, the node's containers are simulated.
-  virtual Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup,
-                                                      const agent::AgentRef& agent) = 0;
+  virtual Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup& setup) = 0;
 
   // Data on the disk is damaged, but the node still has it in memory. May end the process.
   virtual void report_damage(const Status& damage) = 0;

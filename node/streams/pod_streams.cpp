@@ -135,16 +135,17 @@ void PodStreams::connect(const api::Call& call, const api::Connection& connectio
   if (const auto* request = std::get_if<api::KubeletRequest>(&connection.to))
     return answer_kubelet(*request, std::move(exchange));
   const auto& session = std::get<api::PodSession>(connection.to);
-  const auto runtime = setup_.agents.runtime_of(session.node);
-  if (!runtime)
+  const auto node = setup_.agents.setup_of(session.node);
+  if (!node)
     return pass_on(session.node, streams::request_for_node(*call.request, session),
                    "error dialing backend", std::move(exchange));
   const auto stream = stream_request(session, setup_.agents.runtime_uid(session.pod_uid));
-  runtime->stream_url(stream, [proxy = setup_.proxy, request = call.request, session,
-                               exchange](const Result<std::string>& url) {
+  const Reply<std::string> reply([proxy = setup_.proxy, request = call.request, session,
+                                  exchange](const Result<std::string>& url) {
     if (!url.ok()) return api::respond(*exchange, api::status_answer(url.status(), {}));
     streams::connect_to_runtime(*proxy, *url, *request, session, exchange);
   });
+  ask(node->runtime.ref, runtime::PrepareStream{stream, reply});
 }
 
 }  // namespace shoal::node

@@ -11,12 +11,11 @@ $Mail.includes(["node/agent/parts/handles.hpp"]);
 struct AgentMail $Mail.mailbox {
   union {
     changed @0 :Changed;  # The replica has applied changes. May be lost or repeated.
-    runtimeExit @1 :RuntimeExit;  # Pass an exit on to the actor of its pod.
-    runtimeDue @2 :RuntimeDue;  # The simulated runtime must be advanced.
-    podStatusReport @3 :PodStatusReport;  # Write a pod's status. A pod has one report in flight.
-    permitGranted @4 :PermitGranted;  # The agent may begin another write.
-    podGone @5 :PodGone;  # Nothing is left of a pod, so its actor can be stopped.
-    readLog @6 :ReadLog;  # Stream the log of a container.
+    runtimeExits @1 :RuntimeExits;  # From the actor itself, so that they survive its restart.
+    podStatusReport @2 :PodStatusReport;  # Write a pod's status. A pod has one report in flight.
+    permitGranted @3 :PermitGranted;  # The agent may begin another write.
+    podGone @4 :PodGone;  # Nothing is left of a pod, so its actor can be stopped.
+    readLog @5 :ReadLog;  # Stream the log of a container.
   }
 }
 
@@ -24,12 +23,8 @@ struct Changed {
   revision @0 :Mail.Revision;  # The revision of the last change.
 }
 
-struct RuntimeExit {
-  exited @0 :Runtime.ContainerExited;  # The runtime's event.
-}
-
-struct RuntimeDue {
-  at @0 :Mail.MonoTime;  # When its next job is due.
+struct RuntimeExits {
+  exits @0 :List(Runtime.ContainerExited);  # The answer to AwaitExits, for the actors of the pods.
 }
 
 struct PodStatusReport {

@@ -84,7 +84,7 @@ struct ContainerMail $Mail.mailbox {
     stopAttempt @1 :StopAttempt;  # Run its preStop hook, and stop it. Retried until that succeeds.
     forgetAttempts @2 :Void;  # The pod gets a new sandbox, in which attempts may have old numbers.
     hookAnswered @3 :HookAnswered;  # From the actor itself, so that the answer survives its restart.
-    stopAnswered @4 :StopAnswered;  # Likewise.
+    stopRefused @4 :StopRefused;  # Likewise.
   }
 }
 
@@ -109,9 +109,9 @@ struct HookAnswered {
   outcome @2 :CheckOutcome;  # The result of the hook.
 }
 
-struct StopAnswered {
+struct StopRefused {
   serial @0 :UInt64;  # Identifies the order.
-  status @1 :Mail.Status;  # The runtime's answer.
+  status @1 :Mail.Status;  # The runtime's error.
 }
 
 struct Hook $Mail.cpp("agent::Hook") {

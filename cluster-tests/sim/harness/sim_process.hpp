@@ -32,7 +32,7 @@ class SimProcess final : public node::Environment, private replica::LeaderRoute 
   void set_links(cluster::ClusterSetup& setup) override;
 
   agent::NodeFacts measure_machine() const override { return {}; }
-  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup&, const agent::AgentRef&) override {
+  Result<std::vector<ActorSpec>> open_runtime(agent::AgentSetup&) override {
     return std::vector<ActorSpec>();
   }
 

@@ -182,7 +182,8 @@ void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
   if (stopped_ == deleted) return;
   waiting_ = true;
   if (std::exchange(listing_, true)) return;
-  setup_.runtime->list([this, deleted, hand_in = jobs_.hand_in()](auto sandboxes) {
+  using All = std::vector<runtime::SandboxStatus>;
+  const Reply<All> reply([this, deleted, hand_in = jobs_.hand_in()](auto sandboxes) {
     hand_in([this, deleted, sandboxes] {
       listing_ = false;
       if (!sandboxes.ok()) return;
@@ -190,6 +191,7 @@ void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
       for (const auto& sandbox : *sandboxes) stopped_.erase(sandbox.uid);
     });
   });
+  runtime::ask(setup_.runtime, runtime::ListSandboxes{reply});
 }
 
 PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodRequest& request) {

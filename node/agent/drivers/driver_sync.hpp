@@ -2,7 +2,7 @@
 // The Sync that registers drivers, has them set up what pods ask for, and has them undo it when
 // the pods have ended. After a restart it repeats the calls, which drivers must tolerate.
 
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/sync/sync.hpp"
 #include "storage/objects/plan.hpp"
 #include "storage/replica/handles.hpp"
@@ -29,8 +29,8 @@ struct DriverSetup {
   replica::Proposer propose;
   std::shared_ptr<const api::Tokens> tokens;
   const Clock* clock = nullptr;
-  runtime::Runtime* runtime = nullptr;  // it, the clock and the pool must outlive the Sync
-  BlockingPool* pool = nullptr;
+  runtime::RuntimeRef runtime;
+  BlockingPool* pool = nullptr;  // it and the clock must outlive the Sync
 };
 
 node::SyncSpec driver_sync(DriverSetup setup);

@@ -83,7 +83,8 @@ struct LogReaders::Session {
   bool last_round = false;  // the container has ended: read once more, for what came before that
   bool over = false;        // nothing more will be read
   Duration pause{};         // before the next read
-  decltype(runtime::LogChunk::read_deleted) read_deleted{};
+  // A pod is often deleted right after it has written its last lines.
+  std::shared_ptr<const runtime::OpenLog> file{};
 };
 
 // In pieces, so that a long tail waits for its reader like everything else. While a log is quiet,
@@ -130,7 +131,7 @@ void LogReaders::read(const std::shared_ptr<Session>& session) {
       context_, read_timeout, [this, session, end](const Result<runtime::LogChunk>& chunk) {
         if (!chunk.ok()) return end(chunk.status());
         session->offset = chunk->next_offset;
-        session->read_deleted = chunk->read_deleted;
+        session->file = chunk->file;
         session->text.feed(chunk->bytes, session->text_out);
         if (chunk->at_end) {
           session->text.caught_up(session->text_out);
@@ -141,15 +142,8 @@ void LogReaders::read(const std::shared_ptr<Session>& session) {
         session->over = session->over || session->text.limit_reached();
         read(session);
       });
-  // A pod is often deleted right after it has written its last lines.
-  setup_.runtime->read_log(
-      session->place.key, session->place.path, session->offset,
-      [answer, read_deleted = session->read_deleted, offset = session->offset,
-       files = setup_.files](Result<runtime::LogChunk> chunk) {
-        if (chunk.status().code() != Code::not_found || !read_deleted)
-          return answer.answer(std::move(chunk));
-        files->post([answer, read_deleted, offset] { answer.answer(read_deleted(offset)); });
-      });
+  ask(setup_.runtime.ref, runtime::ReadLogChunk{session->place.key, session->place.path,
+                                                session->offset, session->file, answer});
 }
 
 }  // namespace shoal::agent

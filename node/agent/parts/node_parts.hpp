@@ -20,6 +20,17 @@ inline constexpr Duration runtime_timeout = 10s;  // for the runtime's answer to
 inline constexpr Duration runtime_retry = 1s;     // after the runtime was unavailable
 inline constexpr size_t pod_letters_max = 64;
 
+// Returns a reply whose result is passed to `then` in the actor of `context`. Unlike reply_here(),
+// it costs no timer, so use it only for a receiver that limits the time itself, as the runtime
+// does.
+template <class T>
+Reply<T> reply_in(const Context& context, std::string_view name,
+                  std::function<void(const Result<T>&)> then) {
+  return Reply<T>([back = context.reentry(), name, then = std::move(then)](Result<T> result) {
+    back.post([then, result = std::move(result)] { then(result); }, name);
+  });
+}
+
 using PodRef = Ref<PodMail>;
 class ResourceState;
 

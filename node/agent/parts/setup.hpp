@@ -10,7 +10,7 @@
 #include "node/agent/parts/event_recorder.hpp"
 #include "node/agent/parts/host_ports.hpp"
 #include "node/agent/parts/write_permits.hpp"
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
 #include "schema/base/executor.hpp"
 #include "schema/model/values/quantity.hpp"
 #include "storage/objects/local_replica.hpp"
@@ -81,10 +81,8 @@ struct AgentSetup {
   // Issues the service account tokens in the volumes of pods. Null: such volumes cannot be created.
   std::shared_ptr<const api::Tokens> tokens;
   std::shared_ptr<plugins::PodRequests> drivers;  // null: this node runs no CSI or DRA drivers
-  std::shared_ptr<runtime::Runtime> runtime;
-  // Only for the simulated runtime: SimulatedRuntime::advance. Its `wake` must be
-  // agent_wake(agent).
-  std::function<void()> advance;
+  runtime::Runtime runtime;
+  bool simulated = false;                 // the runtime only pretends to run containers
   std::shared_ptr<HostPorts> host_ports;  // null: the runtime forwards them, or nobody does
   std::vector<uint16_t> own_ports;        // TCP ports of shoald, which no pod gets as a hostPort
   EventRecorder record_event;

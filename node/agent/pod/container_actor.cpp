@@ -31,10 +31,12 @@ Result<CheckOutcome> outcome_of(const Result<runtime::ExecResult>& result) {
 void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
                        Reply<CheckOutcome> reply) const {
   if (!check.error.empty()) return reply.answer(CheckOutcome{.message = check.error});
-  if (!check.network)
-    return node->setup->runtime->exec_sync(
-        key(attempt), check.command, timeout,
-        [reply](const Result<runtime::ExecResult>& result) { reply.answer(outcome_of(result)); });
+  if (!check.network) {
+    const Reply<runtime::ExecResult> ran(
+        [reply](const auto& end) { reply.answer(outcome_of(end)); });
+    return ask(node->setup->runtime.ref,
+               runtime::RunCommand{key(attempt), check.command, timeout, ran});
+  }
   if (!node->prober) return reply.answer(CheckOutcome{.success = true});
   // The limit is the pod's own, in the prober. A shared one would refuse the probes of others.
   node->prober.send_unbounded(RunNetworkCheck{*check.network, timeout, reply, pod->uid});
@@ -88,14 +90,15 @@ void ContainerActor::launch() {
   };
   const Uid& uid = container_->pod->uid;
   if (!setup().files || planned->spec.mounts.empty())
-    return setup().runtime->start_container(uid, planned->spec, answer);
-  setup().files->post([=, runtime = setup().runtime, pin = container_->node->runs_images,
+    return ask(setup().runtime.ref,
+               runtime::StartContainer{uid, {planned, &planned->spec}, Reply<std::string>(answer)});
+  setup().files->post([=, ref = setup().runtime.ref, pin = container_->node->runs_images,
                        folder = pod_folder(setup().pods_dir, uid)] {
-    runtime::ContainerSpec spec = planned->spec;
+    auto spec = std::make_shared<runtime::ContainerSpec>(planned->spec);
     Status status = check_persistent_folders(planned->volumes);
-    if (status.ok()) status = prepare_sub_paths(spec, folder, pin);
+    if (status.ok()) status = prepare_sub_paths(*spec, folder, pin);
     if (!status.ok()) return report(StartStep::mounts, status);
-    runtime->start_container(uid, std::move(spec), answer);
+    ask(ref, runtime::StartContainer{uid, std::move(spec), Reply<std::string>(answer)});
   });
 }
 
@@ -150,14 +153,15 @@ void ContainerActor::on(const StopAttempt& m) {
 
 void ContainerActor::send_stop(Duration grace) {
   journal_->stop->retry_at.reset();
-  setup().runtime->stop_container(container_->key(journal_->stop->attempt), grace,
-                                  [self = self(), serial = journal_->stop->serial](Status status) {
-                                    self.send_unbounded(StopAnswered{serial, std::move(status)});
-                                  });
+  const Reply<Done> reply([self = self(), serial = journal_->stop->serial](const Result<Done>& r) {
+    if (!r.ok()) self.send_unbounded(StopRefused{serial, r.status()});
+  });
+  ask(setup().runtime.ref,
+      runtime::StopContainer{container_->key(journal_->stop->attempt), grace, reply});
 }
 
-void ContainerActor::on(const StopAnswered& m) {
-  if (m.status.ok() || !journal_->stop || journal_->stop->serial != m.serial) return;
+void ContainerActor::on(const StopRefused& m) {
+  if (!journal_->stop || journal_->stop->serial != m.serial) return;
   (void)container_->pod_actor.send(StopFailed{});
   if (m.status.code() == Code::not_found) return journal_->stop.reset();
   journal_->stop->retry_at = context().now() + runtime_retry;

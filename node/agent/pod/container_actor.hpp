@@ -56,7 +56,7 @@ class ContainerActor final : public Actor<ContainerActor, ContainerMail> {
   void on(const StopAttempt& m);
   void on(const ForgetAttempts&);
   void on(const HookAnswered& m);
-  void on(const StopAnswered& m);
+  void on(const StopRefused& m);
 
  private:
   using HookRun = ContainerJournal::HookRun;

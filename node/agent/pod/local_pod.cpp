@@ -42,7 +42,7 @@ void LocalPod::list_sandboxes() {
       if (each.uid == name.uid) runtime_status = std::move(each);
     reconcile();
   });
-  runtime().list([answer](Result<All> all) { answer.answer(std::move(all)); });
+  ask(runtime(), runtime::ListSandboxes{answer});
 }
 
 void LocalPod::happened() {

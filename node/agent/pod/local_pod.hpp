@@ -18,7 +18,7 @@ class LocalPod {
            std::function<void()> reconcile);
 
   const AgentSetup& setup() const { return *node.setup; }
-  runtime::Runtime& runtime() const { return *node.setup->runtime; }
+  const runtime::RuntimeRef& runtime() const { return node.setup->runtime.ref; }
   runtime::ContainerKey key(const std::string& container, uint32_t attempt) const {
     return {name.uid, container, attempt};
   }
@@ -55,6 +55,7 @@ class LocalPod {
   const std::function<void()> reconcile;
   PodEvents events;
   std::optional<runtime::SandboxStatus> runtime_status;
+  bool needs_images = true;  // see runtime::NewSandbox
   PodMemory memory;
   // Each reconciliation finds these anew; see PodInput.
   std::vector<std::pair<std::string, std::string>> config_errors;

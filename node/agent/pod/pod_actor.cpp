@@ -26,6 +26,7 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
   auto spec = worker<PodActor>(id, ref, std::move(family), std::move(runtime_status));
   spec.shutdown(Shutdown::kill());
   parts->pods.send_unbounded(StartChild{std::move(spec), {}});
+  (void)ref.send(ReconcilePod{});
 }
 
 PodActor::PodActor(Context& context, std::shared_ptr<PodFamily> family,
@@ -38,10 +39,7 @@ PodActor::PodActor(Context& context, std::shared_ptr<PodFamily> family,
 }
 
 Status PodActor::start() {
-  if (context().generation() == 1)
-    pod_.requeue_in(Duration::zero());
-  else
-    pod_.ask_runtime();
+  if (context().generation() > 1) pod_.ask_runtime();
   return {};
 }
 
@@ -138,6 +136,7 @@ void PodActor::reconcile() {
   }
   if (pod && !std::exchange(remembered_, true)) {
     pod_.create_memory(*pod);
+    children_.recall_hooks();
     reporter_.begin(*pod);
   }
   note_deletion(pod.value.get(), view);

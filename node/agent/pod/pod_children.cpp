@@ -65,7 +65,32 @@ void PodChildren::start_child(const core::Pod& pod, const core::Container& spec)
 }
 
 void PodChildren::forget_attempts() const {
-  for (const auto& child : family_.children) child.actor.send_unbounded(ForgetAttempts{});
+  for (auto& child : family_.children) {
+    child.post_start.reset();
+    child.actor.send_unbounded(ForgetAttempts{});
+  }
+}
+
+void PodChildren::note_hook(const std::string& container,
+                            std::optional<PodFamily::PostStart> hook) const {
+  if (auto* child = find(container))
+    child->post_start = hook ? std::make_unique<PodFamily::PostStart>(*hook) : nullptr;
+}
+
+void PodChildren::note_hook_end(const PostStartEnded& m) const {
+  auto* child = find(m.container);
+  if (!child || !child->post_start || child->post_start->attempt != m.attempt) return;
+  child->post_start->error = m.error;
+  if (m.error.empty()) child->post_start.reset();
+}
+
+void PodChildren::recall_hooks() const {
+  for (const auto& child : family_.children) {
+    auto* memory = find_memory(pod_.memory, child.container->name);
+    if (!memory || !child.post_start || child.post_start->attempt != memory->attempt) continue;
+    memory->post_start_error = child.post_start->error;
+    memory->post_start_running = memory->post_start_error.empty();
+  }
 }
 
 ProbeMail PodChildren::order_for(const RunProbe* run, const core::Pod* pod) const {

@@ -20,16 +20,22 @@ struct PodFamily {
     std::optional<uint32_t> attempt;  // of the last order; nothing: idle
     bool uncertain = false;           // one of the two actors has restarted since
   };
+  // A postStart hook that has been ordered, and is running or has failed.
+  struct PostStart {
+    uint32_t attempt;
+    std::string error = {};
+  };
   struct Child {
     std::shared_ptr<const PodContainer> container;
     Ref<ContainerMail> actor;
     std::array<Probe, probe_kinds> probes;
+    std::unique_ptr<PostStart> post_start;
   };
 
   std::shared_ptr<const NodeParts> node;
   std::shared_ptr<const PodName> name;
   PodRef actor;
-  std::vector<Child> children = {};
+  std::vector<Child> children{};
   bool retiring = false;
 };
 
@@ -41,6 +47,10 @@ class PodChildren {
   void start(const core::Pod& pod);
   Ref<ContainerMail> actor_of(const std::string& container) const;  // null if it has none
   void forget_attempts() const;
+  // The runtime knows nothing about hooks, so the family keeps their state for a new incarnation.
+  void note_hook(const std::string& container, std::optional<PodFamily::PostStart> hook) const;
+  void note_hook_end(const PostStartEnded& m) const;
+  void recall_hooks() const;  // into the pod's new memory
   // Makes exactly these probes run. The pod may be null if there are none.
   void run_probes(const std::vector<RunProbe>& wanted, const core::Pod* pod);
   void probe_restarted(const ProbeRestarted& m);

@@ -35,8 +35,19 @@ bool PodContainers::prepare(const StartContainer& start, const core::Pod& pod,
     return false;
   }
   if (memory->image.name == container->image && memory->image.found) return true;
+  if (!pod_.needs_images) return take_absent_images(pod, *container), true;
   request_image(pod, *container, view);
   return false;
+}
+
+// Notes the answers that a runtime without images would give.
+void PodContainers::take_absent_images(const core::Pod& pod, const core::Container& container) {
+  ImageMemory& memory = find_memory(pod_.memory, container.name)->image;
+  do {
+    next_image(pod, container, memory);
+    note_image(memory, runtime::Image(), pod_.context.now());
+    report_image(memory, runtime::Image(), {}, field_of(pod, container.name));
+  } while (!memory.found);
 }
 
 void PodContainers::start(const StartContainer& start, const core::Pod& pod,
@@ -47,7 +58,7 @@ void PodContainers::start(const StartContainer& start, const core::Pod& pod,
   auto spec = container_spec(pod, container, start.attempt, pod_.places(), pod_.sources(view),
                              volumes_.plans(), *memory.image.found);
   if (!reads.ok()) spec = reads.status();
-  const Status status = spec.ok() ? drivers_.add_devices(container, *spec) : spec.status();
+  const Status status = spec.ok() ? drivers_.add_devices(container, view, *spec) : spec.status();
   if (!status.ok()) return (void)pod_.config_errors.emplace_back(start.name, status.message());
   set_image_ids(memory.image, spec->mounts);
   if (const auto before = before_resize(pod); before && !pod_.input(&pod).allocation.covers(pod)) {
@@ -61,6 +72,7 @@ void PodContainers::start(const StartContainer& start, const core::Pod& pod,
                      drivers_.wants_call_before_start(start.name)};
   if (const auto& hooks = container.lifecycle; hooks && hooks->postStart)
     order.post_start = std::make_shared<Hook>(plan_hook(container, *hooks->postStart, pod_.ip()));
+  if (order.post_start) children_.note_hook(start.name, PodFamily::PostStart{start.attempt});
   children_.actor_of(start.name).send_unbounded(std::move(order));
 }
 
@@ -74,6 +86,7 @@ void PodContainers::end_start(ContainerMemory& memory) {
 }
 
 void PodContainers::started(const ContainerStarted& m) {
+  if (!m.post_start_running) children_.note_hook(m.container, std::nullopt);
   auto* memory = find_memory(pod_.memory, m.container);
   if (!memory) return;  // the order came from an earlier incarnation
   const auto image = std::exchange(memory->image, {}).found;
@@ -94,8 +107,10 @@ void PodContainers::started(const ContainerStarted& m) {
 }
 
 void PodContainers::start_failed(const StartFailed& m) {
+  children_.note_hook(m.container, std::nullopt);
   auto* memory = find_memory(pod_.memory, m.container);
   if (!memory) return;
+  memory->post_start_running = false;
   if (m.error.code() == Code::unavailable || m.error.code() == Code::not_found) {
     // The runtime or the sandbox is gone. The container is not at fault, so there is no backoff.
     auto retry = [this, name = m.container] {
@@ -129,6 +144,7 @@ ContainerMemory* PodContainers::memory_of(const std::string& container, uint32_t
 }
 
 void PodContainers::post_start_ended(const PostStartEnded& m) {
+  children_.note_hook_end(m);
   auto* memory = memory_of(m.container, m.attempt);
   if (!memory) return;
   memory->post_start_running = false;
@@ -166,7 +182,8 @@ void PodContainers::stop(const StopContainer& stop, const core::Pod* pod) {
 void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
   find_memory(pod_.memory, resize.name)->resizing = true;
   const runtime::Resources resources = resources_of(*pod_.find_container(pod, resize.name));
-  auto resized = [this, resize, resources](const Status& status) {
+  auto resized = [this, resize, resources](const Result<Done>& result) {
+    const Status status = result.status();
     find_memory(pod_.memory, resize.name)->resize_error = status.message();
     if (status.ok() && pod_.runtime_status)
       for (auto& run : pod_.runtime_status->containers)
@@ -177,18 +194,17 @@ void PodContainers::resize(const StartContainer& resize, const core::Pod& pod) {
     (void)pod_.context.later(status.ok() ? Duration::zero() : resize_retry, over, "resized");
     pod_.happened();
   };
-  pod_.runtime().resize_container(pod_.key(resize.name, resize.attempt), resources,
-                                  pod_.here<Status>(resized, "resized"));
+  ask(pod_.runtime(), runtime::ResizeContainer{pod_.key(resize.name, resize.attempt), resources,
+                                               reply_in<Done>(pod_.context, "resized", resized)});
 }
 
 void PodContainers::remove(const StartContainer& remove) {
-  auto done = pod_.here<Status>(
-      [this, remove](const Status& status) {
-        if (pod_.runtime_status && (status.ok() || status.code() == Code::not_found))
-          note_removed(*pod_.runtime_status, remove.name, remove.attempt);
-      },
-      "forgotten");
-  pod_.runtime().remove_container(pod_.key(remove.name, remove.attempt), done);
+  const auto removed = [this, remove](const Result<Done>& result) {
+    if (pod_.runtime_status && (result.ok() || result.status().code() == Code::not_found))
+      note_removed(*pod_.runtime_status, remove.name, remove.attempt);
+  };
+  ask(pod_.runtime(), runtime::RemoveContainer{pod_.key(remove.name, remove.attempt),
+                                               reply_in<Done>(pod_.context, "forgotten", removed)});
 }
 
 void PodContainers::request_image(const core::Pod& pod, const core::Container& container,
@@ -204,24 +220,27 @@ void PodContainers::request_image(const core::Pod& pod, const core::Container& c
                     "pull the image may not succeed.",
                     fmt::join(unusable, ", ")));
   const std::string field = field_of(pod, container.name), image = container.image;
-  auto pulling = pod_.here<std::string>(
+  const auto record = pod_.here<std::string>(
       [this, field](const std::string& name) {
         pod_.events.record(false, "Pulling", "Pulling image \"" + name + "\"", field);
       },
       "pulling");
-  auto answered = pod_.here<Result<runtime::Image>>(
-      [this, field, image, name = container.name,
-       began = pod_.context.now()](const Result<runtime::Image>& answer) {
-        ImageMemory& current = find_memory(pod_.memory, name)->image;
-        if (current.name != image || !current.requested) return;  // the pod has changed since
-        note_image(current, answer, pod_.context.now());
-        if (pod_.runtime_status) report_image(current, answer, pod_.context.now() - began, field);
-        pod_.reconcile();
-      },
-      "image");
-  pod_.runtime().ensure_image(
-      std::move(request), [pulling, reference = memory.reference] { pulling(reference); },
-      answered);
+  const Reply<Done> pulling([record, name = memory.reference](const Result<Done>& began) {
+    if (began.ok()) record(name);
+  });
+  const auto answered =
+      reply_in<runtime::Image>(pod_.context, "image",
+                               [this, field, image, name = container.name,
+                                began = pod_.context.now()](const Result<runtime::Image>& answer) {
+                                 ImageMemory& current = find_memory(pod_.memory, name)->image;
+                                 if (current.name != image || !current.requested)
+                                   return;  // the pod has changed since
+                                 note_image(current, answer, pod_.context.now());
+                                 if (pod_.runtime_status)
+                                   report_image(current, answer, pod_.context.now() - began, field);
+                                 pod_.reconcile();
+                               });
+  ask(pod_.runtime(), runtime::EnsureImage{std::move(request), pulling, answered});
 }
 
 void PodContainers::report_image(const ImageMemory& image, const Result<runtime::Image>& answer,

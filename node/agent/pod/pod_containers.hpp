@@ -29,6 +29,7 @@ class PodContainers {
  private:
   void request_image(const core::Pod& pod, const core::Container& container,
                      const objects::View& view);
+  void take_absent_images(const core::Pod& pod, const core::Container& container);
   void report_image(const ImageMemory& image, const Result<runtime::Image>& answer, Duration took,
                     const std::string& field);
   void end_start(ContainerMemory& memory);

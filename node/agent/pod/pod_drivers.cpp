@@ -7,6 +7,7 @@
 #include "node/agent/drivers/rules/needs.hpp"
 #include "node/agent/lifecycle/pod_phase.hpp"
 #include "node/agent/volumes/claims/claimed_volume.hpp"
+#include "schema/kinds/core/node.hpp"
 
 namespace shoal::agent {
 
@@ -49,7 +50,7 @@ Status PodDrivers::plan_claim(const core::Pod& pod, const core::Volume& volume,
   return {};
 }
 
-Status PodDrivers::add_devices(const core::Container& container,
+Status PodDrivers::add_devices(const core::Container& container, const objects::View& view,
                                runtime::ContainerSpec& spec) const {
   if (!pod_.setup().files) return {};
   if (pod_.setup().drivers && is_static_uid(pod_.name.uid))
@@ -58,9 +59,11 @@ Status PodDrivers::add_devices(const core::Container& container,
         return {Code::invalid, "a static pod cannot use the device plugin for " + name};
   SHOAL_TRY(plugins::add_devices(prepared_ ? *prepared_ : plugins::Prepared(), container, spec));
   if (spec.cdi_devices.empty()) return {};
-  const std::string version = pod_.runtime().capabilities().version;
-  if (pod_.runtime().capabilities().name == "containerd" &&
-      (version.starts_with("1.") || version.starts_with("v1.")))
+  constexpr std::string_view containerd = "containerd://";
+  const auto node = view.get<core::Node>("", pod_.setup().node);
+  if (!node || !node->status.nodeInfo.containerRuntimeVersion.starts_with(containerd)) return {};
+  const auto version = node->status.nodeInfo.containerRuntimeVersion.substr(containerd.size());
+  if (version.starts_with("1.") || version.starts_with("v1."))
     pod_.events.record_problem(
         "CDIMayBeIgnored",
         "containerd " + version + " passes " + spec.cdi_devices[0] +

@@ -16,7 +16,8 @@ class PodDrivers {
   bool waiting() const { return waiting_; }
   Status plan_claim(const core::Pod& pod, const core::Volume& volume, const objects::View& view,
                     VolumePlan& plan) const;
-  Status add_devices(const core::Container& container, runtime::ContainerSpec& spec) const;
+  Status add_devices(const core::Container& container, const objects::View& view,
+                     runtime::ContainerSpec& spec) const;
   bool wants_call_before_start(const std::string& container) const;
 
  private:

@@ -56,7 +56,8 @@ void PodLimits::limit_sandbox(const core::Pod& pod) {
   const auto wanted =
       pod_.memory.sandbox_removing ? std::nullopt : sandbox_limits(pod_.input(&pod));
   if (std::exchange(applied_, wanted) == wanted || !wanted) return;
-  const auto limited = [this, began = pod_.context.now()](const Status& status) {
+  const auto limited = [this, began = pod_.context.now()](const Result<Done>& result) {
+    const Status status = result.status();
     if (pod_.setup().measures)
       pod_.setup().measures->cgroup_update.observe(pod_.context.now() - began);
     if (status.ok()) return;
@@ -64,7 +65,8 @@ void PodLimits::limit_sandbox(const core::Pod& pod) {
     pod_.events.record_problem("FailedCreatePodContainer",
                                "unable to ensure pod container exists: " + status.message());
   };
-  pod_.runtime().limit_sandbox(pod_.name.uid, *wanted, pod_.here<Status>(limited, "limited"));
+  ask(pod_.runtime(), runtime::LimitSandbox{pod_.name.uid, *wanted,
+                                            reply_in<Done>(pod_.context, "limited", limited)});
 }
 
 void PodLimits::check_storage(const PodPtr& pod) {
@@ -80,16 +82,17 @@ void PodLimits::check_storage(const PodPtr& pod) {
     if (exceeded && !pod_.memory.eviction) pod_.node.resources->evict(pod_.name.uid, *exceeded);
     pod_.reconcile();
   };
-  pod_.runtime().stats(pod_.name.uid, [pod, done = pod_.here<PodUsage>(judge, "measured"),
-                                       machine = pod_.setup().machine,
-                                       executor = pod_.setup().counting_files](const auto& stats) {
-    executor->post([pod, done, machine, stats] {
-      PodUsage usage{pod.value};
-      add_stats(usage, stats);
-      machine->measure_files(usage);
-      done(std::move(usage));
-    });
-  });
+  const Reply<std::vector<runtime::ContainerStats>> reply(
+      [pod, done = pod_.here<PodUsage>(judge, "measured"), machine = pod_.setup().machine,
+       executor = pod_.setup().counting_files](const auto& stats) {
+        executor->post([pod, done, machine, stats] {
+          PodUsage usage{pod.value};
+          add_stats(usage, stats);
+          machine->measure_files(usage);
+          done(std::move(usage));
+        });
+      });
+  ask(pod_.runtime(), runtime::ReadStats{pod_.name.uid, reply});
 }
 
 }  // namespace shoal::agent

@@ -104,8 +104,20 @@ void PodReporter::wait_for_ready_node(const core::Pod& pod, core::PodStatus& sta
   pod_.requeue_in(status_write_gap);
 }
 
+bool PodReporter::waits_for_answer() {
+  held_back_ = in_flight_;
+  return in_flight_;
+}
+
+// It has a timer of its own, which is cancelled if the status is sent earlier.
+void PodReporter::reconcile_after_delay() {
+  if (delay_) return;
+  delay_ = pod_.context.later(
+      report_after_ - pod_.context.now(), [this] { delay_.reset(), pod_.reconcile(); }, "report");
+}
+
 void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
-  if (in_flight_) return;
+  if (waits_for_answer()) return;
   const PodInput in = pod_.input(&pod);
   core::PodStatus status = status_of(in);
   wait_for_ready_node(pod, status);
@@ -122,12 +134,12 @@ void PodReporter::report(const core::Pod& pod, bool address_is_urgent) {
   bool often = reported_ && !is_terminal(status.phase);
   const bool urgent = address_is_urgent && status.podIP != pod.status.podIP;
   if ((starting || often) && !urgent && pod_.context.now() < report_after_)
-    return pod_.requeue_in(report_after_ - pod_.context.now());
+    return reconcile_after_delay();
   send(std::make_shared<const core::PodStatus>(std::move(status)), pod.metadata.resourceVersion);
 }
 
 void PodReporter::request_deletion() {
-  if (!in_flight_) send(nullptr, "");
+  if (!waits_for_answer()) send(nullptr, "");
 }
 
 void PodReporter::store_locally(const core::PodStatus* status) {
@@ -142,6 +154,7 @@ void PodReporter::store_locally(const core::PodStatus* status) {
 
 void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::string based_on) {
   reported_ = true;
+  if (delay_) pod_.context.cancel(*std::exchange(delay_, std::nullopt));
   if (is_static_uid(pod_.name.uid)) return store_locally(status.get());
   in_flight_ = true;
   auto reply =
@@ -149,8 +162,11 @@ void PodReporter::send(std::shared_ptr<const core::PodStatus> status, std::strin
         in_flight_ = false;
         report_after_ = pod_.context.now() + status_write_gap;
         pod_.memory.report_failed = !result.ok() && result.status().code() != Code::conflict;
+        const bool held_back = std::exchange(held_back_, false);
         // The pause prevents a busy loop if the deletion has changed nothing.
-        if (result.ok()) return remove ? pod_.requeue_in(status_write_gap) : pod_.reconcile();
+        if (result.ok() && remove) return pod_.requeue_in(status_write_gap);
+        // Otherwise the agent notifies this actor when it sees the new status.
+        if (result.ok()) return held_back ? pod_.reconcile() : void();
         // The write failed because the object has changed or there is no leader. The next check
         // uses the current state.
         pod_.requeue_in(result.status().code() == Code::conflict ? Duration(10ms)

@@ -28,13 +28,17 @@ class PodReporter {
   void wait_for_ready_node(const core::Pod& pod, core::PodStatus& status);
   // Without a status, the pod's object is deleted.
   void send(std::shared_ptr<const core::PodStatus> status, std::string based_on);
+  bool waits_for_answer();
+  void reconcile_after_delay();
   void store_locally(const core::PodStatus* status);
 
   LocalPod& pod_;
   bool in_flight_ = false;
+  bool held_back_ = false;  // a report was left out while another was in flight
   bool reported_ = false;
   bool logged_ready_ = false, logged_end_ = false;
   MonoTime report_after_;
+  std::optional<TimerId> delay_;            // until report_after_
   std::optional<MonoTime> starting_since_;  // until a new pod runs
 };
 

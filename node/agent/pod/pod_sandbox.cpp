@@ -73,21 +73,22 @@ void PodSandbox::run(const core::Pod& pod) {
   pod_.memory.sandbox_starting = true;
   Places where = pod_.places();
   if (!pod_.node.runs_images) where.pod_ip = pod_.node.table->claim_address(pod_.name.uid);
-  auto answer = pod_.here<Result<std::string>>(
-      [this](const Result<std::string>& address) {
-        if (!address.ok()) return failed(address.status());
-        created(*address);
-      },
-      "sandbox");
+  const auto answer =
+      reply_in<runtime::NewSandbox>(pod_.context, "sandbox", [this](const auto& made) {
+        if (!made.ok()) return failed(made.status());
+        pod_.needs_images = made->needs_images;
+        created(made->ip);
+      });
   runtime::SandboxSpec spec = sandbox_spec(pod, where);
   if (const auto name = pod.spec.runtimeClassName.value_or("");
       pod_.node.runs_images && name != "") {
     const auto found = pod_.setup().view().get<runtime_class::RuntimeClass>("", name);
     if (!found)
-      return answer({Code::invalid, "runtimeclass.node.k8s.io \"" + name + "\" not found"});
+      return answer.answer({Code::invalid, "runtimeclass.node.k8s.io \"" + name + "\" not found"});
     spec.handler = found->handler;
   }
-  pod_.runtime().run_sandbox(std::move(spec), answer);
+  ask(pod_.runtime(),
+      runtime::RunSandbox{std::make_shared<runtime::SandboxSpec>(std::move(spec)), answer});
 }
 
 void PodSandbox::created(const std::string& address) {
@@ -123,14 +124,16 @@ void PodSandbox::failed(const Status& why) {
 
 void PodSandbox::remove() {
   pod_.memory.sandbox_removing = true;
-  const auto removed = [this](const Status& status) {
+  const auto removed = [this](const Result<Done>& result) {
+    const Status status = result.status();
     pod_.memory.sandbox_removing = false;
     if (!status.ok() && status.code() != Code::not_found) return pod_.requeue_in(runtime_retry);
     if (pod_.setup().logs_pods()) log_info("pod_stopped", {{"pod", pod_.name.text()}});
     pod_.runtime_status.reset();
     pod_.happened();
   };
-  pod_.runtime().remove_sandbox(pod_.name.uid, pod_.here<Status>(removed, "removed"));
+  ask(pod_.runtime(),
+      runtime::RemoveSandbox{pod_.name.uid, reply_in<Done>(pod_.context, "removed", removed)});
 }
 
 // Open while the pod has its sandbox; also after this process has started again.

@@ -53,8 +53,7 @@ void ResourcesActor::list_images() {
     report_.images = node_images(std::move(*list));
     publish();
   });
-  setup().runtime->list_images(
-      [answer](Result<ImageList> list) { answer.answer(std::move(list)); });
+  ask(setup().runtime.ref, runtime::ListImages{answer});
 }
 
 void ResourcesActor::publish() {
@@ -124,7 +123,7 @@ void ResourcesActor::reclaim(Signal signal) {
   if (!images_help || std::exchange(images_removed_, true)) return collect_stats(signal);
   auto done = reply_here<Done>(image_call_timeout,
                                [this, signal](const Result<Done>&) { reclaiming_.erase(signal); });
-  setup().runtime->remove_unused_images([done](const Status&) { done.answer(Done{}); });
+  ask(setup().runtime.ref, runtime::RemoveUnusedImages{done});
 }
 
 void ResourcesActor::collect_stats(Signal signal) {
@@ -140,8 +139,7 @@ void ResourcesActor::collect_stats(Signal signal) {
                                       if (all->size() == count)
                                         measure_pods(signal, std::move(*all));
                                     });
-    setup().runtime->stats(pod->metadata.uid,
-                           [answer](Result<Stats> stats) { answer.answer(std::move(stats)); });
+    ask(setup().runtime.ref, runtime::ReadStats{pod->metadata.uid, answer});
   }
 }
 

@@ -70,7 +70,7 @@ void StaticPodsActor::adopt() {
     keep_pods(*all);
     pods().mark_loaded();
   });
-  setup().runtime->list([answer](Result<All> all) { answer.answer(std::move(all)); });
+  ask(setup().runtime.ref, runtime::ListSandboxes{answer});
 }
 
 // All versions of a pod have the same id, so a new one starts only when the old one is gone.

@@ -12,34 +12,18 @@ namespace {
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
 constexpr size_t stops_max = 512, execs_max = 256;
 
-// Answers a call exactly once: with `unavailable` if its task is cancelled.
-template <class T>
-class PendingAnswer {
- public:
-  explicit PendingAnswer(std::function<void(T)> answer) : answer_(std::move(answer)) {}
-  PendingAnswer(PendingAnswer&& other) : answer_(std::exchange(other.answer_, nullptr)) {}
-  ~PendingAnswer() {
-    if (answer_) answer_(Status(Code::unavailable, "the call of the runtime was cancelled"));
-  }
-  void operator()(T result) { std::exchange(answer_, nullptr)(std::move(result)); }
-
- private:
-  std::function<void(T)> answer_;
-};
-
 // Whether a request is answered by what the node has, without a pull.
 bool settles(const ImageRequest& request, const Result<Image>& found) {
   return found.status().code() != Code::not_found || request.policy == PullPolicy::never;
 }
 
-class CriRuntime final : public Runtime {
+class CriDriver final : public Driver {
  public:
-  CriRuntime(CriOptions options, EventSink events)
-      : options_(std::move(options)), monitor_(client_, pods_, *options_.pool, std::move(events)) {
+  explicit CriDriver(CriOptions options) : options_(std::move(options)) {
     start();
     loop_->run_in_thread("shoal-cri");
   }
-  ~CriRuntime() override {
+  ~CriDriver() override {
     loop_->call([this] { stop(); });
     loop_->stop();
   }
@@ -59,76 +43,66 @@ class CriRuntime final : public Runtime {
             .features = monitor_.features()};
   }
 
-  // When many pods arrive, those that have a sandbox start their containers first.
-  void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {
-    run(changes_.run(spec.uid, pods_.run_sandbox(spec), Turns::Priority::low), answer);
-  }
-
-  void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
-    run(changes_.run(uid, pods_.limit_sandbox(uid, limits)), done);
-  }
-
-  void remove_sandbox(const Uid& uid, Done done) override {
-    run(changes_.run(uid, remove_pod(uid)), done);
-  }
-
-  void ensure_image(ImageRequest request, std::function<void()> pulling,
-                    Answer<Image> answer) override {
-    calls_.start(start_image_task(request, pulling, PendingAnswer(answer)));
-  }
-
-  void list_images(Answer<ImageList> answer) override {
-    run(queries_.run("images", images_.list()), answer);
-  }
-
-  void remove_unused_images(Done done) override {
-    const cri::ImagePolicy all{.threshold_percent = 0, .age_min = options_.images.age_min};
-    run(changes_.run("images", images_.collect_garbage(all)), done);
-  }
-
-  void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
-    calls_.start(start_and_watch(uid, std::move(spec), PendingAnswer(answer)));
-  }
-
-  void resize_container(const ContainerKey& key, Resources resources, Done done) override {
-    run(changes_.run(key.pod_uid, pods_.resize_container(key, resources)), done);
-  }
-
-  void stop_container(const ContainerKey& key, Duration grace, Done done) override {
-    run(stops_.run({}, pods_.stop_container(key, grace)), done);
-  }
-
-  void remove_container(const ContainerKey& key, Done done) override {
-    run(changes_.run(key.pod_uid, pods_.remove_container(key)), done);
-  }
-
-  void list(Answer<std::vector<SandboxStatus>> answer) override {
-    run(queries_.run("list", list_and_watch()), answer);
-  }
-
-  void exec_sync(const ContainerKey& key, std::vector<std::string> command, Duration timeout,
-                 Answer<ExecResult> answer) override {
-    run(execs_.run({}, pods_.exec_sync(key, std::move(command), timeout)), answer);
-  }
-
-  void stream_url(StreamRequest request, Answer<std::string> answer) override {
-    run(queries_.run({}, pods_.stream_url(std::move(request))), answer);
-  }
-
-  void read_log(const ContainerKey&, const std::string& log_path, uint64_t offset,
-                Answer<LogChunk> answer) override {
-    const auto read = [=] { return read_log_chunk(log_path, offset); };
-    run(log_reads_.run({}, in_pool(loop_, *options_.pool, {"container-logs"}, read)), answer);
-  }
-
-  void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override {
-    run(queries_.run("stats", pods_.stats(uid)), answer);
+  void serve(const RuntimeMail& mail) override {
+    std::visit([this](const auto& m) { on(m); }, mail);
   }
 
  private:
-  template <class T>
-  void run(Task<T> task, std::function<void(T)> answer) {
-    calls_.start(std::move(task), PendingAnswer(std::move(answer)));
+  void on(const ReadCapabilities& m) { m.reply.answer(capabilities()); }
+
+  // When many pods arrive, those that have a sandbox start their containers first.
+  void on(const RunSandbox& m) {
+    run(changes_.run(m.spec->uid, run_sandbox(m.spec), Turns::Priority::low), m.reply);
+  }
+
+  void on(const LimitSandbox& m) {
+    run(changes_.run(m.uid, pods_.limit_sandbox(m.uid, m.limits)), m.reply);
+  }
+
+  void on(const RemoveSandbox& m) { run(changes_.run(m.uid, remove_pod(m.uid)), m.reply); }
+  void on(const ListSandboxes& m) { run(queries_.run("list", list_and_watch()), m.reply); }
+  void on(const EnsureImage& m) { calls_.start(start_image_task(m)); }
+  void on(const ListImages& m) { run(queries_.run("images", images_.list()), m.reply); }
+
+  void on(const RemoveUnusedImages& m) {
+    const cri::ImagePolicy all{.threshold_percent = 0, .age_min = options_.images.age_min};
+    run(changes_.run("images", images_.collect_garbage(all)), m.reply);
+  }
+
+  void on(const StartContainer& m) { run(start_and_watch(m.pod_uid, m.spec), m.reply); }
+
+  void on(const ResizeContainer& m) {
+    run(changes_.run(m.key.pod_uid, pods_.resize_container(m.key, m.resources)), m.reply);
+  }
+
+  void on(const StopContainer& m) {
+    run(stops_.run({}, pods_.stop_container(m.key, m.grace)), m.reply);
+  }
+
+  void on(const RemoveContainer& m) {
+    run(changes_.run(m.key.pod_uid, pods_.remove_container(m.key)), m.reply);
+  }
+
+  void on(const AwaitExits& m) {
+    loop_->post([this, m] { exits_.await(m); });
+  }
+
+  void on(const RunCommand& m) {
+    run(execs_.run({}, pods_.exec_sync(m.key, m.command, m.timeout)), m.reply);
+  }
+
+  void on(const PrepareStream& m) { run(queries_.run({}, pods_.stream_url(m.request)), m.reply); }
+
+  void on(const ReadLogChunk& m) {
+    const auto read = std::bind_front(read_log_chunk, m.path, m.offset, m.file);
+    run(log_reads_.run({}, in_pool(loop_, *options_.pool, {"container-logs"}, read)), m.reply);
+  }
+
+  void on(const ReadStats& m) { run(queries_.run("stats", pods_.stats(m.uid)), m.reply); }
+
+  template <class Outcome, class T>
+  void run(Task<Outcome> task, const Reply<T>& reply) {
+    answer_with(calls_, std::move(task), reply);
   }
 
   void start() {
@@ -142,6 +116,12 @@ class CriRuntime final : public Runtime {
     monitor_.stop();
   }
 
+  Task<Result<NewSandbox>> run_sandbox(std::shared_ptr<const SandboxSpec> spec) {
+    SHOAL_CO_ASSIGN(const std::string ip, co_await pods_.run_sandbox(*spec));
+    const NewSandbox made{.ip = ip, .needs_images = true};
+    co_return made;
+  }
+
   Task<Status> remove_pod(Uid uid) {
     SHOAL_CO_TRY(co_await pods_.remove_sandbox(uid));
     image_tasks_.erase(uid);
@@ -149,13 +129,13 @@ class CriRuntime final : public Runtime {
   }
 
   // An exit is reported by a later job of the loop, so it follows the answer.
-  Task<> start_and_watch(Uid uid, ContainerSpec spec, PendingAnswer<Result<std::string>> answer) {
-    const ContainerKey key{uid, spec.name, spec.attempt};
+  Task<Result<std::string>> start_and_watch(Uid uid, std::shared_ptr<const ContainerSpec> spec) {
+    const ContainerKey key{uid, spec->name, spec->attempt};
     std::string id;
-    const Status status = co_await changes_.run(uid, pods_.start_container(uid, spec, id));
+    const Status status = co_await changes_.run(uid, pods_.start_container(uid, *spec, id));
     if (!id.empty()) monitor_.watch(key, id);
-    if (!status.ok()) co_return answer(status);
-    answer(pods_.public_id(id));
+    if (!status.ok()) co_return status;
+    co_return pods_.public_id(id);
   }
 
   // Likewise, an exit always follows a list that lacks it.
@@ -168,21 +148,20 @@ class CriRuntime final : public Runtime {
     co_return std::move(all);
   }
 
-  Task<> start_image_task(ImageRequest request, std::function<void()> pulling,
-                          PendingAnswer<Result<Image>> answer) {
+  Task<> start_image_task(EnsureImage m) {
     std::erase_if(image_tasks_, [](const auto& each) { return each.second.empty(); });
-    TaskGroup& of_pod = image_tasks_.try_emplace(request.pod_uid, loop_).first->second;
-    co_return of_pod.start(find_or_pull(request, pulling), std::move(answer));
+    TaskGroup& of_pod = image_tasks_.try_emplace(m.request.pod_uid, loop_).first->second;
+    co_return answer_with(of_pod, find_or_pull(m.request, m.pulling), m.reply);
   }
 
-  Task<Result<Image>> find_or_pull(ImageRequest request, std::function<void()> pulling) {
+  Task<Result<Image>> find_or_pull(ImageRequest request, Reply<Done> pulling) {
     if (request.policy != PullPolicy::always) {
       const auto found = co_await queries_.run("", images_.find(request.image));
       if (settles(request, found)) co_return found;
     }
     const bool has_sandbox = co_await pods_.has_sandbox(request.pod_uid);
     if (!has_sandbox) co_return Status(Code::unavailable, "the pod has no sandbox");
-    pulling();
+    pulling.answer(Done{});
     co_return co_await pulls_.run(request.image, pull(request));
   }
 
@@ -207,7 +186,8 @@ class CriRuntime final : public Runtime {
   cri::Client client_{loop_, options_.socket, options_.on_call};
   cri::Pods pods_{client_, options_};
   cri::Images images_{client_, options_};
-  cri::Monitor monitor_;
+  ExitQueue exits_;
+  cri::Monitor monitor_{client_, pods_, *options_.pool, exits_};
   Turns queries_{loop_, queries_max}, changes_{loop_, changes_max}, pulls_{loop_, pulls_max};
   Turns stops_{loop_, stops_max}, execs_{loop_, execs_max}, log_reads_{loop_, log_reads_max};
   std::map<Uid, TaskGroup> image_tasks_;  // the removal of a pod's sandbox cancels them
@@ -216,7 +196,7 @@ class CriRuntime final : public Runtime {
 
 }  // namespace
 
-Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink events) {
+Result<std::shared_ptr<Driver>> open_cri_driver(CriOptions options) {
   if (!options.pods_dir.starts_with('/'))
     return Status(Code::invalid, "the folder for pods must be an absolute path");
   if (!shim::make_folders(options.pods_dir, 0700))
@@ -225,8 +205,7 @@ Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink 
   const std::string network = cri::cni_config(options.pod_cidr, options.addresses_dir, present);
   if (network != present)
     SHOAL_TRY(cri::write_driver_file(options.cni_config_dir, cni_config_name, network, 0600));
-  return std::unique_ptr<Runtime>(
-      std::make_unique<CriRuntime>(std::move(options), std::move(events)));
+  return std::shared_ptr<Driver>(std::make_shared<CriDriver>(std::move(options)));
 }
 
 }  // namespace shoal::runtime

@@ -9,7 +9,7 @@
 
 #include "node/runtime/cgroup_driver.hpp"
 #include "node/runtime/cri/messages/unused_images.hpp"
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/driver/driver.hpp"
 #include "schema/actor/blocking.hpp"
 
 namespace shoal::runtime {
@@ -36,7 +36,7 @@ struct CriOptions {
 };
 
 // Succeeds even if containerd is not running; calls then fail with Code::unavailable. Destroying
-// the runtime cancels the calls in progress. All pods keep running.
-Result<std::unique_ptr<Runtime>> open_cri_runtime(CriOptions options, EventSink events);
+// the driver cancels the calls in progress. All pods keep running.
+Result<std::shared_ptr<Driver>> open_cri_driver(CriOptions options);
 
 }  // namespace shoal::runtime

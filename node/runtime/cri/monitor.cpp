@@ -27,11 +27,11 @@ std::vector<std::string> rotate_logs(const Pairs& logs) {
 
 }  // namespace
 
-Monitor::Monitor(Client& client, Pods& pods, BlockingPool& pool, EventSink exits)
+Monitor::Monitor(Client& client, Pods& pods, BlockingPool& pool, ExitQueue& exits)
     : client_(client),
       pods_(pods),
       pool_(pool),
-      exits_(std::move(exits)),
+      exits_(exits),
       healthy_at_(system_clock().mono()),
       questions_(client.loop(), questions_max),
       tasks_(client.loop()) {}
@@ -73,7 +73,7 @@ void Monitor::answered(const std::string& id, const Result<ContainerStatus>& sta
   Watched& container = watched_.at(id);
   container.asking = false;
   const bool exited = status.ok() && status->state == ContainerState::exited;
-  if (exited) exits_({container.key, status->exit, status->id});
+  if (exited) exits_.add({container.key, status->exit, status->id});
   if (exited || status.status().code() == Code::not_found) return (void)watched_.erase(id);
   const bool runs = status.ok() && status->state == ContainerState::running;
   if (runs && !std::exchange(container.process_known, true)) {

@@ -8,6 +8,7 @@
 #include "actors/runtime/tasks/turns.hpp"
 #include "node/runtime/cri/pods.hpp"
 #include "node/runtime/host/files.hpp"
+#include "node/runtime/mailbox/serving.hpp"
 
 namespace shoal::runtime::cri {
 
@@ -17,7 +18,7 @@ inline constexpr Duration runtime_outage_max = 30s;
 
 class Monitor {
  public:
-  Monitor(Client& client, Pods& pods, BlockingPool& pool, EventSink exits);
+  Monitor(Client& client, Pods& pods, BlockingPool& pool, ExitQueue& exits);
 
   // After stop(), start() asks again for all containers that were watched, so no exit is lost.
   void start();
@@ -49,7 +50,7 @@ class Monitor {
   Client& client_;
   Pods& pods_;
   BlockingPool& pool_;
-  const EventSink exits_;
+  ExitQueue& exits_;
   std::map<std::string, Watched> watched_;  // by id
 
   mutable std::mutex mutex_;  // for the following three

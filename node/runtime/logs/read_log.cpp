@@ -8,6 +8,12 @@
 #include "node/runtime/host/log_files.hpp"
 
 namespace shoal::runtime {
+
+struct OpenLog {
+  shim::Fd fd;
+  uint64_t begin = 0;  // the offset of its first byte in the log
+};
+
 namespace {
 
 constexpr int rotations_met_max = 8;  // number of log rotations to tolerate while reading one chunk
@@ -31,10 +37,9 @@ bool is_at(int fd, const std::string& path) {
   return fstat(fd, &held) == 0 && stat(path.c_str(), &named) == 0 && held.st_ino == named.st_ino;
 }
 
-Result<LogChunk> read_newest(std::shared_ptr<const shim::Fd> file, uint64_t begin,
-                             uint64_t offset) {
-  auto chunk = read_from(file->get(), begin, offset);
-  if (chunk.ok()) chunk->read_deleted = std::bind_front(read_newest, std::move(file), begin);
+Result<LogChunk> read_newest(std::shared_ptr<const OpenLog> file, uint64_t offset) {
+  auto chunk = read_from(file->fd.get(), file->begin, offset);
+  if (chunk.ok()) chunk->file = std::move(file);
   return chunk;
 }
 
@@ -49,7 +54,8 @@ Result<LogChunk> read_full(const LogFile& file, uint64_t offset) {
 }  // namespace
 
 // The offset counts through all files of a log. Deleted files are skipped.
-Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset) {
+Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset,
+                                const std::shared_ptr<const OpenLog>& held) {
   for (int i = 0; i < rotations_met_max; ++i) {
     // The current file is opened before the others are listed. It begins where the last of them
     // ends, unless the log was rotated in between.
@@ -60,10 +66,11 @@ Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset) {
       if (offset >= file.begin && offset < file.end) return read_full(file, offset);
     uint64_t begin = full.empty() ? 0 : full.back().end;
     if (growing && is_at(growing.get(), path))
-      return read_newest(std::make_shared<shim::Fd>(std::move(growing)), begin, offset);
+      return read_newest(std::make_shared<OpenLog>(OpenLog{std::move(growing), begin}), offset);
   }
-  if (full_log_files(path).empty()) return Status(Code::not_found, "there is no log at " + path);
-  return LogChunk{{}, offset, true};  // the log is being rotated
+  if (!full_log_files(path).empty()) return LogChunk{{}, offset, true};  // it is being rotated
+  if (held) return read_newest(held, offset);
+  return Status(Code::not_found, "there is no log at " + path);
 }
 
 }  // namespace shoal::runtime

@@ -6,7 +6,9 @@
 
 namespace shoal::runtime {
 
-// See Runtime::read_log. Returns not_found if there is no log at this path.
-Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset);
+// See ReadLogChunk in schema/messages/runtime.capnp. If there is no log at this path, this reads on
+// in `held`, or returns not_found if that is null.
+Result<LogChunk> read_log_chunk(const std::string& path, uint64_t offset,
+                                const std::shared_ptr<const OpenLog>& held = nullptr);
 
 }  // namespace shoal::runtime

@@ -1,5 +1,5 @@
 # The tests start real shims: with their program's path from the build, as root where they are root.
-shoal_module(process_runtime LINKS runtime runtime_logs shim_host tasks)
+shoal_module(process_runtime LINKS runtime_driver runtime_logs shim_host)
 if(TARGET process_runtime_test)
   add_dependencies(process_runtime_test shoal-shim)
   target_compile_definitions(process_runtime_test PRIVATE SHOAL_SHIM="$<TARGET_FILE:shoal-shim>")

@@ -160,8 +160,7 @@ TEST_F(Isolated, statistics_come_from_the_cgroups) {
             shell("i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done; sleep 60 & echo ready; wait")),
       Status());
   ASSERT_EQ(wait_until_reported("ready"), Status());
-  auto stats = wait<Result<std::vector<ContainerStats>>>(
-      [&](auto answer) { runtime_->stats("u1", answer); });
+  auto stats = call(ReadStats{"u1"});
   ASSERT_TRUE(stats.ok());
   ASSERT_EQ(stats->size(), 1u);
   EXPECT_EQ(stats->at(0).name, "app");

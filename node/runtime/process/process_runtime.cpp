@@ -9,104 +9,156 @@
 #include <filesystem>
 #include <set>
 
+#include "actors/runtime/tasks/turns.hpp"
 #include "node/runtime/host/cgroup.hpp"
 #include "node/runtime/logs/read_log.hpp"
-#include "node/runtime/process/process_driver.hpp"
 #include "node/runtime/process/records.hpp"
+#include "node/runtime/process/shims.hpp"
 #include "node/runtime/protections.hpp"
 
 namespace shoal::runtime {
 namespace {
 
-Status busy() {
-  return Status(Code::unavailable, "the runtime has too much to do, or is closing");
+constexpr const char* runtime_name = "process";
+
+ContainerStats stats_of(const shim::CgroupLayout& layout, const std::string& cgroup) {
+  const std::string leaf = cgroup.substr(cgroup.rfind('/') + 1);
+  const shim::CgroupUsage usage = shim::cgroup_usage(layout, cgroup);
+  return {leaf.substr(0, leaf.rfind('.')), usage.cpu_ns, usage.working_set_bytes, usage.pids};
 }
 
-class ProcessRuntime final : public Runtime {
- public:
-  ProcessRuntime(ProcessOptions options, std::string isolation, EventSink events)
-      : isolation_(isolation),
-        pool_(*options.pool),
-        driver_(std::move(options), std::move(isolation), std::move(events)) {}
+Result<std::vector<ContainerStats>> read_stats(const shim::CgroupLayout& layout,
+                                               const std::string& folder, const Uid& uid) {
+  SandboxSpec spec;
+  if (!read_sandbox_spec(folder, uid, spec))
+    return Status(Code::not_found, "pod " + uid + " has no sandbox on this node");
+  std::vector<ContainerStats> all;
+  if (spec.cgroup_parent.empty()) return all;
+  std::string pod = shim::pod_cgroup(spec.cgroup_parent, uid);
+  std::error_code error;
+  std::set<std::string> cgroups;
+  for (const auto& entry : std::filesystem::directory_iterator(layout.memory + pod, error))
+    if (entry.is_directory(error)) cgroups.insert(entry.path().filename());
+  for (const std::string& name : cgroups) all.push_back(stats_of(layout, pod + "/" + name));
+  return all;
+}
 
-  std::shared_ptr<IoLoop> loop() const override { return driver_.loop(); }
-  void reset() override { driver_.reconnect(); }
+Status write_limits(const shim::CgroupLayout& layout, const Resources& limits,
+                    const std::string& folder, const Uid& uid) {
+  SandboxSpec spec;
+  if (!read_sandbox_spec(folder, uid, spec) || spec.cgroup_parent.empty()) return {};
+  std::string error;
+  if (shim::make_cgroup(layout, shim::pod_cgroup(spec.cgroup_parent, uid), limits, error))
+    return {};
+  return Status(Code::internal, error);
+}
+
+class ProcessDriver final : public Driver {
+ public:
+  ProcessDriver(ProcessOptions options, std::string isolation)
+      : options_(std::move(options)), isolation_(std::move(isolation)) {
+    loop_->run_in_thread("shoal-shims");
+  }
+  ~ProcessDriver() override {
+    loop_->call([this] { calls_.cancel(), shims_.close(); });
+    loop_->stop();
+  }
+
+  std::shared_ptr<IoLoop> loop() const override { return loop_; }
+  void reset() override { shims_.reconnect(); }
 
   Capabilities capabilities() const override {
-    bool root = isolation_ == "root";
-    bool cgroups = root && shim::host_cgroups().version != shim::CgroupVersion::none;
-    return {.name = "process",
+    const bool root = isolation_ == "root";
+    return {.name = runtime_name,
             .version = "1",
             .pod_network = root,
             .mounts = isolation_ != "plain",
-            .resource_limits = cgroups,
+            .resource_limits = root && layout_.version != shim::CgroupVersion::none,
             .features = Features{{{.recursive_read_only = isolation_ != "plain"}}, true}};
   }
 
-  void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override {
-    if (Status checked = check_sandbox(spec); !checked.ok()) return answer(checked);
-    if (Status checked = check(spec.requirements); !checked.ok()) return answer(checked);
-    post([=, this] { driver_.run_sandbox(spec, answer); }, answer);
-  }
-
-  void limit_sandbox(const Uid& uid, Resources limits, Done done) override {
-    post([=, this] { done(write_limits(uid, limits)); }, done);
-  }
-
-  void remove_sandbox(const Uid& uid, Done done) override {
-    post([=, this] { driver_.remove_sandbox(uid, done); }, done);
-  }
-
-  void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override {
-    if (Status checked = check_container(spec); !checked.ok()) return answer(checked);
-    if (Status checked = check(spec.requirements); !checked.ok()) return answer(checked);
-    if (spec.command.empty() && spec.args.empty())
-      return answer({Code::invalid,
-                     "containers.command: Required value: this runtime runs programs of the node"});
-    auto reply = [answer](const Result<std::string>& result) {
-      answer(result.ok() ? std::string() : result);
-    };
-    post([=, this] { driver_.start_container(uid, spec, reply); }, answer);
-  }
-
-  void stop_container(const ContainerKey& key, Duration grace, Done done) override {
-    send(key.pod_uid, shim::Verb::stop, shim::encode(ref(key, grace.count())), done);
-  }
-
-  void remove_container(const ContainerKey& key, Done done) override {
-    send(key.pod_uid, shim::Verb::remove, shim::encode(ref(key, 0)), done);
-  }
-
-  void list(Answer<std::vector<SandboxStatus>> answer) override {
-    post([=, this] { driver_.list(answer); }, answer);
-  }
-
-  void exec_sync(const ContainerKey& key, std::vector<std::string> command, Duration timeout,
-                 Answer<ExecResult> answer) override {
-    shim::ExecRequest request{key.name, key.attempt, std::move(command), timeout.count()};
-    auto reply = [answer](Result<std::string> result) {
-      ExecResult exec;
-      if (!result.ok()) return answer(result.status());
-      if (!shim::decode(*result, exec))
-        return answer(Status(Code::internal, "the pod's shim answered something unreadable"));
-      answer(std::move(exec));
-    };
-    Duration bound = timeout + driver_.request_timeout();
-    std::string payload = shim::encode(request);
-    post([=, this] { driver_.ask(key.pod_uid, shim::Verb::exec, payload, bound, reply); }, answer);
-  }
-
-  void read_log(const ContainerKey&, const std::string& log_path, uint64_t offset,
-                Answer<LogChunk> answer) override {
-    read(
-        "container-logs", [=] { return read_log_chunk(log_path, offset); }, answer);
-  }
-
-  void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override {
-    read("container-stats", std::bind_front(read_stats, uid, driver_.folder(uid)), answer);
+  void serve(const RuntimeMail& mail) override {
+    std::visit([this](const auto& m) { on(m); }, mail);
   }
 
  private:
+  void on(const ReadCapabilities& m) { m.reply.answer(capabilities()); }
+
+  void on(const RunSandbox& m) {
+    Status checked = check_sandbox(*m.spec);
+    if (checked.ok()) checked = check(m.spec->requirements);
+    if (!checked.ok()) return m.reply.answer(checked);
+    answer_with(calls_, changes_.run(m.spec->uid, shims_.run_sandbox(m.spec)), m.reply);
+  }
+
+  void on(const LimitSandbox& m) {
+    auto write = shims_.in_folder(m.uid, std::bind_front(write_limits, layout_, m.limits));
+    answer_with(calls_, changes_.run(m.uid, std::move(write)), m.reply);
+  }
+
+  void on(const RemoveSandbox& m) {
+    answer_with(calls_, changes_.run(m.uid, shims_.remove_sandbox(m.uid)), m.reply);
+  }
+
+  void on(const ListSandboxes& m) { answer_with(calls_, shims_.list(), m.reply); }
+  void on(const EnsureImage& m) { m.reply.answer(Image()); }
+  void on(const ListImages& m) { answer_without_images(m, runtime_name); }
+  void on(const RemoveUnusedImages& m) { answer_without_images(m, runtime_name); }
+  void on(const ResizeContainer& m) { answer_without_images(m, runtime_name); }
+  void on(const PrepareStream& m) { answer_without_images(m, runtime_name); }
+
+  void on(const StartContainer& m) {
+    Status checked = check_container(*m.spec);
+    if (checked.ok()) checked = check(m.spec->requirements);
+    if (!checked.ok()) return m.reply.answer(checked);
+    answer_with(calls_, start_container(m.pod_uid, m.spec), m.reply);
+  }
+
+  void on(const StopContainer& m) {
+    const shim::Stop stop{m.key.name, m.key.attempt, m.grace};
+    answer_with(calls_, order(m.key.pod_uid, stop), m.reply);
+  }
+
+  void on(const RemoveContainer& m) {
+    answer_with(calls_, order(m.key.pod_uid, shim::Remove{m.key.name, m.key.attempt}), m.reply);
+  }
+
+  void on(const AwaitExits& m) {
+    loop_->post([this, m] { exits_.await(m); });
+  }
+
+  void on(const RunCommand& m) {
+    const shim::Execute execute{m.key.name, m.key.attempt, m.command, m.timeout};
+    calls_.start(shims_.ask(m.key.pod_uid, execute, m.timeout), [reply = m.reply](auto answer) {
+      reply.answer(content_of<ExecResult>(std::move(answer)));
+    });
+  }
+
+  void on(const ReadLogChunk& m) {
+    const auto read = std::bind_front(read_log_chunk, m.path, m.offset, m.file);
+    answer_with(calls_, in_pool(loop_, *options_.pool, {"container-logs"}, read), m.reply);
+  }
+
+  void on(const ReadStats& m) {
+    const auto read = std::bind_front(read_stats, layout_, shims_.folder(m.uid), m.uid);
+    answer_with(calls_, in_pool(loop_, *options_.pool, {"container-stats"}, read), m.reply);
+  }
+
+  // It waits for the limits of the pod, but a start that hangs does not delay the pod's removal.
+  Task<Result<std::string>> start_container(Uid uid, std::shared_ptr<const ContainerSpec> spec) {
+    auto earlier_changes = changes_.run(uid, no_change());
+    SHOAL_CO_TRY(co_await earlier_changes);
+    auto starting = shims_.start_container(uid, spec);
+    co_return co_await starting;
+  }
+  static Task<Status> no_change() { co_return Status(); }
+
+  Task<Status> order(Uid uid, shim::Call call) {
+    auto asking = shims_.ask(uid, std::move(call));
+    const Shims::Answer answer = co_await asking;
+    co_return answer.status();
+  }
+
   Status check(const std::vector<Requirement>& requirements) const {
     using enum Protection;
     Protections offered{default_seccomp, strict_groups};  // no image defines groups
@@ -115,64 +167,15 @@ class ProcessRuntime final : public Runtime {
     return check_requirements(requirements, offered, "the process runtime");
   }
 
-  static shim::ContainerRef ref(const ContainerKey& key, int64_t argument) {
-    return {key.name, key.attempt, argument};
-  }
-
-  template <class Refused>
-  void post(std::function<void()> job, const Refused& refused) {
-    if (!driver_.post(std::move(job))) refused(busy());
-  }
-
-  // Runs `work` in the pool, and answers on the loop.
-  template <class Work, class T>
-  void read(const char* kind, Work work, Answer<T> answer) {
-    const auto job = [work, answer, loop = driver_.loop()] {
-      loop->post([answer, result = work()] { answer(result); });
-    };
-    if (!pool_.post({kind}, job).ok()) answer(busy());
-  }
-
-  void send(const Uid& uid, shim::Verb verb, std::string payload, Done done) {
-    auto reply = [done](Result<std::string> result) { done(result.status()); };
-    post([=, this] { driver_.ask(uid, verb, payload, driver_.request_timeout(), reply); }, done);
-  }
-
-  static Result<std::vector<ContainerStats>> read_stats(const Uid& uid, const std::string& folder) {
-    SandboxSpec spec;
-    if (!read_sandbox_spec(folder, spec))
-      return Status(Code::not_found, "pod " + uid + " has no sandbox on this node");
-    std::vector<ContainerStats> all;
-    if (spec.cgroup_parent.empty()) return all;
-    shim::CgroupLayout layout = shim::host_cgroups();
-    std::string pod = shim::pod_cgroup(spec.cgroup_parent, uid);
-    std::error_code error;
-    std::set<std::string> cgroups;
-    for (const auto& entry : std::filesystem::directory_iterator(layout.memory + pod, error))
-      if (entry.is_directory(error)) cgroups.insert(entry.path().filename());
-    for (const std::string& name : cgroups) all.push_back(stats_of(layout, pod + "/" + name));
-    return all;
-  }
-
-  static ContainerStats stats_of(const shim::CgroupLayout& layout, const std::string& cgroup) {
-    const std::string leaf = cgroup.substr(cgroup.rfind('/') + 1);
-    const shim::CgroupUsage usage = shim::cgroup_usage(layout, cgroup);
-    return {leaf.substr(0, leaf.rfind('.')), usage.cpu_ns, usage.working_set_bytes, usage.pids};
-  }
-
-  Status write_limits(const Uid& uid, const Resources& limits) const {
-    SandboxSpec spec;
-    if (!read_sandbox_spec(driver_.folder(uid), spec) || spec.cgroup_parent.empty()) return {};
-    const std::string cgroup = shim::pod_cgroup(spec.cgroup_parent, uid);
-    std::string error;
-    return shim::make_cgroup(layout_, cgroup, limits, error) ? Status()
-                                                             : Status(Code::internal, error);
-  }
-
-  const shim::CgroupLayout layout_ = shim::host_cgroups();
+  const ProcessOptions options_;
   const std::string isolation_;
-  BlockingPool& pool_;
-  ProcessDriver driver_;
+  const shim::CgroupLayout layout_ = shim::host_cgroups();
+  const std::shared_ptr<IoLoop> loop_ = std::make_shared<IoLoop>();
+  ExitQueue exits_;
+  Shims shims_{loop_, options_, isolation_, exits_};
+  // One change at a time for each pod. Pods do not wait for each other, because a shim may hang.
+  Turns changes_{loop_, turns_waiting_max};
+  TaskGroup calls_{loop_};
 };
 
 // Runs the shim to find this out, so that the check uses the same code as a real start.
@@ -194,15 +197,15 @@ std::string beside_own_executable(const std::string& program) {
   return std::filesystem::read_symlink("/proc/self/exe", error).parent_path() / program;
 }
 
-Result<std::unique_ptr<Runtime>> open_process_runtime(ProcessOptions options, EventSink events) {
+Result<std::shared_ptr<Driver>> open_process_driver(ProcessOptions options) {
   if (options.shim_path.empty()) options.shim_path = beside_own_executable("shoal-shim");
   if (options.pods_dir.empty() || options.pods_dir[0] != '/')
     return Status(Code::invalid, "the folder for pods must be an absolute path");
   if (!shim::make_folders(options.pods_dir, 0700))
     return Status(Code::internal, shim::with_errno("cannot make " + options.pods_dir));
   SHOAL_ASSIGN(std::string isolation, probe(options.shim_path));
-  return std::unique_ptr<Runtime>(std::make_unique<ProcessRuntime>(
-      std::move(options), std::move(isolation), std::move(events)));
+  return std::shared_ptr<Driver>(
+      std::make_shared<ProcessDriver>(std::move(options), std::move(isolation)));
 }
 
 }  // namespace shoal::runtime

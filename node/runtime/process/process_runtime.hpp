@@ -12,13 +12,13 @@
 #include <string>
 #include <vector>
 
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/driver/driver.hpp"
 #include "schema/actor/blocking.hpp"
 
 namespace shoal::runtime {
 
 struct ProcessOptions {
-  BlockingPool* pool = nullptr;  // reads logs and cgroups; must outlive the runtime
+  BlockingPool* pool = nullptr;  // for files and for starting shims; must outlive the driver
   std::string shim_path;  // empty: "shoal-shim" beside this process's executable
   std::string pods_dir;   // absolute; made (0700) if it is not there
   // Folders that are hidden from containers, in addition to pods_dir.
@@ -26,12 +26,9 @@ struct ProcessOptions {
   Duration request_timeout = 30s;  // for answers of a shim; exec adds the timeout of the command
 };
 
-// Limit of calls that wait for the driver's loop. Further calls get Code::unavailable.
-inline constexpr size_t process_queue_max = 64 << 10;
-
 // Checks what this machine supports (a few ms), finds running shims, and starts the loop.
-// Destroying the runtime ends the loop; all pods keep running.
-Result<std::unique_ptr<Runtime>> open_process_runtime(ProcessOptions options, EventSink events);
+// Destroying the driver ends the loop; all pods keep running.
+Result<std::shared_ptr<Driver>> open_process_driver(ProcessOptions options);
 
 // Returns the path of a program in the same folder as this process's executable.
 std::string beside_own_executable(const std::string& program);

@@ -1,6 +1,8 @@
 // Runs real programs with real shims, with or without root. Each test removes what it has created.
 
+#include <fcntl.h>
 #include <signal.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -49,9 +51,8 @@ TEST_F(RealShims, calls_are_idempotent) {
   ASSERT_TRUE(start("u1", shell("echo once; sleep 60")).ok());
   ASSERT_TRUE(start("u1", shell("echo once; sleep 60")).ok());
   for (int i = 0; i < 400 && log().empty(); ++i) usleep(10'000);
-  auto forget = [&](auto done) { runtime_->remove_container({"u1", "app", 0}, done); };
-  EXPECT_TRUE(wait<Status>(forget).ok());
-  EXPECT_TRUE(wait<Status>(forget).ok());
+  EXPECT_TRUE(call(RemoveContainer{{"u1", "app", 0}}).ok());
+  EXPECT_TRUE(call(RemoveContainer{{"u1", "app", 0}}).ok());
   EXPECT_EQ(exit_of().code, 137);
   EXPECT_TRUE(list()[0].containers.empty());
   EXPECT_EQ(reported(), "once\n");
@@ -148,9 +149,7 @@ TEST_F(RealShims, no_line_of_a_busy_container_is_lost) {
   EXPECT_TRUE(reported() == expected + "unfinished\n");
   std::string read;
   for (uint64_t offset = 0;;) {
-    auto chunk = wait<Result<LogChunk>>([&](auto answer) {
-      runtime_->read_log({"u1", "app", 0}, dir_ + "/logs/app.log", offset, answer);
-    });
+    auto chunk = call(ReadLogChunk{{"u1", "app", 0}, dir_ + "/logs/app.log", offset});
     ASSERT_TRUE(chunk.ok());
     read += chunk->bytes, offset = chunk->next_offset;
     if (chunk->at_end) break;
@@ -166,15 +165,40 @@ TEST_F(RealShims, a_log_is_rotated_and_read_across_its_files) {
   ASSERT_GE(full_log_files(path).size(), 2u);
   size_t lines = 0;
   for (uint64_t offset = 0;;) {
-    auto chunk = wait<Result<LogChunk>>([&](auto answer) {
-      runtime_->read_log({"u1", "app", 0}, path, offset, answer);
-    });
+    auto chunk = call(ReadLogChunk{{"u1", "app", 0}, path, offset});
     ASSERT_TRUE(chunk.ok());
     lines += static_cast<size_t>(std::count(chunk->bytes.begin(), chunk->bytes.end(), '\n'));
     offset = chunk->next_offset;
     if (chunk->at_end) break;
   }
   EXPECT_EQ(lines, 300000u);
+}
+
+TEST_F(RealShims, a_log_is_read_to_its_end_after_it_was_deleted) {
+  const std::string path = dir_ + "/app.log";
+  std::ofstream(path) << "one\n";
+  const auto first = call(ReadLogChunk{{}, path, 0});
+  ASSERT_TRUE(first.ok());
+  std::ofstream(path, std::ios::app) << "two\n";
+  std::filesystem::remove(path);
+  EXPECT_EQ(call(ReadLogChunk{{}, path, first->next_offset}).status().code(), Code::not_found);
+  EXPECT_EQ(call(ReadLogChunk{{}, path, first->next_offset, first->file})->bytes, "two\n");
+}
+
+// The start opens the file `errors`, and opening a FIFO blocks until it has a reader.
+TEST_F(RealShims, a_shim_whose_start_blocks_delays_no_other_pod) {
+  const std::string errors = dir_ + "/pods/slow/shim/errors";
+  std::filesystem::create_directories(dir_ + "/pods/slow/shim");
+  ASSERT_EQ(mkfifo(errors.c_str(), 0600), 0);
+  ASSERT_EQ(link(errors.c_str(), (dir_ + "/fifo").c_str()), 0);
+  RunSandbox slow{std::make_shared<SandboxSpec>(sandbox("slow"))};
+  RunSandbox other{std::make_shared<SandboxSpec>(sandbox("other"))};
+  auto slow_made = expect(slow.reply), other_made = expect(other.reply);
+  runtime_->serve(std::move(slow)), runtime_->serve(std::move(other));
+  EXPECT_EQ(other_made.wait_for(20s), std::future_status::ready);
+  std::filesystem::remove(errors);
+  const shim::Fd reader(::open((dir_ + "/fifo").c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  EXPECT_TRUE(slow_made.get().ok());
 }
 
 TEST_F(RealShims, exec_runs_commands_in_a_container_with_a_timeout) {
@@ -252,16 +276,17 @@ TEST_F(RealShims, a_reset_loses_no_exit_and_takes_no_container_for_lost) {
   ASSERT_TRUE(start("a", shell("exec sleep 1000")).ok());
   ASSERT_TRUE(start("a", shell("exec sleep 1000", "other")).ok());
   const pid_t other = pid_t(list().at(0).containers.at(1).pid);
-  std::promise<Code> listed;
+  ListSandboxes message;
+  auto listed = expect(message.reply);
   runtime_->loop()->call([&] {
-    runtime_->list([&](const auto& all) { listed.set_value(all.status().code()); });
+    runtime_->serve(std::move(message));
     runtime_->loop()->post([&] {
       kill(other, SIGKILL);
       while (kill(other, 0) == 0) std::this_thread::yield();
       runtime_->reset();
     });
   });
-  EXPECT_EQ(listed.get_future().get(), Code::unavailable);
+  EXPECT_EQ(listed.get().status().code(), Code::unavailable);
   EXPECT_EQ(exit_of("other").code, 137);
   EXPECT_EQ(list().at(0).containers.at(0).state, ContainerState::running);
 }

@@ -25,6 +25,7 @@ class RealShims : public testing::Test {
     name_ = "shoal-test-" + std::to_string(getpid()) + "-" + std::to_string(++count);
     dir_ = "/tmp/" + name_;
     std::filesystem::create_directories(dir_ + "/volume");
+    pool_ = make_blocking_pool(16);  // shims inherit the namespaces and settings of this thread
     open();
   }
   void TearDown() override {
@@ -40,25 +41,35 @@ class RealShims : public testing::Test {
                            .shim_path = SHOAL_SHIM,
                            .pods_dir = dir_ + "/pods",
                            .hidden_paths = {"/var/lib"}};
-    auto opened = open_process_runtime(options, [this](const ContainerExited& exited) {
-      std::lock_guard lock(mutex_);
-      exits_.push_back(exited);
-      changed_.notify_all();
-    });
+    auto opened = open_process_driver(options);
     ASSERT_TRUE(opened.ok()) << opened.status().to_string();
     runtime_ = std::move(*opened);
+    await_exits(*runtime_);
+  }
+  void await_exits(Driver& driver) {
+    using Exits = std::vector<ContainerExited>;
+    driver.serve(AwaitExits{Reply<Exits>([this, &driver](const Result<Exits>& more) {
+      if (!more.ok()) return;
+      await_exits(driver);
+      std::lock_guard lock(mutex_);
+      exits_.insert(exits_.end(), more->begin(), more->end());
+      changed_.notify_all();
+    })});
   }
   bool is_root() const { return runtime_->capabilities().pod_network; }
 
-  // Calls a function of the runtime and waits for its answer.
-  template <class T, class Verb>
-  T wait(Verb verb) {
-    auto promise = std::make_shared<std::promise<T>>();
-    auto future = promise->get_future();
-    verb([promise](T value) { promise->set_value(std::move(value)); });
-    if (future.wait_for(40s) != std::future_status::ready)
-      return T(Status(Code::timeout, "no answer"));
+  // Sends a message to the runtime and waits for its answer.
+  template <class Message>
+  auto call(Message message) {
+    auto future = expect(message.reply);
+    runtime_->serve(std::move(message));
     return future.get();
+  }
+  template <class T>
+  static std::future<Result<T>> expect(Reply<T>& reply) {
+    const auto promise = std::make_shared<std::promise<Result<T>>>();
+    reply = Reply<T>([promise](Result<T> value) { promise->set_value(std::move(value)); });
+    return promise->get_future();
   }
   SandboxSpec sandbox(const Uid& uid) const {
     SandboxSpec spec;
@@ -74,27 +85,22 @@ class RealShims : public testing::Test {
     return spec;
   }
   Result<std::string> run(const SandboxSpec& spec) {
-    return wait<Result<std::string>>([&](auto answer) { runtime_->run_sandbox(spec, answer); });
+    SHOAL_ASSIGN(const NewSandbox made, call(RunSandbox{std::make_shared<SandboxSpec>(spec)}));
+    return made.ip;
   }
   Status start(const Uid& uid, const ContainerSpec& spec) {
-    return wait<Result<std::string>>(
-               [&](auto answer) { runtime_->start_container(uid, spec, answer); })
-        .status();
+    return call(StartContainer{uid, std::make_shared<ContainerSpec>(spec)}).status();
   }
   Status stop(const ContainerKey& key, Duration grace) {
-    return wait<Status>([&](auto done) { runtime_->stop_container(key, grace, done); });
+    return call(StopContainer{key, grace}).status();
   }
-  Status remove(const Uid& uid) {
-    return wait<Status>([&](auto done) { runtime_->remove_sandbox(uid, done); });
-  }
+  Status remove(const Uid& uid) { return call(RemoveSandbox{uid}).status(); }
   Result<ExecResult> exec(const ContainerKey& key, std::vector<std::string> command,
                           Duration timeout = 10s) {
-    return wait<Result<ExecResult>>(
-        [&](auto answer) { runtime_->exec_sync(key, command, timeout, answer); });
+    return call(RunCommand{key, std::move(command), timeout});
   }
   std::vector<SandboxStatus> list() {
-    auto all =
-        wait<Result<std::vector<SandboxStatus>>>([&](auto answer) { runtime_->list(answer); });
+    auto all = call(ListSandboxes{});
     return all.ok() ? *all : std::vector<SandboxStatus>();
   }
   std::string log(const std::string& name = "app") const {
@@ -126,8 +132,8 @@ class RealShims : public testing::Test {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<ContainerExited> exits_;
-  std::unique_ptr<BlockingPool> pool_ = make_blocking_pool(4);
-  std::unique_ptr<Runtime> runtime_;
+  std::unique_ptr<BlockingPool> pool_;
+  std::shared_ptr<Driver> runtime_;
 };
 
 }  // namespace shoal::runtime

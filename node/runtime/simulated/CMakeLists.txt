@@ -1,1 +1,2 @@
-shoal_module(simulated_runtime PURE LINKS runtime)
+# A runtime that only pretends to run containers.
+shoal_module(simulated_runtime LINKS runtime_mailbox)

@@ -1,5 +1,6 @@
 #include "node/runtime/simulated/simulated_runtime.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace shoal::runtime {
@@ -52,53 +53,55 @@ Exit killed_by(int signal) {
   return exit;
 }
 
-}  // namespace
-
-SimulatedRuntime::SimulatedRuntime(const Clock& clock, Wake wake, EventSink events,
-                                   SimulatedOptions options)
-    : clock_(clock), wake_(std::move(wake)), events_(std::move(events)), options_(options) {}
-
-SimulatedRuntime::~SimulatedRuntime() = default;
-
-Capabilities SimulatedRuntime::capabilities() const {
-  return {.name = "simulated",
+Capabilities simulated_capabilities() {
+  return {.name = SimulatedRuntime::runtime_name,
           .version = "1",
           .pod_network = true,
           .mounts = true,
           .resource_limits = true};
 }
 
+class SimulatedActor final : public Actor<SimulatedActor, RuntimeMail> {
+ public:
+  SimulatedActor(Context& context, std::shared_ptr<SimulatedRuntime> runtime)
+      : Actor(context), runtime_(std::move(runtime)) {}
+  Status start() override { return advance(), Status(); }
+  void on(const auto& m) { runtime_->on(m), advance(); }
+
+ private:
+  void advance() {
+    runtime_->advance();
+    const auto due = runtime_->due();
+    if (!due || (timer_ && timer_->first <= *due)) return;
+    if (timer_) context().cancel(*timer_);
+    timer_ = context().later(
+        *due - context().now(), [this] { timer_.reset(), advance(); }, "advance");
+  }
+
+  const std::shared_ptr<SimulatedRuntime> runtime_;
+  std::optional<TimerId> timer_;
+};
+
+}  // namespace
+
+Runtime open_simulated_runtime(const Clock& clock) {
+  const RuntimeRef ref = make_ref<SimulatedActor>(runtime_letters_max);
+  return {ref, worker<SimulatedActor>("runtime", ref, std::make_shared<SimulatedRuntime>(clock)),
+          simulated_capabilities()};
+}
+
 std::optional<MonoTime> SimulatedRuntime::due() const {
-  std::lock_guard lock(mutex_);
   if (jobs_.empty()) return std::nullopt;
   return jobs_.begin()->first.first;
 }
 
 void SimulatedRuntime::advance() {
-  std::lock_guard turn(advancing_);
-  for (;;) {
-    Callback callback;
-    {
-      std::lock_guard lock(mutex_);
-      if (jobs_.empty() || jobs_.begin()->first.first > clock_.mono()) break;
-      Job job = std::move(jobs_.begin()->second);
-      jobs_.erase(jobs_.begin());
-      callback = job();
-    }
-    if (callback) callback();
-  }
-  if (auto next = due()) wake_(*next);
+  while (!jobs_.empty() && jobs_.begin()->first.first <= clock_.mono())
+    jobs_.extract(jobs_.begin()).mapped()();
 }
 
-void SimulatedRuntime::at(Duration delay, Job job) {
-  MonoTime when = clock_.mono() + delay;
-  bool first;
-  {
-    std::lock_guard lock(mutex_);
-    auto place = jobs_.emplace(std::pair(when, ++sequence_), std::move(job)).first;
-    first = place == jobs_.begin();
-  }
-  if (first) wake_(when);
+void SimulatedRuntime::run_after(Duration delay, Job job) {
+  jobs_.emplace(std::pair(clock_.mono() + delay, ++sequence_), std::move(job));
 }
 
 SimulatedRuntime::Container* SimulatedRuntime::find(const ContainerKey& key) {
@@ -108,86 +111,78 @@ SimulatedRuntime::Container* SimulatedRuntime::find(const ContainerKey& key) {
   return container == pod->second.containers.end() ? nullptr : &container->second;
 }
 
-void SimulatedRuntime::run_sandbox(SandboxSpec spec, Answer<std::string> answer) {
-  Status checked = check_sandbox(spec);
-  at(options_.sandbox_latency,
-     [this, checked, spec = std::move(spec), answer = std::move(answer)]() -> Callback {
-       if (!checked.ok()) return [answer, checked] { answer(checked); };
-       auto [place, fresh] = pods_.try_emplace(spec.uid);
-       if (fresh) {
-         place->second.status = {.uid = spec.uid,
-                                 .pod_namespace = spec.pod_namespace,
-                                 .name = spec.name,
-                                 .ip = spec.ip,
-                                 .ready = true,
-                                 .created = clock_.wall()};
-         for (const auto& pair : spec.annotations)
-           if (pair.first.starts_with(prefix)) place->second.script.push_back(pair);
-         for (const auto& label : spec.labels) place->second.of_job |= label.first == job_label;
-       }
-       return [answer, ip = place->second.status.ip] { answer(ip); };
-     });
+void SimulatedRuntime::on(const ReadCapabilities& m) const {
+  m.reply.answer(simulated_capabilities());
 }
 
-void SimulatedRuntime::remove_sandbox(const Uid& uid, Done done) {
-  now([this, uid, done]() -> Callback {
-    pods_.erase(uid);
-    return [done] { done({}); };
-  });
-}
-
-void SimulatedRuntime::ensure_image(ImageRequest request, std::function<void()> pulling,
-                                    Answer<Image> answer) {
-  now([this, request = std::move(request), pulling, answer]() -> Callback {
-    auto pod = pods_.find(request.pod_uid);
-    const std::string* error = pod == pods_.end()
-                                   ? nullptr
-                                   : scripted(pod->second.script, "pull-error", request.container);
-    if (!error) return [answer] { answer(Image{}); };
-    return [pulling, answer, why = *error, never = request.policy == PullPolicy::never] {
-      if (!never) pulling();
-      answer({never ? Code::not_found : Code::invalid, why});
+void SimulatedRuntime::on(const RunSandbox& m) {
+  run_after(options_.sandbox_latency, [this, m] {
+    const SandboxSpec& spec = *m.spec;
+    if (Status checked = check_sandbox(spec); !checked.ok()) return m.reply.answer(checked);
+    const auto [place, fresh] = pods_.try_emplace(spec.uid);
+    Pod& pod = place->second;
+    if (fresh) {
+      pod.status = {.uid = spec.uid,
+                    .pod_namespace = spec.pod_namespace,
+                    .name = spec.name,
+                    .ip = spec.ip,
+                    .ready = true,
+                    .created = clock_.wall()};
+      for (const auto& pair : spec.annotations)
+        if (pair.first.starts_with(prefix)) pod.script.push_back(pair);
+      for (const auto& label : spec.labels) pod.of_job |= label.first == job_label;
+    }
+    const auto fails_pulls = [](const auto& line) {
+      return line.first.substr(prefix.size()).starts_with("pull-error");
     };
+    m.reply.answer(NewSandbox{pod.status.ip, std::ranges::any_of(pod.script, fails_pulls)});
   });
 }
 
-void SimulatedRuntime::start_container(const Uid& uid, ContainerSpec spec,
-                                       Answer<std::string> done) {
-  ContainerKey key{uid, spec.name, spec.attempt};
+void SimulatedRuntime::on(const RemoveSandbox& m) {
+  pods_.erase(m.uid);
+  m.reply.answer(Done{});
+}
+
+void SimulatedRuntime::on(const EnsureImage& m) const {
+  const auto pod = pods_.find(m.request.pod_uid);
+  const std::string* error = pod == pods_.end()
+                                 ? nullptr
+                                 : scripted(pod->second.script, "pull-error", m.request.container);
+  if (!error) return m.reply.answer(Image{});
+  const bool never = m.request.policy == PullPolicy::never;
+  if (!never) m.pulling.answer(Done{});
+  m.reply.answer(Status(never ? Code::not_found : Code::invalid, *error));
+}
+
+void SimulatedRuntime::on(const StartContainer& m) {
   Duration latency = options_.start_latency;
   Status refused;
-  {
-    std::lock_guard lock(mutex_);
-    auto pod = pods_.find(uid);
-    if (pod == pods_.end()) {
-      refused = Status(Code::not_found, "pod " + uid + " has no sandbox");
-    } else {
-      const Pairs& script = pod->second.script;
-      latency = milliseconds(scripted(script, "start-ms", spec.name)).value_or(latency);
-      if (const std::string* error = scripted(script, "start-error", spec.name))
-        refused = Status(Code::invalid, *error);
-    }
+  if (const auto pod = pods_.find(m.pod_uid); pod == pods_.end()) {
+    refused = Status(Code::not_found, "pod " + m.pod_uid + " has no sandbox");
+  } else {
+    const Pairs& script = pod->second.script;
+    latency = milliseconds(scripted(script, "start-ms", m.spec->name)).value_or(latency);
+    if (const std::string* error = scripted(script, "start-error", m.spec->name))
+      refused = Status(Code::invalid, *error);
   }
-  at(latency,
-     [this, key, refused, log = std::move(spec.log_path), image = std::move(spec.image),
-      end = end_of(spec), done]() -> Callback {
-       auto pod = pods_.find(key.pod_uid);
-       if (refused.ok() && pod == pods_.end())
-         return [done] { done(Status(Code::not_found, "the pod has been removed")); };
-       if (!refused.ok()) return [done, refused] { done(refused); };
-       auto [place, fresh] = pod->second.containers.try_emplace({key.name, key.attempt});
-       if (fresh) {
-         place->second.status.log_path = log;
-         place->second.status.image = image;
-         if (pod->second.of_job) place->second.end = end;
-         begin(key, pod->second, place->second);
-       }
-       return [done] { done(std::string()); };
-     });
+  run_after(latency, [this, m, refused] {
+    if (!refused.ok()) return m.reply.answer(refused);
+    const auto pod = pods_.find(m.pod_uid);
+    if (pod == pods_.end())
+      return m.reply.answer(Status(Code::not_found, "the pod has been removed"));
+    const ContainerSpec& spec = *m.spec;
+    const auto [place, fresh] = pod->second.containers.try_emplace({spec.name, spec.attempt});
+    if (fresh) {
+      place->second.status.log_path = spec.log_path;
+      place->second.status.image = spec.image;
+      if (pod->second.of_job) place->second.end = end_of(spec);
+      begin({m.pod_uid, spec.name, spec.attempt}, pod->second, place->second);
+    }
+    m.reply.answer(std::string());
+  });
 }
 
-// Called with the lock held. Adds jobs directly, because advance() requests the next call at its
-// end.
 void SimulatedRuntime::begin(const ContainerKey& key, Pod& pod, Container& container) {
   ContainerStatus& status = container.status;
   status.name = key.name;
@@ -208,90 +203,72 @@ void SimulatedRuntime::begin(const ContainerKey& key, Pod& pod, Container& conta
 
 void SimulatedRuntime::plan_exit(const ContainerKey& key, Container& container, Duration after,
                                  Exit exit) {
-  uint64_t plan = container.ends = ++sequence_;
-  jobs_.emplace(std::pair(clock_.mono() + after, plan), [this, key, plan, exit]() -> Callback {
-    Container* found = find(key);
-    if (found == nullptr || found->ends != plan) return {};
-    return end(key, exit);
+  const uint64_t plan = container.ends = ++sequence_;
+  run_after(after, [this, key, plan, exit] {
+    if (Container* found = find(key); found && found->ends == plan) end(key, *found, exit);
   });
 }
 
-SimulatedRuntime::Callback SimulatedRuntime::end(const ContainerKey& key, Exit exit) {
-  Container* container = find(key);
-  if (container == nullptr || container->status.state != ContainerState::running) return {};
-  exit.started = container->status.started;
+void SimulatedRuntime::end(const ContainerKey& key, Container& container, Exit exit) {
+  if (container.status.state != ContainerState::running) return;
+  exit.started = container.status.started;
   exit.finished = clock_.wall();
-  container->status.state = ContainerState::exited;
-  container->status.exit = exit;
-  return [this, key, exit] { events_({key, exit}); };
+  container.status.state = ContainerState::exited;
+  container.status.exit = exit;
+  exits_.add({key, exit});
 }
 
-void SimulatedRuntime::stop_container(const ContainerKey& key, Duration grace, Done done) {
-  now([this, key, grace, done]() -> Callback {
-    Container* container = find(key);
-    if (container == nullptr) return [done, key] { done(no_container(key)); };
-    if (container->status.state == ContainerState::running) {
-      const Pairs& script = pods_.find(key.pod_uid)->second.script;
-      Duration takes = milliseconds(scripted(script, "stop-ms", key.name)).value_or(0ms);
-      bool forced = takes > grace || grace == Duration::zero();
-      plan_exit(key, *container, std::min(takes, grace), killed_by(forced ? 9 : 15));
-    }
-    return [done] { done({}); };
-  });
+void SimulatedRuntime::on(const StopContainer& m) {
+  Container* container = find(m.key);
+  if (container == nullptr) return m.reply.answer(no_container(m.key));
+  if (container->status.state == ContainerState::running) {
+    const Pairs& script = pods_.at(m.key.pod_uid).script;
+    const Duration takes = milliseconds(scripted(script, "stop-ms", m.key.name)).value_or(0ms);
+    const bool forced = takes > m.grace || m.grace == Duration::zero();
+    plan_exit(m.key, *container, std::min(takes, m.grace), killed_by(forced ? 9 : 15));
+  }
+  m.reply.answer(Done{});
 }
 
-void SimulatedRuntime::remove_container(const ContainerKey& key, Done done) {
-  now([this, key, done]() -> Callback {
-    auto pod = pods_.find(key.pod_uid);
-    if (pod != pods_.end()) pod->second.containers.erase({key.name, key.attempt});
-    return [done] { done({}); };
-  });
+void SimulatedRuntime::on(const RemoveContainer& m) {
+  if (const auto pod = pods_.find(m.key.pod_uid); pod != pods_.end())
+    pod->second.containers.erase({m.key.name, m.key.attempt});
+  m.reply.answer(Done{});
 }
 
-void SimulatedRuntime::list(Answer<std::vector<SandboxStatus>> answer) {
-  now([this, answer]() -> Callback {
-    std::vector<SandboxStatus> all;
-    for (const auto& [uid, pod] : pods_) {
-      all.push_back(pod.status);
-      for (const auto& [name, container] : pod.containers)
-        all.back().containers.push_back(container.status);
-    }
-    return [answer, all = std::move(all)] { answer(all); };
-  });
+void SimulatedRuntime::on(const ListSandboxes& m) const {
+  std::vector<SandboxStatus> all;
+  for (const auto& [uid, pod] : pods_) {
+    all.push_back(pod.status);
+    for (const auto& [name, container] : pod.containers)
+      all.back().containers.push_back(container.status);
+  }
+  m.reply.answer(std::move(all));
 }
 
-void SimulatedRuntime::exec_sync(const ContainerKey& key, std::vector<std::string>, Duration,
-                                 Answer<ExecResult> answer) {
-  now([this, key, answer]() -> Callback {
-    Container* container = find(key);
-    if (container == nullptr || container->status.state != ContainerState::running)
-      return [answer, key] { answer(no_container(key)); };
-    ExecResult result;
-    const Pairs& script = pods_.find(key.pod_uid)->second.script;
-    result.exit_code = int32_t(number(scripted(script, "probe-code", key.name)).value_or(0));
-    return [answer, result] { answer(result); };
-  });
+void SimulatedRuntime::on(const RunCommand& m) {
+  const Container* container = find(m.key);
+  if (container == nullptr || container->status.state != ContainerState::running)
+    return m.reply.answer(no_container(m.key));
+  const Pairs& script = pods_.at(m.key.pod_uid).script;
+  m.reply.answer(
+      ExecResult{int32_t(number(scripted(script, "probe-code", m.key.name)).value_or(0))});
 }
 
-void SimulatedRuntime::read_log(const ContainerKey& key, const std::string&, uint64_t offset,
-                                Answer<LogChunk> answer) {
-  now([this, key, offset, answer]() -> Callback {
-    if (find(key) == nullptr) return [answer, key] { answer(no_container(key)); };
-    return [answer, offset] { answer(LogChunk{{}, offset, true}); };
-  });
+void SimulatedRuntime::on(const ReadLogChunk& m) {
+  if (find(m.key) == nullptr) return m.reply.answer(no_container(m.key));
+  m.reply.answer(LogChunk{{}, m.offset, true});
 }
 
-void SimulatedRuntime::stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) {
-  now([this, uid, answer]() -> Callback {
-    auto pod = pods_.find(uid);
-    if (pod == pods_.end())
-      return [answer, uid] { answer(Status(Code::not_found, "pod " + uid + " not found")); };
-    std::vector<ContainerStats> all;
-    for (const auto& [name, container] : pod->second.containers)
-      if (container.status.state == ContainerState::running)
-        all.push_back(scripted_stats(pod->second.script, container.status, clock_.wall()));
-    return [answer, all = std::move(all)] { answer(all); };
-  });
+void SimulatedRuntime::on(const ReadStats& m) const {
+  const auto pod = pods_.find(m.uid);
+  if (pod == pods_.end())
+    return m.reply.answer(Status(Code::not_found, "pod " + m.uid + " not found"));
+  std::vector<ContainerStats> all;
+  for (const auto& [name, container] : pod->second.containers)
+    if (container.status.state == ContainerState::running)
+      all.push_back(scripted_stats(pod->second.script, container.status, clock_.wall()));
+  m.reply.answer(std::move(all));
 }
 
 }  // namespace shoal::runtime

@@ -1,8 +1,8 @@
 #pragma once
 // SimulatedRuntime runs pods without processes, for thousands of nodes on one machine and for
-// deterministic simulation. It uses the given Clock. All answers and events happen in advance(),
-// ordered by their time and then by their request. The runtime calls `wake` to say when advance()
-// should be called next; additional calls are harmless.
+// deterministic simulation. It uses the given Clock. It answers at once, except that sandboxes and
+// containers need some time to start. Those answers and all exits happen in advance(), ordered by
+// their time and then by their request.
 //
 // Annotations of a pod define how its containers behave. Times are in milliseconds. Without
 // annotations, containers start and run forever. Those of Jobs end at once; only the commands
@@ -18,12 +18,12 @@
 //   shoal.dev/simulated-probe-code      exit code of every exec (default 0)
 // Append ".<container>" to a key to set it for a single container.
 //
-// Thread safe. Callbacks run without the lock, and only one advance() runs at a time.
+// It outlives the incarnations of its actor, which use it one at a time.
 
 #include <map>
-#include <mutex>
 
-#include "node/runtime/runtime.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
+#include "node/runtime/mailbox/serving.hpp"
 #include "node/runtime/simulated/simulated_command.hpp"
 
 namespace shoal::runtime {
@@ -33,33 +33,35 @@ struct SimulatedOptions {
   Duration start_latency = 20ms;
 };
 
-class SimulatedRuntime final : public Runtime {
+class SimulatedRuntime {
  public:
-  // Requests a call of advance() at the time `at` or soon after. Called without the lock, from any
-  // function.
-  using Wake = std::function<void(MonoTime at)>;
-  SimulatedRuntime(const Clock& clock, Wake wake, EventSink events, SimulatedOptions options = {});
-  ~SimulatedRuntime() override;
+  explicit SimulatedRuntime(const Clock& clock, SimulatedOptions options = {})
+      : clock_(clock), options_(options) {}
 
   // Does everything that is due now.
   void advance();
   // Returns the time of the next answer or event, if there is one.
   std::optional<MonoTime> due() const;
 
-  Capabilities capabilities() const override;
-  void run_sandbox(SandboxSpec spec, Answer<std::string> answer) override;
-  void remove_sandbox(const Uid& uid, Done done) override;
-  void ensure_image(ImageRequest request, std::function<void()> pulling,
-                    Answer<Image> answer) override;
-  void start_container(const Uid& uid, ContainerSpec spec, Answer<std::string> answer) override;
-  void stop_container(const ContainerKey& key, Duration grace, Done done) override;
-  void remove_container(const ContainerKey& key, Done done) override;
-  void list(Answer<std::vector<SandboxStatus>> answer) override;
-  void exec_sync(const ContainerKey& key, std::vector<std::string> command, Duration timeout,
-                 Answer<ExecResult> answer) override;
-  void read_log(const ContainerKey& key, const std::string& log_path, uint64_t offset,
-                Answer<LogChunk> answer) override;
-  void stats(const Uid& uid, Answer<std::vector<ContainerStats>> answer) override;
+  void on(const ReadCapabilities& m) const;
+  void on(const RunSandbox& m);
+  void on(const LimitSandbox& m) const { m.reply.answer(Done{}); }
+  void on(const RemoveSandbox& m);
+  void on(const ListSandboxes& m) const;
+  void on(const EnsureImage& m) const;
+  void on(const ListImages& m) const { answer_without_images(m, runtime_name); }
+  void on(const RemoveUnusedImages& m) const { answer_without_images(m, runtime_name); }
+  void on(const StartContainer& m);
+  void on(const ResizeContainer& m) const { answer_without_images(m, runtime_name); }
+  void on(const StopContainer& m);
+  void on(const RemoveContainer& m);
+  void on(const AwaitExits& m) { exits_.await(m); }
+  void on(const RunCommand& m);
+  void on(const PrepareStream& m) const { answer_without_images(m, runtime_name); }
+  void on(const ReadLogChunk& m);
+  void on(const ReadStats& m) const;
+
+  static constexpr const char* runtime_name = "simulated";
 
  private:
   struct Container {
@@ -73,27 +75,23 @@ class SimulatedRuntime final : public Runtime {
     bool of_job = false;  // its containers end
     std::map<std::pair<std::string, uint32_t>, Container> containers;
   };
-  // A job accesses the pods with the lock held. It returns a callback that is called without the
-  // lock.
-  using Callback = std::function<void()>;
-  using Job = std::function<Callback()>;
+  using Job = std::function<void()>;
 
-  void at(Duration delay, Job job);
-  void now(Job job) { at(Duration::zero(), std::move(job)); }
+  void run_after(Duration delay, Job job);
   Container* find(const ContainerKey& key);
   void begin(const ContainerKey& key, Pod& pod, Container& container);
   void plan_exit(const ContainerKey& key, Container& container, Duration after, Exit exit);
-  Callback end(const ContainerKey& key, Exit exit);
+  void end(const ContainerKey& key, Container& container, Exit exit);
 
   const Clock& clock_;
-  const Wake wake_;
-  const EventSink events_;
   const SimulatedOptions options_;
-  mutable std::mutex mutex_;
-  std::mutex advancing_;
   std::map<Uid, Pod> pods_;
   std::map<std::pair<MonoTime, uint64_t>, Job> jobs_;
   uint64_t sequence_ = 0;
+  ExitQueue exits_;
 };
+
+// Creates a SimulatedRuntime and its actor. The clock must be that of the actor, and outlive it.
+Runtime open_simulated_runtime(const Clock& clock);
 
 }  // namespace shoal::runtime

@@ -24,31 +24,48 @@ class Simulated : public testing::Test {
     }
     clock.since = until.time_since_epoch();
   }
+  void SetUp() override { await_exits(); }
+  void await_exits() {
+    using Exits = std::vector<ContainerExited>;
+    runtime.on(AwaitExits{Reply<Exits>([this](const Result<Exits>& more) {
+      if (!more.ok()) return;
+      exits.insert(exits.end(), more->begin(), more->end());
+      await_exits();
+    })});
+  }
+  void run(const SandboxSpec& spec) {
+    const Reply<NewSandbox> reply(
+        [this](const auto& made) { reported.push_back("ip " + made->ip); });
+    runtime.on(RunSandbox{std::make_shared<SandboxSpec>(spec), reply});
+  }
+  void start(const ContainerSpec& spec) {
+    const Reply<std::string> reply(
+        [this](auto id) { reported.push_back(id.status().to_string()); });
+    runtime.on(StartContainer{"u1", std::make_shared<ContainerSpec>(spec), reply});
+  }
   void run_pod(Pairs annotations = {}) {
     SandboxSpec spec;
     spec.uid = "u1", spec.name = "web", spec.ip = "10.244.1.5";
     spec.annotations = std::move(annotations);
-    runtime.run_sandbox(spec, [this](Result<std::string> ip) { reported.push_back("ip " + *ip); });
+    run(spec);
     turn(5ms);
   }
   void start(uint32_t attempt = 0) {
     ContainerSpec spec;
     spec.name = "app", spec.attempt = attempt, spec.command = {"serve"}, spec.log_path = "/l";
-    runtime.start_container("u1", spec,
-                            [this](auto id) { reported.push_back(id.status().to_string()); });
+    start(spec);
     turn(20ms);
   }
   std::vector<SandboxStatus> listed() {
     std::vector<SandboxStatus> all;
-    runtime.list([&](auto answer) { all = *answer; });
-    turn(0ms);
+    runtime.on(ListSandboxes{Reply<decltype(all)>([&](auto answer) { all = *answer; })});
     return all;
   }
 
   TurnedClock clock;
   std::vector<std::string> reported;
   std::vector<ContainerExited> exits;
-  SimulatedRuntime runtime{clock, [](MonoTime) {}, [this](const auto& e) { exits.push_back(e); }};
+  SimulatedRuntime runtime{clock};
 };
 
 TEST_F(Simulated, a_container_runs_after_its_latencies_and_stays) {
@@ -63,7 +80,7 @@ TEST_F(Simulated, a_container_runs_after_its_latencies_and_stays) {
 }
 
 TEST_F(Simulated, no_call_is_answered_before_its_latency_has_passed) {
-  runtime.run_sandbox({.uid = "u1"}, [this](auto) { reported.push_back("up"); });
+  run({.uid = "u1"});
   runtime.advance();
   clock.since = 4999us;
   runtime.advance();
@@ -90,7 +107,7 @@ TEST_F(Simulated, annotations_script_the_exit) {
 TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
   SandboxSpec job;
   job.uid = "u1", job.labels = {{"batch.kubernetes.io/job-name", "work"}};
-  runtime.run_sandbox(job, [](Result<std::string>) {});
+  run(job);
   turn(5ms);
   const std::vector<std::string> commands[] = {
       {"serve"}, {"sleep", "2"}, {"/bin/sh", "-c", "exit 3"}};
@@ -98,7 +115,7 @@ TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
     ContainerSpec spec;
     spec.name = "app", spec.attempt = attempt, spec.command = commands[attempt];
     spec.log_path = "/l";
-    runtime.start_container("u1", spec, [](auto) {});
+    start(spec);
   }
   turn(1s);
   ASSERT_EQ(exits.size(), 2u);
@@ -112,8 +129,8 @@ TEST_F(Simulated, containers_of_jobs_end_as_their_commands_say) {
 TEST_F(Simulated, stop_ends_by_sigterm_or_after_grace_by_sigkill) {
   run_pod({{"shoal.dev/simulated-stop-ms", "500"}});
   start(0), start(1);
-  runtime.stop_container({"u1", "app", 0}, 1s, [](Status) {});
-  runtime.stop_container({"u1", "app", 1}, 100ms, [](Status) {});
+  runtime.on(StopContainer{{"u1", "app", 0}, 1s});
+  runtime.on(StopContainer{{"u1", "app", 1}, 100ms});
   turn(1s);
   ASSERT_EQ(exits.size(), 2u);
   EXPECT_EQ(exits[0].key.attempt, 1u);
@@ -121,12 +138,23 @@ TEST_F(Simulated, stop_ends_by_sigterm_or_after_grace_by_sigkill) {
   EXPECT_EQ(exits[1].exit.code, 143);
 }
 
+TEST_F(Simulated, the_newest_exits_wait_until_they_are_asked_for) {
+  runtime.on(AwaitExits{});  // replaces the reply of the fixture
+  run_pod({{"shoal.dev/simulated-exit-after-ms", "1"}});
+  for (uint32_t attempt = 0; attempt <= exits_waiting_max; ++attempt)
+    start(ContainerSpec{.name = "app", .attempt = attempt});
+  turn(1s);
+  EXPECT_TRUE(exits.empty());
+  await_exits();
+  ASSERT_EQ(exits.size(), exits_waiting_max);
+  EXPECT_EQ(exits.front().key.attempt, 1u);
+}
+
 TEST_F(Simulated, repeated_and_late_calls_are_answered) {
   run_pod();
   start(), start();
   EXPECT_EQ(listed()[0].containers.size(), 1u);
-  runtime.remove_sandbox("u1", [](Status) {});
-  turn(0ms);
+  runtime.on(RemoveSandbox{"u1"});
   start();
   EXPECT_EQ(reported.back().substr(0, 8), "NotFound");
   EXPECT_TRUE(listed().empty());

@@ -1,0 +1,248 @@
+#include "node/runtime/process/shims.hpp"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <list>
+
+#include "node/runtime/host/cgroup.hpp"
+#include "node/runtime/process/records.hpp"
+
+namespace shoal::runtime {
+namespace {
+
+bool any_runs(const SandboxStatus& pod) {
+  return std::any_of(pod.containers.begin(), pod.containers.end(), [](const auto& container) {
+    return container.state != ContainerState::exited;
+  });
+}
+
+// The following functions block.
+
+std::optional<SandboxStatus> recorded_status(const std::string& folder, const Uid& uid) {
+  SandboxStatus status;
+  if (!read_records(folder, uid, system_clock().wall(), status)) return std::nullopt;
+  return status;
+}
+
+// The program ends when the shim's socket is open or its start has failed. Returns what it printed.
+Result<std::string> start_shim(const ProcessOptions& options, const std::string& isolation,
+                               const std::string& folder, const Uid& uid) {
+  if (recorded_status(folder, uid))
+    return Status(Code::conflict, "the pod's shim is lost: remove the sandbox first");
+  if (!shim::make_folders(folder, 0700))
+    return Status(Code::internal, shim::with_errno("cannot make " + folder));
+  std::vector<std::string> words{options.shim_path, "--dir",  folder,          "--isolation",
+                                 isolation,         "--hide", options.pods_dir};
+  for (const std::string& hidden : options.hidden_paths)
+    words.push_back("--hide"), words.push_back(hidden);
+  std::vector<char*> argv;
+  for (std::string& word : words) argv.push_back(word.data());
+  argv.push_back(nullptr);
+  // Containers can read the environment of their parent process, so it must be empty.
+  char* environment[] = {nullptr};
+  const std::string errors = folder + "/errors";
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
+  posix_spawn_file_actions_addopen(&files, 1, "/dev/null", O_WRONLY, 0);
+  posix_spawn_file_actions_addopen(&files, 2, errors.c_str(), O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  pid_t starter = 0;
+  const int failed = posix_spawn(&starter, argv[0], &files, nullptr, argv.data(), environment);
+  posix_spawn_file_actions_destroy(&files);
+  errno = failed;
+  if (failed != 0)
+    return Status(Code::internal, shim::with_errno("cannot start " + options.shim_path));
+  while (waitpid(starter, nullptr, 0) < 0 && errno == EINTR) {
+  }
+  return shim::read_file(errors, shim::answer_message_bytes_max);
+}
+
+Status clean_up(const std::string& folder, const Uid& uid) {
+  SandboxSpec spec;
+  if (read_sandbox_spec(folder, uid, spec) && !spec.cgroup_parent.empty())
+    shim::remove_dying_cgroup(shim::host_cgroups(), shim::pod_cgroup(spec.cgroup_parent, uid));
+  remove_folder(folder);
+  return {};
+}
+
+}  // namespace
+
+Shims::Shims(std::shared_ptr<IoLoop> loop, const ProcessOptions& options, std::string isolation,
+             ExitQueue& exits)
+    : loop_(std::move(loop)), options_(options), isolation_(std::move(isolation)), exits_(exits) {
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(options_.pods_dir, error)) {
+    const Uid uid = entry.path().filename();
+    if (struct stat there; stat(folder(uid).c_str(), &there) == 0) connect(uid);
+  }
+}
+
+void Shims::close() {
+  tasks_.cancel();
+  pods_.clear();
+}
+
+Shims::Pod* Shims::find(const Uid& uid) {
+  const auto at = pods_.find(uid);
+  return at == pods_.end() ? nullptr : &at->second;
+}
+
+// Enters the pod anew, also if its shim does not listen.
+bool Shims::connect(const Uid& uid) {
+  pods_.erase(uid);
+  Pod& pod = pods_.try_emplace(uid, uid, ++serials_).first->second;
+  pod.link.connect(folder(uid));
+  await(uid, pod);
+  return pod.link.connected();
+}
+
+// A removal keeps its connection, because it takes a lost one for the end of the shim.
+void Shims::reconnect() {
+  ++reconnects_;
+  for (auto& [uid, pod] : pods_) {
+    if (pod.link.connected() && !pod.removing) {
+      pod.link.fail_all();
+      pod.link.connect(folder(uid));
+    }
+    await(uid, pod);
+  }
+  tasks_.start(list(), [this](const Result<std::vector<SandboxStatus>>& all) {
+    if (!all.ok()) return;
+    for (const SandboxStatus& pod : *all)
+      for (const ContainerStatus& each : pod.containers)
+        if (each.state == ContainerState::exited) exited(pod.uid, each);
+  });
+}
+
+// Call this after each change of a pod's link.
+void Shims::await(const Uid& uid, Pod& pod) {
+  const ShimLink& link = pod.link;
+  pod.wait =
+      Wait(*loop_, link.fd(), link.wants_to_write() ? Readiness::either : Readiness::readable,
+           link.next_deadline(), [this, uid](bool ready) { serve(uid, ready); });
+}
+
+// Answers resume their tasks in later jobs of the loop, so the pod stays valid here.
+void Shims::serve(const Uid& uid, bool ready) {
+  Pod& pod = pods_.at(uid);
+  if (ready && !pod.link.move([&](const auto& status) { exited(uid, status); }))
+    link_lost(uid, pod);
+  pod.link.expire(loop_->now());
+  await(uid, pod);
+}
+
+// It is posted, so that it does not overtake the answers that the shim has sent before.
+void Shims::exited(const Uid& uid, const ContainerStatus& status) {
+  const ContainerExited event{{uid, status.name, status.attempt}, status.exit};
+  loop_->post([this, event] { exits_.add(event); });
+}
+
+// Containers die with their shim, so containers without an exit record have ended as well.
+void Shims::link_lost(const Uid& uid, Pod& pod) {
+  pod.link.fail_all();
+  if (pod.removing) return;
+  tasks_.start(in_folder(uid, recorded_status), [this, uid, serial = pod.serial](const auto& left) {
+    if (const Pod* now = find(uid); !left || !now || now->serial != serial) return;
+    for (const ContainerStatus& status : left->containers)
+      if (status.exit.lost) exited(uid, status);
+  });
+}
+
+void Shims::send(const Uid& uid, shim::Call call, Duration extra, ShimLink::Reply reply) {
+  Pod* pod = find(uid);
+  if (!pod) return reply(Status(Code::not_found, "pod " + uid + " has no sandbox on this node"));
+  pod->link.ask(std::move(call), loop_->now() + options_.request_timeout + extra, std::move(reply));
+  await(uid, *pod);
+}
+
+Task<Shims::Answer> Shims::ask(Uid uid, shim::Call call, Duration extra) {
+  Completion<Answer> answer(loop_);
+  send(uid, std::move(call), extra, answer.callback());
+  co_return co_await answer;
+}
+
+Task<Result<NewSandbox>> Shims::run_sandbox(std::shared_ptr<const SandboxSpec> spec) {
+  const Uid& uid = spec->uid;
+  if (const Pod* pod = find(uid); !pod || !pod->link.connected()) {
+    auto starting = in_folder(uid, std::bind_front(start_shim, options_, isolation_));
+    SHOAL_CO_ASSIGN(const std::string errors, co_await starting);
+    if (!connect(uid))
+      co_return Status(Code::unavailable, "the pod's shim did not start: " + errors);
+  }
+  auto creating = ask(uid, shim::CreateSandbox{shim::spec_version, *spec});
+  const Answer answer = co_await creating;
+  const Result<std::string> ip = content_of<std::string>(answer);
+  if (ip.ok()) co_return NewSandbox{.ip = *ip};
+  // A shim that has refused has no sandbox, so list() would not show it. The next attempt starts a
+  // new one.
+  const Code code = ip.status().code();
+  if (code != Code::timeout && code != Code::unavailable) (void)co_await remove_sandbox(uid);
+  co_return ip.status();
+}
+
+Task<Result<std::string>> Shims::start_container(Uid uid,
+                                                 std::shared_ptr<const ContainerSpec> spec) {
+  auto starting = ask(uid, shim::Start{shim::spec_version, *spec});
+  const Answer answer = co_await starting;
+  if (answer.ok()) co_return std::string();
+  if (answer.status().code() != Code::method_not_allowed) co_return answer.status();
+  if (Pod* pod = find(uid)) pod->outdated = true;
+  co_return Status(
+      Code::unavailable,
+      "the pod's sandbox was created by an older version of shoald, which cannot apply "
+      "all settings of the container; the sandbox is replaced when no container runs "
+      "in it");
+}
+
+Task<Status> Shims::remove_sandbox(Uid uid) {
+  if (Pod* pod = find(uid); pod && pod->link.connected()) {
+    pod->removing = true;
+    auto ending = ask(uid, shim::End());
+    const Answer answer = co_await ending;
+    // The shim may have died while it was asked. Its files are removed in both cases.
+    const bool died = answer.status().code() == Code::unavailable && !pod->link.connected();
+    if (!answer.ok() && !died) co_return answer.status();
+  }
+  Pod* pod = find(uid);
+  if (!pod) co_return Status();
+  pod->link.fail_all();
+  pods_.erase(uid);
+  auto cleaning = in_folder(uid, clean_up);
+  co_return co_await cleaning;
+}
+
+Task<Result<std::vector<SandboxStatus>>> Shims::list() {
+  const uint64_t reconnects_before = reconnects_;
+  std::vector<std::pair<Uid, uint64_t>> asked;
+  for (const auto& [uid, pod] : pods_) asked.emplace_back(uid, pod.serial);
+  std::list<Completion<Answer>> answers;
+  for (const auto& each : asked)
+    send(each.first, shim::List(), {}, answers.emplace_back(loop_).callback());
+  std::vector<SandboxStatus> all;
+  for (const auto& each : asked) {
+    const Completion<Answer>& next = answers.front();
+    const Answer answer = co_await next;
+    answers.pop_front();
+    // The shims are alive, but their records would say that their containers are lost.
+    if (reconnects_ != reconnects_before)
+      co_return Status(Code::unavailable, "the connections to the shims were closed");
+    std::optional<SandboxStatus> status;
+    if (const auto told = content_of<SandboxStatus>(answer); told.ok()) status = *told;
+    if (!status) {
+      auto reading = in_folder(each.first, recorded_status);
+      status = co_await reading;
+    }
+    const Pod* pod = find(each.first);
+    if (!status || !pod || pod->serial != each.second) continue;
+    if (pod->outdated && !any_runs(*status)) status->ready = false;
+    all.push_back(std::move(*status));
+  }
+  co_return std::move(all);
+}
+
+}  // namespace shoal::runtime
