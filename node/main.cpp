@@ -93,6 +93,7 @@ Status run(int argc, char** argv) {
   const sigset_t signals = block_stop_signals();
   SHOAL_TRY(settle_runtime(options));
   if (!options.no_guard && !under_guard()) return exec_under_guard(options.data_dir, argc, argv);
+  record_work_for_guard(options.disk_faults ? options.data_dir + "/work-fault" : "");
   replace_lost_guard(options.data_dir, argc, argv);
   log_thread();
   log_to_stderr(options.log_level);

@@ -1,6 +1,7 @@
 # The library is what shoald and its guard share; the guard itself is small, static and does without the rest.
 shoal_module(guard_page)
-shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp)
+shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp
+                                        blame.cpp thread_usage.cpp work_table.cpp)
 if(TARGET guard_page_test)
   add_executable(guard-child guard_child_main.cpp)
   target_link_libraries(guard-child PRIVATE guard_page)

@@ -6,7 +6,8 @@
 // has asked for in the shared page. Ends together with PROGRAM if that exits with 0 or
 // do_not_restart. Enforces the leases of fence.hpp and the watchdog of page.hpp, even while PROGRAM
 // is stopped or hangs in a loop. To keep failures of the guard itself unlikely, it allocates no
-// memory after its start and has no threads. It keeps the socket store of page.hpp open.
+// memory after its start and has no threads. It keeps the socket store of page.hpp open, and
+// charges a failure to the object that has caused it (blame.hpp).
 
 #include <errno.h>
 #include <fcntl.h>
@@ -28,6 +29,7 @@
 #include "node/guard/fence.hpp"
 #include "node/guard/memory_folder.hpp"
 #include "node/guard/page.hpp"
+#include "node/guard/thread_usage.hpp"
 
 namespace shoal::guard {
 namespace {
@@ -57,11 +59,14 @@ struct Guard {
   bool on_tmpfs = false;
   Deaths deaths;
   Watch watch;
+  Observations observations;
 
   bool start();
   int wait_for_signal(long timeout_ns);
   void tick();
   void fence(int64_t now);
+  void observe_work();
+  void charge_culprit(int status, int64_t now);
   void record(int status, int64_t now);
   // Returns true if the guard should exit, and sets the exit code.
   bool child_ended(int status, int& code);
@@ -80,6 +85,7 @@ bool Guard::start() {
   page->incarnation.fetch_add(1);
   page->heartbeat.store(0);
   for (Slot& slot : page->slots) slot.end();
+  page->work.clear_work();
   watch = Watch();
   spun = false;
   started_ns = boot_now_ns();
@@ -124,9 +130,33 @@ void Guard::tick() {
   for (const Slot& slot : page->slots)
     if (int64_t since = slot.since_ns.load(); since != 0 && (oldest == 0 || since < oldest))
       oldest = since;
-  if (!spins(watch, page->heartbeat.load(), oldest, now, watchdog_ns)) return;
+  observe_work();
+  // Threads of the blocking pool have no slot, because they may wait for any time.
+  const bool work_spins = observations.user_ns_max() >= lone_spin_bounds * watchdog_ns;
+  if (!spins(watch, page->heartbeat.load(), oldest, now, watchdog_ns) && !work_spins) return;
   spun = true;
   kill(child, SIGKILL);
+}
+
+// Reads /proc only for work that takes longer than a tick.
+void Guard::observe_work() {
+  for (uint32_t at = 0; at < work_slots_max; ++at) {
+    const WorkSlot& slot = page->work.slots[at];
+    if (!observations.follow(at, slot) || child == 0) continue;
+    if (const auto usage = read_usage(child, slot.thread.load())) observations.sample(at, *usage);
+  }
+}
+
+void Guard::charge_culprit(int status, int64_t now) {
+  observe_work();
+  WorkTable& table = page->work;
+  const bool killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+  const auto culprit =
+      find_culprit(table, observations, {spun, killed, read_oom_kills(), watchdog_ns});
+  observations = {};
+  if (!culprit || table.add_strike(*culprit->work, culprit->failure, now)) return;
+  table.strikes[page->incarnation.load() % strikes_max].id = StrikeEntry::unused;
+  table.add_strike(*culprit->work, culprit->failure, now);
 }
 
 void Guard::record(int status, int64_t now) {
@@ -167,6 +197,7 @@ bool Guard::child_ended(int status, int& code) {
   bool asked = WIFEXITED(status) && (code == 0 || code == do_not_restart);
   if (asked || stopping_ns != 0) return true;
   // Written before the restart, because the next shoald reads the file when it starts.
+  charge_culprit(status, now);
   record(status, now);
   if (shutdown_ns != 0 && ++shutdown_restarts > shutdown_restarts_max) return true;
   const int64_t until = now + restart_delay(deaths, now - started_ns);

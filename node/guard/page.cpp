@@ -21,7 +21,8 @@ void Slot::begin(std::string_view path, uint64_t message, int64_t now_ns) {
 Page* map_page(const char* file, bool create) {
   int fd = open(file, create ? O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC : O_RDWR | O_CLOEXEC, 0600);
   if (fd < 0) return nullptr;
-  if (create && ftruncate(fd, sizeof(Page)) != 0) {
+  // A hole in the file would raise SIGBUS when its file system is full.
+  if (create && (errno = posix_fallocate(fd, 0, sizeof(Page))) != 0) {
     close(fd);
     return nullptr;
   }

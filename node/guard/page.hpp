@@ -5,16 +5,18 @@
 // must not trust the content, because shoald may have died during an update. They therefore limit
 // counts and the length of texts.
 //
-// Layout version 2. Times are CLOCK_BOOTTIME in nanoseconds.
+// Layout version 3. Times are CLOCK_BOOTTIME in nanoseconds.
 
 #include <atomic>
 #include <cstdint>
 #include <string_view>
 
+#include "node/guard/work_table.hpp"
+
 namespace shoal::guard {
 
 inline constexpr uint32_t page_magic = 0x53474431;  // "SGD1"
-inline constexpr uint32_t page_version = 2;
+inline constexpr uint32_t page_version = 3;
 // One for each worker thread; further threads are not watched.
 inline constexpr uint32_t slots_max = 64;
 inline constexpr size_t actor_bytes_max = 104;
@@ -38,6 +40,7 @@ struct Page {
   std::atomic<uint32_t> shutdown_s;
   std::atomic<uint64_t> heartbeat;  // incremented by shoald; 0: the watchdog is off
   Slot slots[slots_max];
+  WorkTable work;
 
   void beat() { heartbeat.fetch_add(1, std::memory_order_relaxed); }
 };

@@ -163,7 +163,8 @@ void add_disk_flags(po::options_description& flags) {
       "size of the log that is kept for members which were away; those that need more are sent the "
       "whole state (default: 512MiB, of a small disk 6%)")(
       "disk-faults", po::bool_switch(),
-      "tests: inject the faults that DATA/log-fault and DATA/apply-fault describe");
+      "tests: inject the faults that DATA/log-fault, DATA/apply-fault and DATA/work-fault "
+      "describe");
 }
 
 po::options_description described() {

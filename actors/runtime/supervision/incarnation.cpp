@@ -5,6 +5,7 @@
 
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/base/log/logging.hpp"
+#include "schema/base/work_mark.hpp"
 
 namespace shoal {
 namespace {
@@ -96,6 +97,7 @@ class Incarnation : public caf::event_based_actor {
   std::unique_ptr<Context> context_;
   Reentry self_;
   std::unique_ptr<ActorBase> body_;
+  const WorksOnObject* object_ = nullptr;  // a base of body_, if it has one
   std::unique_ptr<Letter> in_hand_;
   // For a crash report. A process can have 100,000 cells, so these are smaller than HandledMessage.
   struct Recent {
@@ -155,6 +157,8 @@ bool Incarnation::start() {
   Status started;
   if (!guarded([&] {
         body_ = world_.spec.make(*context_);
+        object_ = dynamic_cast<const WorksOnObject*>(body_.get());
+        const WorkMark mark(object_);
         started = body_->start();
       })) {
     return false;
@@ -199,6 +203,7 @@ bool Incarnation::handle(const Letter& letter) {
 }
 
 void Incarnation::run(const Letter& letter) {
+  const WorkMark mark(object_);
   auto* job = dynamic_cast<const JobLetter*>(&letter);
   if (!job) return body_->receive(letter);
   if (job->generation == context_->generation()) job->run();

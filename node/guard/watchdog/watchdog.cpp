@@ -15,6 +15,7 @@
 #include "actors/runtime/tasks/waits.hpp"
 #include "node/guard/crash_record.hpp"
 #include "node/guard/page.hpp"
+#include "node/guard/watchdog/work_recorder.hpp"
 #include "node/runtime/process/process_runtime.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
@@ -122,6 +123,10 @@ void log_restarts(const std::string& data_dir) {
 void announce_shutdown_time(Duration time) {
   const int64_t seconds = std::chrono::ceil<std::chrono::seconds>(time).count();
   if (page()) page()->shutdown_s = uint32_t(std::clamp<int64_t>(seconds, 1, UINT32_MAX));
+}
+
+void record_work_for_guard(const std::string& fault_file) {
+  record_work(page() ? page()->work : *new guard::WorkTable(), fault_file);
 }
 
 std::unique_ptr<RunningPage> open_running_page() {

@@ -36,6 +36,10 @@ void log_restarts(const std::string& data_dir);
 // Tells the guard how long stopping the pods may take when the machine shuts down.
 void announce_shutdown_time(Duration time);
 
+// Starts to record which objects the threads work on (work_recorder.hpp). Without a guard, only
+// exceptions are charged.
+void record_work_for_guard(const std::string& fault_file);
+
 // Returns null without a guard.
 std::unique_ptr<RunningPage> open_running_page();
 

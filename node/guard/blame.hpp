@@ -1,0 +1,61 @@
+#pragma once
+// Decides which object is charged when shoald has stalled or run out of memory. Only what the
+// object's own thread has consumed counts, never elapsed time: a thread that waits for a disk, a
+// lock or a processor is innocent. Pure.
+
+#include <optional>
+
+#include "node/guard/work_table.hpp"
+
+namespace shoal::guard {
+
+// The process must have grown by this much while a thread worked on the object.
+inline constexpr int64_t guilty_growth_bytes_min = int64_t{128} << 20;
+
+// The counters of a thread, its process and its machine.
+struct Usage {
+  int64_t user_ns = 0;  // CPU time of the thread outside the kernel
+  int64_t thread_faults = 0;
+  int64_t process_faults = 0;
+  int64_t resident_bytes = 0;
+  int64_t oom_kills = 0;
+};
+
+// What the guard has measured during one mark.
+struct Observed {
+  uint64_t serial = 0;  // of the mark; 0: there is none
+  bool sampled = false;
+  Usage first, last;
+
+  void sample(const Usage& usage);
+  int64_t user_ns() const { return last.user_ns - first.user_ns; }
+};
+
+struct Observations {
+  Observed frames[work_slots_max][work_depth_max];
+
+  // Forgets the marks of a slot that have ended, and notes new ones. Returns true if its outermost
+  // mark is the same as at the previous call.
+  bool follow(uint32_t slot, const WorkSlot& now);
+  void sample(uint32_t slot, const Usage& usage);
+  // The most CPU time that one of the current marks has taken.
+  int64_t user_ns_max() const;
+};
+
+struct Culprit {
+  const Work* work;  // points into the table
+  Failure failure;
+};
+
+struct Ending {
+  bool by_guard = false;    // the guard has ended a stall
+  bool by_sigkill = false;  // whoever has sent it
+  int64_t oom_kills = 0;    // of the machine, after the end
+  int64_t bound_ns = 0;     // of the watchdog
+};
+
+// `observations` must have followed all slots after the end of the process.
+std::optional<Culprit> find_culprit(const WorkTable& table, const Observations& observations,
+                                    const Ending& ending);
+
+}  // namespace shoal::guard

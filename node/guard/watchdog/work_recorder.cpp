@@ -1,0 +1,148 @@
+#include "node/guard/watchdog/work_recorder.hpp"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include "node/guard/page.hpp"
+#include "node/guard/watchdog/work_fault.hpp"
+#include "schema/base/work_mark.hpp"
+
+namespace shoal::node {
+namespace {
+
+// SIGBUS is missing, because it reports a failed disk under a mapped file.
+constexpr int fatal_signals[] = {SIGSEGV, SIGABRT, SIGILL, SIGFPE};
+constexpr size_t signal_stack_bytes = 64 << 10;
+
+struct ThreadMarks {
+  guard::WorkSlot* slot = nullptr;  // null: the thread has no mark, or all slots were taken
+  uint32_t depth = 0;
+  uint32_t preferred_slot = 0;
+  int32_t thread = 0;
+  bool charged = false;  // the exception in flight has become a strike
+};
+constinit thread_local ThreadMarks thread_marks;
+
+// Lets the signal handler run after the thread's own stack has overflowed.
+class SignalStack {
+ public:
+  SignalStack() {
+    stack_t stack{};
+    if (sigaltstack(nullptr, &stack) != 0 || !(stack.ss_flags & SS_DISABLE)) return;
+    memory_ = std::make_unique_for_overwrite<char[]>(signal_stack_bytes);
+    stack = {.ss_sp = memory_.get(), .ss_flags = 0, .ss_size = signal_stack_bytes};
+    sigaltstack(&stack, nullptr);
+  }
+  ~SignalStack() {
+    const stack_t none{.ss_flags = SS_DISABLE};
+    if (memory_) sigaltstack(&none, nullptr);
+  }
+
+ private:
+  std::unique_ptr<char[]> memory_;
+};
+
+class TableRecorder final : public WorkRecorder {
+ public:
+  TableRecorder(guard::WorkTable& work_table, const std::string& fault_file)
+      : table(work_table), faults_(fault_file) {}
+
+  void begin(std::string_view component, std::string_view key) override {
+    ThreadMarks& marks = thread_marks;
+    marks.charged = false;
+    const uint32_t at = marks.depth++;
+    if (at == 0) marks.slot = claim_slot(marks);
+    if (!marks.slot || at >= guard::work_depth_max) return;
+    auto& frame = marks.slot->frames[at];
+    frame.work.set(component, key);
+    frame.serial.store(++marks.slot->serials, std::memory_order_relaxed);
+    marks.slot->depth.store(at + 1, std::memory_order_release);
+  }
+
+  void end(bool by_exception) override {
+    ThreadMarks& marks = thread_marks;
+    const uint32_t at = --marks.depth;
+    if (!marks.slot || at >= guard::work_depth_max) return;
+    if (by_exception && !std::exchange(marks.charged, true)) charge(marks.slot->frames[at].work);
+    marks.slot->depth.store(at, std::memory_order_release);
+    if (at == 0) std::exchange(marks.slot, nullptr)->thread.store(0, std::memory_order_release);
+  }
+
+  void inject_fault(std::string_view component, std::string_view key) override {
+    faults_.inject(component, key);
+  }
+
+  void on_strike(std::function<void()> notify) {
+    const std::lock_guard lock(mutex_);
+    notify_ = std::move(notify);
+  }
+
+  guard::WorkTable& table;
+  struct sigaction earlier_actions[NSIG] = {};
+
+ private:
+  guard::WorkSlot* claim_slot(ThreadMarks& marks) {
+    if (marks.thread == 0) {
+      thread_local const SignalStack stack;
+      marks.thread = gettid();
+      marks.preferred_slot = threads_++ % guard::work_slots_max;
+    }
+    for (uint32_t tries = 0; tries < guard::work_slots_max; ++tries) {
+      auto& slot = table.slots[marks.preferred_slot];
+      if (int32_t none = 0; slot.thread.compare_exchange_strong(none, marks.thread)) return &slot;
+      marks.preferred_slot = (marks.preferred_slot + 1) % guard::work_slots_max;
+    }
+    return nullptr;
+  }
+
+  void charge(const guard::Work& work) {
+    table.add_strike(work, guard::Failure::exception, guard::boot_now_ns());
+    const std::lock_guard lock(mutex_);
+    if (notify_) notify_();
+  }
+
+  const WorkFaults faults_;
+  std::atomic<uint32_t> threads_{0};
+  std::mutex mutex_;
+  std::function<void()> notify_;
+};
+
+TableRecorder* table_recorder = nullptr;  // never destroyed, because threads use it until the end
+
+// A signal that another process has sent says nothing about the thread that receives it.
+void on_fatal_signal(int signal, siginfo_t* info, void*) {
+  const bool from_kernel = info->si_code > 0;
+  const bool own = from_kernel || (info->si_code == SI_TKILL && info->si_pid == getpid());
+  guard::WorkTable& table = table_recorder->table;
+  if (uint32_t none = 0; own && thread_marks.slot)
+    table.crashed.compare_exchange_strong(none, uint32_t(thread_marks.slot - table.slots) + 1);
+  sigaction(signal, &table_recorder->earlier_actions[signal], nullptr);
+  if (!from_kernel) raise(signal);  // otherwise the instruction fails again
+}
+
+}  // namespace
+
+void record_work(guard::WorkTable& table, const std::string& fault_file) {
+  table_recorder = new TableRecorder(table, fault_file);
+  set_work_recorder(table_recorder);
+  struct sigaction action {};
+  action.sa_sigaction = on_fatal_signal;
+  action.sa_flags = SA_SIGINFO | SA_ONSTACK;
+  for (const int signal : fatal_signals)
+    sigaction(signal, &action, &table_recorder->earlier_actions[signal]);
+}
+
+guard::WorkTable* recorded_work() {
+  return table_recorder ? &table_recorder->table : nullptr;
+}
+
+void on_strike(std::function<void()> notify) {
+  if (table_recorder) table_recorder->on_strike(std::move(notify));
+}
+
+}  // namespace shoal::node
