@@ -27,6 +27,12 @@ std::optional<Seniority> served_since(const objects::View& view, const schema::B
   return Seniority{std::max(created, found->metadata.creationTimestamp), created};
 }
 
+std::string key_of_host_owner(const schema::Box& object) {
+  return object.is<Resource>()
+             ? routing_key("gateways", object.as<Resource>().metadata)
+             : routing_key("ingresses", object.as<networking::Ingress>().metadata);
+}
+
 Result<Host*> claim(Hosts& hosts, const std::string& name, const std::string& namespace_) {
   if (const auto owner = hosts.owner_of(name); !owner.empty() && owner != namespace_)
     return Status(
@@ -68,6 +74,12 @@ class IngressReader {
       if (tls.hosts.empty() && !std::exchange(all_have_tls, true))
         for (const auto& rule : spec.rules) add_tls(rule.host, tls.secretName);
     }
+  }
+
+  void claim_hosts_only(const networking::IngressSpec& spec) {
+    for (const auto& rule : spec.rules) own_host(rule.host);
+    for (const auto& tls : spec.tls)
+      for (const auto& name : tls.hosts) own_host(name);
   }
 
  private:
@@ -135,15 +147,27 @@ std::set<RouteHost> route_hosts(const objects::View& view, const Resource* chang
     return changed && changed->metadata.uid == stored->metadata.uid ? *changed : *stored;
   };
   Hosts parents;
-  for (const auto& object : list_resources(view, "gateways"))
+  const objects::Quarantine quarantine(view, hosts_component);
+  // A request that was not stored yet must not get the stored object quarantined.
+  const auto mark_of = [&](const std::string& key) {
+    return changed ? WorkMark(nullptr) : quarantine.mark(key);
+  };
+  for (const auto& object : list_resources(view, "gateways")) {
+    const std::string key = routing_key("gateways", object->metadata);
+    if (quarantine.skips(key)) continue;
+    const WorkMark mark = mark_of(key);
     if (auto gateway = read_gateway(view, newest(object)))
       parents.gateways[object->metadata.namespace_ + "/" + object->metadata.name] = *gateway;
+  }
   for (auto& [id, gateway] : parents.gateways)
     for (auto& listener : gateway.listeners)
       if (listener.routes_from == "Selector") listener.routes_from = "All";
   std::set<RouteHost> all;
   if (parents.gateways.empty()) return all;
   for (const auto& route : list_resources(view, "httproutes")) {
+    const std::string key = routing_key("httproutes", route->metadata);
+    if (quarantine.skips(key)) continue;
+    const WorkMark mark = mark_of(key);
     const auto spec = json::parse_or_null(newest(route).spec.text());
     for (const auto& parent : parents_of(view, parents, spec, route->metadata.namespace_)) {
       const auto created = route->metadata.creationTimestamp;
@@ -186,7 +210,11 @@ std::shared_ptr<const Hosts> Hosts::of(const objects::View& view) {
 
 Hosts Hosts::build(const objects::View& view, const Hosts*) {
   std::multimap<Seniority, objects::BoxPtr> by_age;
+  const objects::Quarantine quarantine(view, hosts_component), routes(view, routes_component);
   const auto collect = [&](const objects::BoxPtr& box) {
+    const std::string key = key_of_host_owner(*box);
+    if (quarantine.skips(key)) return true;
+    const WorkMark mark = quarantine.mark(key);
     if (const auto since = served_since(view, *box)) by_age.emplace(*since, box);
     return true;
   };
@@ -194,13 +222,20 @@ Hosts Hosts::build(const objects::View& view, const Hosts*) {
   if (const auto kind = view.find_stored_kind(gateway_group, "gateways"))
     view.each(*kind, "", collect);
   Hosts hosts;
+  const auto add = [&](const schema::Box& object) {
+    const std::string key = key_of_host_owner(object);
+    const bool with_rules = object.is<networking::Ingress>() && !routes.skips(key);
+    const WorkMark mark = (with_rules ? routes : quarantine).mark(key);
+    if (with_rules || object.is<Resource>()) return hosts.add(view, object);
+    const auto& ingress = object.as<networking::Ingress>();
+    IngressReader(ingress.metadata, hosts).claim_hosts_only(ingress.spec);
+  };
   auto next = by_age.begin();
   for (const auto& host : route_hosts(view)) {
-    for (; next != by_age.end() && next->first <= host.since; ++next)
-      hosts.add(view, *next->second);
+    for (; next != by_age.end() && next->first <= host.since; ++next) add(*next->second);
     reserve(hosts, host);
   }
-  for (; next != by_age.end(); ++next) hosts.add(view, *next->second);
+  for (; next != by_age.end(); ++next) add(*next->second);
   return hosts;
 }
 

@@ -8,6 +8,7 @@
 
 #include "actors/routing/gateway.hpp"
 #include "actors/routing/route.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::routing {
 
@@ -41,7 +42,8 @@ struct Hosts {
                                                  "gateway.networking.k8s.io/gatewayclasses/",
                                                  "gateway.networking.k8s.io/referencegrants/",
                                                  "gateway.networking.k8s.io/httproutes/",
-                                                 "/namespaces/"};
+                                                 "/namespaces/",
+                                                 objects::quarantines_prefix};
   static std::shared_ptr<const Hosts> of(const objects::View& view);  // cached
   static Hosts build(const objects::View& view, const Hosts* previous);
   // Adds an Ingress or a Gateway that is newer than the others.

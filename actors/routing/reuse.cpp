@@ -24,6 +24,11 @@ bool same_for_routing(const schema::Box& a, const schema::Box& b) {
          same_as<networking::IngressClass>(a, b) || same_as<core::Namespace>(a, b);
 }
 
+std::string routing_key(std::string_view plural, const meta::ObjectMeta& metadata) {
+  const std::string group(plural == "ingresses" ? "networking.k8s.io" : gateway_group);
+  return group + "/" + std::string(plural) + "/" + metadata.namespace_ + "/" + metadata.name;
+}
+
 std::vector<objects::BoxPtr> objects_of(const objects::View& view,
                                         std::span<const std::string_view> prefixes) {
   std::vector<objects::BoxPtr> all;

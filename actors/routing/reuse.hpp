@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <mutex>
 
+#include "schema/kinds/common/meta.hpp"
 #include "storage/objects/cache_local.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::routing {
 
@@ -13,6 +15,13 @@ bool same_for_routing(const schema::Box& a, const schema::Box& b);
 
 std::vector<objects::BoxPtr> objects_of(const objects::View& view,
                                         std::span<const std::string_view> prefixes);
+
+// An object that is quarantined for the first component is ignored. With the second one, it keeps
+// its host names, so that no other namespace can take them, but has no rules.
+inline constexpr const char *hosts_component = "hosts", *routes_component = "routes";
+
+// `plural` is "ingresses" or a resource of the Gateway API.
+std::string routing_key(std::string_view plural, const meta::ObjectMeta& metadata);
 
 // For View::derived(). Calls T::build(view, previous) only if T::sources differ for routing.
 // `previous` may be null, and must not affect the result. Thread safe.
@@ -25,11 +34,14 @@ struct Reused {
     const auto same = [](const auto& a, const auto& b) {
       return a == b || same_for_routing(*a, *b);
     };
+    std::pair skipped(objects::Quarantine(view, hosts_component).skipped(),
+                      objects::Quarantine(view, routes_component).skipped());
     const auto last = objects::cache_local<State>(view);
     std::lock_guard lock(last->mutex);
-    if (!last->value || !std::ranges::equal(inputs, last->inputs, same))
+    if (!last->value || skipped != last->skipped || !std::ranges::equal(inputs, last->inputs, same))
       last->value = std::make_shared<const T>(T::build(view, last->value.get()));
     last->inputs = std::move(inputs);
+    last->skipped = std::move(skipped);
     return {last->value};
   }
 
@@ -39,6 +51,7 @@ struct Reused {
   struct State {
     std::mutex mutex;
     std::vector<objects::BoxPtr> inputs;
+    std::pair<objects::Quarantine::Keys, objects::Quarantine::Keys> skipped;
     std::shared_ptr<const T> value;
   };
 };

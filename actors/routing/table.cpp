@@ -15,7 +15,13 @@ Table Table::build(const objects::View& view, const Table* previous) {
   Table table;
   table.hosts_ = Hosts::of(view);
   if (previous) table.patterns_.reusable = previous->patterns_.compiled;
-  for (const auto& route : list_resources(view, "httproutes")) table.add(view, *route);
+  const objects::Quarantine hosts(view, hosts_component), routes(view, routes_component);
+  for (const auto& route : list_resources(view, "httproutes")) {
+    const std::string key = routing_key("httproutes", route->metadata);
+    if (hosts.skips(key) || routes.skips(key)) continue;
+    const WorkMark mark = routes.mark(key);
+    table.add(view, *route);
+  }
   table.patterns_.reusable.clear();
   return table;
 }
@@ -70,6 +76,12 @@ Table::Found Table::find(const Request& request) const {
     if (listens || has_ingress) break;
   }
   return best;
+}
+
+const HttpRoute& Table::http_route(const std::string& id) const {
+  static const HttpRoute skipped{.unsupported = {"Quarantined", "The route is quarantined"}};
+  const auto found = http_routes_.find(id);
+  return found == http_routes_.end() ? skipped : *found->second;
 }
 
 const Hosts::Entry* Table::find_tls(const std::string& host) const {

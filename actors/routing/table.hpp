@@ -24,7 +24,7 @@ class Table {
 
   const Hosts& hosts() const { return *hosts_; }
   // `id` is namespace/name. The route must name a Gateway of shoal as a parent.
-  const HttpRoute& http_route(const std::string& id) const { return *http_routes_.at(id); }
+  const HttpRoute& http_route(const std::string& id) const;
   // `gateway` is namespace/name.
   int64_t attached_routes(const std::string& gateway, const std::string& listener) const;
 

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "actors/scheduler/devices/reservations.hpp"
+#include "actors/scheduler/work_marks.hpp"
 #include "actors/writes/registry/write_steps.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/core/pod.hpp"
@@ -86,6 +87,7 @@ class Planner {
       if (decisions[at].diagnosis) continue;
       proposal.pods.push_back(at);
       if (proposal.bytes > group_bytes_max) continue;
+      const WorkMark mark = mark_pod(batch[at]);
       require_node(proposal, decisions[at].node);
       auto planned =
           api::plan_bind(context_, view_, batch[at].namespace_, batch[at].name, decisions[at].node);
@@ -250,6 +252,7 @@ Proposals plan_round(const api::WriteContext& context, const objects::View& view
   const bool is_group = !batch.empty() && !batch.front().cls->group.empty();
   if (is_group) planner.bind_group(batch, decisions);
   for (size_t i = 0; i < batch.size(); ++i) {
+    const WorkMark mark = mark_pod(batch[i]);
     if (decisions[i].diagnosis)
       planner.postpone(i, batch[i], decisions[i]);
     else if (!is_group)

@@ -7,6 +7,7 @@
 #include "actors/scheduler/model/match.hpp"
 #include "actors/scheduler/plugins/plugins.hpp"
 #include "actors/scheduler/preemption.hpp"
+#include "actors/scheduler/work_marks.hpp"
 #include "schema/base/random.hpp"
 
 namespace shoal::scheduler {
@@ -230,6 +231,7 @@ std::vector<Decision> schedule_group(Round& round, Cluster& cluster,
   std::shared_ptr<const Diagnosis> failure;
   bool waits = false;
   for (const auto& pod : members) {
+    const WorkMark mark = mark_pod(pod);
     const auto& decision = decisions.emplace_back(round.decide(pod));
     waits |= decision.nomination.for_volumes;
     if (!failure && !decision.nomination.for_volumes) failure = decision.diagnosis;
@@ -266,6 +268,7 @@ std::vector<Decision> schedule(Cluster& cluster, const std::vector<PendingPod>& 
   std::vector<Decision> decisions;
   decisions.reserve(batch.size());
   for (const auto& pod : batch) {
+    const WorkMark mark = mark_pod(pod);
     round.release(pod);
     cluster.work.allow(pod_steps_max);
     decisions.push_back(round.decide(pod));

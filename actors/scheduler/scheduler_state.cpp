@@ -1,5 +1,6 @@
 #include "actors/scheduler/scheduler_state.hpp"
 
+#include "actors/scheduler/work_marks.hpp"
 #include "schema/kinds/core/core.hpp"
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
@@ -9,6 +10,7 @@
 #include "schema/kinds/storage/storage.hpp"
 #include "storage/objects/codec.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {
@@ -125,11 +127,14 @@ SchedulerState SchedulerState::of(const objects::View& view, Profiles profiles) 
 
 bool SchedulerState::load(const objects::View& view, LoadPosition& position, size_t bytes_max) {
   size_t bytes = 0;
+  const objects::Quarantine quarantine(view, scheduler_component);
   for (; position.kind < watched_kinds().size(); ++position.kind) {
     const auto& kind = *watched_kinds()[position.kind];
     const std::string after = std::exchange(position.key, {});
     // Bypasses the cache, from which so many objects would evict everything else.
     view.snapshot().scan(objects::prefix_of(kind, {}), after, [&](const store::ObjectPtr& object) {
+      if (is_skipped(quarantine.skipped(), object->key)) return true;
+      const WorkMark mark = quarantine.mark(object->key);
       if (auto value = objects::decode(kind, *object); value.ok())
         see(object->key, std::make_shared<const schema::Box>(std::move(*value)), {});
       bytes += store::body_size(*object);

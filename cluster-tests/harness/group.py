@@ -48,6 +48,8 @@ class Writer(threading.Thread):
 class Group(unittest.TestCase):
     """A base class for tests. setUp() creates a cluster with the node n1, and grow() adds more nodes."""
 
+    node_class = Node
+
     def setUp(self):
         self.folder = tempfile.mkdtemp(prefix="shoal-test-")
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
@@ -57,7 +59,7 @@ class Group(unittest.TestCase):
     def start(self, name, *flags):
         """Starts or restarts a node. Without `flags`, it uses the flags of the node's previous start."""
         if name not in self.nodes:
-            self.nodes[name] = Node(self.folder, name, self.host_of(name))
+            self.nodes[name] = self.node_class(self.folder, name, self.host_of(name))
             self.addCleanup(self.nodes[name].end, signal.SIGKILL)
         self.flags[name] = flags or self.flags.get(name, ())
         return self.nodes[name].start(*self.common_flags(name), *self.flags[name])

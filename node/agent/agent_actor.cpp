@@ -14,12 +14,16 @@
 #include "schema/kinds/core/node.hpp"
 #include "schema/kinds/core/pod_checks.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::agent {
 namespace {
 
 constexpr Duration retry_after = 1s;
 constexpr Duration leader_retry_after = 50ms;  // an election may take several of these
+
+// Admits pods to the node. It treats a quarantined pod like one that cannot be read.
+constexpr const char* admission_component = "node-admission";
 
 const schema::Kind& pods() {
   return objects::View::kind_of<core::Pod>();
@@ -42,6 +46,7 @@ store::Resources watched_resources() {
         &objects::View::kind_of<core::Secret>()})
     watched.add(store::Resources::of(objects::prefix_of(*kind, {})));
   watched.add(store::Resources::of(trust_bundles_prefix));
+  watched.add(store::Resources::of(objects::quarantines_prefix));
   watched.add(store::Resources::of(cluster::keys_record_key));
   return watched;
 }
@@ -248,13 +253,15 @@ void AgentActor::bring_pods(const objects::View& view) {
   std::set<std::string_view> here;  // ids, which point into the snapshot
   std::vector<objects::Typed<core::Pod>> changed;
   const std::string prefix = objects::prefix_of(pods(), "");
+  const objects::Quarantine quarantine(view, admission_component);
   view.snapshot().by_index("node", setup().node, [&](const store::ObjectPtr& object) {
     if (!object->key.starts_with(prefix)) return true;
     const auto id = std::string_view(object->key).substr(prefix.size());
     here.insert(here.end(), id);
     if (!is_seen(id, *object)) {
       const auto parts = objects::split_key(object->key);
-      if (auto pod = view.get<core::Pod>(parts.namespace_, parts.name))
+      const auto pod = view.get<core::Pod>(parts.namespace_, parts.name);
+      if (pod && !quarantine.skips(object->key))
         changed.push_back(pod);
       else
         see_unreadable(object);
@@ -288,6 +295,7 @@ void AgentActor::bring_pods(const objects::View& view) {
 // A deferred resize is checked again after each relist.
 void AgentActor::allocate(const core::Pod& pod) {
   const std::string id = pod.metadata.namespace_ + "/" + pod.metadata.name;
+  const WorkMark mark(admission_component, "/pods/" + id);
   auto entry = parts_->table->find(id);
   if (!entry || entry->uid != pod.metadata.uid) return;
   entry->allocation = admission_.allocate(pod);
@@ -314,6 +322,7 @@ bool AgentActor::is_seen(std::string_view id, const store::Object& object) const
 }
 
 void AgentActor::see_pod(const core::Pod& pod, const store::ObjectPtr& stored) {
+  const WorkMark mark(admission_component, stored->key);
   const PodName name = PodName::of(pod);
   const std::string id = name.id();
   auto& seen = seen_[id];

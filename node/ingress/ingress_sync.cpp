@@ -122,11 +122,16 @@ class IngressSync final : public node::Sync {
   Status run(const objects::View& view, bool) override {
     read_dead_nodes(view);
     router_.set_dead(dead_endpoints());  // first, because the update may remove them from the index
-    for (const auto& id : index_.update(view, *setup_.window))
+    for (const auto& id : index_.update(view, *setup_.window)) {
+      const WorkMark mark = index_.mark(id);
       router_.set_service(id, ports_of(id));
+    }
     const auto routes = routing::Table::of(view);
-    const auto now =
-        std::pair(routes, view.snapshot().last_change(store::Resources::place_of("/secrets/")));
+    const auto last_change = [&](std::string_view prefix) {
+      return view.snapshot().last_change(store::Resources::place_of(prefix));
+    };
+    const auto now = std::pair(
+        routes, std::max(last_change("/secrets/"), last_change(objects::quarantines_prefix)));
     if (std::exchange(installed_, now) != now)
       router_.configure({routes, certificates(view, routes->hosts()), acme_thumbprint(view)});
     if (index_.is_of_empty_replica()) return {};  // every request would get status 404
@@ -186,11 +191,14 @@ class IngressSync final : public node::Sync {
   Router::Certificates certificates(const objects::View& view, const routing::Hosts& hosts) {
     Router::Certificates out;
     auto before = std::exchange(loaded_, {});
+    const objects::Quarantine quarantine(view, "ingress");
     for (const auto& [name, host] : hosts.all) {
       if (!host.tls) continue;
       const auto secret = view.get<core::Secret>(host.tls->secret_namespace, host.tls->secret);
       if (!secret) continue;
       const auto id = host.tls->secret_namespace + "/" + host.tls->secret;
+      if (quarantine.skips("/secrets/" + id)) continue;
+      const WorkMark mark = quarantine.mark("/secrets/" + id);
       loaded_.insert(before.extract(id));
       auto& loaded = loaded_[id];
       if (std::exchange(loaded.revision, secret.revision) != secret.revision)
@@ -216,10 +224,10 @@ class IngressSync final : public node::Sync {
 
   const IngressSetup setup_;
   node::Writer writer_{"ingress", setup_.writer};
-  ServiceIndex index_;
+  ServiceIndex index_{"ingress"};
   std::set<std::string> dead_nodes_;
   std::optional<Revision> nodes_read_;
-  // The router's inputs: the routes, and the last change of any Secret.
+  // The router's inputs: the routes, and the last change of any Secret or quarantine.
   std::pair<std::shared_ptr<const routing::Table>, Revision> installed_;
   std::map<std::string, Loaded> loaded_;  // by the namespace and name of the Secret
   IssuedCertificates issued_{setup_};

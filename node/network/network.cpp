@@ -120,7 +120,8 @@ class ServiceSync final : public node::Sync {
 
 class PolicySync final : public node::Sync {
  public:
-  static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/"};
+  static constexpr std::string_view sources[] = {policies_prefix, "/pods/", "/namespaces/",
+                                                 objects::quarantines_prefix};
 
   explicit PolicySync(const NetworkSetup& setup)
       : node_(setup.node),
@@ -264,7 +265,7 @@ class AnnouncementSync final : public node::Sync {
 
   const NetworkSetup setup_;
   const node::SyncWaker wake_;
-  ServiceIndex index_;
+  ServiceIndex index_{"announcements"};
   std::unique_ptr<ArpResponder> responder_;
   std::set<uint32_t> announced_;
   // If their owner returns, the responder answers for these until the owner announces them again.
@@ -277,12 +278,14 @@ class DnsSync final : public node::Sync {
 
   Status run(const objects::View& view, bool verify) override {
     if (!server_) server_ = dns::make_server(setup_.node.dns_ip, setup_.sockets);
-    for (const auto& id : index_.update(view, *setup_.window))
+    for (const auto& id : index_.update(view, *setup_.window)) {
+      const WorkMark mark = index_.mark(id);
       if (const auto* entry = index_.find(id); !server_->put(id, entry))
         report_problem(
             setup_, writer_, view,
             {entry->service, "LimitExceeded",
              "Some SRV records are omitted, because the Service has too many ports and endpoints"});
+    }
     if (verify) {
       std::ostringstream text;
       text << std::ifstream(setup_.resolv_conf).rdbuf();
@@ -296,7 +299,7 @@ class DnsSync final : public node::Sync {
  private:
   const NetworkSetup setup_;
   node::Writer writer_{"network", setup_.writer};
-  ServiceIndex index_;
+  ServiceIndex index_{"dns"};
   std::unique_ptr<dns::Server> server_;
 };
 

@@ -17,6 +17,7 @@ constexpr Service service_table[] = {
     // The parts that actors work with.
     {choose_admission_plugins, serving_roles},
     {open_state,               all_roles},
+    {skip_charged_objects,     serving_roles, needs_host},
     {open_keys,                serving_roles, needs_cryptography},
     {check_cluster_epoch,      serving_roles, needs_cryptography | needs_sockets | needs_host},
     {open_actor_system,        all_roles},
@@ -42,6 +43,7 @@ constexpr Service service_table[] = {
     {add_key_rotation,         serving_roles, needs_cryptography | needs_host},
     {add_cache,                serving_roles},
     {add_guard,                all_roles,     needs_host},
+    {add_quarantine,           serving_roles, needs_host},
     {add_scrub,                all_roles},
     {add_streams,              serving_roles, needs_cryptography | needs_sockets},
     {add_extensions,           serving_roles, needs_cryptography | needs_sockets},

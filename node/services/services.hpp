@@ -49,6 +49,9 @@ Status add_bootstrap(Parts& node);
 Status add_controllers(Parts& node);
 Status add_machine(Parts& node);
 Status add_agents(Parts& node);
+// quarantine_services.cpp
+Status skip_charged_objects(Parts& node);
+Status add_quarantine(Parts& node);
 // process_services.cpp
 Status open_actor_system(Parts& node);
 Status open_metrics(Parts& node);

@@ -5,6 +5,7 @@
 #include "node/sync/sync.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/metrics/metrics.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::node {
@@ -131,6 +132,7 @@ Syncs::Syncs(const SyncSetup& setup, std::vector<SyncSpec> specs) {
       "Failed updates of a part of this node, such as routes or drivers", {"part"});
   for (auto& spec : specs) {
     auto& worker = *workers_.emplace_back(std::make_unique<SyncWorker>());
+    worker.sources = store::Resources::of(objects::quarantines_prefix);
     for (const auto prefix : spec.sources) worker.sources.add(store::Resources::of(prefix));
     worker.durations = &durations.with({spec.name});
     worker.failures = &failures.with({spec.name});

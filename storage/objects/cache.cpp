@@ -20,6 +20,11 @@ constexpr size_t decoded_factor = 3;
 constexpr size_t entry_overhead_bytes = 256;
 constexpr size_t shards = 16;
 
+// The view does not own the cache.
+View borrowed_view(const store::Snapshot& snapshot, Cache* cache) {
+  return {snapshot, std::shared_ptr<Cache>(std::shared_ptr<Cache>(), cache)};
+}
+
 }  // namespace
 
 struct Cache::State {
@@ -89,7 +94,7 @@ void Cache::drop_unused() {
 }
 
 std::shared_ptr<const KindTable> Cache::kinds_at(const store::Snapshot& snapshot) {
-  return state_->defined.table(snapshot);
+  return state_->defined.table(borrowed_view(snapshot, this));
 }
 
 // Does not hold the lock while it computes a value. Two threads may then compute the same one.
@@ -118,7 +123,7 @@ Cache::AnyValue Cache::derived(std::type_index type, Revision last_change,
 
 schema::KindPtr Cache::defined_kind(const store::Snapshot& snapshot, std::string_view group,
                                     std::string_view version, std::string_view plural) {
-  return state_->defined.find(snapshot, group, version, plural);
+  return state_->defined.find(borrowed_view(snapshot, this), group, version, plural);
 }
 
 }  // namespace shoal::objects

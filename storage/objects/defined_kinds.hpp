@@ -1,6 +1,7 @@
 #pragma once
 // DefinedKinds computes the kinds that CustomResourceDefinitions define, and keeps them as long as
-// their definitions do not change. Thread safe.
+// their definitions do not change. A quarantined definition defines no kinds, and looking one of
+// them up fails the caller's ReadCheck. Thread safe.
 
 #include <map>
 #include <memory>
@@ -11,18 +12,18 @@
 
 #include "schema/base/status.hpp"
 #include "schema/kinds/kind_table.hpp"
-#include "storage/store/snapshot.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::objects {
 
 class DefinedKinds {
  public:
   // All kinds at the snapshot's revision.
-  std::shared_ptr<const KindTable> table(const store::Snapshot& snapshot);
+  std::shared_ptr<const KindTable> table(const View& view);
   // One version of one kind; with an empty version the one in which its objects are stored. Null if
   // it is not defined.
-  schema::KindPtr find(const store::Snapshot& snapshot, std::string_view group,
-                       std::string_view version, std::string_view plural);
+  schema::KindPtr find(const View& view, std::string_view group, std::string_view version,
+                       std::string_view plural);
 
  private:
   struct Definition {
@@ -31,7 +32,8 @@ class DefinedKinds {
     Status read;  // why the definition cannot be decoded
   };
   // Both are called with the lock held.
-  const std::vector<schema::KindPtr>& kinds_of(const store::ObjectPtr& object);
+  const std::vector<schema::KindPtr>& kinds_of(const store::ObjectPtr& object,
+                                               const Quarantine& quarantine);
   void forget_deleted(const store::Snapshot& snapshot);
 
   std::mutex mutex_;
@@ -42,5 +44,9 @@ class DefinedKinds {
   Revision table_at_;
   Status table_read_;
 };
+
+// Fails the caller's ReadCheck if the namespace has objects that View::kinds() hides, because their
+// definition is quarantined.
+void check_quarantined_kinds(const View& view, const std::string& namespace_);
 
 }  // namespace shoal::objects

@@ -18,8 +18,9 @@ struct DiagnosedKind {
 
 template <class T>
 DiagnosedKind diagnosed() {
-  return {&View::kind_of<T>(),
-          [](const View& view, const schema::Box& object) { return why(view, object.as<T>()); }};
+  return {&View::kind_of<T>(), [](const View& view, const schema::Box& object) {
+            return first_cause(view, object.as<T>());
+          }};
 }
 
 std::vector<DiagnosedKind> diagnosed_kinds() {

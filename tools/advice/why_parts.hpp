@@ -13,6 +13,7 @@
 #include "schema/kinds/apps/stateful_set.hpp"
 #include "schema/kinds/batch/batch.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "tools/advice/why.hpp"
 
 namespace shoal::advice {
@@ -31,6 +32,23 @@ Diagnosis why_terminating(const meta::ObjectMeta& metadata);
 
 inline Diagnosis healthy(std::string summary) {
   return {std::string(no_problem), std::move(summary)};
+}
+// Returns nothing unless the object has the condition Quarantined.
+template <class T>
+std::optional<Diagnosis> why_quarantined(const T& object) {
+  for (const auto& condition : object.status.conditions)
+    if (condition.type == objects::quarantined_condition && condition.status == "True")
+      return Diagnosis{"Quarantined",
+                       "it is quarantined, because it has made shoald fail twice",
+                       {"Change or delete it, or ask an administrator to release it."},
+                       {condition.message}};
+  return std::nullopt;
+}
+// Like why(), but a quarantine comes first, because the rest of the status may be outdated.
+template <class T>
+Diagnosis first_cause(const objects::View& view, const T& object) {
+  auto quarantined = why_quarantined(object);
+  return quarantined ? std::move(*quarantined) : why(view, object);
 }
 // Records that the cause was found in another object, such as "pod/web-1".
 inline Diagnosis found_in(std::string object, Diagnosis diagnosis) {

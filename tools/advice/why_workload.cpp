@@ -49,7 +49,7 @@ std::optional<Diagnosis> common_problem(const objects::View& view, PodList pods)
   std::vector<Diagnosis> all;
   for (const auto& pod : pods) {
     const std::string& name = pod->metadata.name;
-    auto& summary = all.emplace_back(found_in("pod/" + name, why(view, *pod))).summary;
+    auto& summary = all.emplace_back(found_in("pod/" + name, first_cause(view, *pod))).summary;
     // In the first line, "it" would mean the owner.
     if (summary.starts_with("it ")) summary.replace(0, 2, "pod " + name);
     if (summary.starts_with("its ")) summary.replace(0, 3, "pod " + name + "'s");
@@ -67,6 +67,8 @@ Diagnosis in_progress() {
 Diagnosis deployment_problem(const objects::View& view, const apps::Deployment& deployment) {
   PodList pods;
   for (const auto& set : view.owned_by<apps::ReplicaSet>(deployment.metadata.uid)) {
+    if (auto quarantined = why_quarantined(*set))
+      return found_in("replicaset/" + set->metadata.name, std::move(*quarantined));
     for (const auto& condition : set->status.conditions)
       if (condition.type == "ReplicaFailure") return refused_creation(condition.message);
     for (auto& pod : view.owned_by<core::Pod>(set->metadata.uid))

@@ -6,6 +6,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/kinds.hpp"
 #include "storage/objects/codec.hpp"
+#include "storage/objects/defined_kinds.hpp"
 #include "storage/objects/operation.hpp"
 #include "storage/store/key.hpp"
 
@@ -87,6 +88,7 @@ NamespaceController::Observed NamespaceController::observe(const objects::View& 
   const auto& pods = objects::View::kind_of<core::Pod>();
   look_into(view, pods, object.name, true, observed.content);
   const bool pods_ended = observed.content.kinds.empty();
+  objects::check_quarantined_kinds(view, object.name);
   const auto kinds = view.kinds();
   for (const auto& kind : *kinds) {
     if (kind.namespaced && is_stored(kind) && &kind != &pods)

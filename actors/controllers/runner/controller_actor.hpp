@@ -24,6 +24,7 @@
 #include "actors/controllers/runner/workload_actor.hpp"
 #include "actors/runtime/supervision/supervisor.hpp"
 #include "schema/actor/actor.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
 
@@ -76,7 +77,9 @@ class ControllerActor final : public Actor<ControllerActor, ControllerMail> {
   void lose();
   void check_everything(const objects::View& view);
   void read_changes();
-  void enqueue(const store::Change& change, const objects::View& view);
+  void enqueue(const store::Change& change, const objects::View& view,
+               const objects::Quarantine& quarantine);
+  void enqueue_neighbours(std::string_view key, const objects::View& view);
   schema::KindPtr watched_kind(std::string_view key, const objects::View& view);
 
   // controller_actor.cpp: reconciles, proposals and outcomes

@@ -157,9 +157,10 @@ void ControllerActor::read_changes() {
   }
   const MonoTime end = context().now() + read_step_max;
   Revision through = changes->through;
+  const objects::Quarantine quarantine(view, component_of(*world_.row));
   for (const auto& change : changes->changes) {
     if (change.revision > through) break;
-    enqueue(change, view);
+    enqueue(change, view, quarantine);
     if (context().now() > end) through = change.revision;
   }
   bool more = through > seen_;
@@ -181,10 +182,22 @@ schema::KindPtr ControllerActor::watched_kind(std::string_view key, const object
   return world_.row->watches_every_kind() ? kind_of_key(view, key) : nullptr;
 }
 
-void ControllerActor::enqueue(const store::Change& change, const objects::View& view) {
+// The functions of the controller must not see a quarantined object, so it is unknown which objects
+// its change affects.
+void ControllerActor::enqueue_neighbours(std::string_view key, const objects::View& view) {
+  const auto changed = objects::split_key(key).namespace_;
+  for (const auto& name : all_primaries(*world_.row, view))
+    if (mine(name) && (changed.empty() || name.namespace_.empty() || name.namespace_ == changed))
+      queue_.add(name, context().now());
+}
+
+void ControllerActor::enqueue(const store::Change& change, const objects::View& view,
+                              const objects::Quarantine& quarantine) {
   const auto& object = change.after ? change.after : change.before;
   const auto kind = watched_kind(object->key, view);
   if (!kind) return;
+  if (quarantine.skips(object->key)) return enqueue_neighbours(object->key, view);
+  const WorkMark mark = quarantine.mark(object->key);
   const auto decoded_as = [&, &cache = *world_.setup->cache](const schema::Kind& form) {
     return ObjectChange{kind, cache.get(form, change.before), cache.get(form, change.after)};
   };

@@ -4,6 +4,7 @@
 #include "actors/writes/webhook/client/ask_all.hpp"
 #include "schema/base/log/logging.hpp"
 #include "storage/objects/key.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::controllers {
 namespace {
@@ -19,9 +20,16 @@ constexpr Duration rest_max = 1s;
 // A plan with this many units was worth its reconcile, and is usually followed by another one.
 constexpr size_t large_plan_units = 250;
 
+// The end of a quarantine does not enqueue the object.
+constexpr Duration quarantine_recheck = 500ms;
+
+std::string stored_key(const ObjectName& name) {
+  return objects::key_of(*name.kind, name.namespace_, name.name);
+}
+
 About about(const ObjectName& name, const objects::View& view) {
   const auto& kind = *name.kind;
-  const auto object = view.snapshot().get(objects::key_of(kind, name.namespace_, name.name));
+  const auto object = view.snapshot().get(stored_key(name));
   if (!object) return {};
   return {std::string(kind.api_version), std::string(kind.kind), name.namespace_, name.name,
           object->uid};
@@ -61,6 +69,13 @@ void WorkloadActor::reconcile(const objects::View& view, const Reconcile& reques
   Reconciliation& reconciliation = *planned->reconciliation;
   reconciliation.about = about(name_, view);
   reconciliation.times = request.times;
+  const objects::Quarantine quarantine(view, component_of(*row_));
+  const std::string key = stored_key(name_);
+  if (quarantine.skips(key)) {
+    reconciliation.requeue_after = quarantine_recheck;
+    return request.reply.answer(planned->reconciliation);
+  }
+  const WorkMark mark = quarantine.mark(key);
   const auto usage = setup_->usage();
   Inputs inputs{context().wall(),      context().random().next(), request.last,
                 &reconciliation.times, setup_->tokens.get(),      usage.get()};
@@ -98,7 +113,10 @@ void WorkloadActor::admit_plan(const std::shared_ptr<Planned>& planned) {
   Admitted admitted = admit(planned->context, planned->view, planned->plan);
   if (webhook_calls && webhook_calls->is_waiting())
     return webhook::ask_all(setup_->webhooks.webhook_dispatcher, webhook_calls, context().reentry(),
-                            [this, planned] { admit_plan(planned); });
+                            [this, planned] {
+                              const WorkMark mark(component_of(*row_), stored_key(name_));
+                              admit_plan(planned);
+                            });
   Reconciliation& reconciliation = *planned->reconciliation;
   reconciliation.proposals = std::move(admitted.proposals);
   reconciliation.settled = std::move(admitted.settled);

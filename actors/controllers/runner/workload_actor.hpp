@@ -2,8 +2,7 @@
 // WorkloadActor reconciles one primary object of a controller on request: it takes the newest view,
 // calls the controller's functions, passes the plan through admission, which may have to wait for
 // webhooks, and replies with the result. It keeps no state, so it may be killed at any time and is
-// stopped when idle. If an object crashes the actor repeatedly, only this object's actor is
-// degraded.
+// stopped when idle. It skips an object that is quarantined for the controller.
 
 #include <memory>
 
@@ -29,6 +28,11 @@ class WorkloadActor final : public Actor<WorkloadActor, WorkloadMail> {
   Duration last_cost_{};  // of the last reconcile
   MonoTime rests_until_{};
 };
+
+// The name under which objects are quarantined for a controller.
+inline std::string component_of(const ControllerRow& row) {
+  return std::string(row.name) + "-controller";
+}
 
 using WorkloadRef = Ref<WorkloadActor::Mail>;
 

@@ -6,6 +6,8 @@
 #include "actors/scheduler/proposals.hpp"
 #include "actors/scheduler/runner/scheduler_measures.hpp"
 #include "actors/scheduler/scheduler_state.hpp"
+#include "actors/scheduler/work_marks.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "storage/store/held_body.hpp"
 
 namespace shoal::scheduler {
@@ -59,6 +61,7 @@ struct SchedulerActor::State {
   // The view that the state is catching up with. It does not change until it is reached, so that
   // a stream of changes cannot postpone the next round forever.
   std::optional<objects::View> target;
+  objects::Quarantine::Keys skipped;  // the quarantined objects, which the state lacks
   std::optional<SchedulerState::LoadPosition> loading;  // set while the state is rebuilt
   std::optional<ShardEpoch> epoch;                      // set while this node hosts the shard
   bool missed_change = false;  // a notification arrived after `target` was chosen
@@ -77,6 +80,7 @@ struct SchedulerActor::State {
     scheduler_state = {};
     scheduler_state.profiles = setup->profiles ? *setup->profiles : Profiles();
     loading.emplace();
+    skipped = objects::Quarantine(*target, scheduler_component).skipped();
     seen = target->revision();
     drawn = true;
   }
@@ -84,7 +88,8 @@ struct SchedulerActor::State {
   // Updates the state towards `target`. Returns how long to wait before the next step, or nothing
   // if the state has reached it.
   std::optional<Duration> catch_up(MonoTime now) {
-    if (!drawn) begin_redraw();
+    if (!drawn || skipped != objects::Quarantine(*target, scheduler_component).skipped())
+      begin_redraw();
     if (loading && !scheduler_state.load(*target, *loading, step_bytes_max)) return Duration{};
     loading.reset();
     for (size_t bytes = 0; seen < target->revision();) {
@@ -113,6 +118,8 @@ struct SchedulerActor::State {
       if (change.revision <= end && watched_kind(object->key)) last[object->key] = &change;
     }
     for (const auto& [key, change] : last) {
+      if (is_skipped(skipped, key)) continue;
+      const WorkMark mark(scheduler_component, key);
       objects::BoxPtr box;
       if (change->after) box = setup->cache->get(*watched_kind(key), change->after);
       if (box || !change->after) scheduler_state.see(key, box, now);

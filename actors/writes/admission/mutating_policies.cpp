@@ -173,7 +173,7 @@ Status apply_mutating_policies(AdmissionRequest& request) {
   if (webhook::is_exempt(request.kind) || !request.object) return {};
   const webhook::Subject subject = subject_of(request);
   Round round(request, subject);
-  each_policy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(
+  const Status usable = each_policy<MutatingAdmissionPolicy, MutatingAdmissionPolicyBinding>(
       subject,
       [&](const auto& policy, const auto& binding, const Expressions& expressions,
           const schema::Kind& version, const PolicyParameter& parameter) {
@@ -182,7 +182,7 @@ Status apply_mutating_policies(AdmissionRequest& request) {
       [&](const auto& policy, const auto* binding, const std::string& why) {
         round.fail(policy, binding, why);
       });
-  return round.status();
+  return usable.ok() ? round.status() : usable;
 }
 
 }  // namespace shoal::api

@@ -49,8 +49,9 @@ Result<schema::LabelSelector> selector_of(const schema::Boxed<meta::LabelSelecto
 const Result<cel::Expression>& Expressions::parsed(const std::string& text) const {
   std::lock_guard lock(mutex_);
   const auto at = parsed_.find(text);
-  return at != parsed_.end() ? at->second
-                             : parsed_.emplace(text, cel::Expression::parse(text)).first->second;
+  if (at != parsed_.end()) return at->second;
+  const WorkMark mark(policies_component, policy_key);
+  return parsed_.emplace(text, cel::Expression::parse(text)).first->second;
 }
 
 Result<schema::KindPtr> matching_version(const webhook::Subject& subject,

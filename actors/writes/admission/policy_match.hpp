@@ -14,6 +14,7 @@
 #include "schema/base/result.hpp"
 #include "schema/cel/expression.hpp"
 #include "schema/kinds/admission/admission.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::api {
 
@@ -38,10 +39,17 @@ Result<std::vector<PolicyParameter>> parameters_of(
     const objects::View& view, const schema::KindPtr& kind,
     const schema::Boxed<admissionregistration::ParamRef>& reference, std::string_view namespace_);
 
-// Parses the expressions of policies when they are needed, and keeps them. Thread safe.
+// Only the parsing of its expressions is charged to a policy. Their evaluation also depends on the
+// request, so a tenant could get the policy quarantined.
+inline constexpr const char* policies_component = "admission";
+
+// Parses the expressions of a policy when they are needed, and keeps them. Thread safe.
 class Expressions {
  public:
-  // Call this only with texts from the policies that this object belongs to. The result stays valid
+  explicit Expressions(std::string key) : policy_key(std::move(key)) {}
+  const std::string policy_key;  // in the store
+
+  // Call this only with texts from the policy that this object belongs to. The result stays valid
   // as long as this object.
   const Result<cel::Expression>& parsed(const std::string& text) const;
 
@@ -56,9 +64,9 @@ struct BoundPolicies {
   struct Bound {
     objects::Typed<Policy> policy;
     std::vector<objects::Typed<Binding>> bindings;
+    std::unique_ptr<const Expressions> expressions;
   };
   std::vector<Bound> bound;
-  std::unique_ptr<const Expressions> expressions = std::make_unique<Expressions>();
 
   static constexpr bool validates =
       std::is_same_v<Policy, admissionregistration::ValidatingAdmissionPolicy>;
@@ -72,7 +80,8 @@ struct BoundPolicies {
     const auto bindings = view.list<Binding>("");
     if (bindings.empty()) return all;
     for (auto& policy : view.list<Policy>("")) {
-      Bound found{policy, {}};
+      const std::string key = std::string(sources[0]) + policy->metadata.name;
+      Bound found{policy, {}, std::make_unique<Expressions>(key)};
       for (const auto& binding : bindings)
         if (binding->spec.policyName == policy->metadata.name) found.bindings.push_back(binding);
       if (!found.bindings.empty()) all.bound.push_back(std::move(found));
@@ -83,11 +92,12 @@ struct BoundPolicies {
 
 // Calls `apply(policy, binding, expressions, version, parameter)` for each evaluation of a policy
 // that the request needs. Calls `fail(policy, binding or null, why)` for each wrong configuration.
+// Refuses a request that a quarantined policy applies to, whatever its failurePolicy.
 template <class Policy, class Binding, class Apply, class Fail>
-void each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
+Status each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
   const auto& view = subject.view;
   const auto policies = view.derived<BoundPolicies<Policy, Binding>>();
-  for (const auto& [policy, bindings] : policies->bound) {
+  for (const auto& [policy, bindings, expressions] : policies->bound) {
     const auto version = matching_version(subject, policy->spec.matchConstraints);
     if (version.ok() && !*version) continue;
     const auto kind = parameter_kind(view, policy->spec.paramKind);
@@ -100,6 +110,10 @@ void each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
     for (const auto& binding : bindings) {
       const auto matching = matching_version(subject, binding->spec.matchResources);
       if (matching.ok() && !*matching) continue;
+      if (objects::Quarantine(view, policies_component).skips(expressions->policy_key))
+        return {Code::forbidden, "the admission policy '" + policy->metadata.name +
+                                     "' is quarantined, so it refuses all requests that it applies "
+                                     "to. An administrator must change, delete or release it"};
       const auto found = parameters_of(view, *kind, binding->spec.paramRef, subject.namespace_);
       if (!matching.ok() || !found.ok()) {
         const Status why = matching.ok() ? found.status() : matching.status();
@@ -107,9 +121,10 @@ void each_policy(const webhook::Subject& subject, Apply apply, Fail fail) {
         continue;
       }
       for (const auto& parameter : *found)
-        apply(*policy, *binding, *policies->expressions, **version, parameter);
+        apply(*policy, *binding, *expressions, **version, parameter);
     }
   }
+  return {};
 }
 
 }  // namespace shoal::api

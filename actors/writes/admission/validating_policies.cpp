@@ -158,7 +158,7 @@ Status check_policies(AdmissionRequest& request) {
   const webhook::Subject subject = subject_of(request);
   PolicyVerdict decision(request);
   AuditValues annotations;
-  each_policy<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(
+  const Status usable = each_policy<ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding>(
       subject,
       [&](const auto& policy, const auto& binding, const Expressions& expressions,
           const schema::Kind& version, const PolicyParameter& parameter) {
@@ -173,7 +173,7 @@ Status check_policies(AdmissionRequest& request) {
         decision.refuse(who, {why});
       });
   decision.audit(annotations);
-  return decision.status();
+  return usable.ok() ? decision.status() : usable;
 }
 
 }  // namespace shoal::api

@@ -11,6 +11,7 @@
 #include "node/agent/drivers/registry.hpp"
 #include "schema/base/random.hpp"
 #include "storage/objects/operation.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::plugins {
 namespace {
@@ -197,6 +198,11 @@ void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
 PodAnswer DriverSync::prepare(Round& round, const core::Pod& pod, const PodRequest& request) {
   PodAnswer answer{request.answer.prepared};  // once the pod may start, that does not change
   if (!controllers::is_active(pod)) return answer;
+  const objects::Quarantine quarantine(round.view, "drivers");
+  const std::string key = "/pods/" + pod.metadata.namespace_ + "/" + pod.metadata.name;
+  if (quarantine.skips(key))
+    return {answer.prepared, false, {"FailedMount", "the pod is quarantined"}};
+  const WorkMark mark = quarantine.mark(key);
   const auto needs = needs_of(round.view, pod, folders_.kubelet);
   if (!needs.ok()) return {answer.prepared, false, {"FailedMount", needs.status().message()}};
   Prepared prepared;

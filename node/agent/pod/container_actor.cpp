@@ -45,6 +45,7 @@ void PodContainer::run(const Check& check, uint32_t attempt, Duration timeout,
 ContainerActor::ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
                                std::shared_ptr<ContainerJournal> journal)
     : Actor(context),
+      WorksOnObject(work_on(*container->pod)),
       container_(std::move(container)),
       journal_(std::move(journal)),
       events_(context, setup(), *container_->pod) {}

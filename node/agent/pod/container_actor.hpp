@@ -4,6 +4,7 @@
 // because a start can be repeated, and the journal prevents a second hook or stop signal.
 
 #include "node/agent/pod/pod_events.hpp"
+#include "node/agent/pod/pod_work.hpp"
 #include "schema/actor/actor.hpp"
 
 namespace shoal::agent {
@@ -47,7 +48,7 @@ struct ContainerJournal {
   std::unique_ptr<Stop> stop;
 };
 
-class ContainerActor final : public Actor<ContainerActor, ContainerMail> {
+class ContainerActor final : public Actor<ContainerActor, ContainerMail>, public WorksOnObject {
  public:
   ContainerActor(Context& context, std::shared_ptr<const PodContainer> container,
                  std::shared_ptr<ContainerJournal> journal);

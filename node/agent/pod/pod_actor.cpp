@@ -8,6 +8,7 @@
 #include "node/agent/volumes/volume_writer.hpp"
 #include "schema/kinds/core/lease_bound.hpp"
 #include "storage/objects/codec.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "storage/objects/read_check.hpp"
 
 namespace shoal::agent {
@@ -32,6 +33,7 @@ void start_pod_actor(const std::shared_ptr<const NodeParts>& parts, PodName name
 PodActor::PodActor(Context& context, std::shared_ptr<PodFamily> family,
                    std::shared_ptr<const runtime::SandboxStatus> runtime_status)
     : Actor(context),
+      WorksOnObject(work_on(*family->name)),
       family_(std::move(family)),
       pod_(context, *family_->node, *family_->name, [this] { reconcile(); }) {
   // The state that was known when the pod was found is valid only for the first incarnation.
@@ -124,6 +126,17 @@ bool PodActor::stop_removed_pod(const objects::View& view) {
   return true;
 }
 
+// The containers of a quarantined pod stay as they are. If it is deleted, they are killed at the
+// end of its grace period, without reading its spec.
+void PodActor::wait_for_release(const core::Pod* pod) {
+  pod_.requeue_in(1s);
+  const auto deadline = pod ? pod->metadata.deletionTimestamp : api::Time();
+  const auto now = api::Time::from_unix_ns(to_unix_ns(context().wall()));
+  if (pod && (deadline.is_zero() || now < deadline)) return;
+  if (pod_.runtime_status && !pod_.memory.sandbox_removing) sandbox_.remove();
+  if (pod && !pod_.may_have_sandbox()) reporter_.request_deletion();
+}
+
 void PodActor::reconcile() {
   if (pod_.asks_runtime() || (children_.retiring() && !children_.retire())) return;
   const MonoTime began = context().now();
@@ -134,6 +147,9 @@ void PodActor::reconcile() {
     pod_.events.record_problem("StorageReadError", reads.status().message());
     return pod_.requeue_in(5s);
   }
+  const objects::Quarantine quarantine(view, std::string(work_component));
+  if (quarantine.skips(work_key)) return wait_for_release(pod.value.get());
+  const WorkMark mark = quarantine.mark(work_key);
   if (pod && !std::exchange(remembered_, true)) {
     pod_.create_memory(*pod);
     children_.recall_hooks();

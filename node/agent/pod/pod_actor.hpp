@@ -8,10 +8,11 @@
 #include "node/agent/pod/pod_limits.hpp"
 #include "node/agent/pod/pod_reporter.hpp"
 #include "node/agent/pod/pod_sandbox.hpp"
+#include "node/agent/pod/pod_work.hpp"
 
 namespace shoal::agent {
 
-class PodActor final : public Actor<PodActor, PodMail> {
+class PodActor final : public Actor<PodActor, PodMail>, public WorksOnObject {
  public:
   PodActor(Context& context, std::shared_ptr<PodFamily> family,
            std::shared_ptr<const runtime::SandboxStatus> runtime_status);
@@ -28,6 +29,7 @@ class PodActor final : public Actor<PodActor, PodMail> {
 
  private:
   void reconcile();
+  void wait_for_release(const core::Pod* pod);
   PodPtr own_pod(const objects::View& view) const;
   void note_deletion(const core::Pod* pod, const objects::View& view);
   std::unique_ptr<const core::Pod> removed_in_absence(const objects::View& view) const;

@@ -18,6 +18,7 @@ std::string title_of(ProbeKind kind) {
 ProbeActor::ProbeActor(Context& context, std::shared_ptr<const PodContainer> container,
                        ProbeKind kind)
     : Actor(context),
+      WorksOnObject(work_on(*container->pod)),
       container_(std::move(container)),
       kind_(kind),
       events_(context, setup(), *container_->pod) {}

@@ -7,7 +7,7 @@
 
 namespace shoal::agent {
 
-class ProbeActor final : public Actor<ProbeActor, ProbeMail> {
+class ProbeActor final : public Actor<ProbeActor, ProbeMail>, public WorksOnObject {
  public:
   ProbeActor(Context& context, std::shared_ptr<const PodContainer> container, ProbeKind kind);
   Status start() override;

@@ -8,6 +8,7 @@
 #include "node/ingress/acme/order.hpp"
 #include "node/ingress/acme/pauses.hpp"
 #include "schema/base/log/logging.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::acme {
 namespace {
@@ -36,6 +37,14 @@ struct Job {
   std::optional<Pause> pause;  // after the last order that has failed
 };
 
+// Returns the key of the Ingress or Gateway that asks for the certificate.
+std::string key_of_requester(const Wanted& wanted) {
+  const auto& object = wanted.object;
+  return (object.kind == "Ingress" ? "networking.k8s.io/ingresses/"
+                                   : "gateway.networking.k8s.io/gateways/") +
+         object.namespace_ + "/" + object.name;
+}
+
 class Issuer final : public node::Sync {
  public:
   explicit Issuer(node::WriterSetup setup) : setup_(std::move(setup)) {}
@@ -59,7 +68,11 @@ class Issuer final : public node::Sync {
     for (const auto& [id, job] : jobs_) orders_ += job.order.has_value();
     const auto read = read_config(view);
     const Config config = read.ok() ? *read : Config();
+    const objects::Quarantine quarantine(view, "acme");
     for (const auto& [id, wanted] : all) {
+      const std::string key = key_of_requester(wanted);
+      if (quarantine.skips(key)) continue;
+      const WorkMark mark = quarantine.mark(key);
       auto& job = jobs_[id];
       if (job.hosts != wanted.hosts || job.config != config) job = {wanted.hosts, config};
       const Status status = advance(view, wanted, read.ok() ? wanted.problem : read.status(), job);

@@ -7,6 +7,7 @@
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "schema/model/walk/select.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::network {
 namespace {
@@ -153,17 +154,33 @@ class PolicyItems {
 
     std::map<uint32_t, std::vector<std::string>> isolated;
     for (const auto* policy : policies) {
-      const auto selector = parsed(policy->spec.podSelector);
-      PodsByIp selected;
-      for (const auto& [ip, pod] : local_)
-        if (pod->metadata.namespace_ == policy->metadata.namespace_ &&
-            selector.matches(pod->metadata.labels))
-          selected[ip] = pod;
+      const std::string key =
+          std::string(policies_prefix) + policy->metadata.namespace_ + "/" + policy->metadata.name;
+      const PodsByIp selected = selected_by(*policy, key);
       if (selected.empty()) continue;
-      const auto chain = add_policy(direction, *policy, selected);
-      for (const auto& [ip, pod] : selected) isolated[ip].push_back("jump " + chain);
+      // A quarantined policy isolates its pods, and allows nothing.
+      std::string rule = "continue";
+      if (!quarantined_selectors_.skips(key) && !quarantined_rules_.skips(key)) {
+        const WorkMark mark = quarantined_rules_.mark(key);
+        rule = "jump " + add_policy(direction, *policy, selected);
+      }
+      for (const auto& [ip, pod] : selected) isolated[ip].push_back(rule);
     }
     for (const auto& [ip, pod] : local_) add_pod(direction, print_ipv4(ip), isolated[ip]);
+  }
+
+  // A quarantined selector matches all pods of its namespace.
+  PodsByIp selected_by(const networking::NetworkPolicy& policy, const std::string& key) const {
+    PodsByIp selected;
+    for (const auto& [ip, pod] : local_)
+      if (pod->metadata.namespace_ == policy.metadata.namespace_) selected[ip] = pod;
+    if (quarantined_selectors_.skips(key)) return selected;
+    const WorkMark mark = quarantined_selectors_.mark(key);
+    const auto selector = parsed(policy.spec.podSelector);
+    std::erase_if(selected, [&](const auto& each) {
+      return !selector.matches(each.second->metadata.labels);
+    });
+    return selected;
   }
 
   void add_pod(const Direction& direction, const std::string& ip, std::vector<std::string> rules) {
@@ -272,6 +289,8 @@ class PolicyItems {
   const objects::View& view_;
   const LocalNode& node_;
   const PodsByIp local_;
+  const objects::Quarantine quarantined_selectors_{view_, "policy-selectors"};
+  const objects::Quarantine quarantined_rules_{view_, "policies"};
   std::map<std::string, PodsByIp> by_namespace_;
   size_t comparisons_ = 0;  // for the current policy
   struct Used {

@@ -1,5 +1,7 @@
 #include "node/network/rules/service_index.hpp"
 
+#include <algorithm>
+
 #include "schema/kinds/discovery/discovery.hpp"
 #include "storage/objects/key.hpp"
 
@@ -42,7 +44,16 @@ std::set<std::string> ServiceIndex::update(const objects::View& view,
   std::set<std::string> changed;
   auto keys = changed_keys(view, window);
   keys.merge(std::exchange(unreadable_, {}));
+  const objects::Quarantine quarantine(view, component_);
+  std::ranges::set_symmetric_difference(skipped_, quarantine.skipped(),
+                                        std::inserter(keys, keys.end()));
+  skipped_ = quarantine.skipped();
   for (const auto& key : keys) {
+    if (quarantine.skips(key)) {
+      forget(key, changed);
+      continue;
+    }
+    const WorkMark mark = quarantine.mark(key);
     if (is_unreadable(view, key)) {
       unreadable_.insert(key);
       continue;
@@ -90,12 +101,25 @@ std::set<std::string> ServiceIndex::all_keys(const objects::View& view) {
   return keys;
 }
 
-void ServiceIndex::read_slice(const objects::View& view, const std::string& key,
-                              std::set<std::string>& changed) {
-  if (auto before = service_of_slice_.extract(key)) {
+WorkMark ServiceIndex::mark(const std::string& id) const {
+  if (!find(id)) return WorkMark(nullptr);  // it may be quarantined
+  return {component_, std::string(services_prefix) + id};
+}
+
+void ServiceIndex::forget(const std::string& key, std::set<std::string>& changed) {
+  if (key.starts_with(services_prefix)) {
+    const std::string id = key.substr(services_prefix.size());
+    services_[id].service = nullptr;
+    changed.insert(id);
+  } else if (auto before = service_of_slice_.extract(key)) {
     services_[before.mapped()].slices.erase(key);
     changed.insert(before.mapped());
   }
+}
+
+void ServiceIndex::read_slice(const objects::View& view, const std::string& key,
+                              std::set<std::string>& changed) {
+  forget(key, changed);
   const auto parts = objects::split_key(key);
   const auto slice = view.get<discovery::EndpointSlice>(parts.namespace_, parts.name);
   const auto* name = slice ? slice->metadata.labels.get("kubernetes.io/service-name") : nullptr;

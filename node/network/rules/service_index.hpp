@@ -7,7 +7,7 @@
 
 #include "node/network/rules/addresses.hpp"
 #include "schema/kinds/core/service.hpp"
-#include "storage/objects/view.hpp"
+#include "storage/objects/quarantine.hpp"
 #include "storage/store/watch_window.hpp"
 
 namespace shoal::network {
@@ -40,10 +40,16 @@ struct IndexedService {
 
 class ServiceIndex {
  public:
+  // Objects that are quarantined for `component` count as absent.
+  explicit ServiceIndex(std::string component = "services") : component_(std::move(component)) {}
+
   // Returns the Services that may have changed, as "namespace/name". `window` must belong to the
   // store that `view` is from. An object that cannot be read keeps its last state, and every update
   // tries again, so that the caller's ReadCheck sees the error.
   std::set<std::string> update(const objects::View& view, const store::WatchWindow& window);
+
+  // Hold this while working on a Service that update() has returned.
+  WorkMark mark(const std::string& id) const;
 
   // Returns null if the Service does not exist. The result is valid until the next update.
   const IndexedService* find(const std::string& id) const;
@@ -54,9 +60,12 @@ class ServiceIndex {
  private:
   std::set<std::string> changed_keys(const objects::View& view, const store::WatchWindow& window);
   std::set<std::string> all_keys(const objects::View& view);
+  void forget(const std::string& key, std::set<std::string>& changed);
   void read_slice(const objects::View& view, const std::string& key,
                   std::set<std::string>& changed);
 
+  std::string component_;
+  objects::Quarantine::Keys skipped_;
   std::optional<Revision> read_through_;
   std::map<std::string, IndexedService> services_;
   std::map<std::string, std::string> service_of_slice_;

@@ -262,6 +262,7 @@ std::vector<ServiceProblem> ServiceRules::update(const objects::View& view,
   auto changed = index_.update(view, window);
   if (std::exchange(ranges_changed_, false)) changed.merge(with_chosen_addresses_);
   for (const auto& id : changed) {
+    const WorkMark mark = index_.mark(id);
     const auto* entry = index_.find(id);
     auto frontends = entry ? frontends_of(*entry, node_) : std::vector<Frontend>();
     if (entry && is_too_large(*entry))

@@ -6,6 +6,7 @@
 #include "actors/controllers/framework/admit.hpp"
 #include "actors/controllers/persistent_volume/local_path.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
+#include "storage/objects/quarantine.hpp"
 
 namespace shoal::node {
 namespace {
@@ -35,7 +36,11 @@ class VolumeFolders final : public Sync {
     if (verify) proposed_.clear();  // a proposal may have been lost
     Status first;
     const auto pending = view.derived<VolumesWithWork>();
+    const objects::Quarantine quarantine(view, "volumes");
     for (const auto& volume : pending->all) {
+      const std::string key = std::string(VolumesWithWork::sources[0]) + volume->metadata.name;
+      if (quarantine.skips(key)) continue;
+      const WorkMark mark = quarantine.mark(key);
       const auto folder = controllers::local_folder_of(*volume);
       if (!folder || !setup_.is_here(folder->node) || !proposed_.insert(volume.revision).second)
         continue;

@@ -1,0 +1,51 @@
+#pragma once
+// Decides when a quarantine begins and ends, and describes it (docs/reference/quarantine.md). Pure.
+
+#include <optional>
+
+#include "storage/objects/quarantine_records.hpp"
+
+namespace shoal::quarantine {
+
+using objects::QuarantineRecord;
+
+// Administrators list the ids of quarantines to end in this annotation of the namespace
+// kube-system.
+inline constexpr std::string_view release_annotation = "shoal.dev/release-quarantines";
+// Above this number of records, those without strikes expire at once.
+inline constexpr size_t records_max = 1000;
+
+// The record must not cover the strike yet.
+QuarantineRecord with_strike(QuarantineRecord record, objects::Strike strike);
+
+// Returns how long the n-th quarantine of an object lasts at least, unless an administrator ends
+// it.
+Duration release_delay(uint32_t quarantines);
+
+struct Situation {
+  std::string fingerprint;   // see fingerprint_of(); empty: the object does not exist
+  Duration unchanged_for{};  // the record, by this node's monotonic clock
+  std::string released_ids;  // the value of release_annotation
+  size_t records = 0;
+};
+
+struct Review {
+  enum class Action : uint8_t { keep, note_fingerprint, release, forget } action = Action::keep;
+  QuarantineRecord next = {};
+  std::string_view reason = {};  // of a release: changed, deleted or administrator
+};
+Review review(const QuarantineRecord& record, const Situation& situation);
+
+// These two need a record that is quarantined. Each quarantine of an object has another id.
+std::string id_of(const QuarantineRecord& record);
+std::string message_of(const QuarantineRecord& record);
+
+// Changes with everything that the object's owner can change, and not with its status.
+std::string fingerprint_of(const schema::Kind& kind, const schema::Box& object);
+
+// Returns the object with the condition Quarantined, or without it if `message` is empty. Returns
+// nothing if that changes nothing, or if the kind has no conditions.
+std::optional<schema::Box> with_condition(const schema::Kind& kind, const schema::Box& object,
+                                          const std::string& message, WallTime now);
+
+}  // namespace shoal::quarantine

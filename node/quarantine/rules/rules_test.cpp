@@ -1,0 +1,257 @@
+// Tests the rules of quarantines, and that each component skips an object without opening anything.
+
+#include "node/quarantine/rules/rules.hpp"
+
+#include <gtest/gtest.h>
+
+#include "actors/controllers/framework/checked_reconcile.hpp"
+#include "actors/controllers/namespace/namespace_controller.hpp"
+#include "actors/controllers/testing/story.hpp"
+#include "actors/routing/table.hpp"
+#include "actors/scheduler/scheduler_state.hpp"
+#include "actors/scheduler/work_marks.hpp"
+#include "node/network/rules/policy_rules.hpp"
+#include "node/network/rules/service_index.hpp"
+#include "schema/kinds/core/core.hpp"
+#include "schema/kinds/core/pod.hpp"
+#include "storage/objects/read_check.hpp"
+
+namespace shoal::quarantine {
+namespace {
+
+using Action = Review::Action;
+using std::chrono::hours, std::chrono::minutes;
+
+QuarantineRecord struck_twice(QuarantineRecord record) {
+  return with_strike(with_strike(record, {"n1", 1, "crash"}),
+                     {"n2", record.quarantines + 2, "stall"});
+}
+
+TEST(QuarantineRules, a_change_of_the_spec_does_not_remove_a_strike) {
+  const auto once = with_strike({"agent", "/pods/a/b"}, {"n1", 1, "crash"});
+  EXPECT_FALSE(is_quarantined(once));
+  EXPECT_EQ(review(once, {"other", minutes(59)}).action, Action::keep);
+  EXPECT_EQ(review(once, {"", minutes(59), "", records_max + 1}).action, Action::keep);
+  EXPECT_EQ(review(once, {"other", hours(1)}).action, Action::forget);
+}
+
+TEST(QuarantineRules, each_release_by_the_owner_takes_longer) {
+  QuarantineRecord record{"agent", "/pods/a/b"};
+  for (const Duration delay : {minutes(0), minutes(1), minutes(4), minutes(16)}) {
+    const Review noted = review(struck_twice(record), {"old"});
+    ASSERT_EQ(noted.action, Action::note_fingerprint);
+    EXPECT_EQ(review(noted.next, {"old", hours(1000)}).action, Action::keep);
+    for (const char* fingerprint : {"new", ""})
+      EXPECT_EQ(review(noted.next, {fingerprint, delay - 1ms}).action, Action::keep);
+    EXPECT_EQ(review(noted.next, {"", delay}).reason, "deleted");
+    const Review released = review(noted.next, {"new", delay});
+    ASSERT_EQ(released.reason, "changed");
+    record = released.next;
+    EXPECT_FALSE(is_quarantined(record));
+  }
+  EXPECT_EQ(release_delay(UINT32_MAX), hours(24));
+  EXPECT_EQ(review(record, {"new", hours(23), "", records_max}).action, Action::keep);
+  EXPECT_EQ(review(record, {"new", hours(24)}).action, Action::forget);
+  EXPECT_EQ(review(record, {"new", {}, "", records_max + 1}).action, Action::forget);
+}
+
+TEST(QuarantineRules, an_administrator_ends_exactly_one_quarantine) {
+  auto record = struck_twice({"agent", "/pods/a/b", {}, 5, "old"});
+  const Situation situation{"old", {}, "other," + id_of(record)};
+  EXPECT_NE(message_of(record).find("=" + id_of(record)), std::string::npos);
+  const Review released = review(record, situation);
+  EXPECT_EQ(released.reason, "administrator");
+  EXPECT_NE(review(struck_twice(released.next), situation).action, Action::release);
+}
+
+class Quarantined : public testing::Test {
+ protected:
+  controllers::testing::Model& model() { return stage_.world().model(); }
+  objects::View view() { return model().view(); }
+  void run(const std::string& command) { ASSERT_EQ(stage_.run(command), ""); }
+  void change(const std::string& component, const std::string& key, const auto& next) {
+    const auto stored = view().derived<objects::QuarantineRecords>()->find(component, key);
+    ASSERT_TRUE(model().commit(stored.replace_with(next(stored.record))).committed());
+  }
+  void quarantine(const std::string& component, const std::string& key) {
+    change(component, key, struck_twice);
+  }
+  void release(const std::string& component, const std::string& key) {
+    change(component, key, [](const auto& record) { return review(record, {}).next; });
+  }
+
+  controllers::testing::Stage stage_{std::span<const controllers::ControllerRow>()};
+};
+
+TEST_F(Quarantined, a_node_skips_an_object_until_its_strike_is_recorded) {
+  const objects::View fresh(view().snapshot(), std::make_shared<objects::Cache>());
+  const auto cache = std::make_shared<objects::Cache>();
+  const auto skips = [&](const char* component) {
+    return objects::Quarantine({view().snapshot(), cache}, component).skips("/pods/a/b");
+  };
+  const auto strike = [&](const char* node) {
+    change("agent", "/pods/a/b", [&](auto record) { return with_strike(record, {node, 7}); });
+  };
+  objects::skip_until_recorded({view().snapshot(), cache}, {{"agent", "/pods/a/b", {"n1", 7}}});
+  EXPECT_TRUE(skips("agent"));
+  EXPECT_FALSE(skips("scheduler"));
+  EXPECT_FALSE(objects::Quarantine(fresh, "agent").skips("/pods/a/b")) << "another node";
+  strike("n1");
+  EXPECT_FALSE(skips("agent"));
+  strike("n2");
+  EXPECT_TRUE(skips("agent"));
+  release("agent", "/pods/a/b");
+  EXPECT_FALSE(skips("agent"));
+}
+
+TEST_F(Quarantined, the_condition_changes_neither_other_fields_nor_the_fingerprint) {
+  run("given\nkind: Pod\nmetadata: {name: a}\nis: ready\n");
+  const auto& kind = objects::View::kind_of<core::Pod>();
+  const auto pod = view().get(kind, "default", "a");
+  EXPECT_FALSE(with_condition(kind, *pod, "", {}));
+  auto marked = with_condition(kind, *pod, "why", {});
+  ASSERT_TRUE(marked);
+  EXPECT_EQ(marked->as<core::Pod>().status.conditions.back().type, "Quarantined");
+  EXPECT_FALSE(with_condition(kind, *marked, "why", {}));
+  EXPECT_TRUE(with_condition(kind, *marked, "", {})->as<core::Pod>() == pod->as<core::Pod>());
+  EXPECT_EQ(fingerprint_of(kind, *marked), fingerprint_of(kind, *pod));
+  marked->as<core::Pod>().spec.containers[0].image = "other";
+  EXPECT_NE(fingerprint_of(kind, *marked), fingerprint_of(kind, *pod));
+  const auto& maps = objects::View::kind_of<core::ConfigMap>();
+  EXPECT_FALSE(with_condition(maps, schema::Box(*maps.structure), "why", {}));
+}
+
+TEST_F(Quarantined, a_network_policy_isolates_its_pods_and_allows_nothing) {
+  run(R"(given
+kind: Pod
+metadata: {name: a, labels: {app: a}}
+spec: {nodeName: n1}
+status: {podIP: 10.244.1.2}
+---
+kind: Pod
+metadata: {name: b}
+spec: {nodeName: n1}
+status: {podIP: 10.244.1.3}
+---
+kind: NetworkPolicy
+metadata: {name: p}
+spec: {podSelector: {matchLabels: {app: a}}, policyTypes: [Ingress], ingress: [{}]}
+)");
+  const auto first_rules = [&] {
+    std::string text;
+    for (const auto& [item, rules] : network::policy_rules(view(), {"n1"}).items.all)
+      if (item.name.starts_with("ingress-pod-"))
+        text += item.name.substr(12) + " " + rules.front().substr(0, 4) + " " + rules.back() + ";";
+    return text;
+  };
+  const std::string key = "networking.k8s.io/networkpolicies/default/p";
+  EXPECT_EQ(first_rules(), "10.244.1.2 jump drop;");
+  quarantine("policies", key);
+  EXPECT_EQ(first_rules(), "10.244.1.2 cont drop;");
+  quarantine("policy-selectors", key);
+  EXPECT_EQ(first_rules(), "10.244.1.2 cont drop;10.244.1.3 cont drop;");
+}
+
+TEST_F(Quarantined, a_service_is_absent_only_for_the_component_that_has_failed) {
+  run("given\nkind: Service\nmetadata: {name: a}\nspec: {ports: [{port: 80}]}\n");
+  network::ServiceIndex dns("dns"), rules;
+  const auto has = [&](network::ServiceIndex& index) {
+    index.update(view(), model().store().window());
+    return index.find("default/a") != nullptr;
+  };
+  EXPECT_TRUE(has(dns));
+  quarantine("dns", "/services/default/a");
+  EXPECT_FALSE(has(dns));
+  EXPECT_TRUE(has(rules));
+  release("dns", "/services/default/a");
+  EXPECT_TRUE(has(dns));
+}
+
+TEST_F(Quarantined, an_ingress_keeps_its_host_but_has_no_rules) {
+  run(R"(given
+kind: Ingress
+metadata: {name: a}
+spec: {defaultBackend: {service: {name: s, port: {number: 80}}}, rules: [{host: a.test}]}
+)");
+  const auto serves = [&] { return routing::Table::of(view())->find({{}, "a.test", "/"}).rule; };
+  EXPECT_TRUE(serves());
+  quarantine("routes", "networking.k8s.io/ingresses/default/a");
+  EXPECT_FALSE(serves());
+  EXPECT_EQ(routing::Hosts::of(view())->owner_of("a.test"), "default");
+  release("routes", "networking.k8s.io/ingresses/default/a");
+  EXPECT_TRUE(serves());
+}
+
+TEST_F(Quarantined, the_scheduler_places_the_other_pods) {
+  run("given\nkind: Pod\nmetadata: {name: a}\n---\nkind: Pod\nmetadata: {name: b}\n");
+  quarantine("scheduler", "/pods/default/a");
+  const auto state = scheduler::SchedulerState::of(view());
+  EXPECT_FALSE(state.queue.waiting_pod("default/a"));
+  EXPECT_TRUE(state.queue.waiting_pod("default/b"));
+  const char* slice = "resource.k8s.io/resourceslices/s";
+  EXPECT_FALSE(scheduler::is_skipped({"/pods/a/b"}, slice));
+  EXPECT_TRUE(scheduler::is_skipped({"resource.k8s.io/resourceclaims/a/b"}, slice));
+}
+
+TEST_F(Quarantined, an_admission_policy_refuses_its_requests_even_if_it_ignores_failures) {
+  run(R"(given
+kind: ValidatingAdmissionPolicy
+metadata: {name: p}
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]
+  validations: [{expression: "true"}]
+---
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: p}
+spec: {policyName: p, validationActions: [Deny]}
+)");
+  const auto create = [&]<class T>(T object) {
+    object.metadata.name = "a";
+    return api::plan_create(model().context(), view(), objects::View::kind_of<T>(), "default",
+                            schema::Box::of(object))
+        .status()
+        .code();
+  };
+  EXPECT_EQ(create(core::ConfigMap()), Code::ok);
+  quarantine("admission", "admissionregistration.k8s.io/validatingadmissionpolicies/p");
+  EXPECT_EQ(create(core::ConfigMap()), Code::forbidden);
+  EXPECT_EQ(create(core::Secret()), Code::ok);
+}
+
+TEST_F(Quarantined, a_definition_is_not_served_and_its_objects_keep_their_namespace) {
+  run(R"(given
+kind: CustomResourceDefinition
+metadata: {name: cats.a.test}
+spec:
+  group: a.test
+  scope: Namespaced
+  names: {plural: cats, singular: cat, kind: Cat, listKind: CatList}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+status:
+  acceptedNames: {plural: cats, singular: cat, kind: Cat, listKind: CatList}
+  conditions: [{type: Established, status: "True"}]
+  storedVersions: [v1]
+---
+kind: Namespace
+metadata: {name: old, deletionTimestamp: "2020-01-01T00:00:00Z"}
+spec: {finalizers: [kubernetes]}
+)");
+  run("given\napiVersion: a.test/v1\nkind: Cat\nmetadata: {name: c, namespace: old}\n");
+  EXPECT_TRUE(view().kinds()->find_stored("a.test", "cats"));
+  quarantine("custom-resources", "apiextensions.k8s.io/customresourcedefinitions/cats.a.test");
+  const objects::ReadCheck reads;
+  EXPECT_FALSE(view().kinds()->find_stored("a.test", "cats"));
+  controllers::FactTimes times;
+  const auto plan = controllers::checked_reconcile(
+      controllers::row<controllers::NamespaceController>(), view(),
+      {&objects::View::kind_of<core::Namespace>(), "", "old"}, {.times = &times});
+  EXPECT_TRUE(plan.units.empty());
+  EXPECT_TRUE(reads.ok()) << "other kinds are not affected";
+  EXPECT_FALSE(view().find_kind("a.test", "v1", "cats"));
+  EXPECT_FALSE(reads.ok());
+}
+
+}  // namespace
+}  // namespace shoal::quarantine

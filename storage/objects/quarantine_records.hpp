@@ -1,0 +1,51 @@
+#pragma once
+// The records behind Quarantine, for the code that writes them. Pure.
+
+#include <map>
+
+#include "storage/log/transaction.hpp"
+#include "storage/objects/quarantine.hpp"
+#include "storage/objects/quarantine_record.capnp.hpp"
+
+namespace shoal::objects {
+
+inline constexpr size_t strikes_until_quarantine = 2;
+
+inline bool is_quarantined(const QuarantineRecord& record) {
+  return record.strikes.size() >= strikes_until_quarantine;
+}
+
+// A strike that only its own node knows.
+struct Charge {
+  std::string component, key;
+  Strike strike;
+};
+
+struct StoredQuarantine {
+  QuarantineRecord record;
+  Revision revision;  // 0: the record does not exist
+
+  // Returns true if the record contains the strike or needs no further one.
+  bool covers(const Strike& strike) const;
+  // Both transactions are refused if the record has changed since.
+  log::Transaction replace_with(const QuarantineRecord& next) const;
+  log::Transaction remove() const;
+};
+
+// For View::derived().
+struct QuarantineRecords {
+  static constexpr std::string_view sources[] = {quarantines_prefix};
+  static QuarantineRecords derive(const View& view);
+
+  // Returns an empty record if there is none.
+  StoredQuarantine find(const std::string& component, const std::string& key) const;
+
+  std::map<std::string, StoredQuarantine> all;      // by the key of the record
+  std::map<std::string, Quarantine::Keys> skipped;  // by component
+};
+
+// Makes this node skip the objects until a record covers their strikes. Otherwise the process might
+// crash again before it has recorded them. Call this before the first use of the view's cache.
+void skip_until_recorded(const View& view, std::vector<Charge> charges);
+
+}  // namespace shoal::objects
