@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "node/daemon/testing/one_node.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/golden/golden.hpp"
 #include "schema/base/metrics/page.hpp"
 
@@ -80,7 +81,7 @@ TEST(NodeMetrics, are_well_formed_and_match_the_documentation) {
   EXPECT_EQ(value_of(page, "scheduler_pending_pods", {{"queue", "active"}}), 0);
   EXPECT_GE(value_of(page, "shoal_actors", {{"branch", "controllers"}}), 10);
 
-  const auto text = golden::read_file(document);
+  const auto text = read_file(document);
   const auto table = table_of(page, text);
   const auto at = text.find(table_head);
   ASSERT_NE(at, std::string::npos) << document << " has no table";

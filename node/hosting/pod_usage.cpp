@@ -1,9 +1,9 @@
 #include "node/hosting/pod_usage.hpp"
 
-#include <fstream>
 #include <mutex>
 
 #include "actors/usage/machine.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::node {
 namespace {
@@ -50,12 +50,6 @@ void sample_runtime(const runtime::RuntimeRef& ref, const Clock& clock,
   ask(ref, runtime::ListSandboxes{listed});
 }
 
-std::string proc_text(const char* path) {
-  std::string text;
-  std::getline(std::ifstream(path), text, '\0');
-  return text;
-}
-
 }  // namespace
 
 void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
@@ -68,7 +62,7 @@ void answer_usage(const std::vector<runtime::RuntimeRef>& runtimes,
   sampling->reply = std::move(reply);
   if (!machine.empty() && sampling->namespaces.empty())
     if (const auto counters =
-            usage::machine_counters(proc_text("/proc/stat"), proc_text("/proc/meminfo")))
+            usage::machine_counters(read_file("/proc/stat"), read_file("/proc/meminfo")))
       sampling->samples[usage::machine_key(machine)] = {clock.mono(), {{"machine", *counters}}};
   for (const auto& runtime : runtimes) sample_runtime(runtime, clock, sampling);
 }

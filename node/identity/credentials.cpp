@@ -1,8 +1,6 @@
 #include "node/identity/credentials.hpp"
 
 #include <algorithm>
-#include <fstream>
-#include <iterator>
 #include <map>
 #include <sstream>
 
@@ -10,6 +8,7 @@
 #include "actors/net/tls/token.hpp"
 #include "actors/writes/registry/service_ranges.hpp"
 #include "node/identity/kubeconfig.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
 
 namespace shoal::node {
@@ -44,10 +43,9 @@ Result<StaticToken> parse_token_line(const std::string& line) {
 }
 
 // For files of the user, whose permissions are up to the user.
-Result<std::string> read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::string text{std::istreambuf_iterator<char>(file), {}};
-  if (!file || text.empty()) return Status(Code::not_found, path + ": cannot be read, or is empty");
+Result<std::string> read_user_file(const std::string& path) {
+  std::string text = read_file(path);
+  if (text.empty()) return Status(Code::not_found, path + ": cannot be read, or is empty");
   return text;
 }
 
@@ -90,14 +88,14 @@ std::string kubeconfig_for(const std::string& trusted_pem, const tls::KeyPair& a
 Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
                                       const std::string& key_file) {
   tls::KeyPair pair;
-  SHOAL_ASSIGN(pair.certificate_pem, read_file(certificate_file));
-  SHOAL_ASSIGN(pair.key_pem, read_file(key_file));
+  SHOAL_ASSIGN(pair.certificate_pem, read_user_file(certificate_file));
+  SHOAL_ASSIGN(pair.key_pem, read_user_file(key_file));
   return pair;
 }
 
 Result<std::string> client_authorities(const std::string& authority_pem, const Options& options) {
   if (options.client_ca_file.empty()) return authority_pem;
-  SHOAL_ASSIGN(auto more, read_file(options.client_ca_file));
+  SHOAL_ASSIGN(auto more, read_user_file(options.client_ca_file));
   SHOAL_TRY(tls::Certificate::from_pem(more));
   return authority_pem + "\n" + more;
 }
@@ -106,7 +104,7 @@ Result<TrustedClients> trusted_clients(const std::string& authority_pem, const O
   const FrontProxyOptions& proxy = options.front_proxy;
   SHOAL_ASSIGN(const auto users, client_authorities(authority_pem, options));
   if (proxy.ca_file.empty()) return TrustedClients{users, {tls::fingerprints_in(users)}};
-  SHOAL_ASSIGN(const auto proxies, read_file(proxy.ca_file));
+  SHOAL_ASSIGN(const auto proxies, read_user_file(proxy.ca_file));
   api::ClientTrust trust{tls::fingerprints_in(users), tls::fingerprints_in(proxies),
                          proxy.allowed_names,         proxy.user_headers,
                          proxy.uid_headers,           proxy.group_headers,

@@ -1,7 +1,6 @@
 #include "node/network/network.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <sstream>
 
 #include "actors/cluster/rules/member.hpp"
@@ -15,6 +14,7 @@
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/rules/service_rules.hpp"
 #include "node/network/sandbox_query.hpp"
+#include "schema/base/files.hpp"
 #include "schema/kinds/networking/networking.hpp"
 #include "storage/objects/read_check.hpp"
 
@@ -287,9 +287,7 @@ class DnsSync final : public node::Sync {
              "Some SRV records are omitted, because the Service has too many ports and endpoints"});
     }
     if (verify) {
-      std::ostringstream text;
-      text << std::ifstream(setup_.resolv_conf).rdbuf();
-      server_->set_upstreams(dns::name_servers_in(text.str()));
+      server_->set_upstreams(dns::name_servers_in(read_file(setup_.resolv_conf)));
       SHOAL_TRY(add_loopback_address(setup_.node.dns_ip));
     }
     // Clients would cache that names do not exist.

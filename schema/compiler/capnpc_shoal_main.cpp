@@ -15,8 +15,8 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 
+#include "schema/base/files.hpp"
 #include "schema/compiler/emit.hpp"
 #include "schema/compiler/emit_messages.hpp"
 #include "schema/compiler/lock.hpp"
@@ -37,11 +37,6 @@ struct Options {
   std::filesystem::path lock;  // empty: the layout is not checked
   std::string messages;        // the folder of the module; empty: the files describe API kinds
 };
-
-std::string read_file(const std::filesystem::path& path) {
-  std::ifstream in(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
 
 bool write_if_changed(const std::filesystem::path& path, const std::string& text) {
   if (std::filesystem::exists(path) && read_file(path) == text) return true;

@@ -21,7 +21,8 @@ EFFECTS = [
 ]
 # The seams themselves: the one place where the real thing is made.
 SEAMS = {"schema/base/system_clock.cpp": "the Clock the daemon is given",
-         "schema/base/random.cpp": "the seed of the Random the daemon is given"}
+         "schema/base/random.cpp": "the seed of the Random the daemon is given",
+         "schema/base/files.hpp": "reading files, for code that is not pure"}
 
 
 def decisions(tree):
@@ -38,6 +39,9 @@ def no_effects_in_decisions(tree):
             for match in re.finditer(pattern, file.code):
                 line = file.code.count("\n", 0, match.start()) + 1
                 yield fault(file, line, f"a decision {what}", remedy)
+        for line, name in file.includes:
+            if name == '"schema/base/files.hpp"':
+                yield fault(file, line, "a decision reads files", "Take their content as an argument")
 
 
 def unordered_names(code):

@@ -187,6 +187,7 @@ class Rules(unittest.TestCase):
             self.assertEqual(count, len(faults(rule, code, (log_events.PAGE, text))), text)
         self.breaks(rule, "node/a.cpp", "log_error(name);")
         self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", 'log_info("up");')
+        self.breaks(purity.no_effects_in_decisions, "storage/raft/a.cpp", '#include "schema/base/files.hpp"')
 
     def test_stories_have_no_gap(self):
         self.assertEqual(61, len(stories.missing([])))

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "actors/cluster/admin/requests.hpp"
+#include "schema/base/files.hpp"
 #include "tools/cli/api_link.hpp"
 #include "tools/cli/command.hpp"
 #include "tools/local_cluster/addresses.hpp"
@@ -116,7 +117,7 @@ Result<ClusterAccess> ClusterAccess::of_this_machine(const Arguments& arguments)
 Result<ClusterAccess> ClusterAccess::of_kubeconfig(const std::string& path,
                                                    const std::string& context) {
   ClusterAccess found;
-  SHOAL_ASSIGN(found.api_.kubeconfig, local::read_whole_file(path));
+  SHOAL_ASSIGN(found.api_.kubeconfig, read_whole_file(path));
   found.api_.context = context;
   SHOAL_ASSIGN(const auto access, local::access_of(found.api_.kubeconfig, context));
   if (!context.empty()) return found;
@@ -131,7 +132,7 @@ Result<ClusterAccess> ClusterAccess::of_local(const std::string& name, const std
   ClusterAccess found;
   SHOAL_ASSIGN(found.local_, local::load_record(name));
   if (!context.empty()) return of_kubeconfig(found.local_->kubeconfig(), context);
-  SHOAL_ASSIGN(found.api_.kubeconfig, local::read_whole_file(found.local_->kubeconfig()));
+  SHOAL_ASSIGN(found.api_.kubeconfig, read_whole_file(found.local_->kubeconfig()));
   found.api_.context = name;
   return found;
 }

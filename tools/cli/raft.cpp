@@ -6,6 +6,7 @@
 
 #include "actors/cluster/admin/requests.hpp"
 #include "actors/cluster/rules/raft_document.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/json/parse.hpp"
 #include "schema/base/json/writer.hpp"
 #include "tools/cli/cluster_access.hpp"
@@ -35,7 +36,7 @@ RaftAnswer ask_api(const std::string& kubeconfig, const std::string& cluster,
 }
 
 Result<std::vector<RaftAnswer>> ask_local_cluster(const local::ClusterRecord& record) {
-  SHOAL_ASSIGN(auto kubeconfig, local::read_whole_file(record.kubeconfig()));
+  SHOAL_ASSIGN(auto kubeconfig, read_whole_file(record.kubeconfig()));
   std::vector<RaftAnswer> answers;
   for (const auto& node : record.nodes)
     answers.push_back(ask_api(kubeconfig, record.plan.name, node.plan.name));

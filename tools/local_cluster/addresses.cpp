@@ -5,6 +5,7 @@
 
 #include <sstream>
 
+#include "schema/base/files.hpp"
 #include "schema/base/ipv4.hpp"
 #include "tools/local_cluster/network.hpp"
 #include "tools/local_cluster/record.hpp"

@@ -13,6 +13,8 @@
 #include <thread>
 #include <vector>
 
+#include "schema/base/files.hpp"
+
 namespace shoal::local {
 namespace fs = std::filesystem;
 namespace {
@@ -49,13 +51,6 @@ bool write_file(const std::string& path, const std::string& text) {
   std::ofstream out(path);
   out << text << std::flush;
   return out.good();
-}
-
-std::string read_file(const std::string& path) {
-  std::ifstream in(path);
-  std::ostringstream text;
-  text << in.rdbuf();
-  return text.str();
 }
 
 // A new v1 cpuset has no processors and no memory. It accepts processes only after these are set.

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "schema/base/files.hpp"
 #include "tools/local_cluster/api.hpp"
 #include "tools/local_cluster/cgroups.hpp"
 #include "tools/local_cluster/containerd.hpp"

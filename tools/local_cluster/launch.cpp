@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "schema/base/files.hpp"
 #include "tools/local_cluster/cgroups.hpp"
 #include "tools/local_cluster/containerd.hpp"
 #include "tools/local_cluster/network.hpp"

@@ -10,10 +10,11 @@
 #include <chrono>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <sstream>
 #include <thread>
+
+#include "schema/base/files.hpp"
 
 namespace shoal::local {
 namespace fs = std::filesystem;
@@ -22,17 +23,10 @@ namespace {
 constexpr auto kill_round_gap = std::chrono::milliseconds(20);
 constexpr int rounds_max = 200;  // attempts to kill the tracked processes, kill_round_gap apart
 
-std::string slurp(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::ostringstream text;
-  text << in.rdbuf();
-  return text.str();
-}
-
 // Returns the fields of /proc/PID/stat after the program's name, starting with the state. The name
 // may contain any characters.
 std::vector<std::string> stat_fields(pid_t pid) {
-  std::string text = slurp(fmt::format("/proc/{}/stat", pid));
+  std::string text = read_file(fmt::format("/proc/{}/stat", pid));
   size_t end = text.rfind(')');
   if (end == std::string::npos) return {};
   std::istringstream in(text.substr(end + 1));
@@ -110,14 +104,14 @@ bool is_alive(const ProcessId& process) {
 }
 
 std::vector<pid_t> children_of(pid_t pid) {
-  std::istringstream in(slurp(fmt::format("/proc/{0}/task/{0}/children", pid)));
+  std::istringstream in(read_file(fmt::format("/proc/{0}/task/{0}/children", pid)));
   std::vector<pid_t> children;
   for (pid_t child; in >> child;) children.push_back(child);
   return children;
 }
 
 std::string program_of(pid_t pid) {
-  std::string name = slurp(fmt::format("/proc/{}/comm", pid));
+  std::string name = read_file(fmt::format("/proc/{}/comm", pid));
   if (!name.empty()) name.pop_back();
   return name;
 }
@@ -130,7 +124,7 @@ std::set<pid_t> marked_processes(const std::string& marker) {
     auto fields = stat_fields(pid);
     if (fields.size() < 20 || fields[0] == "Z" || pid == getpid()) continue;
     below.emplace(std::stoi(fields[1]), pid);
-    std::string environment = '\0' + slurp(fmt::format("/proc/{}/environ", pid));
+    std::string environment = '\0' + read_file(fmt::format("/proc/{}/environ", pid));
     if (environment.find('\0' + marker + '\0') != std::string::npos) open.push_back(pid);
   }
   while (!open.empty()) {

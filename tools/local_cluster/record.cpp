@@ -14,9 +14,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
+#include "schema/base/files.hpp"
 #include "tools/local_cluster/launch.hpp"
 
 namespace shoal::local {
@@ -224,14 +224,6 @@ Status write_private_file(const std::string& path, const std::string& text) {
   if (fd >= 0) close(fd);
   if (done && rename(next.c_str(), path.c_str()) == 0) return {};
   return Status(Code::internal, fmt::format("{}: {}", path, std::strerror(errno)));
-}
-
-Result<std::string> read_whole_file(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  if (!in) return Status(Code::not_found, fmt::format("{}: {}", path, std::strerror(errno)));
-  std::ostringstream text;
-  text << in.rdbuf();
-  return text.str();
 }
 
 std::string json_quoted(const std::string& text) {

@@ -68,7 +68,6 @@ class IndexReservation {
 
 // Replaces a file atomically. Only its owner can read it.
 Status write_private_file(const std::string& path, const std::string& text);
-Result<std::string> read_whole_file(const std::string& path);
 std::string json_quoted(const std::string& text);
 
 }  // namespace shoal::local

@@ -7,11 +7,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <fstream>
-#include <iterator>
 #include <memory>
 
 #include "actors/net/link/key_pin.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal {
 namespace {
@@ -50,11 +49,6 @@ Result<KeyPin> pin_of_pem(const std::string& pem) {
   Certificate cert(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr), X509_free);
   if (!cert) return Status(Code::internal, "the node's certificate cannot be read");
   return link::pin_of(cert.get());
-}
-
-std::string read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 // Writes the file atomically, so that a crash cannot leave an incomplete key.

@@ -8,13 +8,13 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <set>
 
 #include "node/agent/volumes/mounts.hpp"
 #include "node/agent/volumes/persistent_folder.hpp"
 #include "node/agent/volumes/remove_tree.hpp"
 #include "node/runtime/logs/pod_logs.hpp"
+#include "schema/base/files.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -70,11 +70,6 @@ std::string present_version(const std::string& folder) {
   return fs::read_symlink(folder + "/" + data_link, error).string();
 }
 
-std::string content_of(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
 bool is_as_planned(const std::string& version, const std::vector<VolumeFile>& files) {
   size_t found = 0;
   std::error_code error;
@@ -85,7 +80,7 @@ bool is_as_planned(const std::string& version, const std::vector<VolumeFile>& fi
     struct stat facts {};
     std::string path = version + "/" + file.path;
     return stat(path.c_str(), &facts) == 0 && (facts.st_mode & 0777) == file.mode &&
-           content_of(path) == file.content;
+           read_file(path) == file.content;
   });
 }
 

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <fstream>
 
 #include "actors/runtime/services/service.hpp"
 #include "actors/runtime/tasks/waits.hpp"
@@ -17,6 +16,7 @@
 #include "node/guard/page.hpp"
 #include "node/guard/watchdog/work_recorder.hpp"
 #include "node/runtime/process/process_runtime.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/result.hpp"
 
@@ -114,9 +114,7 @@ Status exec_under_guard(const std::string& data_dir, int argc, char** argv) {
 
 void log_restarts(const std::string& data_dir) {
   const std::string path = data_dir + "/guard/" + guard::crashes_file;
-  std::string text;
-  std::getline(std::ifstream(path), text, '\0');
-  for (const auto& death : guard::parse_crashes(text)) log_restart(death);
+  for (const auto& death : guard::parse_crashes(read_file(path))) log_restart(death);
   unlink(path.c_str());
 }
 

@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "schema/base/files.hpp"
+
 namespace shoal::shim {
 
 void Fd::reset(int fd) {
@@ -15,18 +17,7 @@ void Fd::reset(int fd) {
 }
 
 std::string read_file(const std::string& path, size_t max) {
-  Fd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  std::string content;
-  if (!file) return content;
-  char buffer[4096];
-  while (content.size() < max) {
-    ssize_t n = read(file.get(), buffer, sizeof buffer);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) break;
-    content.append(buffer, size_t(n));
-  }
-  if (content.size() > max) content.resize(max);
-  return content;
+  return shoal::read_file(path, max);
 }
 
 std::string read_end(const std::string& path, size_t max) {

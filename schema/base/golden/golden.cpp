@@ -7,6 +7,8 @@
 #include <set>
 #include <sstream>
 
+#include "schema/base/files.hpp"
+
 namespace shoal::golden {
 namespace {
 
@@ -44,11 +46,6 @@ std::string replay(std::string_view text, const Run& run) {
     }
   }
   return block.lines.empty() ? out : out + "----\n" + run(block);
-}
-
-std::string read_file(const std::string& path) {
-  std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), {}};
 }
 
 std::string check_text(const std::string& path, const std::string& actual) {

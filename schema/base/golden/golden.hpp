@@ -35,8 +35,6 @@ using Run = std::function<std::string(const Block&)>;
 // Returns the text of a golden file with the actual results in place of the expected ones.
 std::string replay(std::string_view text, const Run& run);
 
-// Returns the content of a file, or an empty string if it cannot be read.
-std::string read_file(const std::string& path);
 // Compares a whole file with a text, for generated files that have no blocks.
 std::string check_text(const std::string& path, const std::string& actual);
 // Runs one file. A file that is missing or has no block fails.

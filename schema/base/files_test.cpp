@@ -1,0 +1,26 @@
+#include "schema/base/files.hpp"
+
+#include <gtest/gtest.h>
+
+namespace shoal {
+namespace {
+
+TEST(Files, reading_stops_at_the_limit) {
+  for (const size_t limit : {0, 1, 4096, 4097, 10'000})
+    EXPECT_EQ(read_file("/dev/zero", limit), std::string(limit, '\0'));
+}
+
+TEST(Files, reads_a_file_whose_size_is_reported_as_zero) {
+  EXPECT_EQ(read_file("/proc/sys/kernel/ostype"), "Linux\n");
+  EXPECT_EQ(*read_whole_file("/proc/sys/kernel/ostype"), "Linux\n");
+}
+
+TEST(Files, an_error_names_the_file_and_the_reason) {
+  EXPECT_EQ(read_file("absent"), "");
+  EXPECT_EQ(read_whole_file("absent").status().message(), "absent: No such file or directory");
+  EXPECT_EQ(read_whole_file("/proc").status().message(), "/proc: Is a directory");
+  EXPECT_EQ(*read_whole_file("/dev/null"), "");
+}
+
+}  // namespace
+}  // namespace shoal
