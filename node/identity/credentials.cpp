@@ -10,6 +10,7 @@
 #include "node/identity/kubeconfig.hpp"
 #include "schema/base/files.hpp"
 #include "schema/base/sha256.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::node {
 namespace {
@@ -19,23 +20,23 @@ struct StaticToken {
   api::Caller caller;
 };
 
-std::vector<std::string> split(const std::string& text, char mark) {
-  std::vector<std::string> parts;
-  std::stringstream stream(text);
-  for (std::string part; std::getline(stream, part, mark);) parts.push_back(part);
-  return parts;
+// A comma at the end does not start another field.
+std::vector<std::string> comma_separated(std::string_view text) {
+  auto fields = split_at(text, ',');
+  if (fields.back().empty()) fields.pop_back();
+  return {fields.begin(), fields.end()};
 }
 
-Result<StaticToken> parse_token_line(const std::string& line) {
+Result<StaticToken> parse_token_line(std::string_view line) {
   auto quote = line.find('"');
-  auto fields = split(line.substr(0, quote), ',');
+  auto fields = comma_separated(line.substr(0, quote));
   if (fields.size() < 3 || fields[0].empty())
     return Status(Code::invalid, "a line of the token file is not token,user,uid[,\"groups\"]");
   StaticToken token{sha256_hex(fields[0]), {fields[1], fields[2], {}}};
   if (quote != std::string::npos) {
     auto groups = line.substr(quote + 1);
-    groups.resize(std::min(groups.size(), groups.find('"')));
-    token.caller.groups = split(groups, ',');
+    groups = groups.substr(0, groups.find('"'));
+    token.caller.groups = comma_separated(groups);
   } else if (fields.size() > 3 && !fields[3].empty()) {
     token.caller.groups = {fields[3]};  // a single group needs no quotes
   }
@@ -161,7 +162,7 @@ Result<StaticTokens> read_static_tokens(const std::string& token_file) {
   if (token_file.empty()) return StaticTokens();
   std::map<std::string, api::Caller> known;
   SHOAL_ASSIGN(auto text, tls::read_private_file(token_file));
-  for (const auto& line : split(text, '\n')) {
+  for (const auto line : split_at(text, '\n')) {
     if (line.empty() || line[0] == '#') continue;
     SHOAL_ASSIGN(auto token, parse_token_line(line));
     known[token.hash] = token.caller;

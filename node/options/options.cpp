@@ -11,6 +11,7 @@
 
 #include "node/options/flags.hpp"
 #include "node/options/volumes_dir.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::node {
 namespace {
@@ -431,8 +432,7 @@ Status set_network_and_volumes(const po::variables_map& given, Options& o) {
 Status set_front_proxy(const po::variables_map& given, FrontProxyOptions& o) {
   const auto set_headers = [&](const char* flag, std::vector<std::string>& names) {
     set_texts(given, flag, true, names);
-    for (auto& name : names)
-      for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    for (auto& name : names) name = to_lower(name);
   };
   set_text(given, "requestheader-client-ca-file", o.ca_file);
   set_texts(given, "requestheader-allowed-names", true, o.allowed_names);

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/cel/chars.hpp"
 #include "schema/cel/functions.hpp"
 #include "schema/cel/url.hpp"
@@ -70,17 +71,7 @@ std::optional<uint64_t> version_number(std::string_view text) {
   return number;
 }
 
-std::vector<std::string> split_dots(std::string_view text) {
-  std::vector<std::string> parts;
-  for (;;) {
-    const size_t dot = text.find('.');
-    parts.emplace_back(text.substr(0, dot));
-    if (dot == std::string_view::npos) return parts;
-    text.remove_prefix(dot + 1);
-  }
-}
-
-std::string identifier_fault(const std::string& part, std::string_view what) {
+std::string identifier_error(std::string_view part, std::string_view what) {
   const bool valid =
       std::ranges::all_of(part, [](char c) { return is_digit(c) || is_letter(c) || c == '-'; });
   if (part.empty()) return std::string(what) + " meta data is empty";
@@ -96,13 +87,13 @@ std::string normalize(std::string_view text) {
   const std::string_view numbers = text.substr(0, text.find_first_of("-+"));
   const std::string_view rest = text.substr(numbers.size());
   std::string normal;
-  std::vector<std::string> parts = split_dots(numbers);
+  auto parts = split_at(numbers, '.');
   if (parts.size() > 3) return std::string(text);
   while (parts.size() < 3 && rest.empty()) parts.emplace_back("0");
-  for (const std::string& part : parts) {
+  for (const std::string_view part : parts) {
     const size_t zeros = std::min(part.find_first_not_of('0'), part.size());
-    normal += (normal.empty() ? "" : ".") +
-              (zeros == part.size() && zeros > 0 ? std::string("0") : part.substr(zeros));
+    if (!normal.empty()) normal += '.';
+    normal += zeros == part.size() && zeros > 0 ? "0" : part.substr(zeros);
   }
   return normal.append(rest);
 }
@@ -111,11 +102,11 @@ std::string parse_version(std::string_view text, Semver& version) {
   version.text = text;
   const size_t plus = text.find('+');
   if (plus != std::string_view::npos)
-    for (const std::string& part : split_dots(text.substr(plus + 1)))
-      if (std::string failure = identifier_fault(part, "build"); !failure.empty()) return failure;
+    for (const std::string_view part : split_at(text.substr(plus + 1), '.'))
+      if (std::string failure = identifier_error(part, "build"); !failure.empty()) return failure;
   text = text.substr(0, plus);
   const size_t hyphen = text.find('-');
-  const std::vector<std::string> numbers = split_dots(text.substr(0, hyphen));
+  const auto numbers = split_at(text.substr(0, hyphen), '.');
   if (text.empty()) return "Version string empty";
   if (numbers.size() != 3) return "No Major.Minor.Patch elements found";
   uint64_t* const places[] = {&version.major, &version.minor, &version.patch};
@@ -131,9 +122,9 @@ std::string parse_version(std::string_view text, Semver& version) {
     *places[i] = *number;
   }
   if (hyphen == std::string_view::npos) return {};
-  version.prerelease = split_dots(text.substr(hyphen + 1));
-  for (const std::string& part : version.prerelease) {
-    if (std::string failure = identifier_fault(part, "prerelease"); !failure.empty())
+  for (const std::string_view part : split_at(text.substr(hyphen + 1), '.')) {
+    version.prerelease.emplace_back(part);
+    if (std::string failure = identifier_error(part, "prerelease"); !failure.empty())
       return failure;
     if (is_numeric(part) && !version_number(part))
       return "Numeric PreRelease version must not contain leading zeroes " +

@@ -4,7 +4,9 @@
 #include <cmath>
 #include <compare>
 
+#include "schema/base/base64.hpp"
 #include "schema/base/json/writer.hpp"
+#include "schema/cel/chars.hpp"
 #include "schema/cel/opaque.hpp"
 #include "schema/cel/time_text.hpp"
 
@@ -32,21 +34,17 @@ Value Map::value(size_t i) const {
 
 namespace {
 
+// Accepts both alphabets, and ignores everything from the first other character on.
 std::string decode_any_base64(std::string_view text) {
-  std::string bytes;
-  uint32_t bits = 0;
-  int count = 0;
-  for (char c : text) {
-    constexpr std::string_view digits =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    const size_t digit = digits.find(c == '-' ? '+' : c == '_' ? '/' : c);
-    if (digit == std::string_view::npos) break;
-    bits = bits << 6 | static_cast<uint32_t>(digit);
-    if ((count += 6) < 8) continue;
-    count -= 8;
-    bytes += static_cast<char>(bits >> count & 0xff);
-  }
-  return bytes;
+  std::string digits(text.begin(), std::ranges::find_if_not(text, [](char c) {
+                       return is_letter(c) || is_digit(c) || c == '+' || c == '/' || c == '-' ||
+                              c == '_';
+                     }));
+  std::ranges::replace(digits, '-', '+');
+  std::ranges::replace(digits, '_', '/');
+  if (digits.size() % 4 == 1) digits.pop_back();  // six bits are not a byte
+  digits.append((4 - digits.size() % 4) % 4, '=');
+  return decode_base64(digits).value();
 }
 
 Value of_text(std::string_view text, JsonType::Kind kind) {

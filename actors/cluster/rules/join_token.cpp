@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/cluster/rules/cluster.capnp.hpp"
+#include "schema/base/text.hpp"
 #include "schema/codec/mail/mail.hpp"
 #include "storage/store/held_body.hpp"
 
@@ -12,16 +13,6 @@ namespace {
 constexpr std::string_view token_head = "shoal-join-1";
 constexpr size_t issuer_digits = 64;
 constexpr std::string_view join_role_names[] = {"node", "edge", "witness"};
-
-std::vector<std::string> split(std::string_view text, char at) {
-  std::vector<std::string> parts;
-  for (size_t from = 0; from <= text.size();) {
-    size_t to = std::min(text.find(at, from), text.size());
-    parts.emplace_back(text.substr(from, to - from));
-    from = to + 1;
-  }
-  return parts;
-}
 
 bool is_word(std::string_view text) {
   auto plain = [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); };
@@ -71,11 +62,12 @@ Result<JoinToken> parse_token(std::string_view text) {
   constexpr std::string_view blanks = " \t\r\n";
   size_t first = text.find_first_not_of(blanks);
   if (first == text.npos || text.size() > join_token_max) return malformed;
-  const auto parts = split(text.substr(first, text.find_last_not_of(blanks) - first + 1), '.');
+  const auto parts = split_at(text.substr(first, text.find_last_not_of(blanks) - first + 1), '.');
   if (parts.size() != 5 || parts[0] != token_head || parts[4].size() != issuer_digits ||
       !std::all_of(parts.begin() + 1, parts.end(), is_word))
     return malformed;
-  return JoinToken{parts[1], parts[2], parts[3], parts[4]};
+  return JoinToken{std::string(parts[1]), std::string(parts[2]), std::string(parts[3]),
+                   std::string(parts[4])};
 }
 
 std::string token_key(std::string_view id) {

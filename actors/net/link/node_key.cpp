@@ -11,6 +11,7 @@
 
 #include "actors/net/link/key_pin.hpp"
 #include "schema/base/files.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal {
 namespace {
@@ -116,13 +117,7 @@ Result<NodeKey> load_or_make_node_key(const std::string& directory) {
 }
 
 std::string pin_text(const KeyPin& pin) {
-  static const char digits[] = "0123456789abcdef";
-  std::string text;
-  for (unsigned char c : pin) {
-    text += digits[c >> 4];
-    text += digits[c & 15];
-  }
-  return text;
+  return to_hex(pin);
 }
 
 }  // namespace shoal

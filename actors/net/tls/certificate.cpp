@@ -10,6 +10,7 @@
 #include "actors/net/tls/openssl_types.hpp"
 #include "actors/net/tls/token.hpp"
 #include "schema/base/sha256.hpp"
+#include "schema/base/text.hpp"
 
 namespace shoal::tls {
 namespace {
@@ -35,14 +36,8 @@ std::string text_of(const ASN1_STRING* value) {
 
 std::string serial_of(const X509* certificate) {
   const ASN1_INTEGER* serial = X509_get0_serialNumber(certificate);
-  static constexpr char digits[] = "0123456789abcdef";
-  std::string hex;
-  const unsigned char* data = ASN1_STRING_get0_data(serial);
-  for (int i = 0; i < ASN1_STRING_length(serial); ++i) {
-    hex += digits[data[i] >> 4];
-    hex += digits[data[i] & 15];
-  }
-  return hex;
+  return to_hex(std::string_view(reinterpret_cast<const char*>(ASN1_STRING_get0_data(serial)),
+                                 static_cast<size_t>(ASN1_STRING_length(serial))));
 }
 
 }  // namespace

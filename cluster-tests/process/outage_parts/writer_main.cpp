@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "cluster-tests/process/outage_parts/wire.hpp"
+#include "schema/base/base64.hpp"
 
 namespace shoal::outage {
 namespace {
@@ -49,13 +50,7 @@ struct WriterOptions {
 };
 
 std::string base64_of_digits(uint64_t number) {
-  static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string digits = fmt::format("{:09}", number), out;
-  for (size_t i = 0; i + 2 < digits.size(); i += 3) {
-    uint32_t three = uint32_t(digits[i]) << 16 | uint32_t(digits[i + 1]) << 8 | digits[i + 2];
-    for (int shift = 18; shift >= 0; shift -= 6) out += letters[three >> shift & 63];
-  }
-  return out;
+  return encode_base64(fmt::format("{:09}", number));
 }
 
 std::string replaced(std::string text, const std::string& what, const std::string& by) {

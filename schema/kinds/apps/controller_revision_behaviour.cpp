@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "schema/base/text.hpp"
 #include "schema/kinds/apps/apps.hpp"
 #include "schema/kinds/apps/daemon_set.hpp"
 #include "schema/kinds/common/cells.hpp"
@@ -22,9 +23,7 @@ void validate_new_revision(const schema::Box& object, FieldErrors& errors) {
 void write_controller(const schema::Box& object, const Ages& ages, json::Writer& out) {
   for (const auto& owner : object.as<apps::ControllerRevision>().metadata.ownerReferences) {
     if (!owner.controller.value_or(false)) continue;
-    std::string kind = owner.kind;
-    std::ranges::transform(kind, kind.begin(),
-                           [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    std::string kind = to_lower(owner.kind);
     const size_t slash = owner.apiVersion.find('/');
     if (slash != std::string::npos) kind += "." + owner.apiVersion.substr(0, slash);
     return out.text(kind + "/" + owner.name);

@@ -42,9 +42,7 @@ std::string source_text(const core::EventSource& source, std::string_view contro
 }
 
 std::string object_text(const core::ObjectReference& about) {
-  std::string text = about.kind;
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string text = to_lower(about.kind);
   return about.name.empty() ? text : text + "/" + about.name;
 }
 
