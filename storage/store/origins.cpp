@@ -20,7 +20,6 @@ std::optional<Outcome> Origins::known(const log::Origin& origin, OriginSequence 
   const auto found = windows_.find(origin.name);
   if (found == windows_.end() || found->second.instance != origin.instance) {
     outcome.refusal = Refusal::origin;
-    outcome.have = found == windows_.end() ? 0 : found->second.instance;
     return outcome;
   }
   const auto& window = found->second;
