@@ -84,7 +84,9 @@ class RewritingExchange final : public http::ForwardingExchange {
     if (!page_) return ForwardingExchange::write(std::move(chunk));
     *page_ += chunk.view();
     if (page_->size() <= rewritten_page_bytes_max) return true;
-    return ForwardingExchange::write(Bytes::copy(*std::exchange(page_, std::nullopt)));
+    Bytes collected = Bytes::copy(*page_);
+    page_.reset();
+    return ForwardingExchange::write(std::move(collected));
   }
   void finish() override {
     if (page_) ForwardingExchange::write(Bytes::copy(links_.rewrite_page(*page_)));
