@@ -1,19 +1,18 @@
 """Further measurements of bench/store: restart time, snapshot transfer, write amplification and memory per object."""
+import contextlib
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import time
 
-from harness.local_cluster import API_PORT, PEER_PORT
+from harness.api import Refused, Unsure
+from harness.local_cluster import PEER_PORT, inside
 from harness.measuring import measured_cluster
-from harness.programs import ROOT
-
-sys.path.append(str(ROOT / "tools/demo"))
-from api_client import Access, Api
+from harness.shoald_node import RAFT, Node
+from harness.waiting import until
 
 NEVER_TWICE = 10**12  # enough keys that every write creates a new object
 WAIT_S = 600
@@ -61,9 +60,8 @@ def fill(cluster, args, objects, value_bytes=256):
 def raft_of(cluster, node):
     """Returns the Raft status that a node reports, or None if it does not answer."""
     try:
-        api = Api(Access(cluster.kubeconfig, f"{cluster.name}-{node}"), timeout_s=2)
-        return api.get(f"/apis/shoal.dev/v1alpha1/raftstatuses/{node}")["status"]
-    except (OSError, subprocess.CalledProcessError, ValueError):
+        return cluster.client(node, timeout_s=2).get(f"{RAFT}/{node}")["status"]
+    except (Refused, Unsure):
         return None
 
 
@@ -97,25 +95,19 @@ def settle(cluster):
             return
 
 
-class NewNode:
-    """A fourth shoald that runs in the network namespace of n3 and joins the cluster."""
-
-    def __init__(self, cluster, args):
-        self.folder = tempfile.mkdtemp(prefix="bench-store-", dir="/var/lib")
-        at, first = cluster.nodes["n3"]["address"], cluster.nodes["n1"]["address"]
-        token = os.path.join(cluster.data_dir("n1"), "join-token")
-        command = [*cluster.command("enter"), "--node", "n3", "--",
-                   os.path.join(args.programs, "shoald"), "--no-guard", "--name", "n4", "--runtime", "simulated",
-                   "--data-dir", self.folder + "/data", "--listen-api", f"{at}:{API_PORT + 1000}",
-                   "--listen-peer", f"{at}:{PEER_PORT + 1000}", "--advertise", at, "--pod-cidr", "10.244.250.0/24",
-                   "--join", f"{first}:{PEER_PORT}", "--token-file", token]
-        with open(self.folder + "/log", "w", encoding="utf-8") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log)
-
-    def stop(self):
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+@contextlib.contextmanager
+def new_node(cluster, args):
+    """Runs a fourth shoald in the network namespace of n3. It joins the cluster."""
+    with tempfile.TemporaryDirectory(prefix="bench-store-", dir="/var/lib") as folder:
+        node = Node(folder, "n4", cluster.nodes["n3"]["address"], os.path.join(args.programs, "shoald"))
+        with inside(cluster.network("n3")):
+            node.launch("--advertise", node.host, "--pod-cidr", "10.244.250.0/24",
+                        "--join", f"{cluster.nodes['n1']['address']}:{PEER_PORT}",
+                        "--token-file", os.path.join(cluster.data_dir("n1"), "join-token"))
+        try:
+            yield
+        finally:
+            node.end(signal.SIGKILL)
 
 
 def snapshot(args):
@@ -127,26 +119,21 @@ def snapshot(args):
         quiet = load(cluster, args, "--clients", 16, "--seconds", 3)
         goal = raft_of(cluster, cluster.leader()["name"])["log"]["applied"]
         began = time.monotonic()
-        node = NewNode(cluster, args)
-        try:
+        with new_node(cluster, args):
             busy = subprocess.Popen(load_words(cluster, args, "--clients", 16, "--seconds", 10),
                                     stdout=subprocess.PIPE, text=True)
             took = wait_for(cluster, "n4", goal, began)
             meanwhile = json.loads(busy.communicate()[0])
-        finally:
-            node.stop()
     return {"state_mb": round(objects * value / 1e6), "seconds": took, "p99_ms_before": quiet["p99_ms"],
             "p99_ms_meanwhile": meanwhile["p99_ms"]}
 
 
 def wait_for(cluster, node, goal, began):
-    api = Api(Access(cluster.kubeconfig, cluster.name), timeout_s=5)
-    while time.monotonic() < began + WAIT_S:
-        for item in api.get("/apis/shoal.dev/v1alpha1/raftstatuses")["items"]:
-            if item["metadata"]["name"] == node and item["status"]["log"]["applied"] >= goal:
-                return round(time.monotonic() - began, 2)
-        time.sleep(0.1)
-    raise SystemExit(f"store: {node} did not have the state within {WAIT_S} s")
+    def statuses():
+        return {item["metadata"]["name"]: item["status"] for item in cluster.api.get(RAFT)["items"]}
+
+    until(f"{node} has the state", statuses, lambda seen: seen[node]["log"]["applied"] >= goal, WAIT_S, 0.1)
+    return round(time.monotonic() - began, 2)
 
 
 def disk(args):

@@ -21,12 +21,16 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from dataclasses import dataclass, field
 
-from story_cluster import ROOT, SHOAL, Cluster, EdgeCluster, LeaderKills
+from harness.local_cluster import LocalCluster
+from harness.programs import ROOT
+from harness.waiting import until
 
 HERE = pathlib.Path(__file__).resolve().parent
+SHOAL = os.environ.get("SHOAL", str(ROOT / "tools/shoal"))
 TOOLS = ("kubectl", "helm")  # scripts in tools/ that fetch the program
 # Keeps the name of this run's cluster between `up`, `run` and `down`, because other clusters may exist.
 CLUSTER_FILE = pathlib.Path(os.environ.get("CLUSTER_FILE", "/tmp/shoal-clients.name"))
@@ -34,6 +38,7 @@ PROGRAMS = os.environ.get("PROGRAMS", "")  # a folder with clients that were bui
 AGAIN_FOR_S = 60
 AGAIN_PAUSE_S = 0.2
 COMMAND_TIMEOUT_S = 200
+KILL_PAUSE_S = 1.5  # between two kills, so that the killed process starts again and work goes on
 MASKS = {
     "UID": r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}",
     "TIME": r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z",
@@ -135,6 +140,57 @@ def render(steps):
     return "\n".join(text) + "\n"
 
 
+def cluster_named(name, runtime="process", options=()):
+    """The cluster is not private, because several processes share one."""
+    return LocalCluster(SHOAL, name, 3, runtime, options=options, private=False)
+
+
+def random_name(prefix):
+    return f"{prefix}-{secrets.token_hex(3)}"
+
+
+def node_for_clients(cluster):
+    """Waits for a leader and for another node that is ready, and returns that node. It is an edge node if one exists."""
+    def find():
+        nodes = list(cluster.status().values())
+        edge_nodes = [node for node in nodes if node["role"] == "Edge"]
+        ready = [node for node in edge_nodes or nodes if not node["leader"] and cluster.serves(node["name"])]
+        return any(node["leader"] for node in nodes) and ready
+
+    return until(f"{cluster.name} has a leader and another ready node", find, every_s=0.1)[0]
+
+
+class LeaderKills(threading.Thread):
+    """Kills the process of the leader repeatedly, but never the node that a client talks to."""
+
+    def __init__(self, cluster):
+        super().__init__(daemon=True)
+        self.cluster = cluster
+        self.count = 0
+        self.ended = threading.Event()
+        self.lock = threading.Lock()
+        self.spared = ""
+
+    def choose_node(self):
+        """Returns the node that the next command talks to. It does not lead, and it is not killed."""
+        with self.lock:
+            node = node_for_clients(self.cluster)
+            self.spared = node["name"]
+            return node
+
+    def run(self):
+        while not self.ended.wait(KILL_PAUSE_S):
+            with self.lock:
+                nodes = self.cluster.status().values()
+                leader = next((node["name"] for node in nodes if node["leader"]), self.spared)
+                if leader != self.spared and all(node["state"] == "running" for node in nodes):
+                    self.count += self.cluster.attempt("kill", "--process", leader).returncode == 0
+
+    def end(self):
+        self.ended.set()
+        self.join()
+
+
 class Session:
     """The environment of a story: its programs, and its own kubeconfig for one node."""
 
@@ -153,8 +209,8 @@ class Session:
             os.environ, KUBECONFIG=str(self.kubeconfig), HOME=str(folder), NAMESPACE=space,
             PATH=f"{folder / 'bin'}:{PROGRAMS}:{HERE}:{os.environ['PATH']}", CHARTS=str(HERE / "charts"),
             SHOAL_NO_BUILD="1", LC_ALL="C")
-        self.must_run(f"kubectl --kubeconfig {cluster.status()['kubeconfig']} config view --raw -o json > kubeconfig")
-        self.talk_to(cluster.follower())
+        self.must_run(f"kubectl --kubeconfig {cluster.kubeconfig} config view --raw -o json > kubeconfig")
+        self.talk_to(node_for_clients(cluster))
         self.must_run(f"kubectl delete namespace {space} --ignore-not-found && kubectl create namespace {space}")
 
     def talk_to(self, node):
@@ -194,38 +250,25 @@ def tell(story, cluster, kills=None):
 
 def tell_in_own_cluster(runtime, stories):
     subprocess.check_call([ROOT / "tools/kubectl", "--help"], stdout=subprocess.DEVNULL)  # fetches it
-    cluster = Cluster(f"own-{secrets.token_hex(3)}")
-    try:
-        return (cluster.call("up", "--nodes", "3", "--runtime", runtime)
-                or max(tell(pathlib.Path(story), cluster) for story in stories))
-    finally:
-        cluster.down()
+    with cluster_named(random_name("own"), runtime) as cluster:
+        return max(tell(pathlib.Path(story), cluster) for story in stories)
 
 
 def tell_while_leaders_die(stories):
     """Runs the stories while the leader is killed repeatedly. Clients must notice nothing but a delay."""
-    cluster = Cluster(f"kills-{secrets.token_hex(3)}")
-    failed = cluster.up()
-    kills = LeaderKills(cluster)
-    try:
-        if not failed:
-            kills.start()
-            failed = sum(tell(story, cluster, kills) for story in stories)
-            kills.end()
-            print(f"{len(stories)} stories, {failed} failed; the leader was killed {kills.count} times")
-    finally:
-        cluster.down()
+    with cluster_named(random_name("kills")) as cluster:
+        kills = LeaderKills(cluster)
+        kills.start()
+        failed = sum(tell(story, cluster, kills) for story in stories)
+        kills.end()
+    print(f"{len(stories)} stories, {failed} failed; the leader was killed {kills.count} times")
     return 1 if failed or kills.count == 0 else 0
 
 
 def tell_through_edge(stories):
-    cluster = EdgeCluster(f"edge-{secrets.token_hex(3)}")
-    try:
-        if cluster.up():
-            return 1
+    with cluster_named(random_name("edge"), options=["--edge-nodes", 1]) as cluster:
+        until("n3 is an edge node", lambda: cluster.status()["n3"]["role"] == "Edge", every_s=0.1)
         failed = sum(tell(story, cluster) for story in stories)
-    finally:
-        cluster.down()
     print(f"{len(stories)} stories through an edge node, {failed} failed")
     return 1 if failed else 0
 
@@ -236,18 +279,19 @@ def start_cluster():
         return 1
     if CLUSTER_FILE.exists():  # left by an interrupted run
         stop_cluster()
-    CLUSTER_FILE.write_text(f"clients-{secrets.token_hex(3)}")
-    return shared_cluster().up()
+    CLUSTER_FILE.write_text(random_name("clients"))
+    shared_cluster().up()
+    return 0
 
 
 def shared_cluster():
-    return Cluster(CLUSTER_FILE.read_text().strip())
+    return cluster_named(CLUSTER_FILE.read_text().strip())
 
 
 def stop_cluster():
-    code = shared_cluster().down()
+    shared_cluster().down()
     CLUSTER_FILE.unlink()
-    return code
+    return 0
 
 
 def main(words):
@@ -258,7 +302,7 @@ def main(words):
     if words[:1] == ["down"]:
         return stop_cluster()
     if words[:1] == ["run"] and len(words) == 2:
-        return tell(pathlib.Path(words[1]), shared_cluster())
+        return tell(pathlib.Path(words[1]), shared_cluster().attach())
     if words[:1] == ["kill-leaders"] and len(words) > 1:
         return tell_while_leaders_die([pathlib.Path(word) for word in words[1:]])
     if words[:1] == ["edge"] and len(words) > 1:

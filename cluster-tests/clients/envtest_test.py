@@ -8,7 +8,6 @@ import os
 import pathlib
 import re
 import signal
-import socket
 import ssl
 import subprocess
 import tempfile
@@ -17,18 +16,15 @@ import unittest
 import urllib.error
 import urllib.request
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from harness.programs import ROOT
+from harness.shoald_node import free_port
+from harness.waiting import until
+
 START_TIMEOUT_S = 60
 STOP_TIMEOUT_S = 30
 # The time in which a deleted namespace stays in the phase Terminating, and a limit for its end.
 TERMINATING_S = 2
 DELETED_TIMEOUT_S = 60
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def make_certificate(folder, name, subject, *more):
@@ -37,14 +33,6 @@ def make_certificate(folder, name, subject, *more):
                     "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", subject,
                     "-keyout", f"{folder}/{name}.key", "-out", f"{folder}/{name}.crt", *more],
                    check=True, capture_output=True)
-
-
-def wait_until(condition, timeout_s, what):
-    deadline = time.monotonic() + timeout_s
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"{what}: not within {timeout_s} s")
-        time.sleep(0.005)
 
 
 class Environment(unittest.TestCase):
@@ -105,7 +93,7 @@ class Environment(unittest.TestCase):
                 log = "".join(file.read_text() for file in self.folder.glob("*.log"))
                 self.fail(f"{process.args[0]} ended with code {process.returncode}:\n{log}")
             return condition()
-        wait_until(holds, START_TIMEOUT_S, process.args[0])
+        until(process.args[0], holds, timeout_s=START_TIMEOUT_S, every_s=0.005)
 
     def stop(self, process):
         """Returns how long the process took to end."""
@@ -180,8 +168,8 @@ class Environment(unittest.TestCase):
         deleted = time.monotonic()
         _, namespace = self.ask("GET", "/api/v1/namespaces/shop")
         self.assertEqual(namespace["status"]["phase"], "Terminating")
-        wait_until(lambda: self.ask("GET", "/api/v1/namespaces/shop")[0] == 404, DELETED_TIMEOUT_S,
-                   "the end of the namespace")
+        until("the namespace is gone", lambda: self.ask("GET", "/api/v1/namespaces/shop")[0] == 404,
+              timeout_s=DELETED_TIMEOUT_S)
         self.assertGreater(time.monotonic() - deleted, TERMINATING_S)
 
         print(f"stopped after {self.stop(server) * 1000:.0f} ms")

@@ -1,4 +1,4 @@
-"""The code that all tests and benchmarks with real processes share.
+"""The code that all tests, benchmarks and demonstrations with real processes share.
 
     local_cluster   LocalCluster: a cluster of `shoal up`, with guards and network namespaces
     containers      ContainerCluster: a LocalCluster with containerd, and manifests of pods

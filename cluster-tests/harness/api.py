@@ -1,5 +1,6 @@
 """An API client for tests. It authenticates with the certificate of a kubeconfig and keeps one connection open."""
 import base64
+import contextlib
 import http.client
 import json
 import re
@@ -19,20 +20,23 @@ class Unsure(Exception):
     """The server has not answered. The request may or may not have taken effect."""
 
 
-def tls_of(kubeconfig, as_admin=True):
-    """Returns a TLS context with the CA bundle of a kubeconfig that shoal has written, and its client certificate."""
+def credentials_of(kubeconfig):
+    """Returns the CA bundle, the client certificate and the key of a kubeconfig that shoal has written, as PEM."""
     with open(kubeconfig) as file:
         text = file.read()
+    return [base64.b64decode(re.search(rf"\b{name}-data: (\S+)", text).group(1))
+            for name in ("certificate-authority", "client-certificate", "client-key")]
 
-    def field(name):
-        return base64.b64decode(re.search(rf"\b{name}: (\S+)", text).group(1))
 
-    context = ssl.create_default_context(cadata=field("certificate-authority-data").decode())
+def tls_of(kubeconfig, as_admin=True):
+    """Returns a TLS context with the CA bundle of a kubeconfig that shoal has written, and its client certificate."""
+    authority, certificate, key = credentials_of(kubeconfig)
+    context = ssl.create_default_context(cadata=authority.decode())
     context.check_hostname = False
     if not as_admin:
         return context
     with tempfile.NamedTemporaryFile() as pair:  # mode 0600; deleted after it is loaded
-        pair.write(field("client-certificate-data") + b"\n" + field("client-key-data"))
+        pair.write(certificate + b"\n" + key)
         pair.flush()
         context.load_cert_chain(pair.name)
     return context
@@ -66,6 +70,20 @@ class Api:
 
     def get(self, path):
         return self.call("GET", path)
+
+    def watch(self, path):
+        """Yields the events of a watch, which has its own connection, until it ends. Raises Refused or Unsure."""
+        link = http.client.HTTPSConnection(self.host, context=self.tls, timeout=self.timeout_s)
+        with contextlib.closing(link):
+            try:
+                link.request("GET", path)
+                answer = link.getresponse()
+                if answer.status >= 300:
+                    raise Refused(answer.status, answer.read().decode(errors="replace"))
+                for line in answer:
+                    yield json.loads(line)
+            except (OSError, http.client.HTTPException) as error:
+                raise Unsure(f"GET {path}: {error!r}") from error
 
     def close(self):
         if self.link is not None:

@@ -64,9 +64,7 @@ class ContainerCluster(LocalCluster):
 
     def start_node(self, node):
         self.shoal("start", "--node", node)
-        api = self.client(node)
-        until(f"{node} ready", lambda: api.get("/readyz"))
-        api.close()
+        until(f"{node} ready", lambda: self.serves(node))
         self.api.close()
         self.nodes = self.status()
 

@@ -74,10 +74,8 @@ class Group(unittest.TestCase):
 
     def grow(self, count, *flags):
         first = self.nodes["n1"].replica or self.nodes["n1"]
-        token = first.data / "join-token"
-        first.until(token.exists)
         for number in range(2, count + 1):
-            self.start(f"n{number}", "--join", f"{first.host}:{first.peer_port}", "--token-file", str(token), *flags)
+            self.start(f"n{number}", *first.join_flags(), *flags)
         names = sorted(f"n{number}" for number in range(1, count + 1))
         voters = names[:1] if count == 2 else names  # a cluster of two nodes has one voter
         self.until(f"{voters} vote", lambda: shoald_node.THROUGH_EDGE or self.voters() == voters)

@@ -8,11 +8,12 @@ import ctypes
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
 
-from harness.api import Api, tls_of
+from harness.api import Api, Refused, Unsure, tls_of
 from harness.processes import Process
 from harness.waiting import PATIENCE_S, until
 
@@ -55,7 +56,7 @@ class LocalCluster:
         self.down()
 
     def up(self):
-        """Starts the cluster. Sets `kubeconfig`, `folder`, `tls`, `nodes` (by name) and `api` (a client of n1)."""
+        """Starts the cluster. Sets `messages`, the standard error of `shoal up`, and the same attributes as attach()."""
         if self.private:
             self.environment["SHOAL_LOCAL_STATE"] = tempfile.mkdtemp(prefix="shoal-test-")
         else:
@@ -65,17 +66,27 @@ class LocalCluster:
                 done = self.attempt("up", *self._words)
                 if "Address already in use" not in done.stderr:
                     break
-            started = json.loads(output_of(done))
-            self.kubeconfig = started["kubeconfig"]
-            self.folder = pathlib.Path(self.kubeconfig).parent
-            self.nodes = {node["name"]: node for node in started["nodes"]}
-            self.tls = tls_of(self.kubeconfig)
-            self.api = self.client("n1", timeout_s=60)
+            self.messages = done.stderr
+            self._read(output_of(done))
             self.wait_until_usable()
         except BaseException:
             self.down()
             raise
         return self
+
+    def attach(self):
+        """Uses a cluster that another process has started, and that is not private. Sets `kubeconfig`, `folder`, `tls`,
+        `nodes` (by name) and `api` (a client of n1)."""
+        self._read(self.attempt("status", "-o", "json").stdout)
+        return self
+
+    def _read(self, description):
+        cluster = json.loads(description)
+        self.kubeconfig = cluster["kubeconfig"]
+        self.folder = pathlib.Path(self.kubeconfig).parent
+        self.nodes = {node["name"]: node for node in cluster["nodes"]}
+        self.tls = tls_of(self.kubeconfig)
+        self.api = self.client("n1", timeout_s=60)
 
     def wait_until_usable(self):
         """Subclasses wait here for what their tests need besides the API."""
@@ -110,6 +121,17 @@ class LocalCluster:
 
     def client(self, node, timeout_s=5):
         return Api(self.nodes[node]["api"], self.tls, timeout_s)
+
+    def failover_client(self, timeout_s=5):
+        """Returns a client of the kubeconfig's first address, which forwards each connection to a live node."""
+        server = re.search(r"\bserver: (\S+)", pathlib.Path(self.kubeconfig).read_text()).group(1)
+        return Api(server, self.tls, timeout_s)
+
+    def serves(self, node):
+        """Returns whether a node answers that it is ready."""
+        with contextlib.suppress(Refused, Unsure), contextlib.closing(self.client(node)) as client:
+            return bool(client.get("/readyz"))
+        return False
 
     def servers(self):
         """Returns the shoald processes that up() has started."""

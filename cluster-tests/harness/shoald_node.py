@@ -39,10 +39,10 @@ def free_port():
 
 
 class Node:
-    """One shoald without a guard. It listens on reserved ports."""
+    """One shoald without a guard. It listens on reserved ports. The default `program` is the one that main() got."""
 
-    def __init__(self, folder, name, host="127.0.0.1"):
-        self.host = host
+    def __init__(self, folder, name, host="127.0.0.1", program=None):
+        self.host, self.program = host, program
         self.name, self.data = name, pathlib.Path(folder, name)
         self.log = pathlib.Path(folder, name + ".log")
         self.api_port = free_port()
@@ -51,27 +51,34 @@ class Node:
         self.environment = dict(os.environ)
 
     def command(self, *more):
-        return [SHOALD, "--no-guard", "--name", self.name, "--data-dir", str(self.data),
+        return [self.program or SHOALD, "--no-guard", "--name", self.name, "--data-dir", str(self.data),
                 "--runtime", "simulated", "--listen-api", f"{self.host}:{self.api_port}",
                 "--listen-peer", f"{self.host}:{self.peer_port}", *more]
 
     def start(self, *more):
         if THROUGH_EDGE and "--init" in more:
-            self.replica = Node(self.data.parent, "replica").launch("--init", *{"--api-only"}.intersection(more))
-            self.replica.ready()
-            token = self.replica.data / "join-token"
-            self.replica.until(token.exists)
-            more = [flag for flag in more if flag != "--init"]
-            more += ["--join", f"{self.replica.host}:{self.replica.peer_port}", "--token-file", str(token)]
+            self.replica = Node(self.data.parent, "replica", program=self.program)
+            self.replica.launch("--init", *{"--api-only"}.intersection(more)).ready()
+            more = [*(flag for flag in more if flag != "--init"), *self.replica.join_flags()]
         return self.launch(*more, *["--edge"] * THROUGH_EDGE)
 
-    def launch(self, *more):
+    def launch(self, *more, **options):
+        """Starts shoald with exactly these further flags. `options` are passed to Popen."""
         if self.process is not None and self.process.poll() is None:
             raise AssertionError(f"{self.name} runs already, and nobody would end it")
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(self.command(*more), stdout=log, stderr=log,
-                                            env=self.environment)
+                                            env=self.environment, **options)
         return self
+
+    def join_flags(self):
+        """Returns the flags with which another node joins through this one, which has founded the cluster."""
+        token = self.data / "join-token"
+        self.until(token.exists)
+        return "--join", f"{self.host}:{self.peer_port}", "--token-file", str(token)
+
+    def log_tail(self):
+        return self.log.read_text(errors="replace")[-2000:]
 
     def refused(self, *more):
         """Runs shoald until it exits, and returns the exit code and the standard error."""
@@ -102,7 +109,7 @@ class Node:
             except (api.Unsure, api.Refused):
                 pass
             if time.monotonic() > deadline or (self.process and self.process.poll() is not None):
-                raise AssertionError(f"{self.name} is not ready:\n{self.log.read_text()[-2000:]}")
+                raise AssertionError(f"{self.name} is not ready:\n{self.log_tail()}")
             time.sleep(0.02)
 
     def end(self, number=signal.SIGTERM):

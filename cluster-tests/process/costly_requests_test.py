@@ -17,6 +17,7 @@ import unittest
 
 import costly_requests
 from harness import shoald_node
+from harness.processes import Process
 from harness.shoald_node import Node
 from harness.waiting import PATIENCE_S
 from costly_requests import APPS, CORE, THINGS, container, each, named, pod, template
@@ -37,20 +38,17 @@ class MeasuredNode(unittest.TestCase):
         self.client = self.node.start("--init", "--unsafe-no-fsync", *self.FLAGS).ready()
         self.client.timeout_s = PATIENCE_S
         self.client.close()
+        self.shoald = Process("n1", self.node.process.pid)
         self.proc = pathlib.Path(f"/proc/{self.node.process.pid}")
-
-    def cpu_s(self):
-        user, system = (self.proc / "stat").read_text().rsplit(")", 1)[1].split()[11:13]
-        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
     def peak_mib(self):
         return int(re.search(r"VmHWM:\s+(\d+)", (self.proc / "status").read_text()).group(1)) // 1024
 
     def measure(self, name, work):
         (self.proc / "clear_refs").write_text("5")  # resets the peak
-        cpu_s, peak_mib = self.cpu_s(), self.peak_mib()
+        cpu_s, peak_mib = self.shoald.cpu_s(), self.peak_mib()
         outcome = work()
-        cpu_s, growth_mib = self.cpu_s() - cpu_s, self.peak_mib() - peak_mib
+        cpu_s, growth_mib = self.shoald.cpu_s() - cpu_s, self.peak_mib() - peak_mib
         print(f"{cpu_s:6.2f} s {growth_mib:4} MiB  {name}: {outcome}", flush=True)
         self.assertLess(cpu_s, CPU_MAX_S)
         self.assertLess(growth_mib, GROWTH_MAX_MIB)

@@ -11,15 +11,16 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
+
 from harness.privileges import needs_root
+from harness.processes import process_runs
+from harness.waiting import until
 
 HERE = pathlib.Path(__file__).resolve().parent
 STANDIN = ("--programs", HERE / "standin", "--runtime", "process")
 SHOAL = ""
 NOBODY = 65534
-PATIENCE_S = 120
 
 
 def shoal(*words, state, as_nobody=False, check=True):
@@ -29,22 +30,6 @@ def shoal(*words, state, as_nobody=False, check=True):
     if check and result.returncode != 0:
         raise AssertionError(f"shoal {' '.join(words)}: {result.returncode}\n{result.stderr}")
     return result
-
-
-def runs(pid):
-    try:
-        text = pathlib.Path(f"/proc/{pid}/stat").read_text()
-    except OSError:
-        return False
-    return text.rsplit(")", 1)[1].split()[0] not in "ZX"
-
-
-def until(what, condition):
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {PATIENCE_S} s: {what}")
-        time.sleep(0.01)
 
 
 def connects(port):
@@ -110,7 +95,7 @@ class LocalCluster(unittest.TestCase):
         self.assertEqual(["n1", "n2", "n3"], [node["name"] for node in self.up["nodes"]])
         self.assertEqual([True, False, False], [node["leader"] for node in self.up["nodes"]])
         for node in self.up["nodes"]:
-            self.assertTrue(runs(node["pid"]) and runs(node["guard_pid"]))
+            self.assertTrue(process_runs(node["pid"]) and process_runs(node["guard_pid"]))
             self.assertTrue(connects(port_of(node)))
         self.assertEqual(0o600, os.stat(self.up["kubeconfig"]).st_mode & 0o777)
 
@@ -134,12 +119,12 @@ class LocalCluster(unittest.TestCase):
         until("a new shoald", lambda: self.node("n2")["pid"] not in (0, before["pid"]))
         self.assertEqual(before["guard_pid"], self.node("n2")["guard_pid"])
         until("its API", lambda: connects(port_of(before)))
-        self.assertTrue(runs(pod))
+        self.assertTrue(process_runs(pod))
 
     def test_a_killed_node_stays_down_and_the_others_answer(self):
         dead, pod = self.node("n1"), self.pod_of("n1")
         self.shoal("kill", "--node", "n1")
-        self.assertFalse(runs(dead["pid"]) or runs(dead["guard_pid"]) or runs(pod))
+        self.assertFalse(process_runs(dead["pid"]) or process_runs(dead["guard_pid"]) or process_runs(pod))
         self.assertEqual("killed", self.node("n1")["state"])
         self.assertFalse(connects(port_of(dead)))
         self.assertTrue(connects(port_of(self.node("n2"))))
@@ -153,7 +138,7 @@ class LocalCluster(unittest.TestCase):
         again = json.loads(self.shoal("up", *words).stdout)
         self.assertTrue(connects(port_of(again["nodes"][0])))
         for node in self.up["nodes"]:
-            self.assertFalse(runs(node["guard_pid"]))
+            self.assertFalse(process_runs(node["guard_pid"]))
         pathlib.Path(self.folder, self.name, "cluster.json").write_text("{")
         self.shoal("down")
         self.assertEqual([], traces(self.name))

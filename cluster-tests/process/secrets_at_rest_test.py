@@ -3,21 +3,14 @@
     secrets_at_rest_test.py SHOALD-BINARY
 """
 import base64
-import os
 import pathlib
 import secrets
-import signal
-import subprocess
-import sys
+import shutil
 import tempfile
-import time
 import unittest
 
-from harness import api
-from harness.shoald_node import free_port
-from harness.waiting import PATIENCE_S
+from harness import shoald_node
 
-SHOALD = ""
 SPACE = "/api/v1/namespaces/default/"
 
 
@@ -30,36 +23,14 @@ def files_with(folder, text):
 
 class SecretsAtRest(unittest.TestCase):
     def setUp(self):
-        self.data = tempfile.mkdtemp(prefix="shoal-secrets-")
-        self.port, peer = free_port(), free_port()
-        self.words = [SHOALD, "--init", "--no-guard", "--name", "n1", "--data-dir", self.data,
-                      "--listen-api", f"127.0.0.1:{self.port}", "--listen-peer", f"127.0.0.1:{peer}",
-                      "--runtime", "simulated", "--log-level", "error"]
+        folder = tempfile.mkdtemp(prefix="shoal-secrets-")
+        self.addCleanup(shutil.rmtree, folder)
+        self.node = shoald_node.Node(folder, "n1")
+        self.addCleanup(self.node.end)
         self.start()
 
-    def tearDown(self):
-        self.stop()
-        subprocess.run(["rm", "-rf", self.data], check=True)
-
     def start(self):
-        self.process = subprocess.Popen(self.words, stdout=subprocess.DEVNULL,
-                                        stderr=subprocess.DEVNULL)
-        deadline = time.monotonic() + PATIENCE_S
-        config = os.path.join(self.data, "admin.kubeconfig")
-        while True:
-            try:
-                self.api = api.Api(f"https://127.0.0.1:{self.port}", api.tls_of(config))
-                self.api.get(SPACE + "configmaps")
-                self.api.get("/api/v1/namespaces/default")
-                return
-            except (OSError, AttributeError, api.Unsure, api.Refused):
-                self.assertLess(time.monotonic(), deadline, "shoald does not answer")
-                time.sleep(0.02)
-
-    def stop(self):
-        self.api.close()
-        self.process.send_signal(signal.SIGTERM)
-        self.process.wait(PATIENCE_S)
+        self.api = self.node.launch("--init").ready()
 
     def test_the_value_is_in_no_file(self):
         hidden, removed, shown = (secrets.token_hex(24) for _ in range(3))
@@ -79,16 +50,15 @@ class SecretsAtRest(unittest.TestCase):
         for moment in ("running", "stopped", "started again"):
             with self.subTest(moment=moment):
                 if moment == "stopped":
-                    self.stop()
+                    self.node.end()
                 if moment == "started again":
                     self.start()
                     read = self.api.get(SPACE + "secrets/s")
                     self.assertEqual(read["data"]["password"], encoded)
                 for text in (hidden, encoded, removed):
-                    self.assertEqual(files_with(self.data, text), [])
-                self.assertTrue(files_with(self.data, shown))
+                    self.assertEqual(files_with(self.node.data, text), [])
+                self.assertTrue(files_with(self.node.data, shown))
 
 
 if __name__ == "__main__":
-    SHOALD = sys.argv[1]
-    unittest.main(argv=sys.argv[:1])
+    shoald_node.main()

@@ -5,34 +5,32 @@ import os
 import shutil
 import subprocess
 import sys
-import time
 
-from api_client import ROOT, Access, Api
+from harness.local_cluster import LocalCluster, output_of
+from harness.programs import ROOT
+from harness.waiting import until
 from timeline import NO_ANSWER, PODS, Watcher, Writer, is_ready
 
 NODES = 3
 REPLICAS = 6
 READY_TIMEOUT_S = 120
 HEAL_TIMEOUT_S = 60
+POLL_PAUSE_S = 0.1
 VISITS = "http://web/api/visits"
 ENDPOINT_SLICES = ("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
                    "?labelSelector=kubernetes.io%2Fservice-name%3Dweb")
 
 
-class StepFailed(Exception):
-    """A step of the demonstration did not happen; the message says which and what was seen instead."""
+class StepFailed(AssertionError):
+    """A step of the demonstration has failed. Failures in the package harness have the same base."""
 
 
 def say(line):
     print(f"quickstart: {line}", file=sys.stderr, flush=True)
 
 
-def run(*words, quiet=True):
-    result = subprocess.run(words, stdout=subprocess.PIPE, text=True,
-                            stderr=subprocess.PIPE if quiet else None)
-    if result.returncode != 0:
-        raise StepFailed(f"{' '.join(words)}: exit code {result.returncode}\n{result.stderr or ''}")
-    return result.stdout
+def run(*words):
+    return output_of(subprocess.run(words, capture_output=True, text=True, check=False))
 
 
 class Demonstration:
@@ -40,51 +38,31 @@ class Demonstration:
     runtime = "process"
 
     def __init__(self, name):
-        self.name = name
-        self.shoal = [os.path.join(ROOT, "tools/shoal")]
-        self.kubeconfig = ""
+        self.cluster = LocalCluster(ROOT / "tools/shoal", name, NODES, self.runtime, private=False)
 
     def kubectl(self, *words):
-        return run(os.path.join(ROOT, "tools/kubectl"), "--kubeconfig", self.kubeconfig, *words)
+        return run(ROOT / "tools/kubectl", "--kubeconfig", self.cluster.kubeconfig, *words)
 
     def start(self):
-        run(*self.shoal, "down", "--name", self.name)
-        up = json.loads(run(*self.shoal, "up", "--name", self.name, "--nodes", str(NODES), "--json",
-                            "--runtime", self.runtime, quiet=False))
-        self.kubeconfig = up["kubeconfig"]
-        self.api = Api(Access(self.kubeconfig, self.name), timeout_s=5)
-        return up["nodes"]
+        print(self.cluster.up().messages, end="", file=sys.stderr)
+        self.api = self.cluster.failover_client()
 
     def deploy(self):
         say("applying tools/demo/web.yaml")
-        self.kubectl("apply", "-f", os.path.join(ROOT, "tools/demo/web.yaml"))
+        self.kubectl("apply", "-f", ROOT / "tools/demo/web.yaml")
 
     def visit(self, killed=None):
         """Checks the tiers behind the web servers. This application has none."""
-
-    def until(self, what, timeout_s, look):
-        """look() gives (done, what is seen now)."""
-        deadline = time.monotonic() + timeout_s
-        seen = "no answer"
-        while time.monotonic() < deadline:
-            try:
-                done, seen = look()
-                if done:
-                    return seen
-            except NO_ANSWER as error:
-                seen = str(error)
-            time.sleep(0.1)
-        raise StepFailed(f"{what}: not within {timeout_s} s; seen last: {seen}")
 
     def ready_pods(self):
         return [pod for pod in self.api.get(PODS)["items"] if is_ready(pod)]
 
     def wait_ready(self):
-        self.until(f"{REPLICAS} pods ready", READY_TIMEOUT_S,
-                   lambda: (len(self.ready_pods()) == REPLICAS, f"{len(self.ready_pods())} ready"))
+        until(f"{REPLICAS} pods ready", lambda: len(self.ready_pods()), lambda count: count == REPLICAS,
+              READY_TIMEOUT_S, POLL_PAUSE_S)
 
     def endpoints(self):
-        """{pod uid: address:port} of what the Service's EndpointSlices call ready."""
+        """Returns ADDRESS:PORT of each ready endpoint of the Service, by the UID of its pod."""
         found = {}
         for piece in self.api.get(ENDPOINT_SLICES)["items"]:
             port = next((port["port"] for port in piece.get("ports") or [] if port.get("port")), None)
@@ -94,35 +72,26 @@ class Demonstration:
         return found
 
     def served(self):
-        """How many distinct pods answered, asked one by one from inside the cluster's network."""
+        """Returns the number of pods that answer a request from inside the cluster's network."""
         endpoints = self.endpoints()
-        ask = os.path.join(ROOT, "tools/demo/ask.py")
-        answered = run(*self.shoal, "enter", "--name", self.name, "--", sys.executable, ask,
-                       *endpoints.values()).split()
+        answered = self.cluster.shoal("enter", "--", sys.executable, ROOT / "tools/demo/ask.py",
+                                      *endpoints.values()).split()
         return sum(endpoint in answered for endpoint in endpoints.values())
 
     def wait_served(self):
-        return self.until(f"answers from {REPLICAS} pods", HEAL_TIMEOUT_S,
-                          lambda: (lambda count: (count == REPLICAS, count))(self.served()))
-
-    def leader(self):
-        status = json.loads(run(*self.shoal, "status", "--name", self.name, "-o", "json"))
-        leaders = [node["name"] for node in status["nodes"] if node["leader"]]
-        if len(leaders) != 1:
-            raise StepFailed(f"one node should lead, these say so: {leaders}")
-        return leaders[0]
+        return until(f"answers from {REPLICAS} pods", self.served, lambda count: count == REPLICAS,
+                     HEAL_TIMEOUT_S, POLL_PAUSE_S)
 
     def kill_leader(self):
-        """Kills the leading node; (its name, when, the writer, the watcher) once all has healed."""
-        leader = self.leader()
-        access = Access(self.kubeconfig, self.name)
+        """Kills the leader's node and waits for the recovery. Returns its name, the time, the Writer and the Watcher."""
+        leader = self.cluster.leader()["name"]
         known = {pod["metadata"]["uid"] for pod in self.api.get(PODS)["items"]}
-        writer = Writer(access)
+        writer = Writer(self.cluster)
         writer.start()
-        self.until("a first write", HEAL_TIMEOUT_S, lambda: (len(writer.acknowledged) > 50, "too few"))
-        watcher = Watcher(access, leader, REPLICAS, known)
+        until("the first writes", lambda: len(writer.acknowledged) > 50, timeout_s=HEAL_TIMEOUT_S)
+        watcher = Watcher(self.cluster, leader, REPLICAS, known)
         # Before the kill all six are ready, on the dying node too: the watcher starts after it.
-        killed = json.loads(run(*self.shoal, "kill", "--name", self.name, "--node", leader, "-o", "json"))
+        killed = json.loads(self.cluster.shoal("kill", "--node", leader, "-o", "json"))
         killed_at = killed["monotonic_ns"] / 1e9  # the clock time.monotonic() reads as well
         watcher.start()
         watcher.join(HEAL_TIMEOUT_S)
@@ -139,10 +108,10 @@ class ThreeTiers(Demonstration):
 
     def deploy(self):
         say("building the images nginx and redis from Debian packages")
-        images = os.path.join(os.path.dirname(self.kubeconfig), "images")
-        run(os.path.join(ROOT, "tools/images"), "--folder", images, "build", "nginx", "redis")
+        images = self.cluster.folder / "images"
+        run(ROOT / "tools/images", "--folder", images, "build", "nginx", "redis")
         say("applying tools/demo/three_tiers.yaml; redis avoids the leader, because its volume cannot move")
-        manifest, leader = os.path.join(ROOT, "tools/demo/three_tiers.yaml"), self.leader()
+        manifest, leader = ROOT / "tools/demo/three_tiers.yaml", self.cluster.leader()["name"]
         self.kubectl("cordon", leader)
         self.kubectl("apply", "-f", manifest, "--selector", "app=redis")
         self.redis_node = self.wait_pod("redis-0", is_ready)["spec"]["nodeName"]
@@ -150,16 +119,13 @@ class ThreeTiers(Demonstration):
         self.kubectl("apply", "-f", manifest)
 
     def wait_pod(self, name, accept):
-        def look():
-            pod = self.api.get(f"/api/v1/namespaces/default/pods/{name}")
-            return (True, pod) if accept(pod) else (False, pod["status"])
-
-        return self.until(f"the pod {name}", READY_TIMEOUT_S, look)
+        return until(f"the pod {name}", lambda: self.api.get(f"/api/v1/namespaces/default/pods/{name}"), accept,
+                     READY_TIMEOUT_S, POLL_PAUSE_S)
 
     def visit(self, killed=None):
         if killed == self.redis_node:
             say(f"{killed} had become the leader and has the volume of redis; starting it again")
-            run(*self.shoal, "start", "--name", self.name, "--node", killed)
+            self.cluster.shoal("start", "--node", killed)
         self.kubectl("run", "visitor", "--image", "local.test/busybox:1", "--restart", "Never", "--",
                      "sh", "-c", f"until timeout 5 wget -qO- {VISITS} 2>/dev/null; do sleep 0.2; done")
         self.wait_pod("visitor", lambda pod: pod["status"]["phase"] == "Succeeded")
@@ -208,7 +174,7 @@ def measure(demonstration):
             "killed": leader, "write_outage_ms": milliseconds(after - before),
             "declared_dead_ms": milliseconds(seen["declared_dead"]),
             "replacement_bound_ms": milliseconds(seen["replacement_bound"]),
-            "all_ready_ms": milliseconds(seen["all_ready"]), "kubeconfig": demonstration.kubeconfig}
+            "all_ready_ms": milliseconds(seen["all_ready"]), "kubeconfig": demonstration.cluster.kubeconfig}
 
 
 def main():
@@ -220,9 +186,9 @@ def main():
     containers = (arguments.runtime or choose_runtime()) == "cri"
     try:
         figures = measure((ThreeTiers if containers else Demonstration)(arguments.name))
-    except (StepFailed, subprocess.CalledProcessError, KeyError, *NO_ANSWER) as error:
+    except (AssertionError, subprocess.TimeoutExpired, KeyError, *NO_ANSWER) as error:
         say(f"failed: {error}")
-        say(f"what is up can be looked at (tools/shoal status --name {arguments.name}); "
+        say(f"tools/shoal status --name {arguments.name} shows the cluster; "
             "tools/quickstart --stop removes it")
         if containers:
             say("if this machine cannot run containers, try tools/quickstart --runtime process")

@@ -1,23 +1,22 @@
-"""What is watched while a node dies: writes that are acknowledged, the node's state, pods and their nodes."""
-import http.client
+"""Records when writes are acknowledged, a dead node is detected and its pods are replaced."""
+import contextlib
 import threading
 import time
 
-from api_client import Api
+from harness import containers
+from harness.api import Refused, Unsure
 
 WRITE_PAUSE_S = 0.002
 CALL_TIMEOUT_S = 1.0
-LOOK_PAUSE_S = 0.005
+POLL_PAUSE_S = 0.005
 OUTAGE_STARTS_WITHIN_S = 2.0
 PODS = "/api/v1/namespaces/default/pods?labelSelector=app%3Dweb"
 MARKER = "/api/v1/namespaces/default/configmaps/quickstart-writer"
-NO_ANSWER = (OSError, http.client.HTTPException, ValueError)
+NO_ANSWER = (Refused, Unsure)
 
 
 def is_ready(pod):
-    conditions = pod.get("status", {}).get("conditions", [])
-    return ("deletionTimestamp" not in pod["metadata"]
-            and any(c["type"] == "Ready" and c["status"] == "True" for c in conditions))
+    return "deletionTimestamp" not in pod["metadata"] and containers.is_ready(pod)
 
 
 def is_lost(node):
@@ -31,9 +30,9 @@ def is_lost(node):
 class Writer(threading.Thread):
     """Changes one object, again 2 ms after each answer or failure, and notes when it was acknowledged."""
 
-    def __init__(self, access):
+    def __init__(self, cluster):
         super().__init__(daemon=True)
-        self.api = Api(access, CALL_TIMEOUT_S)
+        self.api = cluster.failover_client(CALL_TIMEOUT_S)
         self.acknowledged = []  # seconds on the monotonic clock
         self.ended = threading.Event()
 
@@ -42,26 +41,21 @@ class Writer(threading.Thread):
         number = 0
         while not self.ended.is_set():
             number += 1
-            try:
-                body = {"data": {"number": str(number)}}
-                status, _ = self.api.call("PATCH", MARKER, body, "application/merge-patch+json")
-                if status == 200:
-                    self.acknowledged.append(time.monotonic())
-            except NO_ANSWER:
-                pass
+            with contextlib.suppress(*NO_ANSWER):
+                self.api.call("PATCH", MARKER, {"data": {"number": str(number)}}, "application/merge-patch+json")
+                self.acknowledged.append(time.monotonic())
             time.sleep(WRITE_PAUSE_S)
         self.api.close()
 
     def _create(self):
         body = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "quickstart-writer"}}
-        try:
+        with contextlib.suppress(*NO_ANSWER):
             self.api.call("POST", "/api/v1/namespaces/default/configmaps", body)
-        except NO_ANSWER:
-            pass
 
     def outage(self, killed_at):
-        """(last acknowledged before, first after), seconds from the kill: the longest gap around it or soon
-        after, as an answer that was under way may still arrive. None where there is none."""
+        """Returns the start and the end of the longest gap between acknowledgements, in seconds since the kill.
+
+        The gap may start shortly after the kill, because an answer can still be on its way. A missing time is None."""
         at = [moment - killed_at for moment in self.acknowledged]
         gaps = [(later - earlier, earlier, later) for earlier, later in zip(at, at[1:])
                 if later > 0 and earlier < OUTAGE_STARTS_WITHIN_S]
@@ -69,25 +63,23 @@ class Writer(threading.Thread):
 
 
 class Watcher(threading.Thread):
-    """Notes when the dead node was declared so, when a replacement was bound, and when all were ready."""
+    """Notes when the node was declared dead, when a replacement was bound, and when all pods were ready."""
 
-    def __init__(self, access, dead_node, replicas, known_uids):
+    def __init__(self, cluster, dead_node, replicas, known_uids):
         super().__init__(daemon=True)
-        self.api = Api(access, CALL_TIMEOUT_S)
+        self.api = cluster.failover_client(CALL_TIMEOUT_S)
         self.dead_node, self.replicas, self.known_uids = dead_node, replicas, known_uids
         self.seen = {}  # step -> seconds on the monotonic clock
         self.ended = threading.Event()
 
     def run(self):
         while not self.ended.is_set() and len(self.seen) < 3:
-            try:
-                self._look()
-            except NO_ANSWER:
-                pass
-            time.sleep(LOOK_PAUSE_S)
+            with contextlib.suppress(*NO_ANSWER):
+                self._poll()
+            time.sleep(POLL_PAUSE_S)
         self.api.close()
 
-    def _look(self):
+    def _poll(self):
         if "declared_dead" not in self.seen and is_lost(self.api.get(f"/api/v1/nodes/{self.dead_node}")):
             self._note("declared_dead")
         pods = self.api.get(PODS)["items"]

@@ -7,11 +7,14 @@ import subprocess
 import sys
 
 from harness.programs import ROOT
+from harness.shoald_node import free_port
+from harness.waiting import until
 
 sys.path.append(str(ROOT / "cluster-tests"))
 from conformance import suite
-from recording.client import TOKEN_FILE
-from recording.node import free_port, wait_until_ready
+from recording.client import Client
+from recording.node import REQUEST_TIMEOUT_S, write_credentials
+from recording.scenario import Request
 
 PACKAGES = {"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
             "etcd": "go.etcd.io/etcd/server/v3"}
@@ -42,12 +45,19 @@ def spawn(command, log, cleanup):
     return process
 
 
+def is_ready(server, client, log):
+    if server.poll() is not None:
+        sys.exit(f"kube-apiserver ended with code {server.returncode}. End of its log:\n{log.read_text()[-2000:]}")
+    try:
+        return client.ask(Request("GET", "/readyz", {}, None, "admin")).status == 200
+    except OSError:
+        client.close()
+        return False
+
+
 def start(programs, folder, cleanup):
     """Starts both in `folder` and returns a client. The ExitStack `cleanup` ends them."""
-    tokens, key = folder / "tokens", folder / "service-account.key"
-    tokens.touch(mode=0o600)
-    tokens.write_text(TOKEN_FILE)
-    subprocess.run(["openssl", "genrsa", "-out", key, "2048"], check=True, capture_output=True)
+    tokens, key = write_credentials(folder)
     etcd, port = f"http://127.0.0.1:{free_port()}", free_port()
     spawn([programs / "etcd", "--data-dir", folder / "etcd", "--unsafe-no-fsync",
            "--listen-client-urls", etcd, "--advertise-client-urls", etcd,
@@ -60,6 +70,7 @@ def start(programs, folder, cleanup):
          "--service-account-issuer=https://kubernetes.default.svc",
          f"--service-account-key-file={key}", f"--service-account-signing-key-file={key}"],
         folder / "log", cleanup)
-    client = wait_until_ready(server, f"127.0.0.1:{port}", folder / "log", "/readyz")
+    client = Client(f"https://127.0.0.1:{port}", REQUEST_TIMEOUT_S)
     cleanup.callback(client.close)
+    until("kube-apiserver is ready", lambda: is_ready(server, client, folder / "log"), every_s=0.1)
     return client

@@ -8,7 +8,9 @@ import signal
 import subprocess
 import tempfile
 
-from .machine import Broken, Network, connect, now_ns, run, until
+from harness.waiting import until
+
+from .machine import Broken, Network, connect, now_ns, run
 
 KEY = base64.b64encode(b"outage").decode()
 CLIENT_PORT, PEER_PORT = 2379, 2380
@@ -113,10 +115,10 @@ class Etcd:
         return max(indexes) - min(indexes) < 50
 
     def wait_healthy(self):
-        until("etcd is healthy", self.is_healthy, READY_S)
+        until("etcd is healthy", self.is_healthy, timeout_s=READY_S)
 
     def writer_words(self, first):
-        leader = until("a leader", self.leader, READY_S)
+        leader = until("a leader", self.leader, timeout_s=READY_S)
         order = [leader] + [node for node in self.nodes if node != leader]
         words = [word for node in order for word in ("--target", f"{self.addresses[node]}:{CLIENT_PORT}")]
         words += ["--method", "POST", "--path", "/v3/kv/put", "--body", '{"key":"%s","value":"%%b"}' % KEY,
@@ -124,7 +126,7 @@ class Etcd:
         return leader, words
 
     def revision(self):
-        answer = until("a revision", lambda: self.ask(self.nodes[0], "/v3/kv/range", {"key": KEY}), READY_S)
+        answer = until("a revision", lambda: self.ask(self.nodes[0], "/v3/kv/range", {"key": KEY}), timeout_s=READY_S)
         return int(answer["header"]["revision"])
 
     def history(self, node, after, until_revision):

@@ -3,7 +3,9 @@ import random
 import signal
 import time
 
-from .machine import Broken, now_ns, signal_all, until
+from harness.waiting import until
+
+from .machine import Broken, now_ns, signal_all
 
 PAUSE_S = 10
 FLAP_S, FLAP_STEP_S = 3, (0.03, 0.15)
@@ -87,7 +89,7 @@ class Graceful(Fault):
         return system.stop_gently(leader)
 
     def end(self, system):
-        until("the end of a node that was asked to stop", lambda: system.is_down(self.node), DOWN_S)
+        until("the end of a node that was asked to stop", lambda: system.is_down(self.node), timeout_s=DOWN_S)
         system.start_again(self.node)
 
 
@@ -198,7 +200,7 @@ class DownToTwo(KillNode):
         while len(system.nodes) - len(self.dead) > 2:
             time.sleep(self.apart_s)
             alive = [node for node in system.nodes if node not in self.dead]
-            leader = until("a leader", lambda: self.live_leader(system, alive), DOWN_S)
+            leader = until("a leader", lambda: self.live_leader(system, alive), timeout_s=DOWN_S)
             self.dead.append(leader)
             system.kill(leader)
         time.sleep(1)

@@ -1,6 +1,5 @@
 """The code that the shoal and etcd clusters share: commands, network namespaces, processes and the writer."""
 import contextlib
-import ctypes
 import mmap
 import os
 import signal
@@ -9,15 +8,16 @@ import subprocess
 import tempfile
 import time
 
-CLONE_NEWNET = 0x40000000
+from harness.local_cluster import inside
+from harness.waiting import until
+
 NOWHERE = "02:00:00:00:00:01"  # an unused MAC address; frames sent to it are dropped silently
 FIRST_WRITES = 50  # writes that must be acknowledged before a fault begins
 STEADY_S, STEADY_WRITES = 0.25, 20
-LIBC = ctypes.CDLL(None, use_errno=True)
 
 
-class Broken(Exception):
-    """The harness itself has failed, so the trial is invalid."""
+class Broken(AssertionError):
+    """The benchmark itself has failed, so the trial is invalid. Failures in the package harness have the same base."""
 
 
 def now_ns():
@@ -31,34 +31,8 @@ def run(*words, check=True):
     return done.stdout
 
 
-def until(what, condition, seconds, pause_s=0.02):
-    deadline = time.monotonic() + seconds
-    while True:
-        answer = condition()
-        if answer:
-            return answer
-        if time.monotonic() > deadline:
-            raise Broken(f"not within {seconds} s: {what}")
-        time.sleep(pause_s)
-
-
-@contextlib.contextmanager
-def inside(namespace):
-    """Makes this thread create its sockets in the network namespace."""
-    home = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-    there = os.open(f"/run/netns/{namespace}", os.O_RDONLY)
-    try:
-        if LIBC.setns(there, CLONE_NEWNET):
-            raise Broken(f"cannot enter {namespace}: {os.strerror(ctypes.get_errno())}")
-        yield
-    finally:
-        LIBC.setns(home, CLONE_NEWNET)
-        os.close(home)
-        os.close(there)
-
-
 def connect(namespace, host, port, timeout_s=2):
-    with inside(namespace):
+    with inside(f"/run/netns/{namespace}"):
         return socket.create_connection((host, port), timeout=timeout_s)
 
 
@@ -66,12 +40,6 @@ def signal_all(pids, number):
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)
-
-
-def cpu_s(pid):
-    with open(f"/proc/{pid}/stat", encoding="ascii") as stat:
-        fields = stat.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 class Network:
@@ -123,7 +91,7 @@ class Writer:
             self.count = mmap.mmap(file.fileno(), 8)
             command = ["ip", "netns", "exec", switch, program, "--progress", file.name, *words]
             self.start(command)
-            until("the first writes", lambda: self.acknowledged() >= FIRST_WRITES, 15)
+            until("the first writes", lambda: self.acknowledged() >= FIRST_WRITES, timeout_s=15)
 
     def start(self, command):
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)

@@ -1,17 +1,18 @@
 """A local shoal cluster with the interface that the outage benchmark needs."""
-import base64
 import glob
 import hashlib
-import http.client
 import json
 import os
 import re
 import signal
 import tempfile
 
-from .machine import Broken, Network, now_ns, run, until
+from harness.api import Refused, Unsure, credentials_of
+from harness.local_cluster import API_PORT
+from harness.measuring import measured_cluster
+from harness.waiting import until
 
-from harness.api import Api, Refused, Unsure, tls_of
+from .machine import Broken, Network, now_ns
 
 OBJECTS = "/api/v1/namespaces/default/configmaps"
 READY_S = 30
@@ -23,9 +24,8 @@ class Shoal:
     kind = "shoal"
 
     def __init__(self, programs, nodes, flags=()):
-        self.programs, self.count, self.flags = programs, nodes, flags
-        self.name = f"out{os.getpid() % 100000}"
-        self.shoal = os.path.join(programs, "shoal")
+        self.cluster = measured_cluster(f"out{os.getpid() % 100000}", nodes, programs, flags=flags)
+        self.count = nodes
         self.files = None
         with open(os.path.join(programs, "shoald"), "rb") as file:
             self.build = hashlib.sha256(file.read()).hexdigest()[:12]
@@ -35,37 +35,29 @@ class Shoal:
         return "shoal"
 
     def start(self):
-        made = json.loads(run(self.shoal, "up", "--nodes", self.count, "--name", self.name, "--runtime", "simulated",
-                              "--json", "--", *self.flags))
-        self.nodes = [node["name"] for node in made["nodes"]]
-        self.addresses = {node["name"]: node["address"] for node in made["nodes"]}
-        self.forwarded = {node["name"]: node["api"] for node in made["nodes"]}
-        self.cgroups = {node["name"]: node["cgroup"] for node in made["nodes"]}
-        self.folder = os.path.dirname(made["kubeconfig"])
-        self.network = Network(f"shoal-{self.name}-switch",
-                               {name: f"shoal-{self.name}-{name}" for name in self.nodes},
+        cluster = self.cluster.up()
+        self.nodes = list(cluster.nodes)
+        self.addresses = {name: node["address"] for name, node in cluster.nodes.items()}
+        self.network = Network(os.path.basename(cluster.network("switch")),
+                               {name: os.path.basename(cluster.network(name)) for name in self.nodes},
                                {name: "p" + name[1:] for name in self.nodes}, self.addresses)
-        self.tls = tls_of(made["kubeconfig"])
-        self.write_certificates(made["kubeconfig"])
+        self.write_certificates()
         self.wait_healthy()
         self.api(self.nodes[0]).call("POST", OBJECTS, {"metadata": {"name": "outage"}, "data": {"n": "0"}})
 
-    def write_certificates(self, kubeconfig):
+    def write_certificates(self):
         self.files = tempfile.TemporaryDirectory()  # mode 0700
-        with open(kubeconfig, encoding="utf-8") as file:
-            text = file.read()
-        for field, name in (("certificate-authority-data", "ca"), ("client-certificate-data", "certificate"),
-                            ("client-key-data", "key")):
+        for name, content in zip(("ca", "certificate", "key"), credentials_of(self.cluster.kubeconfig)):
             with open(os.path.join(self.files.name, name), "wb") as file:
-                file.write(base64.b64decode(re.search(rf"\b{field}: (\S+)", text).group(1)))
+                file.write(content)
 
     def stop(self):
-        run(self.shoal, "down", "--name", self.name, check=False)
+        self.cluster.attempt("down")
         if self.files:
             self.files.cleanup()
 
     def api(self, node, timeout_s=2):
-        return Api(self.forwarded[node], self.tls, timeout_s)
+        return self.cluster.client(node, timeout_s)
 
     def peers(self, node):
         """Returns the status of all members by name, as this node reports it, or None if the request fails."""
@@ -100,13 +92,13 @@ class Shoal:
         return max(indexes) - min(indexes) < 50
 
     def wait_healthy(self):
-        until("every node sees every other", self.is_healthy, READY_S)
+        until("every node sees every other", self.is_healthy, timeout_s=READY_S)
 
     def writer_words(self, first):
         """Returns the leader and the arguments of outage-writer. The leader is its first target."""
-        leader = until("a leader", self.leader, READY_S)
+        leader = until("a leader", self.leader, timeout_s=READY_S)
         order = [leader] + [node for node in self.nodes if node != leader]
-        words = [word for node in order for word in ("--target", f"{self.addresses[node]}:6443")]
+        words = [word for node in order for word in ("--target", f"{self.addresses[node]}:{API_PORT}")]
         for name in ("ca", "certificate", "key"):
             words += ["--" + name, os.path.join(self.files.name, name)]
         words += ["--method", "PATCH", "--path", OBJECTS + "/outage", "--type", "application/merge-patch+json",
@@ -115,34 +107,27 @@ class Shoal:
 
     def history(self, node, after, until_revision):
         """Returns the changes of the written object between two revisions, as (number, revision)."""
-        link = http.client.HTTPSConnection(self.forwarded[node].split("//")[1], context=self.tls, timeout=3)
-        link.request("GET", f"{OBJECTS}?watch=1&fieldSelector=metadata.name%3Doutage&resourceVersion={after}"
-                            "&timeoutSeconds=10")
-        answer = link.getresponse()
-        if answer.status != 200:
-            raise Broken(f"the history cannot be read: {answer.status} {answer.read(300)}")
         found = []
-        while not found or found[-1][1] < until_revision:
-            try:
-                line = answer.readline()
-            except OSError as error:
-                raise Broken(f"the history ends at {found[-1:]}, not at {until_revision}: {error}") from error
-            if not line:
-                raise Broken(f"the history ends at {found[-1:]}, not at {until_revision}")
-            thing = json.loads(line)["object"]
-            if "data" not in thing:
-                raise Broken(f"the history cannot be read: {line[:300]}")
-            found.append((int(thing["data"]["n"]), int(thing["metadata"]["resourceVersion"])))
-        link.close()
-        return found
+        try:
+            for event in self.api(node, 3).watch(f"{OBJECTS}?watch=1&fieldSelector=metadata.name%3Doutage"
+                                                 f"&resourceVersion={after}&timeoutSeconds=10"):
+                changed = event["object"]
+                if "data" not in changed:
+                    raise Broken(f"the history cannot be read: {changed}")
+                found.append((int(changed["data"]["n"]), int(changed["metadata"]["resourceVersion"])))
+                if found[-1][1] >= until_revision:
+                    return found
+        except (Refused, Unsure) as error:
+            raise Broken(f"the history cannot be read after {found[-1:]}: {error}") from error
+        raise Broken(f"the history ends at {found[-1:]}, not at {until_revision}")
 
     def revision(self):
-        leader = until("a leader", self.leader, READY_S)
+        leader = until("a leader", self.leader, timeout_s=READY_S)
         return int(self.api(leader).get(OBJECTS + "/outage")["metadata"]["resourceVersion"])
 
     def pids(self, node):
-        found = set()
-        for file in glob.glob(f"/sys/fs/cgroup/**/{self.cgroups[node]}/daemon/cgroup.procs", recursive=True):
+        found, cgroup = set(), self.cluster.nodes[node]["cgroup"]
+        for file in glob.glob(f"/sys/fs/cgroup/**/{cgroup}/daemon/cgroup.procs", recursive=True):
             with open(file, encoding="ascii") as procs:
                 found |= {int(pid) for pid in procs.read().split()}
         if not found:
@@ -150,11 +135,11 @@ class Shoal:
         return sorted(found)
 
     def kill(self, node):
-        at = json.loads(run(self.shoal, "kill", "--name", self.name, "--node", node, "-o", "json"))
+        at = json.loads(self.cluster.shoal("kill", "--node", node, "-o", "json"))
         return at["monotonic_ns"]
 
     def start_again(self, node):
-        run(self.shoal, "start", "--name", self.name, "--node", node)
+        self.cluster.shoal("start", "--node", node)
 
     def stop_gently(self, node):
         """Sends SIGTERM to the guard, which forwards it and exits after shoald."""
@@ -165,14 +150,14 @@ class Shoal:
 
     def hang_disk(self, node):
         """Makes writes to the node's log hang. Needs the flag --disk-faults."""
-        at, data = now_ns(), os.path.join(self.folder, "nodes", node, "data")
+        at, data = now_ns(), self.cluster.data_dir(node)
         with open(os.path.join(data, "log-fault.new"), "w", encoding="ascii") as file:
             file.write("hang\n")
         os.rename(file.name, os.path.join(data, "log-fault"))
         return at
 
     def release_disk(self, node):
-        os.unlink(os.path.join(self.folder, "nodes", node, "data", "log-fault"))
+        os.unlink(os.path.join(self.cluster.data_dir(node), "log-fault"))
 
     def is_down(self, node):
         try:
@@ -189,7 +174,7 @@ class Shoal:
         """Returns the election events that the nodes have logged since `since_ns`, as {event: [times]}."""
         events = {}
         for node in self.nodes:
-            with open(os.path.join(self.folder, "nodes", node, "shoald.log"), errors="replace") as log:
+            with open(self.cluster.folder / "nodes" / node / "shoald.log", errors="replace") as log:
                 log.seek(0, os.SEEK_END)
                 log.seek(max(0, log.tell() - 65536))
                 for event, stamp in EVENT.findall(log.read()):
