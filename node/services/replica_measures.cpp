@@ -146,7 +146,7 @@ ApplyMeasures::ApplyMeasures(metrics::Registry& r)
       repeated_(r.counter("shoal_transactions_repeated_total",
                           "Duplicate transactions, which were answered with their first outcome")),
       refused_(r.counters("shoal_transactions_refused_total",
-                          "Transactions without effect, by the guard or rule that refused them",
+                          "Refused transactions, by the precondition or rule that refused them",
                           {"refusal"})),
       puts_(r.counter("etcd_mvcc_put_total", "Objects written")),
       deletes_(r.counter("etcd_mvcc_delete_total", "Objects deleted")) {}

@@ -43,7 +43,7 @@ ProposerMeasures::ProposerMeasures(metrics::Registry& r)
       failed(r.counter("etcd_server_proposals_failed_total",
                        "Writes of this node that were rejected or timed out")),
       repeated(r.counter("shoal_proposals_repeated_total",
-                         "Writes handed to the leader once more because no outcome came")),
+                         "Writes sent to the leader again because no outcome arrived")),
       seconds(r.histogram("shoal_proposal_duration_seconds",
                           "Time from the proposal of a write to its outcome on this node (sampled)",
                           metrics::disk_seconds)) {}

@@ -175,7 +175,7 @@ class MeasuredExchange final : public http::ForwardingExchange {
 Measures::Series::Series(metrics::Registry& registry, const Clock& of_node)
     : clock(of_node),
       requests(registry.counters("apiserver_request_total",
-                                 "Requests that were answered, by what they asked and the code",
+                                 "Answered requests, by verb, resource and status code",
                                  {"verb", "dry_run", "group", "version", "resource", "subresource",
                                   "scope", "component", "code"})),
       seconds(registry.histograms(

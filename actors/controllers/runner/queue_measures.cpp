@@ -10,15 +10,15 @@ QueueMeasures::QueueMeasures(metrics::Registry& r, std::string_view name)
       depth_(r.gauges("workqueue_depth", "Objects that wait in a controller's queue", {"name"})
                  .with({name})),
       waited_(r.histograms("workqueue_queue_duration_seconds",
-                           "How long an object that was due waited before it was looked at",
-                           {"name"}, metrics::queue_seconds)
+                           "Time that an object which was due waited for its reconcile", {"name"},
+                           metrics::queue_seconds)
                   .with({name})),
       worked_(r.histograms("workqueue_work_duration_seconds",
-                           "From a look at an object until all it led to was decided", {"name"},
+                           "Time of a reconcile, including its writes", {"name"},
                            metrics::queue_seconds)
                   .with({name})),
       retries_(r.counters("workqueue_retries_total",
-                          "Looks that failed and are made again after a back-off", {"name"})
+                          "Failed reconciles that are retried after a backoff", {"name"})
                    .with({name})),
       units_(r.gauges("shoal_controller_units_in_flight",
                       "Units of a controller's plans that have no outcome yet", {"name"})

@@ -6,11 +6,10 @@ namespace {
 constexpr std::string_view profile = "default-scheduler";
 
 SchedulerMeasures::Attempts attempts(metrics::Registry& r, std::string_view result) {
-  auto& count =
-      r.counters("scheduler_schedule_attempts_total",
-                 "Attempts to find a pod a node, by what came of them", {"result", "profile"});
+  auto& count = r.counters("scheduler_schedule_attempts_total",
+                           "Attempts to schedule a pod, by result", {"result", "profile"});
   auto& seconds = r.histograms("scheduler_scheduling_attempt_duration_seconds",
-                               "From the begin of a pod's round to what came of it",
+                               "Time from the start of a pod's round to its result",
                                {"result", "profile"}, metrics::schedule_seconds);
   return {count.with({result, profile}), seconds.with({result, profile})};
 }
@@ -29,7 +28,8 @@ SchedulerMeasures::SchedulerMeasures(metrics::Registry& r)
       unschedulable(attempts(r, "unschedulable")),
       error(attempts(r, "error")),
       algorithm(r.histogram("scheduler_scheduling_algorithm_duration_seconds",
-                            "Choosing nodes for all pods of a round", metrics::schedule_seconds)),
+                            "Time to choose nodes for all pods of a round",
+                            metrics::schedule_seconds)),
       round_pods(r.histogram("shoal_scheduler_round_pods", "Pods that were tried in one round",
                              metrics::batch_sizes)),
       active_(pending(r, "active")),
