@@ -150,12 +150,12 @@ class Group(unittest.TestCase):
 
     def status_of(self, name):
         """Runs `shoal raft status` against a node's peer port. Returns the exit code, the status and the verdict."""
-        said = shoal("raft", "status", *self.asked_at(name), "-o", "json")
-        if not said.stdout:  # the node has no identity yet
-            return said.returncode, {}, said.stderr
-        answer = json.loads(said.stdout)
+        output = shoal("raft", "status", *self.asked_at(name), "-o", "json")
+        if not output.stdout:  # the node has no identity yet
+            return output.returncode, {}, output.stderr
+        answer = json.loads(output.stdout)
         items = answer["items"]
-        return said.returncode, items[0]["status"] if items else {}, answer["verdict"]
+        return output.returncode, items[0]["status"] if items else {}, answer["verdict"]
 
 
 def main():

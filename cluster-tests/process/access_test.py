@@ -54,9 +54,9 @@ class Tokens(Access):
         return {token["id"]: token["role"] for token in json.loads(self.on(at, "token", "list", "-o", "json"))}
 
     def check_refused(self, flags, why):
-        code, said = Node(self.folder, "refused").refused(*flags)
-        self.assertEqual(USAGE, code, said)
-        self.assertIn(why, said)
+        code, output = Node(self.folder, "refused").refused(*flags)
+        self.assertEqual(USAGE, code, output)
+        self.assertIn(why, output)
 
     def test_a_token_works_through_later_members_after_the_first_node_is_gone(self):
         made = shoal("token", "create", "--data-dir", self.nodes["n1"].data)
@@ -107,9 +107,9 @@ class Tokens(Access):
         self.assertNotIn("event=message_refused", self.nodes["n1"].log.read_text())
         witness.end()
         (witness.data / "identity/members").write_bytes(only_n1)  # an attacker makes the witness forget its role
-        code, said = witness.refused("--edge")
-        self.assertEqual(USAGE, code, said)
-        self.assertIn("no member lets it come back: w is a witness", said)
+        code, output = witness.refused("--edge")
+        self.assertEqual(USAGE, code, output)
+        self.assertIn("no member lets it come back: w is a witness", output)
         self.assertFalse((witness.data / "identity/data.key").exists())
 
 
@@ -215,9 +215,9 @@ class Commands(Access):
         node.end()
         shutil.rmtree(node.data)
         for _ in range(2):
-            code, said = node.refused(*self.common_flags("n1"), "--init")
-            self.assertEqual(USAGE, code, said)
-            self.assertRegex(said, f"n2 at 127.0.0.1:{self.nodes['n2'].peer_port}.*--join.*delete {note}")
+            code, output = node.refused(*self.common_flags("n1"), "--init")
+            self.assertEqual(USAGE, code, output)
+            self.assertRegex(output, f"n2 at 127.0.0.1:{self.nodes['n2'].peer_port}.*--join.*delete {note}")
         note.unlink()
         self.start("n1").ready()
         self.until("n2 warns", lambda: "event=stranger_at_member_address" in self.nodes["n2"].log.read_text())

@@ -37,11 +37,11 @@ class BadInput(unittest.TestCase):
         return node
 
     def check_refused(self, node, flags, *words):
-        code, said = node.refused(*flags)
-        self.assertEqual(USAGE, code, said)
+        code, output = node.refused(*flags)
+        self.assertEqual(USAGE, code, output)
         for word in words:
-            self.assertIn(word, said)
-        self.assertEqual(1, len(said.strip().splitlines()), said)
+            self.assertIn(word, output)
+        self.assertEqual(1, len(output.strip().splitlines()), output)
 
     def test_invalid_options_are_refused(self):
         node = self.node("n1")
@@ -84,9 +84,9 @@ class BadInput(unittest.TestCase):
         with socket.socket() as other:
             other.bind(("127.0.0.1", node.api_port))
             other.listen()
-            code, said = node.refused("--init")
-        self.assertEqual(1, code, said)
-        self.assertIn(str(node.api_port), said)
+            code, output = node.refused("--init")
+        self.assertEqual(1, code, output)
+        self.assertIn(str(node.api_port), output)
 
     def test_a_start_that_fails_while_entries_are_applied_reports_its_error(self):
         node = self.node("n1")
@@ -195,8 +195,8 @@ class BadInput(unittest.TestCase):
                 open_to_others.append(f"{path} {mode:o}")
         self.assertEqual([], open_to_others)
         self.assertEqual(0, node.data.stat().st_mode & 0o077)
-        said = node.log.read_text()
-        self.assertEqual([], [secret for secret in secrets if secret in said])
+        output = node.log.read_text()
+        self.assertEqual([], [secret for secret in secrets if secret in output])
 
     def small_disk(self, node):
         """Mounts a small tmpfs on the node's data directory."""
@@ -220,9 +220,9 @@ class BadInput(unittest.TestCase):
         client = node.start("--init").ready()
         kept = self.fill(client)
         self.assertGreater(kept, 5)
-        said = node.log.read_text()
+        output = node.log.read_text()
         if node.process.poll() is not None:
-            self.assertIn("event=disk_failed", said)
+            self.assertIn("event=disk_failed", output)
         node.end(signal.SIGKILL)
         subprocess.run(["mount", "-o", f"remount,size={4 * FULL_DISK_BYTES}", str(node.data)], check=True)
         client = node.start("--init").ready()
@@ -235,8 +235,8 @@ class BadInput(unittest.TestCase):
         node.data.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64k", "shoal-test", str(node.data)], check=True)
         self.addCleanup(subprocess.run, ["umount", str(node.data)], check=True)
-        code, said = node.refused("--init")
-        self.assertIn("o space left on device", said)
+        code, output = node.refused("--init")
+        self.assertIn("o space left on device", output)
         self.assertEqual(1, code)  # the guard retries after this code, so the node starts when space is freed
         subprocess.run(["mount", "-o", f"remount,size={FULL_DISK_BYTES}", str(node.data)], check=True)
         self.addCleanup(node.end, signal.SIGKILL)
@@ -252,9 +252,9 @@ class BadInput(unittest.TestCase):
         ballast = self.leave(node, FULL_DISK_BYTES // 10)
         with self.assertRaises(api.Refused) as refused:
             client.call("POST", MAPS, {"metadata": {"name": "more"}})
-        said = str(refused.exception)
+        output = str(refused.exception)
         for word in ("429", "MiB free", "configmaps (8"):
-            self.assertIn(word, said)
+            self.assertIn(word, output)
         client.call("DELETE", MAPS + "/m-0")
         self.assertEqual(79, sum(one["metadata"]["name"].startswith("m-")
                                  for one in client.get(MAPS)["items"]))

@@ -82,7 +82,7 @@ class Durations(FalseClocks):
         self.client.call("POST", PODS, {"metadata": {"name": "web"}, "spec": {
             "nodeName": "n3", "tolerations": tolerations, "containers": [{"name": "app", "image": "any"}]}})
         self.until("it runs", lambda: self.client.get(f"{PODS}/web")["status"]["phase"] == "Running")
-        self.until("each node told that it is ready",
+        self.until("each node has reported that it is ready",
                         lambda: sorted(self.events("NodeReady")) == ["n1", "n2", "n3"])
         self.assertEqual([], self.events("NodeNotReady"))
         self.nodes["n3"].end(signal.SIGKILL)
@@ -92,7 +92,7 @@ class Durations(FalseClocks):
         lost = time.monotonic()
         self.until("the pod is gone", lambda: not self.client.get(PODS)["items"])
         self.assertAlmostEqual(TOLERATION_S, time.monotonic() - lost, delta=SLACK_S)
-        self.until("the loss was told", lambda: self.events("NodeNotReady") == ["n3"])
+        self.until("the loss is reported", lambda: self.events("NodeNotReady") == ["n3"])
 
 
 if __name__ == "__main__":

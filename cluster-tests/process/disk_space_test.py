@@ -71,7 +71,7 @@ class DiskSpace(group.Group):
         return results[-1]
 
     def exists(self, name, at="n1"):
-        def look():
+        def read_state():
             try:
                 self.link(at).get(f"{MAPS}/{name}")
             except api.Refused as error:
@@ -80,7 +80,7 @@ class DiskSpace(group.Group):
                 return False
             return True
 
-        return self.persist(f"{at} answers", look)
+        return self.persist(f"{at} answers", read_state)
 
     def change(self, method, path, body, done):
         """Sends a request until it is answered. Returns None on success, or the reason for the refusal. `done` is the

@@ -31,9 +31,9 @@ class FirstYear(unittest.TestCase):
         self.clock.write_text("%+09d" % 0)
 
     def shoal(self, *words, on=None):
-        said = group.shoal(*words, *(("--data-dir", self.machines[on].data) if on else ()))
-        self.assertEqual(0, said.returncode, f"{words}: {said.stderr}")
-        return said.stdout
+        output = group.shoal(*words, *(("--data-dir", self.machines[on].data) if on else ()))
+        self.assertEqual(0, output.returncode, f"{words}: {output.stderr}")
+        return output.stdout
 
     def private_file(self, name, text):
         file = self.folder / name
@@ -67,8 +67,8 @@ class FirstYear(unittest.TestCase):
 
     def await_voters(self, count, on):
         def voters():
-            said = group.shoal("raft", "status", "-o", "json", "--data-dir", self.machines[on].data)
-            items = json.loads(said.stdout or "{}").get("items", [])
+            output = group.shoal("raft", "status", "-o", "json", "--data-dir", self.machines[on].data)
+            items = json.loads(output.stdout or "{}").get("items", [])
             return items and len(items[0]["status"].get("configuration", {}).get("voters", [])) == count
         self.machines[on].until(voters)
 
@@ -125,8 +125,8 @@ class FirstYear(unittest.TestCase):
         expired = shutil.copy(self.machines["first"].data / "join-token", self.folder)
         with open(self.clock, "r+") as clock:
             clock.write("%+09d" % TWO_DAYS_S)
-        code, said = Node(self.folder, "late").refused(*self.join_flags("first", expired))
-        self.assertEqual(USAGE, code, said)
+        code, output = Node(self.folder, "late").refused(*self.join_flags("first", expired))
+        self.assertEqual(USAGE, code, output)
         self.join("second", through="first", token_from="first")
         self.join("third", through="second", token_from="first")
         self.await_voters(3, on="third")

@@ -76,9 +76,9 @@ class FrontProxyTest(unittest.TestCase):
         for flags, advice in ((["--requestheader-group-headers=X"], "--requestheader-client-ca-file"),
                               (shared, "--requestheader-username-headers"),
                               ([*shared, "--requestheader-username-headers=X"], "--requestheader-allowed-names")):
-            code, said = Node(self.folder, "n2").refused("--init", *flags)
-            self.assertEqual(code, USAGE, said)
-            self.assertIn(advice, said)
+            code, output = Node(self.folder, "n2").refused("--init", *flags)
+            self.assertEqual(code, USAGE, output)
+            self.assertIn(advice, output)
 
 
 if __name__ == "__main__":

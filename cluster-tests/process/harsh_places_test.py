@@ -133,9 +133,9 @@ class SmallDisk(group.Group):
         until("it stops", stopped)
         self.assertEqual(DISK_FAILED, follower.process.poll(), follower.log.read_text()[-2000:])
         self.assertIn("event=disk_failed", follower.log.read_text())
-        code, said = follower.refused(*self.flags["n3"])  # restart as the guard would, while the disk is still full
-        self.assertEqual(1, code, said)
-        self.assertIn("o space left on device", said)
+        code, output = follower.refused(*self.flags["n3"])  # restart as the guard would, while the disk is still full
+        self.assertEqual(1, code, output)
+        self.assertIn("o space left on device", output)
         ballast.unlink()
         self.start("n3")
         until("it has everything", lambda: wanted <= self.names(self.link("n3")))

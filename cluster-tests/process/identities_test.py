@@ -150,12 +150,12 @@ class IdentitiesTest(unittest.TestCase):
         """Waits for an audit event for which wanted(event) is true, and returns it."""
         found = []
 
-        def look():
+        def poll():
             lines = (self.folder / "audit.log").read_text().rpartition("\n")[0].splitlines()
             found[:] = [event for event in map(json.loads, lines) if wanted(event)]
             return found
 
-        self.node.until(look)
+        self.node.until(poll)
         return found[0]
 
     def test_token_of_a_provider(self):

@@ -64,8 +64,8 @@ class MovedNodes(group.Group):
         before = {name: node.log.stat().st_size for name, node in self.nodes.items()}
         time.sleep(QUIET_S)
         for name, node in self.nodes.items():
-            said = node.log.read_bytes()[before[name]:].decode()
-            self.assertNotIn("link", said, f"{name} lost or made a link")
+            output = node.log.read_bytes()[before[name]:].decode()
+            self.assertNotIn("link", output, f"{name} lost or made a link")
 
     def test_one_node_after_the_other_moves(self):
         for name in ("n3", "n1", "n2"):

@@ -45,9 +45,9 @@ class NodeFlagsTest(group.Group):
         words = [word for word in node.command(f"--cgroup-root=shoal-test-{os.getpid()}") if word not in ("--runtime", "simulated")]
         node.command = lambda *more: [*words, *more]
         (node.data / "pods/old/shim").mkdir(parents=True)
-        code, said = node.refused("--runtime=cri", f"--cni-config-dir={self.folder}")
+        code, output = node.refused("--runtime=cri", f"--cni-config-dir={self.folder}")
         self.assertEqual(shoald_node.USAGE, code)
-        self.assertIn("pods of its previous runtime", said)
+        self.assertIn("pods of its previous runtime", output)
         client = node.start().ready()
         node.until(lambda: "process://" in str(client.get("/api/v1/nodes/n1")))
 

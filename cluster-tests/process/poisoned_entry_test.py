@@ -27,13 +27,13 @@ class PoisonedEntry(group.Group):
 
     def eventually(self, condition):
         """Waits for a condition. Meanwhile, restarts nodes that have crashed, as the guard would."""
-        def look():
+        def read_state():
             for name, node in self.nodes.items():
                 if node.process.poll() is not None:
                     self.deaths[name] += 1
                     self.start(name)
             return condition()
-        self.until("what they should come to", look, PATIENCE_S)
+        self.until("the expected state of the nodes", read_state, PATIENCE_S)
 
     def served_by(self, name):
         return self.names(self.link(name))
@@ -42,7 +42,7 @@ class PoisonedEntry(group.Group):
         for name in names:
             self.inject(name, "apply-fault", POISON)
 
-    def said(self, name, event):
+    def logged(self, name, event):
         return re.findall(rf"event={event} .*", self.nodes[name].log.read_text())
 
     def refusal(self, act):
@@ -55,13 +55,13 @@ class PoisonedEntry(group.Group):
         self.poison("n2")
         before = self.ids()["n2"]
         self.eventually(lambda: self.write("n3", "poison-1"))
-        self.eventually(lambda: self.said("n2", "replica_rebuilt"))
+        self.eventually(lambda: self.logged("n2", "replica_rebuilt"))
         self.eventually(lambda: {"kept", "poison-1"} <= self.served_by("n2"))
         self.eventually(lambda: self.voters() == NAMES)
         self.eventually(lambda: self.link("n2").get("/readyz"))
         self.eventually(lambda: self.write("n2", "after"))
-        self.assertIn("deaths=3", self.said("n2", "replica_held")[0])
-        self.assertEqual(1, len(self.said("n2", "replica_rebuilt")))
+        self.assertIn("deaths=3", self.logged("n2", "replica_held")[0])
+        self.assertEqual(1, len(self.logged("n2", "replica_rebuilt")))
         self.assertGreaterEqual(self.deaths["n2"], 4, "three of the entry, one by itself")
         self.assertEqual((0, 0), (self.deaths["n1"], self.deaths["n3"]))
         self.eventually(lambda: self.ids()["n2"] != before)
@@ -73,8 +73,8 @@ class PoisonedEntry(group.Group):
         self.poison(*NAMES)
         with self.assertRaises((api.Unsure, api.Refused)):
             self.write("n1", "poison-1")
-        self.eventually(lambda: all(self.said(name, "replica_held") for name in NAMES))
-        entry = int(re.search(r"entry=(\d+)", self.said("n1", "replica_held")[0]).group(1))
+        self.eventually(lambda: all(self.logged(name, "replica_held") for name in NAMES))
+        entry = int(re.search(r"entry=(\d+)", self.logged("n1", "replica_held")[0]).group(1))
         for name in NAMES:
             self.eventually(lambda: kept <= self.served_by(name))
             self.assertNotIn("poison-1", self.served_by(name))

@@ -23,11 +23,11 @@ class RaftStatus(group.Group):
 
     def settled(self, name):
         """Waits until a node has applied its whole log, and returns the result of status_of()."""
-        def look():
+        def poll():
             code, status, verdict = self.status_of(name)
             done = status["log"]["applied"] == status["log"]["committed"] == status["log"]["last"]
             return (code, status, verdict) if done else None
-        return until(f"{name} has applied its log", look)
+        return until(f"{name} has applied its log", poll)
 
     def test_every_node_reports_the_same_status_over_the_api_and_its_peer_port(self):
         leader = self.leader()
@@ -82,9 +82,9 @@ class RaftStatus(group.Group):
         for name in stopped:
             self.send(name, signal.SIGSTOP)
         self.check_nobody_leads(leader, [leader])
-        said = shoal("raft", "status", *self.asked_at(stopped[0]))
-        self.assertEqual(1, said.returncode)
-        self.assertIn("does not answer", said.stdout)
+        output = shoal("raft", "status", *self.asked_at(stopped[0]))
+        self.assertEqual(1, output.returncode)
+        self.assertIn("does not answer", output.stdout)
         for name in stopped:
             self.send(name, signal.SIGCONT)
         until("somebody leads", lambda: self.leader(at=leader))

@@ -43,25 +43,25 @@ class Recover(group.Group):
     def plan(self, names):
         """Runs `shoal recover` without --yes, checks that it changes no file, and returns the plan."""
         before = [bytes_of(folder) for folder in self.data(names)]
-        said = shoal("recover", "-o", "json", *self.data(names))
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = shoal("recover", "-o", "json", *self.data(names))
+        self.assertEqual(0, output.returncode, output.stderr)
         self.assertEqual(before, [bytes_of(folder) for folder in self.data(names)])
-        answer = json.loads(said.stdout)
+        answer = json.loads(output.stdout)
         self.assertFalse(answer["done"])
         return answer
 
     def recover(self, names):
-        said = shoal("recover", "--yes", "-o", "json", *self.data(names))
-        self.assertEqual(0, said.returncode, said.stderr)
-        return json.loads(said.stdout)
+        output = shoal("recover", "--yes", "-o", "json", *self.data(names))
+        self.assertEqual(0, output.returncode, output.stderr)
+        return json.loads(output.stdout)
 
     def check_plan(self, plan, left, lost, quorum_seen):
         self.assertEqual(quorum_seen, plan["nothing_lost"], plan["plan"])
-        told = re.search(r"voters whose disks were not looked at: ([^.]*)\.", plan["plan"])
+        listed = re.search(r"voters whose disks were not looked at: ([^.]*)\.", plan["plan"])
         if quorum_seen:
             self.assertIn("Lost: nothing that was acknowledged", plan["plan"])
         else:
-            self.assertEqual(sorted(lost), sorted(told.group(1).replace(",", "").split()), plan["plan"])
+            self.assertEqual(sorted(lost), sorted(listed.group(1).replace(",", "").split()), plan["plan"])
         for name in left:
             self.assertIn(str(self.nodes[name].data), plan["plan"])
 
@@ -93,9 +93,9 @@ class Recover(group.Group):
             self.assertEqual(USAGE, node.process.wait(PATIENCE_S), node.log.read_text()[-2000:])
             self.assertIn("of the cluster has ended", node.log.read_text())
         for name in names:  # they also refuse to start when no other old member runs
-            code, said = self.nodes[name].refused(*self.flags[name])
-            self.assertEqual(USAGE, code, said)
-            self.assertNotIn("event=elected", said)
+            code, output = self.nodes[name].refused(*self.flags[name])
+            self.assertEqual(USAGE, code, output)
+            self.assertNotIn("event=elected", output)
         link.call("POST", MAPS, {"metadata": {"name": f"still-{len(self.names(link))}"}})
 
     def returns(self, name, chosen, link):
@@ -194,17 +194,17 @@ class Recover(group.Group):
 
     def test_recovery_refuses_a_running_node_and_a_directory_without_a_replica(self):
         first = self.nodes["n1"]
-        said = shoal("recover", "--yes", first.data)
-        self.assertEqual(1, said.returncode)
-        self.assertIn("a shoald uses it", said.stderr)
+        output = shoal("recover", "--yes", first.data)
+        self.assertEqual(1, output.returncode)
+        self.assertIn("a shoald uses it", output.stderr)
         self.grow(2)
         self.start("w", "--witness", *self.flags["n2"])
         until("the witness votes", lambda: self.voters() == ["n1", "n2", "w"])
         self.nodes["w"].end()
-        said = shoal("recover", "--yes", self.nodes["w"].data)
-        self.assertEqual(1, said.returncode)
-        self.assertIn("a witness", said.stderr)
-        self.assertIn("no state", said.stderr)
+        output = shoal("recover", "--yes", self.nodes["w"].data)
+        self.assertEqual(1, output.returncode)
+        self.assertIn("a witness", output.stderr)
+        self.assertIn("no state", output.stderr)
 
     @needs_root("mounts a small disk")
     def test_recovery_without_disk_space_reports_it_and_keeps_the_data(self):
@@ -225,14 +225,14 @@ class Recover(group.Group):
             ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - room))
             before = bytes_of(node.data)
             for words in (("recover", "--yes"), ("snapshot", "save", f"{self.folder}/backup", "--data-dir")):
-                said = shoal(*words, node.data)
-                self.assertEqual(1, said.returncode, f"{room}: {said.stdout}")
-                self.assertIn("MiB are needed", said.stderr)
+                output = shoal(*words, node.data)
+                self.assertEqual(1, output.returncode, f"{room}: {output.stdout}")
+                self.assertIn("MiB are needed", output.stderr)
             self.assertEqual(before, bytes_of(node.data))
         needed = int(re.search(r"(\d+) MiB are needed", shoal("recover", "--yes", node.data).stderr)[1]) << 20
         os.truncate(ballast, ballast.stat().st_size + ROOMS[-1] - needed)
-        said = shoal("recover", "--yes", node.data)
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = shoal("recover", "--yes", node.data)
+        self.assertEqual(0, output.returncode, output.stderr)
         ballast.unlink()
         client = node.start("--init").ready()
         self.assertLessEqual({f"w-{i}" for i in range(BEFORE)}, self.names(client))

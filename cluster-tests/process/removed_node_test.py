@@ -17,14 +17,14 @@ class RemovedNode(group.Group):
         return shoal("raft", "remove", name, *self.asked_at(at))
 
     def removed(self):
-        said = self.remove("n3")
+        output = self.remove("n3")
         # An earlier attempt succeeded, but its answer was lost.
-        return said.returncode == 0 or "there is no member n3" in said.stderr
+        return output.returncode == 0 or "there is no member n3" in output.stderr
 
     def check_refused(self, name, why):
-        said = self.remove(name)
-        self.assertNotEqual(said.returncode, 0, said.stdout)
-        self.assertIn(why, said.stderr)
+        output = self.remove(name)
+        self.assertNotEqual(output.returncode, 0, output.stdout)
+        self.assertIn(why, output.stderr)
         self.assertEqual(sorted(self.ids()), ["n1", "n2", "n3"])
 
     def test_a_removed_node_is_refused_and_its_name_can_be_reused(self):

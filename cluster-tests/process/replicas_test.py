@@ -53,12 +53,12 @@ class Replicas(group.Group):
     def snapshot_of(self, name, number):
         """Saves a snapshot. Returns its index, and its content without the header and the keys."""
         file = pathlib.Path(self.folder, f"{name}-{number}.shoal")
-        said = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
+        self.assertEqual(0, output.returncode, output.stderr)
         content = file.read_bytes()
-        content = content[HEAD_BYTES:content.rindex(json.loads(said.stdout)["recovery_key"].encode())]
+        content = content[HEAD_BYTES:content.rindex(json.loads(output.stdout)["recovery_key"].encode())]
         file.unlink()
-        return json.loads(said.stdout)["index"], content
+        return json.loads(output.stdout)["index"], content
 
     def of_one_index(self):
         """Returns snapshots of all nodes at the same index. Retries if a write happens between two of them."""

@@ -40,17 +40,17 @@ class Snapshot(group.Group):
         return pathlib.Path(self.folder, name)
 
     def save(self, name, file):
-        said = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
-        self.assertEqual(0, said.returncode, said.stderr)
-        return json.loads(said.stdout)
+        output = shoal("snapshot", "save", file, *self.asked_at(name), "-o", "json")
+        self.assertEqual(0, output.returncode, output.stderr)
+        return json.loads(output.stdout)
 
     def refused(self, command, file, *words):
         """Checks that a command refuses the file with a one-line error that names it. Returns the error."""
-        said = shoal("snapshot", command, file, *words)
-        self.assertEqual(1, said.returncode, said.stdout)
-        self.assertIn(file.name, said.stderr)
-        self.assertEqual(1, len(said.stderr.strip().splitlines()), said.stderr)
-        return said.stderr
+        output = shoal("snapshot", command, file, *words)
+        self.assertEqual(1, output.returncode, output.stdout)
+        self.assertIn(file.name, output.stderr)
+        self.assertEqual(1, len(output.stderr.strip().splitlines()), output.stderr)
+        return output.stderr
 
     def test_a_snapshot_of_any_node_during_writes_can_be_restored_into_a_new_cluster(self):
         self.grow(3)
@@ -81,8 +81,8 @@ class Snapshot(group.Group):
         node.data.mkdir(mode=0o700)
         shutil.copytree(old / "identity", node.data / "identity")
         shutil.copy2(old / "VERSION", node.data / "VERSION")
-        said = shoal("snapshot", "restore", self.path(name + ".shoal"), "--data-dir", node.data)
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = shoal("snapshot", "restore", self.path(name + ".shoal"), "--data-dir", node.data)
+        self.assertEqual(0, output.returncode, output.stderr)
         node.start("--init")
         link = group.api.Api(f"https://127.0.0.1:{node.api_port}", self.client.tls)
         self.addCleanup(link.close)
@@ -119,9 +119,9 @@ class Snapshot(group.Group):
         n3.end(signal.SIGKILL)
         self.assertEqual(USAGE, n2.process.wait(PATIENCE_S))
         self.assertIn("of the cluster has ended", n2.log.read_text())
-        code, said = n3.refused()
-        self.assertEqual(USAGE, code, said)
-        self.assertNotIn("event=serving", said)
+        code, output = n3.refused()
+        self.assertEqual(USAGE, code, output)
+        self.assertNotIn("event=serving", output)
 
     def test_an_old_member_exits_if_it_joins_the_restored_node_with_its_old_disk(self):
         self.grow(2)
@@ -132,9 +132,9 @@ class Snapshot(group.Group):
         self.addCleanup(spare.end, signal.SIGKILL)
         self.restore(spare).communicate()
         spare.start().ready()
-        code, said = self.nodes["n2"].refused("--join", f"{spare.host}:{spare.peer_port}")
-        self.assertEqual(USAGE, code, said)
-        self.assertIn("it needs an empty data directory", said)
+        code, output = self.nodes["n2"].refused("--join", f"{spare.host}:{spare.peer_port}")
+        self.assertEqual(USAGE, code, output)
+        self.assertIn("it needs an empty data directory", output)
 
     def test_two_restores_at_once_become_clusters_that_do_not_mix(self):
         self.save("n1", self.path("backup"))
@@ -148,9 +148,9 @@ class Snapshot(group.Group):
             self.addCleanup(node.end, signal.SIGKILL)
             self.start(node.name).until((node.data / "join-token").exists)
         through_a, through_b = (("--join", f"{node.host}:{node.peer_port}") for node in (a, b))
-        code, said = Node(self.folder, "c").refused(*through_b, "--token-file", a.data / "join-token")
-        self.assertEqual(USAGE, code, said)
-        self.assertIn("the join token is wrong", said)
+        code, output = Node(self.folder, "c").refused(*through_b, "--token-file", a.data / "join-token")
+        self.assertEqual(USAGE, code, output)
+        self.assertIn("the join token is wrong", output)
         self.start("c", *through_a, "--token-file", a.data / "join-token").ready()
         self.nodes["c"].end()
         self.start("c", *through_b, "--token-file", b.data / "join-token").ready()
@@ -194,9 +194,9 @@ class Snapshot(group.Group):
         disk.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m", "shoal-test", disk], check=True)
         self.addCleanup(subprocess.run, ["umount", disk], check=True)
-        said = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"),
+        output = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"),
                      "--data-dir", disk / "data")
-        self.assertIn("has 4 MiB free", said.stderr)
+        self.assertIn("has 4 MiB free", output.stderr)
         self.assertEqual([], list(disk.iterdir()))
 
     def test_the_configuration_of_a_node_names_the_directory_to_save_and_to_restore(self):
@@ -204,11 +204,11 @@ class Snapshot(group.Group):
         config.write_text(f"data-dir = {node.data}\n")
         self.write("n1", "kept")
         node.end()
-        said = shoal("snapshot", "save", self.path("backup"), "--config", config)
-        self.assertIn("is stopped", said.stderr)
+        output = shoal("snapshot", "save", self.path("backup"), "--config", config)
+        self.assertIn("is stopped", output.stderr)
         shutil.rmtree(node.data)
-        said = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"), "--config", config)
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = shoal("snapshot", "restore", self.path("backup"), "--recovery-key", self.path("backup.key"), "--config", config)
+        self.assertEqual(0, output.returncode, output.stderr)
         self.assertIn("kept", self.names(self.start("n1").ready()))
 
     def test_only_a_restored_node_may_change_its_name(self):
@@ -216,19 +216,19 @@ class Snapshot(group.Group):
         first.until((first.data / "identity" / "members").exists)
         first.end()
         first.name = "other"
-        code, said = first.refused()
-        self.assertEqual(USAGE, code, said)
-        self.assertIn("start it with --name n1", said)
+        code, output = first.refused()
+        self.assertEqual(USAGE, code, output)
+        self.assertIn("start it with --name n1", output)
 
     def test_a_backup_of_a_node_without_a_leader_comes_with_a_warning(self):
         self.grow(2)
         self.assertNotIn("no leader", shoal("snapshot", "save", self.path("good"), *self.asked_at("n2")).stderr)
         self.nodes["n1"].end(signal.SIGKILL)
         until("n2 has no leader", lambda: self.status_of("n2")[0] == 1)
-        said = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
-        self.assertEqual(0, said.returncode, said.stderr)
-        self.assertIn("may lack the newest writes", said.stderr)
-        self.assertRegex(said.stdout, r"saved +\d{4}-.*\nepoch +1\n")
+        output = shoal("snapshot", "save", self.path("stale"), *self.asked_at("n2"))
+        self.assertEqual(0, output.returncode, output.stderr)
+        self.assertIn("may lack the newest writes", output.stderr)
+        self.assertRegex(output.stdout, r"saved +\d{4}-.*\nepoch +1\n")
 
     def test_a_failed_save_leaves_no_file(self):
         self.grow(2)

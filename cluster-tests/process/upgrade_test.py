@@ -107,10 +107,10 @@ class Upgrade(unittest.TestCase):
         return json.loads(done.stdout)
 
     def check_refused(self, node, *flags):
-        code, said = node.refused(*flags, *BEFORE)
-        self.assertEqual(USAGE, code, said)
+        code, output = node.refused(*flags, *BEFORE)
+        self.assertEqual(USAGE, code, output)
         self.assertIn("the cluster is at feature level 2, and this shoald knows levels 1 to 1: "
-                      "start a newer shoald", said)
+                      "start a newer shoald", output)
 
     def test_a_rolling_upgrade_cannot_be_rolled_back_once_it_is_finalized(self):
         writer = Writer([self.link(name) for name in NAMES])

@@ -115,23 +115,23 @@ class WebhookTest(unittest.TestCase):
                  objectSelector={"matchLabels": {"slow": "yes"}})
         other = api.Api(f"https://{self.node.host}:{self.node.api_port}", self.client.tls, 10)
         self.addCleanup(other.close)
-        said = []
+        errors = []
 
         def ask():
             try:
                 other.call("POST", MAPS, {"metadata": {"name": "slow", "labels": {"slow": "yes"}}})
             except api.Refused as error:
-                said.append(error)
+                errors.append(error)
 
         thread = threading.Thread(target=ask)
         thread.start()
         self.node.until(lambda: any(path == "/silent" for path, _ in self.hooks.seen))
         for i in range(10):
             self.create_map(f"fast{i}")
-        self.assertEqual([], said)  # these writes did not wait for the slow one
+        self.assertEqual([], errors)  # these writes did not wait for the slow one
         thread.join()
-        self.assertEqual(500, said[0].status)
-        self.assertIn("context deadline exceeded", str(said[0]))
+        self.assertEqual(500, errors[0].status)
+        self.assertIn("context deadline exceeded", str(errors[0]))
 
     def test_the_failure_policy_decides_if_nobody_answers(self):
         nobody = {"url": f"https://127.0.0.1:{shoald_node.free_port()}/", "caBundle": self.hooks.ca}

@@ -87,9 +87,9 @@ class WipedNode(group.Group):
         only.start("--init").ready()
         only.end(signal.SIGKILL)
         log, written = damage(only)
-        code, said = only.refused("--init")
+        code, output = only.refused("--init")
         self.assertNotEqual(0, code)
-        self.assertIn("Corruption", said)
+        self.assertIn("Corruption", output)
         self.assertEqual(written, log.read_bytes())
 
 

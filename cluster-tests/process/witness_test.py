@@ -94,9 +94,9 @@ class Witness(unittest.TestCase):
         self.start("n2").until(lambda: "missed" in self.names(link))
 
     def own_status(self, words):
-        said = self.shoal(*words)
-        self.assertIn(said.returncode, (0, 1), said.stderr)  # the witness may or may not know a leader
-        return json.loads(said.stdout)["items"][0]["status"]
+        output = self.shoal(*words)
+        self.assertIn(output.returncode, (0, 1), output.stderr)  # the witness may or may not know a leader
+        return json.loads(output.stdout)["items"][0]["status"]
 
     def test_a_witness_never_leads_and_has_no_state_secrets_or_api(self):
         self.client.call("POST", "/api/v1/namespaces/default/secrets",
@@ -119,9 +119,9 @@ class Witness(unittest.TestCase):
 
     def test_the_disk_of_a_replica_cannot_be_used_for_a_witness(self):
         self.nodes["n2"].end(signal.SIGKILL)
-        code, said = self.nodes["n2"].refused("--witness")
-        self.assertEqual(USAGE, code, said)
-        self.assertIn("has a replica", said)
+        code, output = self.nodes["n2"].refused("--witness")
+        self.assertEqual(USAGE, code, output)
+        self.assertIn("has a replica", output)
 
     def test_a_running_node_is_saved_while_writes_continue(self):
         for i in range(WRITES_BEFORE):
@@ -143,10 +143,10 @@ class Witness(unittest.TestCase):
         saved = []
         for file in files:
             began = len(acknowledged)
-            said = self.shoal("snapshot", "save", file, "--data-dir", str(n1.data), "--node", "n1",
+            output = self.shoal("snapshot", "save", file, "--data-dir", str(n1.data), "--node", "n1",
                               "--at", f"127.0.0.1:{n1.peer_port}", "-o", "json")
-            self.assertEqual(0, said.returncode, said.stderr)
-            saved.append((began, json.loads(said.stdout)))
+            self.assertEqual(0, output.returncode, output.stderr)
+            saved.append((began, json.loads(output.stdout)))
             self.assertEqual(0o600, os.stat(file).st_mode & 0o777)
         writer.join()
         self.assertTrue(done.is_set(), "a write failed while the state was saved")
@@ -160,8 +160,8 @@ class Witness(unittest.TestCase):
     def restore(self, file, began, summary):
         """Restores the file. It must contain all writes from before the save, and later writes without gaps."""
         data = pathlib.Path(self.folder, "n9")
-        said = self.shoal("snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data))
-        self.assertEqual(0, said.returncode, said.stderr)
+        output = self.shoal("snapshot", "restore", file, "--recovery-key", file + ".key", "--data-dir", str(data))
+        self.assertEqual(0, output.returncode, output.stderr)
         client = self.start("n9", "--init").ready()
         found = self.names(client)
         self.assertLessEqual({f"before-{i}" for i in range(WRITES_BEFORE)}, found)

@@ -13,7 +13,7 @@ std::string shown_in(std::string_view words, std::string_view text) {
 }
 
 // Returns the error of the first % that is not followed by two hexadecimal digits.
-std::string escape_fault(std::string_view text) {
+std::string escape_error(std::string_view text) {
   for (size_t i = 0; i < text.size(); ++i)
     if (text[i] == '%' && (i + 2 >= text.size() || !is_hex(text[i + 1]) || !is_hex(text[i + 2])))
       return shown_in("invalid URL escape ", text.substr(i, 3));
@@ -34,7 +34,7 @@ bool is_port(std::string_view text) {
   return text.empty() || (text[0] == ':' && std::all_of(text.begin() + 1, text.end(), is_digit));
 }
 
-std::string host_fault(std::string_view host) {
+std::string host_error(std::string_view host) {
   const auto bad_port = [](std::string_view port) {
     return shown_in("invalid port ", port) + " after host";
   };
@@ -50,15 +50,15 @@ std::string host_fault(std::string_view host) {
   for (char c : host)
     if (!(c & 0x80) && !is_digit(c) && !is_letter(c) && others.find(c) == std::string_view::npos)
       return shown_in("invalid character ", std::string_view(&c, 1)) + " in host name";
-  return escape_fault(host);
+  return escape_error(host);
 }
 
-std::string user_fault(std::string_view user) {
+std::string user_error(std::string_view user) {
   constexpr std::string_view others = "-._:~!$&'()*+,;=%@";
   const bool valid = std::ranges::all_of(user, [&](char c) {
     return is_digit(c) || is_letter(c) || others.find(c) != std::string_view::npos;
   });
-  return valid ? escape_fault(user) : "net/url: invalid userinfo";
+  return valid ? escape_error(user) : "net/url: invalid userinfo";
 }
 
 // Replaces + and valid escapes in a part of a query. Returns false if an escape is invalid.
@@ -108,14 +108,14 @@ std::string parse_parts(std::string_view text, Url& url) {
     std::string_view host = rest.substr(0, rest.find('/'));
     rest.remove_prefix(host.size());
     if (const size_t at = host.rfind('@'); at != std::string_view::npos) {
-      if (std::string error = user_fault(host.substr(0, at)); !error.empty()) return error;
+      if (std::string error = user_error(host.substr(0, at)); !error.empty()) return error;
       host.remove_prefix(at + 1);
     }
-    if (std::string error = host_fault(host); !error.empty()) return error;
+    if (std::string error = host_error(host); !error.empty()) return error;
     url.host = host;
   }
   url.path = rest;
-  return escape_fault(rest);
+  return escape_error(rest);
 }
 
 }  // namespace

@@ -67,10 +67,10 @@ void ProposerActor::check_later() {
   if (reconcile_due_ || setup_->outbox->size() == 0) return;
   reconcile_due_ = true;
   context().later(
-      check_every, [this] { look(); }, "look");
+      check_every, [this] { check_timeouts(); }, "check_timeouts");
 }
 
-void ProposerActor::look() {
+void ProposerActor::check_timeouts() {
   reconcile_due_ = false;
   auto now = context().now();
   const auto before = setup_->outbox->size();

@@ -41,7 +41,7 @@ class ProposerActor final : public Actor<ProposerActor, ProposerMail> {
   void on(const LeaderChanged& m);
 
  private:
-  void look();
+  void check_timeouts();
   void check_later();
   void measure();
   void submit(std::vector<Bytes> transactions);

@@ -34,7 +34,7 @@ int64_t signed_number(const std::string& word) {
 }
 
 bool add_precondition(log::Transaction& t, const Words& w) {
-  if (w[0] != "guard") return false;
+  if (w[0] != "require") return false;
   namespace g = log::precondition;
   if (w[1] == "absent")
     t.preconditions.push_back(g::Absent{w[2]});

@@ -54,45 +54,45 @@ std::vector<std::string> texts(dom::element from, const char* at) {
   return all;
 }
 
-void read_zones(dom::element root, NodeReport& said) {
+void read_zones(dom::element root, NodeReport& report) {
   dom::array members;
   if (root.at_pointer("/status/members").get(members) != simdjson::SUCCESS) return;
   for (auto each : members)
-    if (auto zone = text(each, "/zone"); !zone.empty()) said.zones[text(each, "/name")] = zone;
+    if (auto zone = text(each, "/zone"); !zone.empty()) report.zones[text(each, "/name")] = zone;
 }
 
 std::optional<NodeReport> read(const std::string& item) {
   dom::parser parser;
   dom::element root;
   if (item.empty() || parser.parse(item).get(root) != simdjson::SUCCESS) return std::nullopt;
-  NodeReport said;
-  said.node = text(root, "/metadata/name");
-  said.role = text(root, "/status/role");
-  said.vote = text(root, "/status/vote");
-  said.leader = text(root, "/status/leader");
-  said.answered = flag(root, "/status/answered");
-  said.term = number(root, "/status/term");
-  said.first = number(root, "/status/log/first");
-  said.last = number(root, "/status/log/last");
-  said.committed = number(root, "/status/log/committed");
-  said.applied = number(root, "/status/log/applied");
-  said.held = number(root, "/status/heldAt");
-  said.configuration = number(root, "/status/configuration/index");
-  said.joint = flag(root, "/status/configuration/joint");
-  said.voters = texts(root, "/status/configuration/voters");
-  said.outgoing = texts(root, "/status/configuration/votersOutgoing");
-  said.learners = texts(root, "/status/configuration/learners");
-  said.witnesses = texts(root, "/status/configuration/witnesses");
-  said.level = number(root, "/status/featureLevel/level");
-  said.level_verdict = text(root, "/status/featureLevel/verdict");
-  read_zones(root, said);
+  NodeReport report;
+  report.node = text(root, "/metadata/name");
+  report.role = text(root, "/status/role");
+  report.vote = text(root, "/status/vote");
+  report.leader = text(root, "/status/leader");
+  report.answered = flag(root, "/status/answered");
+  report.term = number(root, "/status/term");
+  report.first = number(root, "/status/log/first");
+  report.last = number(root, "/status/log/last");
+  report.committed = number(root, "/status/log/committed");
+  report.applied = number(root, "/status/log/applied");
+  report.held = number(root, "/status/heldAt");
+  report.configuration = number(root, "/status/configuration/index");
+  report.joint = flag(root, "/status/configuration/joint");
+  report.voters = texts(root, "/status/configuration/voters");
+  report.outgoing = texts(root, "/status/configuration/votersOutgoing");
+  report.learners = texts(root, "/status/configuration/learners");
+  report.witnesses = texts(root, "/status/configuration/witnesses");
+  report.level = number(root, "/status/featureLevel/level");
+  report.level_verdict = text(root, "/status/featureLevel/verdict");
+  read_zones(root, report);
   dom::array peers;
-  if (root.at_pointer("/status/peers").get(peers) != simdjson::SUCCESS) return said;
+  if (root.at_pointer("/status/peers").get(peers) != simdjson::SUCCESS) return report;
   for (auto each : peers)
-    said.peers.push_back({text(each, "/name"), text(each, "/state"), number(each, "/match"),
-                          number(each, "/lag"), number(each, "/inFlight"),
-                          number(each, "/pendingSnapshot"), flag(each, "/active")});
-  return said;
+    report.peers.push_back({text(each, "/name"), text(each, "/state"), number(each, "/match"),
+                            number(each, "/lag"), number(each, "/inFlight"),
+                            number(each, "/pendingSnapshot"), flag(each, "/active")});
+  return report;
 }
 
 std::string joined(const std::vector<std::string>& words) {
@@ -109,11 +109,11 @@ std::string nodes_table(const std::vector<RaftAnswer>& answers) {
   auto out = fmt::format("{:<8} {:<13} {:>6} {:<8} {:<8} {:>9} {:>9} {:>9} {:>9}\n", "NODE", "ROLE",
                          "TERM", "VOTE", "LEADER", "FIRST", "LAST", "COMMITTED", "APPLIED");
   for (const auto& answer : answers) {
-    auto said = read(answer.item);
-    if (said)
-      out += fmt::format("{:<8} {:<13} {:>6} {:<8} {:<8} {:>9} {:>9} {:>9} {:>9}\n", said->node,
-                         said->role, said->term, or_dash(said->vote), or_dash(said->leader),
-                         said->first, said->last, said->committed, said->applied);
+    auto report = read(answer.item);
+    if (report)
+      out += fmt::format("{:<8} {:<13} {:>6} {:<8} {:<8} {:>9} {:>9} {:>9} {:>9}\n", report->node,
+                         report->role, report->term, or_dash(report->vote), or_dash(report->leader),
+                         report->first, report->last, report->committed, report->applied);
     else
       out += fmt::format("{:<8} does not answer: {}\n", answer.node, answer.why);
   }
@@ -121,25 +121,27 @@ std::string nodes_table(const std::vector<RaftAnswer>& answers) {
 }
 
 // "zones of the voters: a n1 n4; b n2; c n3"
-std::string zones_text(const NodeReport& said) {
-  if (said.zones.empty()) return "";
+std::string zones_text(const NodeReport& report) {
+  if (report.zones.empty()) return "";
   std::map<std::string, std::string> voters;
-  for (const auto& voter : said.voters) {
-    auto zone = said.zones.find(voter);
-    voters[zone == said.zones.end() ? "-" : zone->second] += " " + voter;
+  for (const auto& voter : report.voters) {
+    auto zone = report.zones.find(voter);
+    voters[zone == report.zones.end() ? "-" : zone->second] += " " + voter;
   }
   std::string out;
   for (const auto& [zone, names] : voters) out += (out.empty() ? "" : ";") + (" " + zone) + names;
   return "zones of the voters:" + out + "\n";
 }
 
-std::string group_text(const NodeReport& said) {
+std::string group_text(const NodeReport& report) {
   auto out = fmt::format("\nconfiguration of index {}, as {} has it: voters {}; learners {}",
-                         said.configuration, said.node, joined(said.voters), joined(said.learners));
-  if (!said.witnesses.empty()) out += "; witnesses " + joined(said.witnesses);
-  if (said.joint) out += "; joint with the outgoing voters " + joined(said.outgoing);
-  out += "\n" + zones_text(said);
-  if (said.level) out += fmt::format("feature level {}; {}\n", said.level, said.level_verdict);
+                         report.configuration, report.node, joined(report.voters),
+                         joined(report.learners));
+  if (!report.witnesses.empty()) out += "; witnesses " + joined(report.witnesses);
+  if (report.joint) out += "; joint with the outgoing voters " + joined(report.outgoing);
+  out += "\n" + zones_text(report);
+  if (report.level)
+    out += fmt::format("feature level {}; {}\n", report.level, report.level_verdict);
   return out;
 }
 
@@ -176,8 +178,8 @@ bool has_majority(const NodeReport& leader) {
 // not answer. Followers forget a leader after an election timeout without messages.
 const NodeReport* newest_follower(const std::vector<NodeReport>& answers) {
   const NodeReport* newest = nullptr;
-  for (const auto& said : answers)
-    if (!said.leader.empty() && (!newest || said.term > newest->term)) newest = &said;
+  for (const auto& report : answers)
+    if (!report.leader.empty() && (!newest || report.term > newest->term)) newest = &report;
   return newest;
 }
 
@@ -187,9 +189,9 @@ bool is_followed(const std::vector<NodeReport>& answers, const NodeReport& follo
     size_t count = 0;
     for (const auto& voter : *half) {
       bool follows = voter == follower.leader;
-      for (const auto& said : answers)
-        follows |=
-            said.node == voter && said.leader == follower.leader && said.term == follower.term;
+      for (const auto& report : answers)
+        follows |= report.node == voter && report.leader == follower.leader &&
+                   report.term == follower.term;
       count += follows ? 1 : 0;
     }
     if (!half->empty() && count <= half->size() / 2) return false;
@@ -229,16 +231,16 @@ RaftView view_raft(const std::vector<RaftAnswer>& answers) {
   std::optional<NodeReport> leader, newest;
   std::vector<NodeReport> all;
   for (const auto& answer : answers) {
-    auto said = read(answer.item);
-    if (!said) continue;
-    if (said->held)
+    auto report = read(answer.item);
+    if (!report) continue;
+    if (report->held)
       held += fmt::format(
           "{} is held before entry {}, which crashed it repeatedly: see `shoal raft --help`\n",
-          said->node, said->held);
+          report->node, report->held);
     // If two nodes report that they are the leader, the one with the higher term is right.
-    if (said->role == "Leader" && (!leader || said->term > leader->term)) leader = said;
-    if (!newest || said->configuration >= newest->configuration) newest = said;
-    all.push_back(*std::move(said));
+    if (report->role == "Leader" && (!leader || report->term > leader->term)) leader = report;
+    if (!newest || report->configuration >= newest->configuration) newest = report;
+    all.push_back(*std::move(report));
   }
   if (leader) newest = leader;
   if (newest) view.text += group_text(*newest);

@@ -6,8 +6,9 @@
 namespace shoal::cli {
 namespace {
 
-RaftAnswer said(const std::string& node, const std::string& role, int term,
-                const std::string& peers = "", const std::string& voters = R"("n1","n2","n3")") {
+RaftAnswer reported(const std::string& node, const std::string& role, int term,
+                    const std::string& peers = "",
+                    const std::string& voters = R"("n1","n2","n3")") {
   return {
       node,
       fmt::format(
@@ -22,7 +23,7 @@ std::string peer(const std::string& name, bool active) {
                      active);
 }
 RaftAnswer follower(const std::string& node, int term, const std::string& leader) {
-  auto answer = said(node, "Follower", term);
+  auto answer = reported(node, "Follower", term);
   answer.item.insert(answer.item.find(R"("log")"), fmt::format(R"("leader":"{}",)", leader));
   return answer;
 }
@@ -31,8 +32,8 @@ RaftAnswer silent(const std::string& node) {
 }
 
 TEST(RaftView, a_leader_that_hears_a_majority_is_named) {
-  auto view = view_raft({said("n1", "Follower", 3),
-                         said("n2", "Leader", 3, peer("n1", true) + "," + peer("n3", false)),
+  auto view = view_raft({reported("n1", "Follower", 3),
+                         reported("n2", "Leader", 3, peer("n1", true) + "," + peer("n3", false)),
                          silent("n3")});
   EXPECT_TRUE(view.led);
   EXPECT_EQ(view.verdict, "n2 leads term 3 and hears 2 of 3 voters");
@@ -40,18 +41,19 @@ TEST(RaftView, a_leader_that_hears_a_majority_is_named) {
 }
 
 TEST(RaftView, a_leader_without_a_majority_is_reported_as_unable_to_write) {
-  auto view = view_raft({said("n1", "Leader", 3, peer("n2", false) + "," + peer("n3", false))});
+  auto view = view_raft({reported("n1", "Leader", 3, peer("n2", false) + "," + peer("n3", false))});
   EXPECT_FALSE(view.led);
   EXPECT_EQ(view.verdict, "n1 reports that it leads, but hears too few voters: writes fail");
 }
 
 TEST(RaftView, the_higher_term_wins_if_two_nodes_claim_to_lead) {
-  auto view = view_raft({said("n1", "Leader", 3), said("n2", "Leader", 4, peer("n3", true))});
+  auto view =
+      view_raft({reported("n1", "Leader", 3), reported("n2", "Leader", 4, peer("n3", true))});
   EXPECT_EQ(view.verdict, "n2 leads term 4 and hears 2 of 3 voters");
 }
 
 TEST(RaftView, without_a_leader_it_says_what_to_do) {
-  auto view = view_raft({said("n1", "PreCandidate", 3), silent("n2"), silent("n3")});
+  auto view = view_raft({reported("n1", "PreCandidate", 3), silent("n2"), silent("n3")});
   EXPECT_FALSE(view.led);
   EXPECT_NE(view.verdict.find("1 of 3 nodes answer"), std::string::npos);
   EXPECT_NE(view.verdict.find("shoal recover --help"), std::string::npos);
@@ -61,7 +63,7 @@ TEST(RaftView, a_single_queried_follower_names_its_leader) {
   auto view = view_raft({follower("n2", 3, "n1")});
   EXPECT_TRUE(view.led);
   EXPECT_EQ(view.verdict, "n2 follows n1, the leader of term 3");
-  view = view_raft({said("n2", "PreCandidate", 3)});
+  view = view_raft({reported("n2", "PreCandidate", 3)});
   EXPECT_FALSE(view.led) << "and of the others it knows nothing";
   EXPECT_EQ(view.verdict.find("n2 hears no leader and cannot accept writes. Start"), 0u);
 }
@@ -72,14 +74,14 @@ TEST(RaftView, a_silent_leader_counts_if_it_and_its_followers_are_a_majority) {
   EXPECT_EQ(view.verdict, "n1 leads term 3 according to most voters, but does not answer");
   view = view_raft({silent("n1"), follower("n2", 3, "n1"), silent("n3")});
   EXPECT_TRUE(view.led) << "two of three";
-  view = view_raft({silent("n1"), said("n2", "PreCandidate", 3), follower("n3", 2, "n9")});
+  view = view_raft({silent("n1"), reported("n2", "PreCandidate", 3), follower("n3", 2, "n9")});
   EXPECT_FALSE(view.led) << "one of three, of a term that is over";
 }
 
 TEST(RaftView, a_held_replica_is_named) {
-  auto held = said("n1", "Leader", 3, peer("n2", true));
+  auto held = reported("n1", "Leader", 3, peer("n2", true));
   held.item.insert(held.item.find(R"("log")"), R"("heldAt":57,)");
-  auto view = view_raft({held, said("n2", "Follower", 3)});
+  auto view = view_raft({held, reported("n2", "Follower", 3)});
   EXPECT_NE(view.text.find("n1 is held before entry 57, which crashed it repeatedly"),
             std::string::npos)
       << view.text;
@@ -93,7 +95,7 @@ TEST(RaftView, a_malformed_answer_counts_as_missing) {
 }
 
 TEST(RaftView, json_contains_all_answers_and_missing_ones) {
-  auto text = raft_json({said("n1", "Leader", 1, "", R"("n1")"), silent("n2")});
+  auto text = raft_json({reported("n1", "Leader", 1, "", R"("n1")"), silent("n2")});
   EXPECT_NE(text.find(R"("unanswered":[{"node":"n2","why":"connection refused"}])"),
             std::string::npos);
   EXPECT_NE(text.find(R"("led":true)"), std::string::npos);

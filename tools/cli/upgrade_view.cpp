@@ -32,9 +32,9 @@ std::optional<NodeLevels> read_levels(const std::string& item) {
   dom::parser parser;
   dom::element root;
   if (item.empty() || parser.parse(item).get(root) != simdjson::SUCCESS) return std::nullopt;
-  NodeLevels said;
-  said.applied = value<uint64_t>(root, "/status/log/applied");
-  auto& view = said.view;
+  NodeLevels reported;
+  reported.applied = value<uint64_t>(root, "/status/log/applied");
+  auto& view = reported.view;
   view.level = value<uint64_t>(root, "/status/featureLevel/level");
   if (!view.level) return std::nullopt;  // a witness, or a program without feature levels
   view.held = value<bool>(root, "/status/featureLevel/held");
@@ -46,7 +46,7 @@ std::optional<NodeLevels> read_levels(const std::string& item) {
          value<uint64_t>(each, "/highestLevel"), value<bool>(each, "/declaredDead")});
   for (auto each : value<dom::array>(root, "/status/featureLevel/waitsFor"))
     for (auto& member : view.members) member.waited_for |= member.name == std::string_view(each);
-  return said;
+  return reported;
 }
 
 std::string note_of(const MemberLevels& member) {
@@ -60,9 +60,9 @@ Result<UpgradeView> view_upgrade(const std::vector<RaftAnswer>& answers) {
   std::optional<NodeLevels> newest;
   std::string why = "no node that holds the state answers";
   for (const auto& answer : answers) {
-    auto said = read_levels(answer.item);
-    if (!said && !answer.why.empty()) why = answer.node + ": " + answer.why;
-    if (said && (!newest || said->applied > newest->applied)) newest = std::move(said);
+    auto reported = read_levels(answer.item);
+    if (!reported && !answer.why.empty()) why = answer.node + ": " + answer.why;
+    if (reported && (!newest || reported->applied > newest->applied)) newest = std::move(reported);
   }
   if (!newest) return Status(Code::unavailable, why);
   return std::move(newest->view);

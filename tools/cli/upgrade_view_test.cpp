@@ -5,8 +5,8 @@
 namespace shoal::cli {
 namespace {
 
-RaftAnswer said(const std::string& node, int applied, const std::string& level,
-                const std::string& members) {
+RaftAnswer reported(const std::string& node, int applied, const std::string& level,
+                    const std::string& members) {
   return {node,
           R"({"metadata":{"name":")" + node + R"("},"status":{"log":{"applied":)" +
               std::to_string(applied) + R"(},"featureLevel":)" + level + R"(,"members":[)" +
@@ -21,11 +21,11 @@ std::string member(const std::string& name, int highest, const std::string& dead
 TEST(UpgradeView, the_most_recent_node_says_which_members_are_awaited) {
   const auto members = member("n1", 2) + "," + member("n2", 1) + "," + member("n3", 1, "true");
   auto view = view_upgrade({{"n3", "", "connection refused"},
-                            said("n1", 9, R"({"level":1,"held":false,"waitsFor":[]})", ""),
-                            said("n2", 10,
-                                 R"({"level":1,"held":true,"waitsFor":["n2","n3"],)"
-                                 R"("verdict":"level 2 waits for n2, n3"})",
-                                 members)});
+                            reported("n1", 9, R"({"level":1,"held":false,"waitsFor":[]})", ""),
+                            reported("n2", 10,
+                                     R"({"level":1,"held":true,"waitsFor":["n2","n3"],)"
+                                     R"("verdict":"level 2 waits for n2, n3"})",
+                                     members)});
   ASSERT_TRUE(view.ok());
   EXPECT_EQ(upgrade_text(*view),
             "MEMBER       ZONE         KNOWS   NOTE\n"

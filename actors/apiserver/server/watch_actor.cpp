@@ -42,7 +42,8 @@ void WatchActor::check_later() {
   if (reconciling_ || watches_.empty()) return;
   reconciling_ = true;
   context().later(
-      check_every - context().now().time_since_epoch() % check_every, [this] { look(); }, "look");
+      check_every - context().now().time_since_epoch() % check_every, [this] { check_timeouts(); },
+      "check_timeouts");
 }
 
 void WatchActor::on(const OpenWatch& m) {
@@ -181,7 +182,7 @@ void WatchActor::close(uint64_t id) {
   setup_->watches->store(watches_.size());
 }
 
-void WatchActor::look() {
+void WatchActor::check_timeouts() {
   reconciling_ = false;
   auto now = context().now();
   for (auto& [id, watch] : watches_) {

@@ -53,7 +53,7 @@ class WatchActor final : public Actor<WatchActor, WatchMail> {
   void resume(uint64_t id);
   bool pump_all();
   void close(uint64_t id);
-  void look();
+  void check_timeouts();
   void check_later();
 
   std::shared_ptr<const ApiSetup> setup_;

@@ -10,7 +10,7 @@ constexpr Duration scout_wait_max = std::chrono::seconds(10);
 
 }  // namespace
 
-void PeerDiscovery::look() {
+void PeerDiscovery::discover() {
   if (ended_) return;
   boost::system::error_code error;
   const auto host = asio::ip::make_address(place_.host, error);
@@ -52,7 +52,7 @@ void PeerDiscovery::failed(const std::string& why) {
   wait_ = std::clamp(wait_ * 2, context_.options.reconnect_first, scout_wait_max);
   retry_.expires_after(wait_);
   retry_.async_wait([self = shared_from_this()](boost::system::error_code error) {
-    if (!error) self->look();
+    if (!error) self->discover();
   });
 }
 

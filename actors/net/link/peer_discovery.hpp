@@ -14,7 +14,7 @@ class PeerDiscovery : public std::enable_shared_from_this<PeerDiscovery> {
   // The result is reported to context.on_found.
   PeerDiscovery(PeerContext context, PeerAddress place)
       : context_(std::move(context)), place_(std::move(place)), retry_(context_.io) {}
-  void look();
+  void discover();
   void end();
 
  private:

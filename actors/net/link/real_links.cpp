@@ -244,7 +244,7 @@ void Impl::suggest(const PeerAddress& place) {
     if (!place.name.empty()) return obtain(place.name)->suggest(place);
     if (discovery_) discovery_->end();
     discovery_ = std::make_shared<PeerDiscovery>(context(), place);
-    discovery_->look();
+    discovery_->discover();
   });
 }
 
