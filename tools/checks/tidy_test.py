@@ -145,6 +145,8 @@ class Rules(unittest.TestCase):
         self.breaks(words.names_of_files, "storage/RaftLog.cpp", "")
         self.breaks(words.names_of_types, "a.cpp", "class PodManager {};\n")
         self.keeps(words.names_of_types, "a.cpp", "class PodLedger {};\n")
+        self.breaks(words.names_of_actors, "node/pod_log_actor.cpp", "class PodLogActor;\nclass LogActor {};\n")
+        self.keeps(words.names_of_actors, "node/pod_log_actor.cpp", "class PodLogActor final : public A {};\n")
         self.breaks(words.debt, "a.cpp", "// TO" "DO: later\n")
         self.breaks(words.machine_names, "tools/a.py", "cd /wor" "k/main\n")
         self.breaks(words.pragma_once, "a.hpp", "int x;\n")

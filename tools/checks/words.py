@@ -29,6 +29,16 @@ def names_of_types(tree):
                             "Say what it is in the glossary's words")
 
 
+def names_of_actors(tree):
+    code = {file.path: file.code for file in tree.cpp()}
+    for file in tree.cpp():
+        if file.name.endswith("_actor.cpp"):
+            name = file.name.removesuffix(".cpp").title().replace("_", "")
+            if not re.search(rf"\b(class|struct) {name}\b[^;]*{{", file.code + code.get(file.stem + ".hpp", "")):
+                yield fault(file, 1, f"neither the file nor its header defines {name}",
+                            "Name the file after the actor that it defines")
+
+
 def debt(tree):
     for file in tree.files:
         for number, line in enumerate(file.lines, 1):
