@@ -1,4 +1,5 @@
-# A node's agent: its own actors, and the tree of all others. The tests start real shims, as root where they are root.
+# A node's agent: its own actors, and the tree of all others. The tests start real shims, with root privileges if they
+# have them.
 shoal_module(agent
              LINKS agent_parts agent_pod agent_resources static_pods simulated_runtime cluster_rules request rest services
              EXTERNAL fmt

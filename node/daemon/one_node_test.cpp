@@ -108,7 +108,7 @@ TEST(OneNode, writes_events_about_its_pods) {
     EXPECT_GE(count(events, part), 1u) << part << " in " << events;
 }
 
-// The text behind `before` up to the next quote.
+// Returns the text after `before` up to the next quote.
 std::string text_after(const std::string& page, const std::string& before) {
   const auto at = page.find(before);
   if (at == std::string::npos) return "";
@@ -152,7 +152,7 @@ TEST(OneNode, removes_old_history_and_events_and_answers_410) {
   EXPECT_EQ(count(node.last(), R"("name":"a")"), 0u) << node.last();
   EXPECT_EQ(count(node.last(), R"("name":"b")") + count(node.last(), R"("name":"c")"), 2u)
       << node.last();
-  // A watch is told in its stream, as client-go expects it.
+  // A watch gets the error as an event, as client-go expects.
   EXPECT_EQ(node.get(maps + "?watch=1&timeoutSeconds=5&resourceVersion=" + version).status, 200);
   EXPECT_NE(node.last().find(R"({"type":"ERROR","object":{"kind":"Status")"), std::string::npos)
       << node.last();

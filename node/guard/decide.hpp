@@ -7,7 +7,7 @@ namespace shoal::guard {
 
 // If shoald ends within this time after its start, it counts as a fast death.
 inline constexpr int64_t fast_death_ns = 1'000'000'000;
-// So many consecutive fast deaths are followed by an immediate restart.
+// The guard restarts shoald immediately after up to this many consecutive fast deaths.
 inline constexpr uint32_t fast_deaths_free = 5;
 inline constexpr int64_t backoff_first_ns = 100'000'000;
 inline constexpr int64_t backoff_max_ns = 5'000'000'000;
@@ -24,7 +24,8 @@ struct Deaths {
 // start.
 int64_t restart_delay(Deaths& deaths, int64_t lived_ns);
 
-// The guard looks much more often. After a longer gap, the whole machine was probably paused.
+// The guard normally checks much more often. After a longer gap, the whole machine was probably
+// paused.
 inline constexpr int64_t guard_pause_ns = 500'000'000;
 
 // The heartbeat shows only that the consensus scheduler runs. A handler on another thread counts as

@@ -1,7 +1,7 @@
 #pragma once
-// Where a node keeps the files of its pods. With containerd, that is below --kubelet-dir, outside
-// of the data directory. Two symbolic links tie the folders together: DATA/cri/kubelet and
-// KUBELET/shoal-data. Blocks on the disk.
+// Determines where a node keeps the files of its pods. With containerd, that is below
+// --kubelet-dir, outside of the data directory. Two symbolic links tie the folders together:
+// DATA/cri/kubelet and KUBELET/shoal-data. Blocks on the disk.
 
 #include "node/options/options.hpp"
 

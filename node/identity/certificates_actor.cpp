@@ -5,7 +5,7 @@
 namespace shoal::node {
 namespace {
 
-// Validity is a matter of the wall clock, which somebody may set at any time.
+// Validity depends on the wall clock, which can be changed at any time.
 constexpr Duration check_every = std::chrono::seconds(10);
 
 }  // namespace

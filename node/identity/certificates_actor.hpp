@@ -1,6 +1,6 @@
 #pragma once
-// Certificates: has the certificates of this node checked every few seconds, so that they are
-// renewed without a restart.
+// This actor checks the certificates of this node every few seconds, so that they are renewed
+// without a restart.
 
 #include <functional>
 
@@ -18,7 +18,8 @@ class CertificatesActor final : public Actor<CertificatesActor, CertificatesMail
 
  private:
   std::function<Status()> renew_;
-  // Short at first, because a new node learns the address of the Service kubernetes only now.
+  // The interval is short at first, because a new node learns the address of the Service kubernetes
+  // only now.
   Duration pause_ = std::chrono::milliseconds(100);
 };
 

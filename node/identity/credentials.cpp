@@ -43,7 +43,7 @@ Result<StaticToken> parse_token_line(std::string_view line) {
   return token;
 }
 
-// For files of the user, whose permissions are up to the user.
+// Reads a file that the user provides. Its permissions are not checked.
 Result<std::string> read_user_file(const std::string& path) {
   std::string text = read_file(path);
   if (text.empty()) return Status(Code::not_found, path + ": cannot be read, or is empty");

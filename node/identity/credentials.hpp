@@ -1,6 +1,6 @@
 #pragma once
-// Credentials: what a node shows to clients and what it believes of them, made from the cluster's
-// authority.
+// Creates the credentials that a node presents to clients, and decides which credentials of clients
+// it trusts. Both come from the cluster's authority.
 
 #include <memory>
 #include <string>
@@ -31,15 +31,16 @@ Result<tls::KeyPair> read_certificate(const std::string& certificate_file,
 // those in options.client_ca_file.
 Result<std::string> client_authorities(const std::string& authority_pem, const Options& options);
 
-// The same with the authorities of front proxies, and what the certificates of each one prove.
+// Like client_authorities(), but adds the authorities of front proxies, and records which
+// authorities sign users and which sign proxies.
 struct TrustedClients {
   std::string pem;
   api::ClientTrust trust;
 };
 Result<TrustedClients> trusted_clients(const std::string& authority_pem, const Options& options);
 
-// What this node presents to the API servers of other nodes. It only forwards requests that it has
-// authorized itself, so it is in the group system:masters.
+// Creates the certificate that this node presents to the API servers of other nodes. The node only
+// forwards requests that it has authorized itself, so it is in the group system:masters.
 Result<tls::KeyPair> node_certificate(const tls::Authority& authority, const Options& options,
                                       WallTime now);
 

@@ -23,7 +23,7 @@ Result<tls::PrivateKey> read_signing_key(const std::string& path) {
   return key;
 }
 
-// What the options say about tokens. The files are read only once.
+// The token settings from the options. The files are read only once.
 struct TokenOptions {
   std::vector<tls::PublicKey> accepted;
   std::vector<std::string> issuers, audiences;

@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t attempts_max = 3;
 constexpr size_t forwarded_bytes_max = 128 << 20;
-// An attempt whose failure is final is patient. It allows for one lost SYN, for example.
+// The last attempt has a longer timeout, which allows for one lost SYN, for example.
 constexpr Duration connect_before_retry = 600ms, connect_before_failure = 1500ms;
 // See ClientRequest::silence_max.
 constexpr Duration silence_before_retry = 300ms, silence_before_failure = 5s;

@@ -1,5 +1,5 @@
 #pragma once
-// What the kernel counts for the cgroup of a container, with cgroup v1 or v2. Pure.
+// Reads the kernel's counters for the cgroup of a container, with cgroup v1 or v2. Pure.
 
 #include <cstdint>
 #include <functional>

@@ -1,2 +1,2 @@
-# Every flag of shoald, known in this one folder.
+# Defines and parses all flags of shoald.
 shoal_module(options LINKS base walk kinds disk_pressure feature_level resource_policy EXTERNAL options)

@@ -1,5 +1,5 @@
 #pragma once
-// What the files of this module share. Not for other modules.
+// The declarations that the files of this module share. Not for other modules.
 
 #include <boost/program_options.hpp>
 #include <sstream>

@@ -41,7 +41,7 @@ struct ContainerOptions {
   runtime::CgroupDriver cgroup_driver = runtime::CgroupDriver::cgroupfs;
 };
 
-// What the Node object says about this node, with the flags of the kubelet.
+// Properties of the Node object. Their flags are those of the kubelet.
 struct Registration {
   struct Taint {
     std::string key, value, effect;
@@ -93,10 +93,10 @@ struct Options {
   Duration not_ready_toleration = std::chrono::minutes(5);
   Duration unreachable_toleration = std::chrono::minutes(5);
   Duration early_replacement = std::chrono::seconds(3);
-  Duration scrub_interval = std::chrono::hours(24);  // between looks for damage; 0: never
+  Duration scrub_interval = std::chrono::hours(24);  // between checks for damage; 0: never
   Duration history = std::chrono::minutes(5);        // how far back watches can begin
   Duration event_ttl = std::chrono::hours(1);        // of Events, since they were last written
-  log::Levels levels;  // the feature levels this program knows, or is to play
+  log::Levels levels;  // the feature levels that this program supports; tests lower them
   disk_pressure::DiskLimits disk_limits;
   disk_pressure::DiskLimit log_kept = disk_pressure::log_kept_default;
   // For tests: DATA/log-fault and DATA/apply-fault define the faults to inject.
@@ -147,7 +147,7 @@ struct Options {
   LogLevel log_level = LogLevel::info;
 };
 
-// What main() should do: run shoald, or print a text and exit.
+// The task of main(): it either runs shoald, or prints a text and exits.
 struct Invocation {
   enum class Act : uint8_t { run, print } act = Act::run;
   Options options;

@@ -33,7 +33,7 @@ struct ContainerStatus {
   int64_t pid = 0;  // on the host; 0 when there is none
   WallTime started;
   std::string log_path;
-  std::string image;  // what this run was started with
+  std::string image;  // the image with which this attempt was started
   Exit exit;          // meaningful when exited
   // The following fields are empty if the runtime does not report them.
   std::string id;                      // "containerd://4f1c..."

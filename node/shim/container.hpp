@@ -13,7 +13,7 @@
 
 namespace shoal::shim {
 
-// What all containers of a pod share.
+// The resources that all containers of a pod share.
 struct PodContext {
   std::string folder;  // the shim's folder
   Isolation isolation = Isolation::plain;

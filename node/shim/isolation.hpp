@@ -1,6 +1,6 @@
 #pragma once
-// How well a shim can isolate containers on this machine. `shoal-shim --probe` finds this out once,
-// and each shim gets the result with --isolation:
+// The level of isolation that a shim can provide on this machine. `shoal-shim --probe` determines
+// it once, and each shim gets the result with --isolation:
 //
 //   root   all namespaces, pod network, cgroups
 //   user   without root: a user namespace for each container, with its own mounts and PIDs

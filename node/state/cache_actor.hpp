@@ -1,6 +1,6 @@
 #pragma once
 // CacheActor removes decoded objects from the node's cache when nobody has used them for some
-// seconds. While controllers work, the cache helps; afterwards, its memory is better free.
+// seconds. While controllers work, the cache helps; afterwards, it only wastes memory.
 
 #include <memory>
 

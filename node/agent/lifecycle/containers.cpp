@@ -132,7 +132,7 @@ RestartPlan restart_plan(const PodInput& input, const ContainerFacts& c) {
   }
   const auto code = exit_code(c);
   if (c.current && c.memory->replacing) {
-    // Whatever the restart policy says, and without backoff: it did not fail.
+    // The container has not failed, so neither the restart policy nor the backoff applies.
     result.phase = ContainerPhase::due;
     return result;
   }

@@ -1,7 +1,6 @@
 #pragma once
-// What decisions need to know about one container: its spec, the runtime's state of its last two
-// attempts, its stored status, and what should happen with it next. Refers to the memory of a
-// PodInput; pure.
+// Describes one container for decisions: its spec, the runtime's state of its last two attempts,
+// its stored status, and what should happen with it next. Refers to the memory of a PodInput; pure.
 
 #include <optional>
 #include <string>

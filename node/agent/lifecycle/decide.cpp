@@ -92,7 +92,7 @@ class Decision {
     }
     for (const auto& c : all_) {
       if (c.runs() && !c.sidecar) stop(c, pod_grace());
-      // A program that drains may still serve; its endpoint says so only while it does.
+      // A terminating container may still serve. Its endpoint must show whether it does.
       if (c.started()) probe(c, ProbeKind::readiness);
     }
     if (any && !mains) stop_sidecars();
@@ -168,7 +168,7 @@ class Decision {
     }
   }
 
-  // Another image is another program. Besides that, only the resources can change.
+  // A new image requires a restart. Apart from the image, only the resources can change.
   bool replace_changed(const ContainerFacts& c) {
     const Resize resize = resize_of(in_, c);
     if (resize == Resize::in_place && !c.memory->resizing)

@@ -48,7 +48,8 @@ void put_api(Variables& variables, core::Service service, const Sources& sources
   put_service(variables, service);
 }
 
-// Services of the pod's namespace, unless it wants none, and the API's own in any case.
+// Includes the Service kubernetes, and the Services of the pod's namespace unless the pod disables
+// service links.
 void put_services(const core::Pod& pod, const Sources& sources, Variables& variables) {
   const auto& list = sources.services;
   if (!list) return;

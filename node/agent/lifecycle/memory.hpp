@@ -1,6 +1,6 @@
 #pragma once
-// What PodActor remembers in addition to the state of the runtime and the API: operations in
-// progress, results of probes, and failed starts. Losing it is harmless: remember() creates it
+// PodActor remembers these values in addition to the state of the runtime and the API: operations
+// in progress, results of probes, and failed starts. Losing it is harmless: remember() creates it
 // again, and counting starts from the beginning. Plain values; pure.
 
 #include <array>
@@ -16,7 +16,7 @@
 
 namespace shoal::agent {
 
-// Why the node does not take a pod that was bound to it.
+// The reason why the node rejects a pod that was bound to it.
 struct Rejection {
   std::string reason;  // OutOfcpu, NodePorts, Evicted
   std::string message;

@@ -24,7 +24,7 @@ Quantity pod_amount(const core::PodSpec& spec, AmountsOf amounts, const std::str
   return std::max(peak, running);
 }
 
-// One container without a limit lifts that of the pod.
+// If one container has no limit, the pod has none.
 Quantity enforced_limit(const core::PodSpec& spec, const std::string& resource) {
   auto limited = [&](const auto& each) {
     return amount_in(each.resources.limits, resource).sign() > 0;

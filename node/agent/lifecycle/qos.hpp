@@ -1,11 +1,11 @@
 #pragma once
-// What the requests, limits and QoS class of a pod mean for the kernel. Pure.
+// Converts the requests, limits and QoS class of a pod to settings of the kernel. Pure.
 
 #include "node/agent/lifecycle/pod_input.hpp"
 
 namespace shoal::agent {
 
-// Cgroups below that of all pods. Guaranteed pods have none in between.
+// The cgroups of the QoS classes. Guaranteed pods are directly below the cgroup of all pods.
 inline constexpr const char* burstable_cgroup = "/burstable";
 inline constexpr const char* best_effort_cgroup = "/besteffort";
 inline constexpr const char* lease_bound_cgroup = "/lease-bound";

@@ -11,7 +11,7 @@ struct Places {
   std::string node_ip;
   std::string pod_ip;  // the address chosen for the pod; empty: it uses the node's address
   std::string cluster_domain = "cluster.local";
-  uint32_t node_user = 0;        // whom the node's programs run as
+  uint32_t node_user = 0;        // the user that runs the node's programs
   std::string cluster_dns = {};  // empty: pods use node_resolver
   runtime::Resolver node_resolver = {};
   int64_t node_memory_bytes = 0;

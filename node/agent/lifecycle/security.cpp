@@ -10,7 +10,7 @@
 namespace shoal::agent {
 namespace {
 
-// In the kernel's order: the place is the number.
+// The index of a capability is its number in the kernel.
 constexpr std::string_view capability_names[] = {"CHOWN",
                                                  "DAC_OVERRIDE",
                                                  "DAC_READ_SEARCH",
@@ -53,14 +53,14 @@ constexpr std::string_view capability_names[] = {"CHOWN",
                                                  "BPF",
                                                  "CHECKPOINT_RESTORE"};
 
-// In Linux's order on x86 and ARM; number 1 first.
+// Sorted by the signal numbers of Linux on x86 and ARM, beginning with 1.
 constexpr std::string_view signal_names[] = {
     "HUP",  "INT",  "QUIT", "ILL",    "TRAP",   "ABRT",  "BUS",  "FPE",  "KILL", "USR1", "SEGV",
     "USR2", "PIPE", "ALRM", "TERM",   "STKFLT", "CHLD",  "CONT", "STOP", "TSTP", "TTIN", "TTOU",
     "URG",  "XCPU", "XFSZ", "VTALRM", "PROF",   "WINCH", "IO",   "PWR",  "SYS"};
 constexpr std::pair<std::string_view, std::string_view> signal_aliases[] = {
     {"IOT", "ABRT"}, {"CLD", "CHLD"}, {"POLL", "IO"}};
-constexpr int first_realtime_signal = 34;  // as C libraries give them out
+constexpr int first_realtime_signal = 34;  // SIGRTMIN in C libraries
 constexpr int last_realtime_signal = 64;
 
 // Returns the bit mask of capabilities, given without the prefix CAP_. ALL stands for all of them.
@@ -78,7 +78,7 @@ Result<uint64_t> mask_of(const std::vector<std::string>& names) {
   return mask;
 }
 
-// What is dropped is gone, but for what is added by its own name.
+// A dropped capability is removed, unless it is also added by name.
 Result<uint64_t> capabilities_of(const runtime::ContainerSpec& spec) {
   SHOAL_ASSIGN(uint64_t dropped, mask_of(spec.capabilities_dropped));
   SHOAL_ASSIGN(uint64_t added, mask_of(spec.capabilities_added));
@@ -184,7 +184,7 @@ Status set_security(const core::Pod& pod, const core::Container& container, uint
     }
   }
   if (node_user != 0) {
-    // Without root there is one user. Every volume is its own, so that no group is needed.
+    // Without root, there is only one user. It owns every volume, so no group is needed.
     spec.groups.clear();
     if (spec.run_as_user == node_user) spec.run_as_user.reset();
   }

@@ -1,6 +1,6 @@
 #pragma once
-// The security contexts of a pod and of one of its containers, merged into what the runtime is
-// asked for: user, groups, capabilities, privileges. Pure.
+// Merges the security contexts of a pod and of one of its containers into settings for the runtime:
+// user, groups, capabilities, privileges. Pure.
 
 #include "node/runtime/spec.hpp"
 #include "schema/base/result.hpp"
@@ -13,7 +13,7 @@ namespace shoal::agent {
 Status set_security(const core::Pod& pod, const core::Container& container, uint32_t node_user,
                     runtime::ContainerSpec& spec);
 
-// "SIGUSR1", "SIGRTMIN+3"; 0 when there is no such signal.
+// Returns the number of a signal such as "SIGUSR1" or "SIGRTMIN+3", or 0 if it does not exist.
 int signal_number(std::string_view name);
 
 // Sets the security fields of the sandbox, and what the pod requires of the runtime.

@@ -144,11 +144,12 @@ core::PodStatus status_of(const PodInput& input) {
   status.phase = phase.phase;
   status.reason = phase.reason;
   status.message = phase.message;
-  // Clients take an observed generation without a resize condition for a finished resize.
+  // Clients assume that a resize is finished if its generation is observed and there is no resize
+  // condition.
   const int64_t checked = input.allocation.generation;  // 0: the runtime does not resize
   status.observedGeneration =
       checked ? std::min(checked, pod.metadata.generation) : pod.metadata.generation;
-  // A pod that the node never took has no start, and no containers to tell of.
+  // A pod that the node has rejected has no start time and no container statuses.
   if (phase.phase == "Failed" && !input.runtime_status && status.startTime.is_zero()) return status;
   if (status.startTime.is_zero()) status.startTime = api::Time::from_unix_ns(to_unix_ns(input.now));
   set_addresses(input, status);

@@ -15,7 +15,7 @@ namespace shoal::agent {
 
 class Variables {
  public:
-  // Of all texts together. It is above what a runtime accepts for a container.
+  // The limit for all texts together. It is higher than that of any runtime.
   static constexpr size_t bytes_max = 2u << 20;
 
   // If a name is repeated, the last value counts. These variables do not count towards the limit.

@@ -45,13 +45,13 @@ using Pieces = api::StringMap<std::string>;
 
 constexpr size_t path_bytes_max = 4096;  // of Linux
 
-// What all volumes of a pod have taken so far. Each may repeat the same ConfigMap.
+// The total size of the pod's volumes so far. Each volume may repeat the same ConfigMap.
 struct PodFiles {
   size_t bytes = 0;
   size_t count = 0;  // of files and folders
 };
 
-// Of files with the same path, the last one counts.
+// If several files have the same path, the last one is used.
 void sort_files(std::vector<VolumeFile>& files) {
   std::ranges::reverse(files);
   std::ranges::stable_sort(files, {}, &VolumeFile::path);

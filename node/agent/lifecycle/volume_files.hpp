@@ -33,7 +33,7 @@ struct VolumePlan {
   std::string host_path_type;     // "", Directory, DirectoryOrCreate, File, FileOrCreate, …
   std::vector<VolumeFile> files;  // sorted by path
   bool secret = false;            // private to root
-  std::optional<uint32_t> group;  // that owns it (fsGroup); host paths stay as they are
+  std::optional<uint32_t> group;  // fsGroup; not applied to host paths
   bool in_memory = false;         // an emptyDir with the medium Memory
   int64_t size_limit_bytes = 0;   // of an emptyDir; 0: none
   bool read_only = false;
@@ -43,7 +43,7 @@ struct VolumePlan {
 };
 
 inline constexpr size_t volume_bytes_max = 4u << 20;  // total size of the files in one volume
-// Of all volumes of a pod together. Folders count as files.
+// The limits for all volumes of a pod together. Folders count as files.
 inline constexpr size_t pod_volume_bytes_max = 64u << 20, pod_volume_files_max = 20'000;
 
 // Plans all volumes that this node can create. The error names the volume and what it is waiting

@@ -1,5 +1,5 @@
 #pragma once
-// The query of pods/log as options. Pure.
+// Converts the query of pods/log to options. Pure.
 
 #include "actors/access/request/target.hpp"
 #include "node/agent/logs/log_text.hpp"
@@ -8,7 +8,7 @@
 
 namespace shoal::agent {
 
-// `now` is this node's: sinceSeconds counts back from it. An error is bad_request.
+// sinceSeconds counts back from `now`, the time of this node. Errors have the code bad_request.
 Result<LogOptions> log_options(const api::Query& query, WallTime now);
 
 // Checks the numbers in the query, and that the pod has the container.

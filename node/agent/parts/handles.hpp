@@ -19,7 +19,7 @@ struct Launch {
 class LogSink {
  public:
   virtual ~LogSink() = default;
-  // Returns false if the client is gone. An empty text only asks for that.
+  // Returns false if the client is gone. An empty text only checks whether it is.
   virtual bool write(std::string text) = 0;
   // The agent waits with the next piece while this is false.
   virtual bool ready() const { return true; }

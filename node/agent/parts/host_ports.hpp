@@ -38,7 +38,7 @@ class HostPorts {
   explicit HostPorts(std::string address);
   ~HostPorts();
 
-  // Opens what is not open yet; an error names the first port that could not be opened.
+  // Opens the ports that are not open yet; an error names the first port that could not be opened.
   Status open(const Uid& uid, const std::vector<HostPort>& ports, const std::string& pod_ip);
   void close(const Uid& uid);
 

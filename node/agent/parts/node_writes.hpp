@@ -1,6 +1,6 @@
 #pragma once
 // Plans the writes of a node as the user system:node:<name>, with the rules for client requests.
-// They are guarded by the node's epoch, so they are refused after it was raised. Pure.
+// They have the node's epoch as a precondition, so they are refused after it was raised. Pure.
 
 #include "node/agent/parts/setup.hpp"
 #include "storage/objects/plan.hpp"

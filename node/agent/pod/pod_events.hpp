@@ -8,7 +8,7 @@
 
 namespace shoal::agent {
 
-// Between two Events that say the same of a state.
+// The minimum time between two Events that report the same state.
 inline constexpr Duration event_repeat_gap = 10s;
 
 // Returns the path that an Event uses for a container, such as spec.containers{app}.

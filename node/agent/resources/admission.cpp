@@ -13,7 +13,7 @@ namespace {
 
 using Rejected = std::optional<Rejection>;
 
-// Settings that concern nobody outside the pod.
+// These sysctls affect nothing outside the pod.
 constexpr std::string_view safe_sysctls[] = {
     "kernel.shm_rmid_forced",           "net.ipv4.ip_local_port_range",
     "net.ipv4.ip_local_reserved_ports", "net.ipv4.ip_unprivileged_port_start",

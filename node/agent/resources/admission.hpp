@@ -1,7 +1,8 @@
 #pragma once
-// Admission: which of the pods bound to a node it takes. The scheduler asks the same questions, but
-// a pod may have been bound without it: by nodeName, or through the binding subresource. Rules and
-// words are the kubelet's. Level-triggered; not thread safe; pure.
+// Admission decides which of the pods that are bound to a node may run there. The scheduler makes
+// the same checks, but a pod may have been bound without it: by nodeName, or through the binding
+// subresource. The rules and messages are those of the kubelet. Level-triggered; not thread safe;
+// pure.
 
 #include <map>
 #include <optional>
@@ -20,9 +21,9 @@ class Admission {
   void reserve_ports(const std::vector<uint16_t>& ports);
   void see_node(const core::Node& node);
   void see_report(const NodeReport& report);
-  // The pod as it is now; `runs`: the runtime holds it already. A pod that was admitted, or that
-  // has started before, keeps its place until it has finished; any other is held against what those
-  // leave free.
+  // Takes the current version of a pod. `runs` means that the runtime already has it. A pod that
+  // was admitted or has started before keeps its resources until it has finished. Any other pod
+  // must fit into the remaining resources.
   std::optional<Rejection> see(const core::Pod& pod, bool runs);
   // Reserves the current requests of an admitted pod, if the node has room for their increase.
   Allocation allocate(const core::Pod& pod);

@@ -90,7 +90,7 @@ void set_resources(const AgentSetup& setup, core::NodeStatus& status) {
   for (const auto& [name, amount] : stored)
     if (name.find('/') != std::string::npos) status.capacity[name] = amount;
   status.allocatable = status.capacity;
-  // Of the devices of a plugin, only the healthy ones are allocatable. DriverSync writes that.
+  // Only the healthy devices of a plugin are allocatable. DriverSync writes their number.
   for (const auto& [name, amount] : stored_allocatable)
     if (name.find('/') != std::string::npos && status.capacity.contains(name) && setup.drivers &&
         setup.drivers->may_have_plugin(name))

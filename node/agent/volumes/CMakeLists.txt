@@ -1,3 +1,3 @@
-#Volumes as files of a pod's folder, changed all at once as readers expect.
+# Writes volumes as files in a pod's folder, and updates them atomically.
 shoal_module(agent_volumes LINKS shim_host runtime_logs base agent_lifecycle)
 shoal_subfolders()

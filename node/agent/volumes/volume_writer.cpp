@@ -38,7 +38,7 @@ Status make_folder(const std::string& path, mode_t mode) {
   return {};
 }
 
-// Without root there is one user and one group, and nothing to give away.
+// Without root, there is only one user and one group, so the owner cannot be changed.
 bool give_to(int fd, std::optional<uint32_t> user, std::optional<uint32_t> group) {
   if ((!user && !group) || geteuid() != 0) return true;
   return fchown(fd, user.value_or(uid_t(-1)), group.value_or(gid_t(-1))) == 0;
@@ -137,7 +137,7 @@ Status write_files(const VolumePlan& plan, const std::string& folder) {
   return {};
 }
 
-// What is made in it belongs to the group too.
+// New files in the folder inherit its group.
 Status make_empty(const VolumePlan& plan, const std::string& path) {
   std::error_code error;
   if (fs::exists(path, error)) return {};

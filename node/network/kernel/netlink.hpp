@@ -1,5 +1,5 @@
 #pragma once
-// What the files of this folder share to talk to the kernel. Not for other modules.
+// The netlink code that the files of this folder share. Not for other modules.
 
 #include <arpa/inet.h>
 #include <libmnl/libmnl.h>

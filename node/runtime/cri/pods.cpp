@@ -235,7 +235,7 @@ Task<Status> Pods::stop_container(ContainerKey key, Duration grace) {
 
 Task<Status> Pods::resize_container(ContainerKey key, Resources resources) {
   SHOAL_CO_ASSIGN(const std::string id, co_await find(key));
-  resized_.insert(id);  // for the case that this task is cancelled
+  resized_.insert(id);  // in case this task is cancelled
   const auto resized = co_await client_.call(method::resize_container,
                                              resize_request(id, resources), change_timeout);
   resized_.insert(id);

@@ -59,7 +59,7 @@ Status link_container_log(const std::string& log_folder, const LoggingPod& pod,
   const std::string folder = links_folder(log_folder), end = ".log";
   const std::string name = pod.name + "_" + pod.namespace_ + "_" + container + "-" + container_id;
   SHOAL_TRY(ensure_folder(folder));
-  // Collectors look at a new link once, and ignore it for good if its file is missing.
+  // Collectors check a new link only once, and ignore it for good if its file is missing.
   if (!shim::Fd(open(log_file.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0640)))
     return {Code::internal, shim::with_errno("cannot create " + log_file)};
   return ensure_link(folder + "/" + name.substr(0, file_name_bytes_max - end.size()) + end,

@@ -1,5 +1,5 @@
 #pragma once
-// How the containers of simulated Jobs end. Pure.
+// Decides how the containers of simulated Jobs end. Pure.
 
 #include "node/runtime/spec.hpp"
 

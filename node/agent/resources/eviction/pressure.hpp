@@ -31,7 +31,7 @@ struct Shortage {
   bool separate_image_disk = false;
 };
 
-// Remembers since when thresholds have been met.
+// Records how long each threshold has been met.
 class PressureHistory {
  public:
   // Continues a condition that was reported before a restart.

@@ -98,7 +98,7 @@ std::map<std::string, std::string> mounted_layers() {
   return layers;
 }
 
-// With containerd's own figure, a pod that has just filled the disk would look innocent.
+// containerd's own figure may be too old to show that a pod has just filled the disk.
 void measure_layers(PodUsage& usage, std::optional<dev_t> only_on = {}) {
   const auto layers = mounted_layers();
   if (layers.empty()) return;

@@ -1,2 +1,2 @@
-# A module of its own, so that the flags of shoald do not depend on the kinds.
+# This is a separate module, so that the flags of shoald do not depend on the kinds.
 shoal_module(resource_policy PURE LINKS base values)
