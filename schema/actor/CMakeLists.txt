@@ -1,3 +1,3 @@
-# What an actor is written against: mailboxes, references, the base class. No CAF here: it stays in
-# actors/runtime/supervision, which runs these on CAF's scheduler; nothing else has to know.
+# The interface that actors use: mailboxes, references and the base class. Only actors/runtime/supervision includes CAF;
+# it runs actors on CAF's scheduler.
 shoal_module(actor LINKS base mail logging)

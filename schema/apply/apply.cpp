@@ -30,7 +30,7 @@ class Pruner {
     const FieldSet last = with_parents(last_fields, *rule);
     SHOAL_ASSIGN(const Value whole, convert(merged, version, last_.apiVersion));
     Value pruned = without(whole, last, *rule);
-    // The version of the earlier configuration is first: it can always be converted.
+    // The version of the earlier configuration comes first, because it can always be converted.
     SHOAL_TRY(restore_owned(whole, pruned, last_.apiVersion));
     for (const std::string& other : other_versions())
       if (versions_.rule(other)) SHOAL_TRY(restore_owned(whole, pruned, other));

@@ -1,12 +1,12 @@
 #pragma once
-// Builds field sets from many parts. FieldSet::insert() and unite() are for a few: called for each
-// of many parts, they take quadratic time. Private to schema/apply.
+// Builds field sets from many parts. Calling FieldSet::insert() or unite() for each part would take
+// quadratic time. Private to schema/apply.
 
 #include "schema/apply/field_set.hpp"
 
 namespace shoal::apply {
 
-// Accepts nodes in any order. Of nodes with the same element, the first one counts.
+// Accepts nodes in any order. If several nodes have the same element, the first one is used.
 FieldSet set_of(std::vector<FieldSet::Node> nodes);
 
 FieldSet unite_all(std::vector<FieldSet> sets);

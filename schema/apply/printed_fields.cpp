@@ -1,4 +1,4 @@
-// Changes FieldsV1 texts in place of sets.
+// Changes FieldsV1 texts directly, without converting them to sets.
 
 #include "schema/apply/field_set.hpp"
 #include "schema/base/json/parse.hpp"

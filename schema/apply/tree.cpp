@@ -185,8 +185,8 @@ class ListMerger {
       if (live_at_.contains(element)) shared_.push_back(&element);
   }
 
-  // Items that only one list has are taken where they are met. An item of both lists is taken in
-  // the order of the configuration.
+  // Items that only one list has keep their position. An item of both lists is taken in the order
+  // of the configuration.
   Array run() {
     while (left_ < live_.size() || right_ < config_.size()) {
       if (left_ < live_.size()) {
@@ -199,7 +199,7 @@ class ListMerger {
           ++left_;
         } else if (right_ < config_.size() && next_ < shared_.size() &&
                    *shared_[next_] != element) {
-          ++left_;  // its turn comes, or has come, in the order of the configuration
+          ++left_;  // it is added in the order of the configuration
           continue;
         } else if (taken_.contains(element)) {
           ++left_;

@@ -1,3 +1,3 @@
-# The words every other folder uses: results, identity, time, bytes, and the seams of the simulator.
+# The base library: results, identifiers, time, bytes, text, files, and the interfaces that the simulator replaces.
 shoal_module(base PURE EXTERNAL fmt libcrypto)
 shoal_subfolders()

@@ -23,7 +23,7 @@ enum class ChildType : uint8_t { worker, supervisor };
 // The threads on which an actor runs. Actors of one scheduler never wait for those of another.
 enum class Scheduler : uint8_t {
   inherited,  // that of the supervisor; `control` for children of the root
-  consensus,  // Raft, links and failure detection; they do no work that a tenant can make long
+  consensus,  // Raft, links and failure detection; a tenant cannot prolong their work
   control,    // controllers, the scheduler of pods, the agent
   requests,   // API requests and watches
 };
@@ -58,7 +58,7 @@ struct BackOff {
   uint32_t jitter_percent = 20;
 };
 
-// What happens when a child was restarted too often.
+// The supervisor's reaction when a child was restarted too often.
 enum class Exceeded : uint8_t {
   degrade,   // the child is restarted every `degraded_retry`; its siblings keep running
   escalate,  // as in OTP: the supervisor stops all children and ends with the reason `shutdown`

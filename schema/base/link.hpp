@@ -83,8 +83,9 @@ class Links {
   virtual ~Links() = default;
   // Keeps connections to this peer from now on. A changed address is for the next connection.
   virtual void remember(const PeerAddress& peer) = 0;
-  // A place where this peer may listen too; without a name, any member. For nodes that have moved:
-  // it is tried besides the known addresses while there is no connection.
+  // Adds an address at which this peer may listen; without a name, any member may listen there.
+  // While there is no connection, it is tried in addition to the known addresses, so that nodes
+  // which have moved are found.
   virtual void suggest(const PeerAddress& place) { (void)place; }
   virtual void forget(const NodeName& peer) = 0;
   virtual void beats_began() = 0;  // LinkCallbacks::beat has frames to send from now on

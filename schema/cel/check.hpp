@@ -1,7 +1,7 @@
 #pragma once
-// Finds mistakes in an expression before it is evaluated: unknown names and
-// fields, and operators or functions that do not accept their arguments. What
-// is not known for certain is accepted. Pure.
+// Finds mistakes in an expression before it is evaluated: unknown names and fields, and operators
+// or functions that do not accept their arguments. It accepts everything that is not certainly
+// wrong. Pure.
 
 #include <span>
 #include <string>

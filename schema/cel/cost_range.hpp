@@ -26,7 +26,7 @@ struct CostRange {
     return {product(min, other.min), product(max, other.max)};
   }
   CostRange operator*(double factor) const { return {scaled(min, factor), scaled(max, factor)}; }
-  // Either this or the other.
+  // Returns a range that covers both ranges.
   CostRange operator|(const CostRange& other) const {
     return {std::min(min, other.min), std::max(max, other.max)};
   }

@@ -57,8 +57,8 @@ struct Part {
 
 class Expression {
  public:
-  // Code::invalid: the text is not an expression. The message names each fault and its place, as in
-  // "ERROR: <input>:1:3: Syntax error: …".
+  // Code::invalid: the text is not an expression. The message names each error and its position, as
+  // in "ERROR: <input>:1:3: Syntax error: …".
   static Result<Expression> parse(std::string_view text);
 
   const Part& root() const { return *root_; }

@@ -74,7 +74,7 @@ bool fits(const Function& function, std::string_view name, bool member, Args arg
 }
 
 Value no_overload(std::string_view name, Args args) {
-  // The standard functions for text say less than all others.
+  // The standard functions for text have shorter error messages than all others.
   for (std::string_view brief : {"startsWith", "endsWith", "contains", "matches"})
     if (name == brief) return Value::error("no such overload");
   std::string words = "no such overload: " + std::string(name);

@@ -68,7 +68,7 @@ std::string hex_of(std::string_view bytes, bool upper) {
   return text;
 }
 
-// How %s prints a part of a list or a map.
+// Prints a part of a list or a map as %s does.
 std::string nested(const Value& value) {
   if (value.is(Kind::text)) return json::print(json::Value(value.text()));
   if (value.is(Kind::number)) return fixed(value.number(), 6, "%.*f");

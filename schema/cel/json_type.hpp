@@ -1,6 +1,6 @@
 #pragma once
-// JsonType: what an expression knows about a part of a JSON document. Schemas
-// implement it. Without a type, text remains text and each object is a map.
+// JsonType: the type of a part of a JSON document, as an expression sees it. Schemas implement it.
+// Without a type, text remains text and each object is a map.
 
 #include <cstdint>
 #include <span>

@@ -61,8 +61,8 @@ Value calculate_numbers(char symbol, double a, double b) {
   }
 }
 
-// Elements of a set that it has already are not added. Elements of a map replace those with the
-// same keys.
+// Elements that a set already contains are not added. Elements of a map replace those with the same
+// keys.
 Value merge(const List& a, const List& b) {
   Values merged;
   std::map<std::string, size_t> places;

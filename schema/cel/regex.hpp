@@ -12,7 +12,7 @@ namespace shoal::cel {
 class Regex {
  public:
   explicit Regex(std::string_view pattern);
-  // A check that is always fast, for patterns that are not needed yet. It may miss faults.
+  // A check that is always fast, for patterns that are not needed yet. It may miss errors.
   static bool seems_valid(std::string_view pattern);
 
   // Estimates the work that compiling has taken, in steps of about 0.2 microseconds. A pattern of

@@ -1,6 +1,6 @@
 #pragma once
-// StaticType: what is known about the value of an expression without evaluating
-// it. Internal to this module. Pure.
+// StaticType: the type of an expression, as far as it is known without evaluating it. Internal to
+// this module. Pure.
 
 #include <memory>
 #include <string>

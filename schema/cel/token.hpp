@@ -22,7 +22,7 @@ struct Token {
 class Lexer {
  public:
   explicit Lexer(std::string_view text) : text_(text) {}
-  // Returns a token of kind `fault` at the first error, and `end` after the last token.
+  // Returns a token of kind `error` at the first error, and `end` after the last token.
   Token next();
 
  private:

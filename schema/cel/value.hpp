@@ -1,6 +1,6 @@
 #pragma once
-// Value: what a CEL expression evaluates to. Text, lists and maps may refer to a JSON tree instead
-// of owning their content, so that looking at a large object copies nothing. The tree must then
+// Value: the result of a CEL expression. Text, lists and maps may refer to a JSON tree instead of
+// owning their content, so that looking at a large object copies nothing. The tree must then
 // outlive the value. Cheap to copy. Pure.
 
 #include <cstdint>

@@ -3,7 +3,7 @@ shoal_capnp(api_annotations ../api.capnp)
 shoal_module(schema_compiler PURE LINKS base descriptor api_annotations EXTERNAL capnp TEST_LINKS golden)
 shoal_program(capnpc-shoal SOURCES capnpc_shoal_main.cpp LINKS schema_compiler)
 
-# The request that the golden test reads: what capnp would pipe into the compiler.
+# The golden test reads this request, which capnp would pipe into the compiler.
 set(sample schema/compiler/testdata/sample.capnp)
 set(request ${CMAKE_CURRENT_BINARY_DIR}/sample.request)
 add_custom_command(

@@ -122,7 +122,7 @@ std::set<std::string> headers_of(const FileModel& file) {
 
 }  // namespace
 
-// Without the descriptions: a better text must not compile everything anew that uses the type.
+// The header omits descriptions, so that editing one does not recompile all users of the type.
 std::string emit_header(const FileModel& file) {
   std::string out = "#pragma once\n// Made from " + file.path +
                     " by capnpc-shoal: edit that file, which also describes each field.\n";

@@ -133,7 +133,7 @@ std::string indexes_text(const KindModel& kind) {
   return out;
 }
 
-// Only what differs from the descriptor's own initialisers is printed.
+// Prints only values that differ from the descriptor's initializers.
 std::string rules_of_kind(const KindModel& kind, Tables& tables) {
   std::string out;
   auto set = [&out](std::string_view name, const std::string& value) {

@@ -14,7 +14,7 @@ using json::Value;
 // Checks one schema and everything in it.
 class KeywordCheck {
  public:
-  // Where the schema is. It decides which keywords are allowed.
+  // The position of the schema. It determines which keywords are allowed.
   struct Scope {
     bool root = false;
     bool in_metadata = false;       // describes apiVersion, kind or metadata of an object

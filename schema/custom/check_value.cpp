@@ -80,7 +80,7 @@ void check_type(const json::Value& value, const Node& node, const Path& path, Ou
   const bool formatted = node.limits && !node.limits->format.empty();
   bool ok = has_type(value, node.type);
   if (value.is_null()) ok = node.nullable || node.type == Type::any;
-  // A format without a type is one of text.
+  // A format without a type applies to text.
   else if (node.type == Type::any && formatted)
     ok = value.is_text() || value.is_array();
   if (!ok) outcome.add(mistyped(value, node, path));

@@ -31,7 +31,8 @@ bool has_unsupported(const Value& schema) {
                              [](const json::Member& p) { return has_unsupported(p.value); });
 }
 
-// What makes the other checks of a schema expensive. Each of their errors repeats its path.
+// The properties that make the other checks of a schema expensive. Each of their errors repeats its
+// path.
 struct SchemaCost {
   static constexpr int64_t patterns_max = 2'000'000;
   static constexpr size_t path_max_bytes = 4096;

@@ -39,7 +39,7 @@ std::string unescape(std::string_view quoted) {
   return text;
 }
 
-// Goes on to a field. Returns whether it exists.
+// Descends into a field. Returns whether it exists.
 bool enter(const std::string& name, FieldPath& found) {
   const Node& node = *found.node;
   if (!node.fields.empty()) {

@@ -10,7 +10,7 @@
 namespace shoal::custom {
 
 struct FieldPath {
-  const Node* node = nullptr;  // nullptr if there is a fault
+  const Node* node = nullptr;  // nullptr after an error
   std::string text;            // in the notation of causes: spec.color; empty for an empty path
   std::string error;           // why the path is invalid, in the words of Kubernetes
 };

@@ -8,8 +8,8 @@
 
 namespace shoal::custom {
 
-// Where an object has its number of replicas and its label selector, for
-// example .spec.replicas. Empty: nowhere.
+// The paths of an object's number of replicas and of its label selector, for example
+// .spec.replicas. Empty: there is none.
 struct ScalePaths {
   std::string spec_replicas, status_replicas, label_selector;
 };

@@ -56,7 +56,7 @@ struct Node final : cel::JsonType {
   // Returns the schema of a field, which may be `additional`, or nullptr.
   const Node* member(std::string_view name) const;
 
-  // The view of rules.
+  // Implements cel::JsonType for rules.
   Kind cel_kind() const override;
   const JsonType* cel_member(std::string_view name) const override { return member(name); }
   const JsonType* cel_element() const override { return items.get(); }

@@ -12,7 +12,7 @@ class Converter {
  public:
   virtual ~Converter() = default;
   // Returns the object in the form of `to`, another version of its kind, or null if the form is not
-  // known yet. The caller may then go on with any object, because its result is not used: the
+  // known yet. The caller may then continue with any object, because its result is not used: the
   // webhook is asked, and the request is handled again.
   virtual std::shared_ptr<const schema::Box> convert(const schema::Box& object,
                                                      const schema::Kind& from,

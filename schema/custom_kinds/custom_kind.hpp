@@ -52,7 +52,7 @@ struct CustomKind : schema::Kind {
   schema::KindPtr origin;
   std::string list_kind;     // for example WidgetList
   std::string openapi_name;  // for example com.example.v1.Widget
-  // Keeps valid what the members of schema::Kind refer to.
+  // Owns the data that the members of schema::Kind refer to.
   std::deque<std::string> texts;
   std::vector<std::string_view> short_name_list, category_list, selectable_list;
   std::vector<schema::Subresource> subresource_list;

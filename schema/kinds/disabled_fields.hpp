@@ -1,6 +1,6 @@
 #pragma once
-// Fields of features that are off by default in Kubernetes 1.37. Like there, clients can send them,
-// but the server drops them. Pure.
+// Fields of features that are off by default in Kubernetes 1.37. As in Kubernetes, clients can send
+// them, but the server drops them. Pure.
 
 #include "schema/model/descriptor/descriptor.hpp"
 

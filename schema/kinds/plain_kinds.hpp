@@ -9,7 +9,7 @@
 
 namespace shoal {
 
-// Adds a fault for each change that is not allowed.
+// Adds an error for each change that is not allowed.
 void validate_plain_update(const schema::Box& next, const schema::Box& old,
                            std::vector<Cause>& errors);
 

@@ -40,7 +40,7 @@ struct StoredToken $Mail.cpp("cluster::StoredToken") {
   expires @1 :Int64;  # The end of its validity, as Unix time in nanoseconds.
   issuer @2 :Text;
   # The hash of the join key at the time of creation. The token ends when that key changes.
-  role @3 :JoinRole;  # What a machine may become with this token.
+  role @3 :JoinRole;  # The role that this token permits.
 }
 
 enum JoinRole $Mail.cpp("cluster::JoinRole") {
@@ -67,7 +67,7 @@ struct Introduction $Mail.cpp("cluster::Introduction") {
   pin @1 :Data;  # The pin of the member's own key.
   signature @2 :Data;  # Of the cluster's id and `pin`, made with the join key.
   others @3 :List(Address) $Mail.max(9);
-  # Instead of the fields above, from a witness, which has no join key: members that have it.
+  # A witness has no join key. Instead of the fields above, it sends the members that have the key.
 }
 
 struct Address $Mail.converts("PeerAddress") {

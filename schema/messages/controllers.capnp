@@ -21,12 +21,12 @@ struct WorkloadMail $Mail.mailbox {
 struct Reconcile {
   atLeast @0 :Mail.Revision;  # The view must include everything up to this revision.
   last @1 :LastPlan;  # The result of the object's last plan.
-  times @2 :FactTimes;  # As the last reconciliation has left them.
+  times @2 :FactTimes;  # The times after the last reconciliation.
   firstReconcile @3 :Bool;  # The object was not reconciled since this node hosts the shard.
   reply @4 :Mail.Reply(Reconciliation) $Mail.type("Reply<std::shared_ptr<Reconciliation>>");
   # The decision, after admission.
   leaderSince @5 :Mail.MonoTime $Mail.initial("MonoTime::min()");
-  # Since when this node has known a leader without a long interruption.
+  # The start of the period in which this node has known a leader without a long interruption.
 }
 
 struct Reconciliation {
@@ -65,7 +65,7 @@ struct Refused $Mail.cpp("controllers::Refused") {
 }
 
 struct FactTimes $Mail.cpp("controllers::FactTimes") {
-  # Since when facts about an object hold, by the clock of this process.
+  # The times at which facts about an object became true, by the clock of this process.
   now @0 :Int64 $Mail.member("now_");  # The wall time of the last reconciliation.
   mono @1 :Int64 $Mail.member("mono_");  # Its monotonic time.
   firstReconcile @2 :Bool $Mail.member("first_reconcile_");  # It was the first one in this process.

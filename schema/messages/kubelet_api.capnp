@@ -14,7 +14,7 @@ struct KubeletMail $Mail.mailbox {
 }
 
 struct ReadPage {
-  page @0 :Page;  # What the client asks for.
+  page @0 :Page;  # The requested page.
   node @1 :Agent;  # The node that it asks about.
   metrics @2 :Metrics;  # The metrics of this process. They must outlive the actor.
   reply @3 :Mail.Reply(Call.Answer);  # The page.

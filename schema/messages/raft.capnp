@@ -82,7 +82,7 @@ enum Transition $Mail.cpp("raft::Transition") {
 }
 
 struct MemberChange $Mail.cpp("raft::MemberChange") {
-  kind @0 :ChangeKind;  # What happens to the member.
+  kind @0 :ChangeKind;  # The change of the member's role.
   id @1 :UInt64;  # The member.
 }
 

@@ -114,7 +114,7 @@ struct Outcome $Mail.cpp("store::Outcome") {
 }
 
 struct TransactionOutcome $Mail.cpp("store::TransactionOutcome") {
-  origin @0 :Origin;  # Who has proposed it. Empty if the transaction was malformed.
+  origin @0 :Origin;  # The proposer. Empty if the transaction was malformed.
   sequence @1 :UInt64;  # Its number within the origin.
   outcome @2 :Outcome;  # Its result.
   repeated @3 :Bool;  # This is the outcome of an earlier proposal; nothing was applied now.

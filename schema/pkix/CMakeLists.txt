@@ -1,2 +1,2 @@
-# What certificates and requests for them contain, in the formats PEM and DER.
+# Reads certificates and signing requests in the formats PEM and DER.
 shoal_module(pkix PURE LINKS base walk EXTERNAL libcrypto)

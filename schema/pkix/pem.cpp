@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view block_begin = "-----BEGIN ", block_end = "-----END ", dashes = "-----";
 
-// `text` is what stands between the markers BEGIN and END; `after` follows the second one.
+// `text` is the part between the markers BEGIN and END; `after` follows the second one.
 std::optional<PemBlock> read_block(std::string_view text, std::string_view after) {
   const size_t line = text.find('\n'), dash = text.find(dashes);
   if (line == text.npos || dash >= line) return std::nullopt;

@@ -1,6 +1,6 @@
 #pragma once
 // MemberIndex: finds members of a JSON object by name, in logarithmic time also for large objects.
-// The object must outlive the index and must not change..
+// The object must outlive the index and must not change.
 
 #include <algorithm>
 #include <string_view>

@@ -64,7 +64,8 @@ extern std::atomic<LogLevel> lowest_level;  // that any output wants
 void log_debug(std::string_view event, LogFields fields = {});
 }  // namespace log_detail
 
-// For whom the current thread works. The actor runtime and TraceScope maintain it.
+// The actor and the request that the current thread works for. The actor runtime and TraceScope
+// maintain it.
 struct LogContext {
   std::string_view actor;  // a path
   TraceId request;

@@ -1,2 +1,2 @@
-# Numbers a node keeps about itself, and their text for Prometheus.
+# The metrics of a node, and Prometheus' text format.
 shoal_module(metrics LINKS base)

@@ -1,3 +1,3 @@
-# The stored form of a value: one Cap'n Proto message, by the slots of its Struct. capnp stops in the
-# two .cpp files.
+# Encodes a value as one Cap'n Proto message for storage, using the slots of its Struct. Only the two .cpp files include
+# capnp.
 shoal_module(message PURE LINKS walk descriptor values base EXTERNAL capnp TEST_LINKS kinds protobuf)

@@ -1,2 +1,2 @@
-# Kubernetes' protobuf: values by the field numbers of their Struct, and the envelopes around them.
+# Kubernetes' protobuf format: encodes values with the field numbers of their Struct, and wraps them in envelopes.
 shoal_module(protobuf PURE LINKS walk descriptor values json base)

@@ -1,6 +1,6 @@
 #pragma once
-// What stands around a message in Kubernetes' protobuf: the magic and runtime.Unknown of every
-// object, the frames of a watch, and lists. Pure; robust to any bytes.
+// The wrappers of messages in Kubernetes' protobuf format: the magic number and runtime.Unknown of
+// every object, the frames of a watch, and lists. Pure; accepts any bytes.
 
 #include <cstdint>
 #include <string>

@@ -25,7 +25,7 @@ class MessagePrinter {
  public:
   explicit MessagePrinter(std::string& out) : out_(out), printer_(out) {}
 
-  // The fields that sit in the message `embed`; 0: the struct's own message.
+  // The fields that belong to the message `embed`; 0: the struct's own message.
   void message(const Struct& type, const void* value, uint16_t embed = 0) {
     for (size_t i = 0; i < type.fields.size(); ++i) {
       const Field& field = type.fields[i];
@@ -47,9 +47,9 @@ class MessagePrinter {
     return true;
   }
 
-  // A time or JSON value that Kubernetes holds by pointer: our zero is its nil, which is not
-  // printed at all. Clients take an empty message for a pointer to the year 1: a pod that is being
-  // deleted, to kubectl. Empty bytes are nil too.
+  // If Kubernetes holds a time or JSON value by pointer, a zero value stands for nil and is
+  // omitted. Clients would read an empty message as the year 1, so kubectl would show a pod as
+  // being deleted. Empty bytes also stand for nil.
   static bool is_nil(const Field& field, const void* held) {
     if (field.type == Type::data && field.shape == Shape::single)
       return element_as<std::string>(held).empty();

@@ -1,6 +1,6 @@
 #pragma once
 // Settings reads the fields of a configuration file, such as an audit policy. It remembers the
-// first fault: a field of the wrong type, or one that nobody has asked for. Pure.
+// first error: a field of the wrong type, or an unknown field. Pure.
 
 #include <functional>
 #include <optional>
@@ -19,7 +19,7 @@ class Settings {
   using Read = std::function<void(Settings&)>;
 
   // Parses YAML or JSON, checks its kind and group, and calls `read`. `versions` are those of the
-  // group that are accepted. Returns the first fault, with the field's path.
+  // group that are accepted. Returns the first error, with the field's path.
   static Status read(std::string_view text, std::string_view kind, std::string_view group,
                      const std::vector<std::string_view>& versions, const Read& read);
 

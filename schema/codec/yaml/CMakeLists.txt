@@ -1,2 +1,2 @@
-# YAML as Kubernetes reads it, into JSON trees. libyaml stops in yaml.cpp.
+# Parses YAML into JSON trees, as Kubernetes does. Only yaml.cpp includes libyaml.
 shoal_module(yaml PURE LINKS json base EXTERNAL libyaml)

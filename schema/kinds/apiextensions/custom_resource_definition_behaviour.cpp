@@ -1,4 +1,4 @@
-// Custom resource definitions, and API groups that another server answers.
+// Custom resource definitions, and API groups that another server provides.
 
 #include <algorithm>
 #include <cctype>
@@ -52,7 +52,7 @@ void validate_update(const schema::Box& next, const schema::Box& old, FieldError
                              old.as<CustomResourceDefinition>(), errors);
 }
 
-// Of a status, only the names are checked.
+// An update of the status reports only errors in status.acceptedNames.
 void validate_definition_status(const schema::Box&, const schema::Box&, FieldErrors& errors) {
   std::erase_if(
       errors, [](const Cause& cause) { return !cause.field.starts_with("status.acceptedNames"); });

@@ -11,7 +11,7 @@ namespace shoal {
 void validate_definition(const apiextensions::CustomResourceDefinition& definition,
                          const std::string& path, FieldErrors& errors);
 
-// Removes faults that do not matter for an update, and adds one for each change that is not
+// Removes errors that do not matter for an update, and adds one for each change that is not
 // allowed.
 void validate_definition_update(const apiextensions::CustomResourceDefinition& next,
                                 const apiextensions::CustomResourceDefinition& old,

@@ -8,7 +8,7 @@
 namespace shoal {
 namespace {
 
-// The revision is a note of the controller, and not part of the desired state.
+// The controller writes the revision, so it is not part of the desired state.
 bool annotations_change(const meta::ObjectMeta& next, const meta::ObjectMeta& old) {
   constexpr std::string_view revision = "deployment.kubernetes.io/revision";
   auto a = next.annotations, b = old.annotations;

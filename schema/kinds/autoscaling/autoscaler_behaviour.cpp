@@ -34,7 +34,7 @@ std::string current_text(const autoscaling_v2::MetricValueStatus* current) {
   return current->value ? current->value->to_string() : std::string(cell_unknown);
 }
 
-// Statuses stand in the order of the metrics that they belong to.
+// Statuses are in the order of the metrics that they belong to.
 template <class Status>
 const autoscaling_v2::MetricValueStatus* current_of(const schema::Boxed<Status>& status) {
   return status ? &status->current : nullptr;

@@ -1,6 +1,6 @@
 #pragma once
-// Autoscalers of version v1 are stored as v2. What v1 has no field for is kept in annotations, so
-// that a client that reads and writes v1 loses nothing.
+// Autoscalers of version v1 are stored as v2. Fields that v1 lacks are kept in annotations, so that
+// a client that reads and writes v1 loses nothing.
 
 #include "schema/kinds/common/behaviour.hpp"
 

@@ -127,7 +127,8 @@ void validate_source(const v2::MetricSpec& metric, std::string_view source, cons
   }
 }
 
-// Only the source that `type` names may be set. Like Kubernetes, this looks into the first source.
+// Only the source that `type` names may be set. Like Kubernetes, this validates only the first
+// source.
 void validate_metric(const v2::MetricSpec& metric, const std::string& path, FieldErrors& errors) {
   struct Source {
     std::string_view type, field;

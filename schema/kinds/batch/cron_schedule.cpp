@@ -35,7 +35,7 @@ std::vector<std::string_view> split(std::string_view text, std::string_view sepa
   return parts;
 }
 
-// Reads a number that must not be negative. Returns a fault or an empty string.
+// Reads a number that must not be negative. Returns an error message or an empty string.
 std::string read_number(std::string_view text, int& number) {
   const char* begin = text.data() + (text.starts_with('+') ? 1 : 0);
   const char* end = text.data() + text.size();
@@ -58,7 +58,7 @@ std::string read_value(std::string_view text, const CronField& field, int& numbe
   return "";
 }
 
-// What a field matches.
+// The values that a field matches.
 struct CronValues {
   uint64_t bits = 0;
   bool any = false;  // it contains * or ?

@@ -45,7 +45,7 @@ size_t count_conditions(const Conditions& conditions, std::string_view type) {
       conditions, type, &certificates::CertificateSigningRequestCondition::type));
 }
 
-// An approver decides with conditions. Everything else stays as it is.
+// An approver changes only the conditions.
 void prepare_approval(schema::Box& next_box, const schema::Box& old_box, WallTime now) {
   auto& next = next_box.as<certificates::CertificateSigningRequest>();
   const auto& old = old_box.as<certificates::CertificateSigningRequest>();
@@ -55,7 +55,7 @@ void prepare_approval(schema::Box& next_box, const schema::Box& old_box, WallTim
   set_times(next.status.conditions, old.status.conditions, now);
 }
 
-// A signer adds the certificate or a failure, but cannot decide.
+// A signer adds the certificate or a failure, but cannot approve or deny.
 void prepare_signer_status(schema::Box& next_box, const schema::Box& old_box, WallTime now) {
   auto& next = next_box.as<certificates::CertificateSigningRequest>().status.conditions;
   const auto& old = old_box.as<certificates::CertificateSigningRequest>().status.conditions;

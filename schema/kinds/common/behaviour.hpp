@@ -1,6 +1,6 @@
 #pragma once
-// Behaviour: what a kind does that its schema cannot say. A kind whose schema has
-// `behaviour = true` defines one constant, in behaviours/<kind>.cpp:
+// Behaviour: the rules of a kind that its schema cannot express. A kind whose schema has `behaviour
+// = true` defines one constant, in <group>/<kind>_behaviour.cpp:
 //
 //   const Behaviour batch::Job::behaviour{.prepare_create = prepare_job, .cells = job_cells};
 //
@@ -30,14 +30,14 @@ struct Author {
   std::vector<std::string> groups;
 };
 
-// The cell of a column that its schema describes by words alone.
+// Computes the cell of a column that has no path in the schema.
 struct Cell {
   std::string_view column;
   void (*write)(const schema::Box& object, const Ages& ages, json::Writer& out);
 };
 
-// Between a version of the API that is served and the one that is stored. Both functions keep what
-// the other form cannot express, for example in annotations.
+// Converts between a served version of the API and the stored one. Both functions keep what the
+// other form cannot express, for example in annotations.
 struct Conversion {
   const schema::Struct* stored;
   void (*from_stored)(const schema::Box& stored, schema::Box& object);
@@ -83,7 +83,7 @@ struct Behaviour {
   std::string_view spec_annotation = {};
   // Warnings about a valid object, for the client that wrote it.
   void (*warn)(const schema::Box& object, std::vector<std::string>& warnings) = nullptr;
-  // Which updates get these warnings, too.
+  // Selects the updates that also get these warnings.
   enum class WarnedUpdates : uint8_t { all, new_generation, none };
   WarnedUpdates warned_updates = WarnedUpdates::all;
   // Replaces `warn` for updates.
@@ -117,7 +117,7 @@ struct Behaviour {
   void (*write_row)(const schema::Box& object, const Ages& ages, json::Writer& out) = nullptr;
 };
 
-// That of a kind without one is empty.
+// Returns an empty Behaviour for a kind that has none.
 inline const Behaviour& behaviour_of(const schema::Kind& kind) {
   static const Behaviour none;
   return kind.behaviour ? *kind.behaviour : none;

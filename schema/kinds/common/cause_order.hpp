@@ -1,5 +1,5 @@
 #pragma once
-// The order in which the faults of an object are reported. Pure.
+// The order in which the errors of an object are reported. Pure.
 
 #include <vector>
 
@@ -7,7 +7,7 @@
 
 namespace shoal {
 
-// Validation reports faults in the order of the fields. This moves the faults of the fields that
+// Validation reports errors in the order of the fields. This moves the errors of the fields that
 // Kubernetes checks in another order, so that clients show the same message.
 void order_like_kubernetes(std::vector<Cause>& causes);
 

@@ -8,13 +8,13 @@
 
 namespace shoal {
 
-// Where a resource is named. `any` includes numbers of objects.
+// The context in which a resource is named. `any` includes numbers of objects.
 enum class ResourceUse : uint8_t { any, container, pod, quota };
 
 // Whether Kubernetes itself defines the name.
 bool is_native_resource(std::string_view name);
 bool is_extended_resource(std::string_view name);
-// Whether requests may be lower than limits. False for huge pages and for resources of others.
+// Whether requests may be lower than limits. False for huge pages and for extended resources.
 bool may_be_overcommitted(std::string_view name);
 // Whether quotas can limit the resource by this name, apart from extended resources.
 bool is_quota_resource(std::string_view name);

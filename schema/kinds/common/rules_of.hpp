@@ -16,7 +16,7 @@ using FieldErrors = std::vector<Cause>;
 using Amounts = api::StringMap<api::Quantity>;
 using Labels = api::StringMap<std::string>;
 
-// The rules of a type from typed functions; nullptr where it has only one of the two.
+// Creates the rules of a type from typed functions. Either function may be nullptr.
 template <class T, void (*Defaults)(T&),
           void (*Validate)(const T&, const std::string&, FieldErrors&)>
 constexpr schema::Rules rules_of() {

@@ -14,7 +14,7 @@ namespace shoal {
 inline constexpr size_t list_items_max = 10'000;     // in one list
 inline constexpr size_t object_items_max = 100'000;  // in all lists and maps of an object
 inline constexpr size_t object_text_max_bytes = 4u << 20;
-// Of the keys of maps, and of names and paths. Messages and other objects repeat them.
+// The length limit for keys of maps, names and paths. Messages and other objects repeat them.
 inline constexpr size_t name_max_bytes = 4096;
 inline constexpr size_t json_depth_max = 200;  // of custom resources and other free-form fields
 

@@ -11,7 +11,7 @@ namespace {
 
 void keep(bool same, const char* field, FieldErrors& errors) {
   if (same) return;
-  // Kubernetes reports these before faults of the data.
+  // Kubernetes reports these before errors in the data.
   const auto first_of_data = std::ranges::find_if(
       errors, [](const Cause& cause) { return cause.field.find("ata[") != std::string::npos; });
   errors.insert(first_of_data,
@@ -34,7 +34,7 @@ void validate_secret_update(const schema::Box& next, const schema::Box& old, Fie
   keep(secret.data == before.data, "data", errors);
 }
 
-// Reports the faults that need no cryptography, in the words of Go's TLS library.
+// Reports the errors that can be found without cryptography, in the words of Go's TLS library.
 void warn_of_secret(const schema::Box& object, std::vector<std::string>& warnings) {
   const auto& secret = object.as<core::Secret>();
   if (secret.type != "kubernetes.io/tls") return;

@@ -20,7 +20,7 @@ void validate_ports(const std::vector<core::ContainerPort>& ports, const std::st
           schema::duplicate(item_path(path, "ports", i) + ".name", schema::quoted(ports[i].name)));
 }
 
-// In templates, some use an image of spaces as a placeholder.
+// Some templates use spaces as a placeholder for the image.
 bool is_in_pod(const std::string& path) {
   return path.starts_with("spec.containers[") || path.starts_with("spec.initContainers[") ||
          path.find(".ephemeralContainers[") != std::string::npos;
@@ -87,7 +87,7 @@ void validate_read_only(const core::VolumeMount& mount, const std::string& path,
         path, "may only be specified when mountPropagation is None or not specified"));
 }
 
-// A volume is either mounted or used as a device. Both kinds of uses have places of their own.
+// A volume is either mounted or used as a device. Mounts and devices must have different paths.
 void validate_devices(const std::vector<core::VolumeDevice>& devices,
                       const std::vector<core::VolumeMount>& mounts, const std::string& path,
                       FieldErrors& errors) {

@@ -7,8 +7,8 @@ namespace shoal {
 
 void pod_cells(const schema::Box& row, const Ages& ages, json::Writer& out);
 
-// A condition beside the cells says that the pod has finished, so that kubectl can hide the row.
-// Empty reason: it has not, or the object is no pod.
+// A condition of the row marks a finished pod, so that kubectl can hide the row. The reason is
+// empty if the pod has not finished, or if the object is not a pod.
 struct RowEnd {
   std::string_view reason;
   std::string_view message;

@@ -1,6 +1,6 @@
 #pragma once
-// Says for each field of a pod's spec what the process and CRI runtimes do with it, so that no
-// field is silently ignored. The simulated runtime runs nothing and accepts every field. Pure.
+// Lists how the process and CRI runtimes treat each field of a pod's spec, so that no field is
+// silently ignored. The simulated runtime runs nothing and accepts every field. Pure.
 
 #include <string>
 #include <string_view>
@@ -19,17 +19,17 @@ enum class Support : uint8_t {
   applied,     // takes effect; so does everything below it
   parts,       // the fields below it have rows of their own
   documented,  // has no effect by design, as docs/compatibility.md says
-  warned,      // has no effect, and the client is told
-  refused,     // the pod will not start, and the client is told
+  warned,      // has no effect, and the client gets a warning
+  refused,     // the pod will not start, and the client gets a warning
 };
 
 struct PodField {
   std::string_view name;  // "PodSpec.hostAliases"
   Support support;
-  // applied: the test that shows it, "Suite.name". documented: words of the document. warned and
-  // refused: what the client is told.
+  // applied: the test that shows it, "Suite.name". documented: a quotation from the document.
+  // warned and refused: the text of the warning.
   std::string_view by = {};
-  // Values that ask for what happens anyway, separated by |.
+  // Values that request the default behaviour, separated by |.
   std::string_view harmless = {};
 };
 
@@ -41,8 +41,8 @@ const PodField* find_pod_field(PodRuntime runtime, std::string_view name);
 // conformance tests set them on every node.
 bool needs_selinux(const core::SELinuxOptions& options);
 
-// "spec.containers[0].tty: has no effect: …", one for each such field that is set. `path` is where
-// the specification is: "spec", "spec.template.spec".
+// Returns a warning such as "spec.containers[0].tty: has no effect: …" for each such field that is
+// set. `path` is that of the specification: "spec", "spec.template.spec".
 void warn_of_pod_fields(PodRuntime runtime, const core::PodSpec& spec, const std::string& path,
                         std::vector<std::string>& warnings);
 

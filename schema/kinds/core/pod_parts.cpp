@@ -79,7 +79,7 @@ bool have_same_names(const ContainerList& a, const ContainerList& b) {
   return std::ranges::equal(a, b, {}, &core::Container::name, &core::Container::name);
 }
 
-// Other containers than the old ones are taken as they are, so that validation refuses them.
+// Containers that differ from the old ones are kept unchanged, so that validation refuses them.
 void take_resources(const ContainerList& from, ContainerList& to) {
   if (!have_same_names(from, to)) to = from;
   for (size_t i = 0; i < from.size(); ++i) {

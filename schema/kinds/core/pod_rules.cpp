@@ -60,7 +60,7 @@ void validate_constraints(const core::PodSpec& spec, const std::string& path, Fi
   errors.insert(errors.end(), found.rbegin(), found.rend());
 }
 
-// A token is that of the pod's service account.
+// A token requires that the pod has a service account.
 void validate_tokens(const core::PodSpec& spec, FieldErrors& errors) {
   if (!spec.serviceAccountName.empty()) return;
   for (size_t i = 0; i < spec.volumes.size(); ++i) {

@@ -22,7 +22,7 @@ void validate_label_keys(const std::vector<std::string>& keys,
                 schema::check_label_key(keys[i]));
 }
 
-// A new pod gets one requirement for each of its matchLabelKeys, so only a further one is a fault.
+// A new pod gets one requirement for each of its matchLabelKeys, so only a second one is an error.
 bool selects_twice_by(const schema::Boxed<meta::LabelSelector>& selector, const std::string& key) {
   if (!selector) return false;
   const auto count =

@@ -11,8 +11,8 @@
 namespace shoal {
 namespace {
 
-// clusterIP is the old name of the first of clusterIPs: a change of one of them changes both. What
-// the update leaves out stays as it was.
+// clusterIP is the old name of the first of clusterIPs: a change of one of them changes both.
+// Fields that the update omits keep their values.
 void prepare_service_update(schema::Box& next, const schema::Box& old) {
   auto& spec = next.as<core::Service>().spec;
   const auto& before = old.as<core::Service>().spec;

@@ -7,7 +7,7 @@
 namespace shoal {
 namespace {
 
-// Each file is compared with all earlier ones, so only the first ones are looked at.
+// Each file is compared with all earlier ones, so only the first ones are checked.
 constexpr size_t compared_files_max = 128;
 constexpr size_t overlaps_max = 64;
 

@@ -1,4 +1,4 @@
-// The addresses behind a service, in both of their forms.
+// Endpoints and EndpointSlices.
 
 #include "schema/kinds/common/addresses.hpp"
 #include "schema/kinds/common/cells.hpp"

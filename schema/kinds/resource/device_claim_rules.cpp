@@ -126,7 +126,7 @@ std::string identity_of(const Device& device) {
       std::vector{device.driver, device.pool, device.device, device.shareID.value_or("")});
 }
 
-// The same rule as validate_pool_name(), in other words.
+// This is the rule of validate_pool_name(), with other messages.
 void validate_allocated_pool(const std::string& name, const std::string& path,
                              FieldErrors& errors) {
   constexpr size_t name_max_bytes = 253;
@@ -162,7 +162,7 @@ void validate_device_status(const resource::AllocatedDeviceStatus& device, const
     validate_driver_data(data, path + ".data", errors);
 }
 
-// Unlike a range, the address of an interface has bits behind its prefix.
+// Unlike a range, the address of an interface has host bits.
 void validate_network_data(const resource::NetworkDeviceData& data, const std::string& path,
                            FieldErrors& errors) {
   for (size_t i = 0; i < data.ips.size(); ++i) {

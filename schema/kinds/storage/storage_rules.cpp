@@ -33,7 +33,7 @@ void validate_topology(const core::TopologySelectorLabelRequirement& wanted,
           schema::duplicate(item_path(path, "values", i), schema::quoted(wanted.values[i])));
 }
 
-// Two terms with the same keys and values are the same place.
+// Two terms with the same keys and values describe the same topology.
 void validate_topologies(const std::vector<core::TopologySelectorTerm>& terms,
                          FieldErrors& errors) {
   std::set<std::map<std::string, std::set<std::string>>> seen;

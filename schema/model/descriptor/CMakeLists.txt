@@ -1,2 +1,2 @@
-# What a type is made of, as data: the tables that the schema compiler writes and every walk reads.
+# Describes types as data. The schema compiler writes these tables, and every walk reads them.
 shoal_module(descriptor PURE LINKS base values)

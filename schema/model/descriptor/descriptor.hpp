@@ -146,7 +146,7 @@ struct Column {
   std::string_view name, type, format;
   int priority;
   std::string_view cell;  // a path, or text with paths in braces; empty: code writes the cells
-  std::string_view none;  // what is shown when there is nothing at the path
+  std::string_view none;  // the text that is shown if the path has no value
   bool count;             // show how many elements there are at the path
   std::string_view doc;
 };
@@ -181,7 +181,7 @@ struct Kind {
   bool returns_deleted = false;  // DELETE answers with the object instead of a Status
   bool adoptable = false;        // indexed by namespace while no controller owns it
   std::span<const Index> indexes = {};
-  const Behaviour* behaviour = nullptr;  // what the schema cannot say; nullptr: nothing
+  const Behaviour* behaviour = nullptr;  // rules beyond the schema; may be null
   // The kind in whose form the objects are stored, for another served version of it; nullptr: this
   // one. Both kinds show the same objects.
   const Kind* stored = nullptr;

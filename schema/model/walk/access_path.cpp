@@ -122,7 +122,7 @@ std::optional<json::Value> get_in_json(const json::Value& root, std::string_view
   return *at;
 }
 
-// Objects on the way are created.
+// Creates the missing objects along the path.
 void set_in_json(json::Value& root, std::string_view path, const json::Value& content) {
   json::Value* at = &root;
   while (const auto step = next_step(path)) {

@@ -23,7 +23,7 @@ FieldErrors check_config_key(std::string_view key);  // keys of config maps and 
 FieldErrors check_port_name(std::string_view name);  // at most 15 characters
 FieldErrors check_environment_name(std::string_view name);
 FieldErrors check_header_name(std::string_view name);
-FieldErrors check_path_segment(std::string_view name);  // whatever can stand in a URL
+FieldErrors check_path_segment(std::string_view name);  // any text that is valid in a URL path
 FieldErrors check_ip(std::string_view text);
 FieldErrors check_cidr(std::string_view text);
 

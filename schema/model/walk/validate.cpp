@@ -89,9 +89,9 @@ class Validator {
     if (causes.size() < causes_max) causes.push_back(std::move(cause));
   }
 
-  // The rules of a type know more than its schema: if they have reported a field, the schema's own
-  // messages "required" and "not supported" are left out. Some rules report fields of list items
-  // without the index.
+  // The rules of a type take precedence over its schema: if they have reported a field, the
+  // schema's own messages "required" and "not supported" are left out. Some rules report fields of
+  // list items without the index.
   bool is_reported(const std::string& field) const {
     return std::ranges::any_of(
         causes, [&](const Cause& cause) { return names_without_indexes(cause.field, field); });
