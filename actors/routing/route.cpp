@@ -24,7 +24,7 @@ char take_path_character(std::string_view& text) {
   return taken;
 }
 
-// Of a repeated field, only the first value counts.
+// If a field is repeated, only its first value is used.
 bool has_all(std::span<const Field> given, const std::vector<FieldMatch>& wanted) {
   return std::ranges::all_of(wanted, [&](const FieldMatch& field) {
     const auto found = std::ranges::find(given, field.name, &Field::first);

@@ -24,7 +24,7 @@ struct ListenerPort {
   auto operator<=>(const ListenerPort&) const = default;
 };
 
-// What routing needs to know about a request.
+// The parts of a request that routing uses.
 struct Request {
   ListenerPort port;
   std::string host;         // in lower case, without a port

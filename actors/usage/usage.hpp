@@ -37,8 +37,8 @@ struct PodUsage {
   Duration window{};  // the time over which the CPU usage is averaged
   std::map<std::string, ContainerUsage> containers;
 };
-// What a metrics adapter has reported, in thousandths, by the name of the described object.
-// External metrics have no such name, and are added up.
+// The values that a metrics adapter has reported, in thousandths, by the name of the described
+// object. External metrics have no such name, and are added up.
 using Readings = std::map<std::string, double>;
 
 struct Table {

@@ -1,5 +1,6 @@
 #pragma once
-// What the controller of certificates asks the cluster's authority to sign. Plain values.
+// The request with which the controller of certificates asks the cluster's authority for a
+// signature. Plain values.
 
 #include <string>
 #include <string_view>

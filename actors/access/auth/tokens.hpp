@@ -62,7 +62,7 @@ TokenAnswer check_token(const Tokens& tokens, const objects::View& view, WallTim
 TokenAnswer check_claims(const TokenClaims& claims, const objects::View& view, WallTime now,
                          std::string_view token);
 
-// What a new token is for.
+// The subject and the purpose of a new token.
 struct TokenOrder {
   const core::ServiceAccount& account;
   std::optional<TokenObject> pod, secret, node;  // see TokenClaims

@@ -12,7 +12,7 @@
 
 namespace shoal::api {
 
-// What is known about a request when it arrives.
+// The facts that are known about a request when it arrives.
 struct AuditedRequest {
   AuditConfig config;
   std::string id;   // the answer carries it as Audit-Id

@@ -12,7 +12,8 @@
 
 namespace shoal::api {
 
-// What an event contains: nothing, who did what, the request's object, and that of the response.
+// The content of an event: nothing, the user and the action, the request's object, and that of the
+// response.
 enum class AuditLevel : uint8_t { none, metadata, request, request_response };
 enum class AuditStage : uint8_t { request_received, response_started, response_complete, panic };
 

@@ -1,2 +1,2 @@
-# What the server serves, told to clients: discovery, version, OpenAPI. Pure.
+# The documents that describe the API to clients: discovery, version, OpenAPI. Pure.
 shoal_module(discovery PURE LINKS base descriptor kinds json)

@@ -24,7 +24,7 @@ struct ClaimSource {
   bool is_set() const { return !claim.empty() || expression; }
 };
 
-// What must be true of the claims or of the user.
+// A condition that the claims or the user must meet.
 struct TokenRule {
   std::string claim, value;  // of the claim; or the expression
   std::optional<cel::Expression> expression;

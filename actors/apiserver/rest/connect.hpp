@@ -71,8 +71,8 @@ struct Connection {
 bool is_connect(const Call& call);
 
 // Runs admission with the operation CONNECT, and returns where the request leads. Errors have the
-// messages of Kubernetes. If the inquiry of the context is waiting afterwards, the result means
-// nothing: call this again when the webhooks have answered.
+// messages of Kubernetes. If the WebhookCalls of the context are waiting afterwards, the result
+// means nothing: call this again when the webhooks have answered.
 Result<Connection> plan_connect(const Call& call, const objects::View& view,
                                 const WriteContext& context);
 

@@ -36,7 +36,7 @@ std::string without_kind(const std::string& message) {
   return colon == std::string::npos ? message : message.substr(colon + 2);
 }
 
-// Adds a fault for each member that an operation of a JSON patch does not have.
+// Adds an error for each member that an operation of a JSON patch does not have.
 Status check_operations(const json::Value& operations, std::vector<std::string>& errors) {
   constexpr std::string_view known[] = {"op", "path", "from", "value"};
   constexpr size_t errors_max = 100;

@@ -19,7 +19,7 @@ struct Freshness {
 Result<Freshness> freshness(const Call& call);
 
 Result<Answer> answer_get(const Call& call, const objects::View& view, WallTime now);
-// What lists are read from.
+// The source from which lists are read.
 struct ListSources {
   const objects::View& view;
   const store::WatchWindow& window;  // for earlier states

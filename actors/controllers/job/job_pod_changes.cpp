@@ -43,7 +43,7 @@ JobPods surplus(const batch::Job& job, const JobProgress& progress, int32_t want
   }
   IndexSet kept_indexes;
   JobPods kept, unneeded;
-  // Of several pods with the same index, the last one in the order of deletion is kept.
+  // If several pods have the same index, the last one in the order of deletion is kept.
   for (auto pod = sorted.rbegin(); pod != sorted.rend(); ++pod) {
     const auto index = index_of(**pod, job);
     const bool needed = index && !kept_indexes.contains(*index);

@@ -15,7 +15,7 @@
 
 namespace shoal::http {
 
-// What all requests of a connection share.
+// The state that all requests of a connection share.
 struct ConnectionContext {
   std::shared_ptr<IoLoop> loop;
   std::shared_ptr<Responder> responder;

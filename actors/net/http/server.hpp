@@ -27,7 +27,7 @@ class TlsContext;
 
 struct ServerLimits {
   size_t header_bytes_max = 64 * 1024;  // names and values of one request
-  // Of one request, decompressed; larger ones get status 413.
+  // The size limit for the decompressed body of a request; larger bodies get status 413.
   size_t body_bytes_max = 3 * 1024 * 1024;
   size_t connections_max = 4096;  // further connections wait in the kernel's queue
   uint32_t streams_max = 250;     // concurrent streams of one HTTP/2 connection

@@ -17,8 +17,8 @@ namespace shoal::api {
 
 enum class Action : uint8_t { create, update, remove, connect };
 
-// What a request does with which object. The resource is the one in the path, with its subresource
-// (status, scale, binding, exec, …) or an empty string.
+// The operation of a request, and its object. The resource is the one in the path, with its
+// subresource (status, scale, binding, exec, …) or an empty string.
 struct ResourceAction {
   Action action;
   const schema::Kind& kind;

@@ -9,7 +9,7 @@
 
 namespace shoal::api {
 
-// Adds a fault for each mistake. Ignores objects that are not policies.
+// Adds an error for each mistake. Ignores objects that are not policies.
 void validate_policy(const schema::Box& object, std::vector<Cause>& errors);
 
 }  // namespace shoal::api

@@ -11,7 +11,7 @@ namespace {
 
 using scheduling::PriorityClass;
 
-// Of several default classes, the one with the lowest value counts.
+// If there are several default classes, the one with the lowest value is used.
 objects::Typed<PriorityClass> default_class(const objects::View& view) {
   objects::Typed<PriorityClass> found;
   for (auto& one : view.list<PriorityClass>(""))

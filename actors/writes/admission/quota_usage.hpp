@@ -1,5 +1,6 @@
 #pragma once
-// What objects count for in ResourceQuotas. Admission and the controller of the quotas share this.
+// Computes the usage of objects for ResourceQuotas. Admission and the controller of the quotas
+// share this.
 //
 // Each quota has a replicated counter for each of its resources. A transaction that creates an
 // object adds its usage to the counters, and is refused if one of them would exceed its limit, so

@@ -1,5 +1,5 @@
 #pragma once
-// What a write depends on besides the request and the state, and what planning it results in.
+// The inputs of a write besides the request and the state, and the results of planning it.
 
 #include <memory>
 #include <string>
@@ -40,8 +40,8 @@ struct WriteContext {
   uint64_t seed = 0;         // for uids and generated names
   bool dry_run = false;      // the transaction will not be proposed
   json::Value options = {};  // of the request, such as fieldManager; without their type
-  // The answers of webhooks. If some are missing, planning fails, and the inquiry has questions. If
-  // this is null, no webhook sees the write.
+  // The answers of webhooks. If some are missing, planning fails, and `WebhookCalls` has questions.
+  // If this is null, no webhook sees the write.
   std::shared_ptr<webhook::WebhookCalls> webhook_calls = nullptr;
   std::shared_ptr<const Tokens> tokens = nullptr;  // null: none are issued or accepted
   DisabledPlugins disabled_plugins = nullptr;

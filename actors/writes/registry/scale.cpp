@@ -54,7 +54,7 @@ FieldPath elements_of(std::string_view path) {
   return elements;
 }
 
-// Where a version of the kind has its replicas; empty: nowhere.
+// Returns the path of the replicas in a version of the kind; empty if it has none.
 FieldPath replicas_path(const schema::Kind& kind, std::string_view api_version) {
   const auto* custom = custom::as_custom(kind);
   if (!custom) return elements_of(kind.scale_spec);

@@ -55,7 +55,7 @@ class WebhookCalls {
   std::optional<std::pair<Status, Refusal>> refusal_;
 };
 
-// What API requests and controllers need to call webhooks.
+// API requests and controllers call webhooks through this.
 struct Webhooks {
   std::shared_ptr<WebhookDispatcher> webhook_dispatcher;  // null: webhooks are not called
   std::shared_ptr<HookTable> hooks;

@@ -93,7 +93,7 @@ class FaultInjector {
   // Takes back what still lasts and starts whoever is to be a member and is down.
   void end_all();
   const std::map<FaultKind, uint64_t>& done() const { return done_; }
-  // Of the first restore or recovery.
+  // Returns the backup of the first restore or recovery.
   const std::optional<Backup>& backup() const { return backup_; }
 
  private:

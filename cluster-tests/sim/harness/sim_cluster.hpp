@@ -53,7 +53,7 @@ class SimCluster {
   bool converged();
   // And raft's group is those who are members, none of them between two roles.
   bool membership_settled();
-  // How the nodes stand, for people.
+  // Describes the state of the nodes, for error messages.
   std::string describe();
   // No member is away, in doubt or counted twice: one disk can be lost, and nothing with it.
   bool can_lose_a_disk();
@@ -69,7 +69,7 @@ class SimCluster {
   void every_death_is_answered();
   // Judges what is still in doubt.
   void durable() { judge_doubts(loop_.now()); }
-  // What the members hold now: their logs as far as they reach, and their states.
+  // The current logs and states of the members.
   void compare();
 
  private:

@@ -25,7 +25,7 @@ class SimProcess;
 
 inline constexpr std::string_view cluster_data_key = "the data key of every simulation";
 
-// What a node tells of itself to the checkers, and asks of whoever plays its administrator.
+// Through this, a node reports to the checkers and calls its simulated administrator.
 struct NodeEvents {
   std::function<void(const std::string& node, Term term)> led;
   std::function<void(const std::string& node, const raft::Entry&, const store::Applied&,
@@ -51,7 +51,7 @@ struct NodeEvents {
 
 struct NodeParts {
   cluster::Member self;
-  // Whom the group begins with; a node that is not among them joins.
+  // The first members of the group; a node that is not among them joins.
   cluster::Members first;
   uint64_t seed = 0;
   EventLoop* loop = nullptr;
@@ -86,19 +86,19 @@ class SimNode {
   // Nothing runs and nothing is answered for so long, but the clock goes on.
   void pause(Duration lasting);
   bool paused() const { return paused_; }
-  // Of a node that is down: both disks are empty now. It comes back under its name, as somebody
-  // else.
+  // Empties both disks of a node that is down. It returns with the same name, as a new member.
   void lose_disks();
   void lose_state();  // of a node that is down: its log is all it has
   // Before its first start: it is the only voter of the cluster that its disks now contain.
   void found_from_disks();
   void upgrade_program() { parts_.self.set_levels({}); }  // for its next start
-  // Of the running process, or what the dead one left; null when that cannot be read.
+  // The state of the running process, or the one that the dead process has left; null when that
+  // cannot be read.
   const log::LogStore* log_on_disk();
   // The log holds this entry, or a snapshot that covers it; also of a node that is down.
   bool holds(LogIndex index, Term term);
 
-  // Of the running process; only while up().
+  // These belong to the running process; call them only while up().
   System& system();
   const store::Store& store() const;
   const log::LogStore& log() const;

@@ -32,7 +32,7 @@ struct Totals {
 
 std::string to_json(const Totals& totals);
 std::string to_text(const Totals& totals);
-// How this seed is run again, alone.
+// Returns the command that runs this seed again.
 std::string replay_command(const RunOptions& options, const std::string& planted);
 
 }  // namespace shoal::sim

@@ -53,7 +53,7 @@ struct Workload::Client {
 
 Workload::Workload(SimCluster& cluster, WorkloadOptions options)
     : cluster_(cluster), options_(options) {}
-// What the processes still owe is answered while there is somebody to tell.
+// The open requests are answered while their clients still exist.
 Workload::~Workload() {
   running_ = false;
   for (size_t i = 0; i < cluster_.size(); ++i) cluster_.node(i).end();

@@ -1,5 +1,5 @@
 #pragma once
-// Where the server of an APIService is, and what its condition Available says. Pure.
+// Finds the server of an APIService, and computes its condition Available. Pure.
 
 #include <map>
 

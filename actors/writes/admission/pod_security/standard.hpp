@@ -34,7 +34,7 @@ struct Policy {
   Standard warn;
 };
 
-// Reads the labels pod-security.kubernetes.io/… of a namespace. Adds a fault for each invalid
+// Reads the labels pod-security.kubernetes.io/… of a namespace. Adds an error for each invalid
 // label; a standard with an invalid level to enforce is restricted.
 Policy policy_of(const api::StringMap<std::string>& labels, std::vector<Cause>& errors);
 

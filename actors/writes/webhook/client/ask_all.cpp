@@ -3,9 +3,9 @@
 namespace shoal::webhook {
 namespace {
 
-// The questions of one inquiry. Belongs to the actor.
+// The questions of one WebhookCalls. Belongs to the actor.
 struct Round : std::enable_shared_from_this<Round> {
-  // Not owned: the asker's own thread may release the round, and cannot join itself.
+  // Not owned: the dispatcher's own thread may release the round, and cannot join itself.
   WebhookDispatcher* webhook_dispatcher = nullptr;
   std::shared_ptr<WebhookCalls> webhook_calls;
   Reentry back;

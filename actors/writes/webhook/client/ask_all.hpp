@@ -1,6 +1,6 @@
 #pragma once
-// Gets the answers that an inquiry lacks. API requests and controllers use this function to plan a
-// write again once the webhooks have answered.
+// Gets the answers that a WebhookCalls object lacks. API requests and controllers use this function
+// to plan a write again once the webhooks have answered.
 
 #include <functional>
 #include <memory>
@@ -10,11 +10,11 @@
 
 namespace shoal::webhook {
 
-inline constexpr size_t questions_at_once_max = 64;  // for each inquiry
+inline constexpr size_t questions_at_once_max = 64;  // for each call of ask_all()
 
-// Asks all open questions, adds the answers to the inquiry, and then calls `then`. The inquiry is
-// used only in the actor that `back` leads to, which must be the caller. The asker must outlive
-// that actor.
+// Asks all open questions, adds the answers to the WebhookCalls, and then calls `then`. That object
+// is used only in the actor that `back` leads to, which must be the caller. The dispatcher must
+// outlive that actor.
 void ask_all(const std::shared_ptr<WebhookDispatcher>& webhook_dispatcher,
              std::shared_ptr<WebhookCalls> webhook_calls, Reentry back, std::function<void()> then);
 
