@@ -1,6 +1,6 @@
 #pragma once
-// Behaviour: the rules of a kind that its schema cannot express. A kind whose schema has `behaviour
-// = true` defines one constant, in <group>/<kind>_behaviour.cpp:
+// Behaviour: the rules of a kind that its schema cannot express. A kind whose schema has
+// `behaviour = true` defines one constant, in <group>/<kind>_behaviour.cpp:
 //
 //   const Behaviour batch::Job::behaviour{.prepare_create = prepare_job, .cells = job_cells};
 //
