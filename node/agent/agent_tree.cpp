@@ -73,7 +73,7 @@ SimulatedNode make_simulated_node(const AgentSetup& host, NodeName node, std::st
   setup->pod_cidr = std::move(pod_cidr);
   setup->publish_pod_cidr = true;
   setup->facts.hostname = setup->node;
-  setup->facts.user = 65'532;  // as most images that care: nothing runs here that could be root
+  setup->facts.user = 65'532;  // a common non-root user; no program runs here
   return {std::move(setup), std::move(agent)};
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 // RegistrarActor creates the Node object, updates its labels, capacity and conditions, and renews
 // its Lease. It reports Ready only after the agent has killed all containers that should not run
-// here under the current epoch. Its writes are guarded by that epoch, so a node that was declared
-// dead cannot report Ready too early.
+// here under the current epoch. Its writes have that epoch as a precondition, so a node that was
+// declared dead cannot report Ready too early.
 
 #include "node/agent/parts/node_parts.hpp"
 #include "schema/actor/actor.hpp"

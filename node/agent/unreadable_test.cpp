@@ -1,4 +1,4 @@
-// The agent never takes an object that it cannot decode for a deleted one.
+// The agent never treats an object that it cannot decode as deleted.
 
 #include "node/agent/agent_world.hpp"
 #include "storage/store/held_body.hpp"

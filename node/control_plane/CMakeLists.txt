@@ -1,5 +1,5 @@
-# What acts on the objects that the API stores: controllers, the scheduler, Events. The node and the
-# simulator build it from the same parts.
+# The parts that act on the objects of the API: controllers, the scheduler, Events. The node and the simulator build it
+# from the same parts.
 shoal_module(control_plane
              LINKS aggregator base metrics actor objects replica store cluster bootstrap controllers usage controller_runner
                controller_table scheduler_runner supervision

@@ -25,7 +25,7 @@ Status BootstrapActor::start() {
 
 void BootstrapActor::on(const Reconcile&) {
   const auto leader = setup_->leadership->leader();
-  if (leader == setup_->self && is_due() && write_missing()) return;  // looks again afterwards
+  if (leader == setup_->self && is_due() && write_missing()) return;  // reconciles again afterwards
   if (leader) setup_->done->store(true);
   send_later(leader ? check_members : check_soon, Reconcile{});
 }
@@ -60,8 +60,8 @@ bool BootstrapActor::write_missing() {
   return pending_ > 0;
 }
 
-// What is missing after a refusal may need other objects that were refused, too. The node does not
-// wait for objects that are always refused.
+// An object that is missing after a refusal may depend on other objects that were refused. The node
+// does not wait for objects that are always refused.
 void BootstrapActor::note_outcome(bool committed) {
   ++(committed ? committed_ : refused_);
   if (--pending_ > 0) return;

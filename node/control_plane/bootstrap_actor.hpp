@@ -43,7 +43,7 @@ class BootstrapActor final : public Actor<BootstrapActor, BootstrapMail> {
   std::shared_ptr<const BootstrapSetup> setup_;
   MonoTime due_{};  // of the next comparison, unless the members change before
   Revision members_seen_;
-  // The transactions that are under way together.
+  // The transactions that are in flight.
   size_t pending_ = 0, committed_ = 0, refused_ = 0;
   // Set when this node has once found that no default object is missing.
   bool has_defaults_ = false;

@@ -27,8 +27,8 @@
 
 namespace shoal::node {
 
-// What the control plane needs from the rest of the node. All functions may be called from any
-// thread and must not block.
+// The dependencies of the control plane on the rest of the node. All functions may be called from
+// any thread and must not block.
 struct ControlPlaneSetup {
   NodeName node;
   MemberId self;

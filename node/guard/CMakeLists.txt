@@ -1,4 +1,4 @@
-# The library is what shoald and its guard share; the guard itself is small, static and does without the rest.
+# shoald and its guard share this library. The guard itself is small and static, and uses no other module.
 shoal_module(guard_page)
 shoal_program(shoal-guard SMALL SOURCES guard_main.cpp page.cpp decide.cpp fence.cpp lease_table.cpp memory_folder.cpp
                                         blame.cpp thread_usage.cpp work_table.cpp)

@@ -21,7 +21,7 @@ inline constexpr uint32_t page_version = 3;
 inline constexpr uint32_t slots_max = 64;
 inline constexpr size_t actor_bytes_max = 104;
 
-// What one worker thread is doing. Only that thread writes it.
+// The current activity of one worker thread. Only that thread writes it.
 struct Slot {
   std::atomic<int64_t> since_ns;  // 0: handles no message
   uint64_t message_id;
@@ -36,7 +36,7 @@ struct Page {
   uint32_t magic;
   uint32_t version;
   std::atomic<uint32_t> incarnation;  // number of the current shoald, counted by the guard from 1
-  // The time that shoald may need to stop its pods after SIGPWR; 0: it has not said so.
+  // The time that shoald may need to stop its pods after SIGPWR; 0: not set.
   std::atomic<uint32_t> shutdown_s;
   std::atomic<uint64_t> heartbeat;  // incremented by shoald; 0: the watchdog is off
   Slot slots[slots_max];

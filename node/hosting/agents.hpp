@@ -15,7 +15,7 @@
 
 namespace shoal::node {
 
-// What all agents of a process share.
+// The settings that all agents of a process share.
 struct AgentsSetup {
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;

@@ -31,7 +31,7 @@ On any node, `shoal token create` prints a join token, and `shoal kubeconfig` a 
 
 )";
 
-// A client needs some time between a list and the watch that goes on from it.
+// A client needs some time between a list and the watch that continues from it.
 constexpr int64_t retention_seconds_min = 10;
 constexpr uint64_t log_kept_min = 8u << 20;
 

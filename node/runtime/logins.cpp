@@ -32,7 +32,7 @@ Repository repository_of_login(std::string key) {
 }
 
 bool covers(Repository login, Repository image) {
-  // With slashes for dots, an asterisk matches only within one label.
+  // Dots are replaced with slashes, so that an asterisk matches only within one label.
   std::replace(login.host.begin(), login.host.end(), '.', '/');
   std::replace(image.host.begin(), image.host.end(), '.', '/');
   constexpr size_t host_bytes_max = 253;

@@ -146,10 +146,10 @@ struct ContainerSpec {
   bool read_only_root = false;
   std::string image;               // the name in the pod's spec
   std::vector<uint32_t> groups;    // supplementary ones, besides the user's own
-  uint64_t capabilities = ~0ull;   // a bit for each that programs may have or gain
-  bool no_new_privileges = false;  // set-uid programs and file capabilities give nothing
+  uint64_t capabilities = ~0ull;   // one bit for each capability that programs may have
+  bool no_new_privileges = false;  // setuid and file capabilities have no effect
   int32_t stop_signal = 15;        // asks the program to end
-  // After a failure without a termination message the end of the log is that message.
+  // If the container fails without a termination message, the end of its log is used instead.
   bool message_from_log = false;
   SecurityProfile seccomp;
   std::vector<Requirement> requirements;

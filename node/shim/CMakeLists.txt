@@ -1,4 +1,4 @@
-# The program that keeps a pod. One exists for each pod of a node, so it is small: static, and with its own copy of the
+# The program that runs a pod. One exists for each pod of a node, so it is small: static, and with its own copy of the
 # few sources it shares, compiled for size. Only the codec of messages uses exceptions, and catches them itself.
 file(GLOB shim_sources CONFIGURE_DEPENDS *.cpp ../runtime/shim_protocol/*.cpp ../runtime/host/*.cpp)
 list(FILTER shim_sources EXCLUDE REGEX "_test\\.cpp$")

@@ -194,8 +194,8 @@ void Shim::on(const Waiter& from, CreateSandbox& call) {
   answer(from, AnswerCode::ok, {}, pod_.sandbox.ip);
 }
 
-// In the form that the kubelet gives it. Without its own name in there, a program that asks for its
-// address waits for a DNS server.
+// The file has the format of the kubelet. If it lacked the pod's name, a program that looks up its
+// own address would wait for a DNS server.
 void Shim::write_hosts() const {
   const runtime::SandboxSpec& pod = pod_.sandbox;
   const auto text = runtime::hosts_file(pod, pod.host_network ? read_file("/etc/hosts") : "");

@@ -78,7 +78,8 @@ class State final : public objects::LocalReplica {
   std::vector<std::function<void(const store::Resources&, Revision)>> changed_listeners_;
   replica::Leadership leadership_;
   replica::AppliedGate gate_;
-  // Must hold what one reconcile reads: for a DaemonSet, 5,000 nodes and as many pods.
+  // The cache must hold all objects that one reconcile reads: for a DaemonSet, 5,000 nodes and as
+  // many pods.
   static constexpr size_t cache_bytes_max = 192u << 20;
   std::shared_ptr<objects::Cache> cache_ = std::make_shared<objects::Cache>(cache_bytes_max);
   std::unique_ptr<replica::Disk> disk_;

@@ -1,6 +1,6 @@
 #pragma once
 // Mailbox: the bounded message queue of an actor. It outlives the actor's incarnations: between the
-// death of one and the start of the next, letters wait here. Senders never block; they are told
+// death of one and the start of the next, letters wait here. Senders never block; they get an error
 // when the mailbox is full. Thread safe. One incarnation at a time is attached to the mailbox; the
 // next one must wait until it detaches.
 //

@@ -16,7 +16,7 @@
 namespace shoal {
 namespace {
 
-// Of a registered driver, only the number of volumes can change.
+// The node ID and the topology keys of a registered driver are immutable.
 void keep_drivers(const storage::CSINodeSpec& next, const storage::CSINodeSpec& old,
                   FieldErrors& errors) {
   std::map<std::string_view, const storage::CSINodeDriver*> known;

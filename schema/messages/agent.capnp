@@ -1,5 +1,5 @@
 @0xd42a8cffb3f8e9f1;
-# The actors that each node's agent has once (node/agent/agent.hpp).
+# The actors of which each node's agent has one (node/agent/agent.hpp).
 
 using Mail = import "mail.capnp";
 using Runtime = import "runtime_state.capnp";

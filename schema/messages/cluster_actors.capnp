@@ -1,6 +1,6 @@
 @0xf82dc9eb41bb524a;
-# The actors that keep the cluster together. Their checks carry no data: the receiver reads the
-# current state, so such a message may be lost or repeated.
+# The actors that manage the members of the cluster. Their checks carry no data: the receiver reads
+# the current state, so such a message may be lost or repeated.
 
 using Mail = import "mail.capnp";
 using Peers = import "peers.capnp";

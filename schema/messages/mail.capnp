@@ -70,7 +70,7 @@ annotation member(field) :Text;
 # ---- Generic types
 
 struct Reply(Value) {
-  # Where the answer goes. The answer is a Value or a Status.
+  # The receiver of the answer. The answer is a Value or a Status.
   id @0 :UInt64;  # A handle. 0: the sender expects no answer.
 }
 

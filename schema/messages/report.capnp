@@ -9,7 +9,7 @@ $Mail.includes(["storage/objects/plan.hpp"]);
 struct Report $Mail.cpp("objects::Report") {
   warning @0 :Bool;  # The Event has the type Warning instead of Normal.
   reason @1 :Text;  # One word, such as SuccessfulCreate.
-  message @2 :Text;  # The text for people.
+  message @2 :Text;  # The text for users.
   field @3 :Text;  # The part of the object that it is about, if any.
 }
 
@@ -26,7 +26,7 @@ struct PodReport {
   namespace @0 :Text;  # The namespace of the pod.
   name @1 :Text;  # Its name.
   uid @2 :Text;  # Its uid.
-  report @3 :Report;  # What has happened, such as Scheduled, FailedScheduling or Preempted.
+  report @3 :Report;  # The event, such as Scheduled, FailedScheduling or Preempted.
   at @4 :Mail.WallTime;
   # When it was decided. The node may run the pod before the report is written. Zero: now.
 }

@@ -1,5 +1,5 @@
 #pragma once
-// What the API server needs from the rest of the node. All of it outlives the API server and is
+// The dependencies of the API server on the rest of the node. Each outlives the API server and is
 // thread safe.
 
 #include <atomic>

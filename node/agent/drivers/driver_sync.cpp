@@ -21,7 +21,7 @@ constexpr Duration quiet_wait = std::chrono::seconds(5);       // a longer wait 
 constexpr Duration republish_gap = std::chrono::minutes(1);
 constexpr Duration driver_return_wait = std::chrono::seconds(30);  // before its slices are removed
 
-// What one run reads and collects.
+// The inputs and the results of one run.
 struct Round {
   const objects::View& view;
   MonoTime now;
@@ -176,7 +176,7 @@ void DriverSync::serve_pods(Round& round) {
   release_deleted(round, deleted);
 }
 
-// These pods may have no actor that says when their containers have ended.
+// These pods may have no actor that reports the end of their containers.
 void DriverSync::release_deleted(Round& round, const std::set<Uid>& deleted) {
   std::erase_if(stopped_, [&](const Uid& uid) { return !deleted.contains(uid); });
   for (const Uid& uid : stopped_) (void)release(round, uid);

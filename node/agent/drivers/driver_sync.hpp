@@ -1,6 +1,7 @@
 #pragma once
-// The Sync that registers drivers, has them set up what pods ask for, and has them undo it when
-// the pods have ended. After a restart it repeats the calls, which drivers must tolerate.
+// This Sync registers drivers, makes them set up the volumes and devices of pods, and makes them
+// undo that when the pods have ended. After a restart it repeats the calls, which drivers must
+// tolerate.
 
 #include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/sync/sync.hpp"

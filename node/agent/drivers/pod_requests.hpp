@@ -59,7 +59,8 @@ class PodRequests {
   void forget(const Uid& pod);
   std::vector<StartRequest> take_starts();
   void set_plugin_resources(std::set<std::string> resources);
-  // Names the pods of an earlier process. Afterwards, pods that never asked are released at once.
+  // Sets the pods that an earlier process has left. Afterwards, pods that never asked are released
+  // at once.
   void set_restored(std::set<Uid> pods);
 
  private:

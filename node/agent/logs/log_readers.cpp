@@ -19,7 +19,7 @@ const core::ContainerStatus* find_status(const core::Pod& pod, const std::string
   return nullptr;
 }
 
-// The container and attempt that are meant, and the path of the log.
+// The requested container and attempt, and the path of the log.
 struct LogPlace {
   Uid pod;  // in the API; the runtime has another uid for a static pod
   runtime::ContainerKey key;
@@ -80,14 +80,14 @@ struct LogReaders::Session {
   uint64_t offset = 0;
   std::string text_out{};   // read, and not handed over yet
   size_t handed_over = 0;   // bytes of text_out
-  bool last_round = false;  // the container has ended: read once more, for what came before that
+  bool last_round = false;  // the container has ended; read its last lines
   bool over = false;        // nothing more will be read
   Duration pause{};         // before the next read
   // A pod is often deleted right after it has written its last lines.
   std::shared_ptr<const runtime::OpenLog> file{};
 };
 
-// In pieces, so that a long tail waits for its reader like everything else. While a log is quiet,
+// Sends the text in pieces, so that backpressure also applies to a long tail. While a log is quiet,
 // an empty piece starts the response and finds out whether the reader is still there.
 Handover LogReaders::Session::deliver() {
   if (text_out.empty() && pause > Duration::zero() && !ask.sink->write({}))

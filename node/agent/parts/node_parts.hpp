@@ -1,6 +1,6 @@
 #pragma once
-// What the actors of one node share: the setup, references to each other, and the table of pods.
-// Created once for each node; outlives all incarnations.
+// The actors of one node share these parts: the setup, references to each other, and the table of
+// pods. Created once for each node; outlives all incarnations.
 
 #include <map>
 #include <memory>
@@ -45,7 +45,8 @@ struct PodName {
   std::string id() const { return namespace_ + (is_static_uid(uid) ? ".static/" : "/") + name; }
 };
 
-// A pod as the agent last saw it. It tells how to stop the pod when its object is gone.
+// The last version of a pod that the agent saw. It determines how to stop the pod when its object
+// is gone.
 struct LastSeen {
   store::ObjectPtr object;         // null: unknown
   std::optional<NodeEpoch> epoch;  // of the node; nothing: before the agent started

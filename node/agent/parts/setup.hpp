@@ -1,5 +1,5 @@
 #pragma once
-// AgentSetup is what the agent of one node needs from the process.
+// AgentSetup contains everything that the agent of one node needs from the process.
 
 #include <functional>
 #include <memory>
@@ -93,7 +93,7 @@ struct AgentSetup {
   std::shared_ptr<Executor> files;
   // Applies fsGroup to persistent volumes, which can take minutes. Required with `files`.
   std::shared_ptr<Executor> changing_groups;
-  // Null for simulated nodes, which are never under pressure. With it come two more executors:
+  // Null for simulated nodes, which are never under pressure. It requires two more executors:
   // counting files can take minutes, and must delay neither volumes nor quick measurements.
   std::shared_ptr<const Machine> machine;
   std::shared_ptr<Executor> measuring, counting_files;
@@ -124,7 +124,7 @@ struct AgentSetup {
   uint64_t seed = 1;  // for uids of the Node and Lease objects
 
   objects::View view() const { return replica->view(); }
-  // A process may simulate thousands of nodes, whose pods would drown its own in the log.
+  // A process may simulate thousands of nodes, whose pods would flood the log.
   bool logs_pods() const { return hosted_by.empty(); }
 };
 

@@ -18,7 +18,8 @@ struct PodContainer {
   std::string field;  // see field_of()
 
   runtime::ContainerKey key(uint32_t attempt) const { return {pod->uid, name, attempt}; }
-  // Runs one try of a probe or a hook. An error says nothing about the container.
+  // Runs one try of a probe or a hook. An error means that the try has no result; the container is
+  // not to blame.
   void run(const Check& check, uint32_t attempt, Duration timeout, Reply<CheckOutcome> reply) const;
 };
 

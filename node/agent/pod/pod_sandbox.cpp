@@ -136,7 +136,7 @@ void PodSandbox::remove() {
       runtime::RemoveSandbox{pod_.name.uid, reply_in<Done>(pod_.context, "removed", removed)});
 }
 
-// Open while the pod has its sandbox; also after this process has started again.
+// The host ports are open while the pod has its sandbox, also after a restart of this process.
 void PodSandbox::keep_host_ports(const core::Pod* pod) {
   const auto& ports = pod_.setup().host_ports;
   if (!ports) return;

@@ -116,7 +116,7 @@ void ResourcesActor::manage_reserve() {
   }
 }
 
-// Unused images go first. The next measurement shows whether that was enough.
+// Unused images are removed first. The next measurement shows whether that was enough.
 void ResourcesActor::reclaim(Signal signal) {
   const bool images_help =
       signal >= Signal::image_bytes || (is_disk(signal) && !shortage_->separate_image_disk);

@@ -12,7 +12,7 @@ namespace {
 constexpr size_t queries_max = 8, changes_max = 16, pulls_max = 32, log_reads_max = 4;
 constexpr size_t stops_max = 512, execs_max = 256;
 
-// Whether a request is answered by what the node has, without a pull.
+// Whether the node can answer a request without a pull.
 bool settles(const ImageRequest& request, const Result<Image>& found) {
   return found.status().code() != Code::not_found || request.policy == PullPolicy::never;
 }

@@ -1,4 +1,4 @@
-# The tests start real shims: with their program's path from the build, as root where they are root.
+# The tests start the shim of this build, with root privileges if they have them.
 shoal_module(process_runtime LINKS runtime_driver runtime_logs shim_host)
 if(TARGET process_runtime_test)
   add_dependencies(process_runtime_test shoal-shim)

@@ -1,6 +1,6 @@
 #pragma once
-// Reads the records in a shim's folder, for the case that the shim no longer runs. Blocks.
-// Records that are damaged or not plausible count as missing.
+// Reads the records in a shim's folder, when the shim no longer runs. Blocks. Records that are
+// damaged or not plausible count as missing.
 
 #include <string>
 

@@ -101,7 +101,7 @@ bool Shims::connect(const Uid& uid) {
   return pod.link.connected();
 }
 
-// A removal keeps its connection, because it takes a lost one for the end of the shim.
+// A removal keeps its connection, because it would treat a lost connection as the end of the shim.
 void Shims::reconnect() {
   ++reconnects_;
   for (auto& [uid, pod] : pods_) {

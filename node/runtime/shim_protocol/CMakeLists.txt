@@ -1,2 +1,2 @@
-# What shoald and the shim agree on: frames, records, and where a container's cgroups are.
+# The interface between shoald and the shim: frames, records, and where a container's cgroups are.
 shoal_module(shim_protocol PURE LINKS runtime MESSAGES shim.capnp)
