@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "schema/base/golden/golden.hpp"
+#include "schema/base/files.hpp"
 #include "schema/base/log/logging.hpp"
 #include "schema/base/random.hpp"
 #include "schema/base/text.hpp"
@@ -48,7 +48,7 @@ Seeds written(Texts texts) {
 Texts lines_after(std::string_view prefix, const Texts& files) {
   Texts found;
   for (const std::string& file : files) {
-    const std::string text = golden::read_file("../../" + file);
+    const std::string text = read_file("../../" + file);
     require(!text.empty(), "the test data " + file + " exists");
     for (const std::string_view line : split_at(text, '\n'))
       if (line.starts_with(prefix)) found.emplace_back(line.substr(prefix.size()));
