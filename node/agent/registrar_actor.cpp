@@ -68,7 +68,7 @@ void RegistrarActor::requeue_in(Duration delay) {
         timer_.reset();
         reconcile();
       },
-      "look");
+      "reconcile");
 }
 
 void RegistrarActor::reconcile() {

@@ -98,7 +98,7 @@ void default_priority_class(scheduling::PriorityClass& priority) {
 }
 
 // Returns why a name with the prefix "system-" is not allowed.
-std::string system_name_fault(const scheduling::PriorityClass& priority) {
+std::string system_name_error(const scheduling::PriorityClass& priority) {
   const std::string& name = priority.metadata.name;
   const auto* known =
       std::ranges::find(system_priorities, name, [](const auto& one) { return one.first; });
@@ -111,7 +111,7 @@ std::string system_name_fault(const scheduling::PriorityClass& priority) {
 void validate_priority_class(const scheduling::PriorityClass& priority, const std::string&,
                              FieldErrors& errors) {
   if (priority.metadata.name.starts_with("system-")) {
-    if (const auto error = system_name_fault(priority); !error.empty())
+    if (const auto error = system_name_error(priority); !error.empty())
       errors.push_back(
           schema::forbidden("metadata.name",
                             "priority class names with 'system-' prefix are reserved for system "

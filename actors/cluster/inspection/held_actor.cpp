@@ -21,7 +21,7 @@ void HeldActor::on(const CheckPositions&) {
 
 void HeldActor::check_later() {
   context().later(
-      check_every, [this] { reconcile(); }, "look");
+      check_every, [this] { reconcile(); }, "reconcile");
 }
 
 // The configuration must be taken from the log. The one in the state is from the time when the

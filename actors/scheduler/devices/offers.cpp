@@ -23,7 +23,7 @@ bool is_available_on(const Place& place, const NodeState& node) {
          (place.nodeSelector && selects_node(*place.nodeSelector, node));
 }
 
-std::string fault_of_pool(const Pool& pool) {
+std::string error_of_pool(const Pool& pool) {
   if (!pool.complete) return "resource pool " + pool.key + " is being updated";
   std::set<std::string_view> names;
   for (const Slice* slice : pool.slices)
@@ -119,7 +119,7 @@ Offers offers_for(const Inventory& inventory, const NodeState& node) {
   Offers offers;
   for (const Pool& pool : inventory.pools_for(node.name)) {
     if (std::ranges::none_of(pool.slices, is_relevant)) continue;
-    if (auto fault = fault_of_pool(pool); !fault.empty())
+    if (auto fault = error_of_pool(pool); !fault.empty())
       offers.unusable_pool = std::move(fault);
     else
       for (const Slice* slice : pool.slices) add_offers(inventory, pool, *slice, node, offers);

@@ -224,7 +224,7 @@ void SchedulerActor::check_later(Duration delay) {
         state_->timer.reset();
         reconcile();
       },
-      "look");
+      "reconcile");
 }
 
 // After this, transactions of the previous host are refused. Those committed before are part of the

@@ -13,7 +13,7 @@ namespace {
 constexpr size_t match_conditions_max = 64;
 
 // Returns why the expression is not a condition for a webhook, or an empty string.
-std::string condition_fault(const std::string& text) {
+std::string match_condition_error(const std::string& text) {
   static constexpr cel::Declaration variables[] = {
       {"object"}, {"oldObject"}, {"request"}, {"authorizer"}};
   const auto parsed = cel::Expression::parse(text);
@@ -37,7 +37,7 @@ void validate_match_conditions(const std::vector<admissionregistration::MatchCon
     const std::string place = path + "[" + std::to_string(i) + "]";
     if (expression.find_first_not_of(" \t\n\r\f\v") == std::string::npos)
       errors.push_back(schema::required(place + ".expression"));
-    else if (const auto error = condition_fault(expression); !error.empty())
+    else if (const auto error = match_condition_error(expression); !error.empty())
       errors.push_back(schema::invalid(place + ".expression", schema::quoted(expression), error));
     if (name.empty()) errors.push_back(schema::required(place + ".name"));
     for (const auto& error : schema::check_qualified_name(name))

@@ -57,7 +57,7 @@ void validate_index_lists(const batch::Job& job, FieldErrors& errors) {
   }
 }
 
-FieldErrors job_status_faults(const batch::Job& job) {
+FieldErrors job_status_errors(const batch::Job& job) {
   FieldErrors errors;
   const auto& status = job.status;
   const auto refuse_if = [&](bool wrong, const char* field, const std::string& shown,
@@ -119,8 +119,8 @@ FieldErrors job_status_faults(const batch::Job& job) {
 void validate_job_status(const schema::Box& next_box, const schema::Box& old_box,
                          std::vector<Cause>& errors) {
   const auto &next = next_box.as<batch::Job>(), &old = old_box.as<batch::Job>();
-  const FieldErrors known = job_status_faults(old);
-  for (Cause& error : job_status_faults(next))
+  const FieldErrors known = job_status_errors(old);
+  for (Cause& error : job_status_errors(next))
     if (std::ranges::count(known, error) == 0) errors.push_back(std::move(error));
   const auto refuse_if = [&](bool wrong, const char* field, const std::string& shown,
                              const std::string& why) {
