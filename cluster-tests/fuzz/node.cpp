@@ -119,8 +119,8 @@ bool read_shim_payload(std::string_view bytes) {
 }
 
 bool read_shim_message(std::string_view bytes) {
-  return read_shim_payload<runtime::SandboxSpec>(bytes) +
-         read_shim_payload<runtime::ContainerSpec>(bytes) +
+  return read_shim_payload<shim::Request>(bytes) + read_shim_payload<shim::Response>(bytes) +
+         read_shim_payload<runtime::SandboxSpec>(bytes) +
          read_shim_payload<runtime::SandboxStatus>(bytes) +
          read_shim_payload<runtime::ContainerStatus>(bytes);
 }
@@ -132,7 +132,9 @@ Texts shim_seeds() {
   container.command = {"sh"}, container.env = {{"A", "b"}}, container.mounts = {{"/h", "/c", true}};
   runtime::SandboxStatus status;
   status.containers.resize(2);
-  return {shim::encode(sandbox), shim::encode(container), shim::encode(status)};
+  return {shim::encode(sandbox), shim::encode(status),
+          shim::encode(shim::Request{1, shim::Start{shim::spec_version, container}}),
+          shim::encode(shim::Response{.id = 1, .content = status})};
 }
 
 template <class Response, auto... reads>
