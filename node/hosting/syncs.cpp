@@ -59,15 +59,6 @@ std::shared_ptr<network::KeptSockets> kept_sockets(const Options& options) {
   return std::make_shared<network::KeptSockets>(wanted);
 }
 
-Result<std::vector<network::Sandbox>> running_sandboxes(
-    const Result<std::vector<runtime::SandboxStatus>>& all) {
-  if (!all.ok()) return all.status();
-  std::vector<network::Sandbox> running;
-  for (const auto& each : *all)
-    if (each.ready) running.push_back({each.ip, each.uid, each.pod_namespace, each.name});
-  return running;
-}
-
 SyncSpec drivers_of(const agent::AgentSetup& agent, const Options& options, const Clock& clock) {
   const std::string& folder = options.containers.kubelet_dir;
   const auto plan = [&agent, &clock](const objects::View& view, const objects::Operation& write) {
@@ -89,13 +80,8 @@ Result<std::unique_ptr<Syncs>> open_syncs(const Options& options, const SyncSetu
   const auto sockets = kept_sockets(options);
   if (options.manage_network) {
     SHOAL_ASSIGN(const auto node, local_node(options, own.pod_cidr));
-    const auto sandboxes = [&own](auto done) {
-      const Reply<std::vector<runtime::SandboxStatus>> reply(
-          [done](const auto& all) { done(running_sandboxes(all)); });
-      ask(own.runtime.ref, runtime::ListSandboxes{reply});
-    };
     specs = network::network_syncs({node, &state.store().window(), options.resolv_conf, writer,
-                                    sandboxes, setup.replica, setup.catch_up, sockets,
+                                    own.runtime.ref, setup.replica, setup.catch_up, sockets,
                                     own.policy_gate});
   }
   specs.push_back(acme::issuer_sync(writer));

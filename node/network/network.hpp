@@ -4,6 +4,7 @@
 
 #include "node/network/rules/policy_rules.hpp"
 #include "node/network/sockets/kept_sockets.hpp"
+#include "node/runtime/mailbox/runtime_ref.hpp"
 #include "node/sync/sync.hpp"
 #include "node/sync/writer.hpp"
 #include "storage/store/watch_window.hpp"
@@ -19,8 +20,7 @@ struct NetworkSetup {
   const store::WatchWindow* window = nullptr;  // of the local replica; must outlive the Syncs
   std::string resolv_conf;                     // a path
   node::WriterSetup writer;
-  // Does not block. Calls its argument once, on any thread.
-  std::function<void(std::function<void(Result<std::vector<Sandbox>>)>)> list_sandboxes;
+  runtime::RuntimeRef runtime;
   const objects::LocalReplica* replica = nullptr;
   replica::CatchUp catch_up;
   std::shared_ptr<KeptSockets> sockets;

@@ -7,6 +7,15 @@ constexpr Duration brief_wait = 100ms;
 // Longer than the process runtime waits for a shim, so that one pod cannot fail the whole list.
 constexpr Duration list_timeout = 35s;
 
+Result<std::vector<Sandbox>> running_sandboxes(
+    const Result<std::vector<runtime::SandboxStatus>>& all) {
+  if (!all.ok()) return all.status();
+  std::vector<Sandbox> running;
+  for (const auto& each : *all)
+    if (each.ready) running.push_back({each.ip, each.uid, each.pod_namespace, each.name});
+  return running;
+}
+
 }  // namespace
 
 bool SandboxQuery::has_result() const {
@@ -20,7 +29,9 @@ std::optional<Result<std::vector<Sandbox>>> SandboxQuery::poll(const PodRoutes& 
     answer_ = promise->get_future();
     routes_ = routes;
     deadline_ = clock_.mono() + list_timeout;
-    list_([promise](auto result) { promise->set_value(std::move(result)); });
+    const Reply<std::vector<runtime::SandboxStatus>> reply(
+        [promise](const auto& all) { promise->set_value(running_sandboxes(all)); });
+    ask(runtime_, runtime::ListSandboxes{reply});
     answer_.wait_for(brief_wait);
   }
   if (!has_result()) return std::nullopt;

@@ -11,7 +11,7 @@ namespace shoal::network {
 class SandboxQuery {
  public:
   explicit SandboxQuery(const NetworkSetup& setup)
-      : list_(setup.list_sandboxes), clock_(*setup.writer.clock) {}
+      : runtime_(setup.runtime), clock_(*setup.writer.clock) {}
 
   // Begins a query unless one is open, and returns its result if there is one. Omits sandboxes
   // whose interface has changed since the query began, because their address may have a new owner.
@@ -21,7 +21,7 @@ class SandboxQuery {
   void cancel() { answer_ = {}; }
 
  private:
-  const decltype(NetworkSetup::list_sandboxes) list_;
+  const runtime::RuntimeRef runtime_;
   const Clock& clock_;
   std::future<Result<std::vector<Sandbox>>> answer_;
   PodRoutes routes_;
