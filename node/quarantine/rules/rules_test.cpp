@@ -200,7 +200,8 @@ metadata: {name: p}
 spec:
   failurePolicy: Ignore
   matchConstraints:
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}]
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [configmaps]}
   validations: [{expression: "true"}]
 ---
 kind: ValidatingAdmissionPolicyBinding
