@@ -119,6 +119,13 @@ bool read_shim_payload(std::string_view bytes) {
 }
 
 bool read_shim_message(std::string_view bytes) {
+  shim::FrameReader reader;
+  std::string frames, message;
+  for (const std::string_view piece : pieces_of(bytes))
+    for (reader.feed(piece); reader.next(message);) frames += shim::frame_of(message);
+  require(bytes.starts_with(frames), "frames contain exactly the bytes of the stream");
+  if (runtime::SandboxStatus status; shim::decode(bytes, status))
+    shim::is_plausible(status, status.uid);
   return read_shim_payload<shim::Request>(bytes) + read_shim_payload<shim::Response>(bytes) +
          read_shim_payload<runtime::SandboxSpec>(bytes) +
          read_shim_payload<runtime::SandboxStatus>(bytes) +
@@ -132,7 +139,7 @@ Texts shim_seeds() {
   container.command = {"sh"}, container.env = {{"A", "b"}}, container.mounts = {{"/h", "/c", true}};
   runtime::SandboxStatus status;
   status.containers.resize(2);
-  return {shim::encode(sandbox), shim::encode(status),
+  return {shim::encode(sandbox), shim::encode(status), shim::frame_of(shim::encode(status)),
           shim::encode(shim::Request{1, shim::Start{shim::spec_version, container}}),
           shim::encode(shim::Response{.id = 1, .content = status})};
 }
