@@ -125,13 +125,13 @@ void warn_about_pods(AdmissionRequest& request, const pod_security::Standard& st
 }
 
 Status check_namespace(AdmissionRequest& request) {
-  std::vector<Cause> errors, old_label_errors;
+  std::vector<Cause> errors, old_errors;
   const auto next =
       pod_security::policy_of(request.object->as<core::Namespace>().metadata.labels, errors);
   pod_security::Policy old;
   if (request.old)
-    old = pod_security::policy_of(request.old->as<core::Namespace>().metadata.labels, old_label_errors);
-  if (!errors.empty() && errors != old_label_errors)
+    old = pod_security::policy_of(request.old->as<core::Namespace>().metadata.labels, old_errors);
+  if (!errors.empty() && errors != old_errors)
     return invalid(resource_name(request.kind), request.name, std::move(errors));
   const bool is_relaxed =
       next.enforce.minor == old.enforce.minor && next.enforce.level <= old.enforce.level;
