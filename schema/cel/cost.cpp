@@ -20,6 +20,7 @@ struct Extent {
   std::optional<CostRange> content;  // the size of an element, or of a value in a map
   std::optional<CostRange> key;      // the size of a key
   const JsonType* place = nullptr;   // the schema of the value, if it comes from the document
+  bool has_path = false;             // a variable, or a field or element of another value
 };
 
 struct Estimated {
@@ -37,8 +38,8 @@ std::optional<CostRange> either(const std::optional<CostRange>& a,
 }
 
 Extent extent_at(const JsonType* place) {
-  if (!place) return {};
-  return {CostRange{0, place->cel_max_elements()}, {}, {}, place};
+  if (!place) return {.has_path = true};
+  return {CostRange{0, place->cel_max_elements()}, {}, {}, place, true};
 }
 
 // The metadata of a resource, which schemas need not describe. Rules can use only its names.
@@ -68,7 +69,8 @@ const JsonType* member_of(const JsonType& type, const std::string& name) {
 
 class CostEstimate {
  public:
-  CostEstimate(const PartTypes& types, std::span<const Declaration> variables) : types_(types) {
+  CostEstimate(const PartTypes& types, std::span<const Declaration> variables)
+      : types_(types), root_(variables.empty() ? nullptr : variables.front().type) {
     for (const Declaration& variable : variables)
       scope_.push_back({variable.name, extent_at(variable.type)});
   }
@@ -141,7 +143,14 @@ class CostEstimate {
     // Kubernetes does not look up the sizes of values in maps that are selected by name.
     const JsonType* place = kind == 'm' ? nullptr : target.extent.place;
     return {target.cost + cost,
-            extent_at(place ? member_of(*place, field_name(part.name)) : nullptr)};
+            part_of(target.extent, place ? member_of(*place, field_name(part.name)) : nullptr)};
+  }
+
+  // Returns the extent of a field or an element with the schema `place`. Kubernetes takes a part of
+  // a computed value for `self`. Many published rules, such as those that iterate over the result
+  // of split(), fit the budget only because of that.
+  Extent part_of(const Extent& whole, const JsonType* place) const {
+    return extent_at(whole.has_path ? place : root_);
   }
 
   static CostArgument argument(const Estimated& estimated, const StaticType& type,
@@ -180,8 +189,8 @@ class CostEstimate {
     if (!part.member && part.name == "?:") return conditional(estimates);
     if (!part.member && (part.name == "[]" || part.name == "[?]")) {
       const Extent& range = estimates[0].extent;
-      Extent element = extent_at(content_place(range));
-      if (!element.size) element.size = range.content;
+      Extent element = part_of(range, content_place(range));
+      if (range.content) element.size = range.content;
       return {sum + one, element};
     }
     if (!part.member && part.name == "dyn") return {sum + one, estimates[0].extent};
@@ -192,14 +201,14 @@ class CostEstimate {
                                          : function_cost(part.name, part.member, args);
     Extent extent{own.size, {}, {}, nullptr};
     if (is_operator && part.name == "+")
-      extent.content = either(content_of(estimates[0].extent), content_of(estimates[1].extent));
+      extent.content = either(estimates[0].extent.content, estimates[1].extent.content);
     return {sum + own.cost, extent};
   }
 
   static Estimated conditional(const std::vector<Estimated>& parts) {
     const Extent &a = parts[1].extent, &b = parts[2].extent;
     return {parts[0].cost + (parts[1].cost | parts[2].cost),
-            {or_unknown(a.size) | or_unknown(b.size), either(content_of(a), content_of(b)),
+            {or_unknown(a.size) | or_unknown(b.size), either(a.content, b.content),
              either(a.key, b.key), nullptr}};
   }
 
@@ -260,11 +269,9 @@ class CostEstimate {
     const Estimated range = estimate(part.args[0]);
     const bool is_list = type_of(part.args[0]).kind == 'l';
     const bool pairs = !part.second_name.empty();
-    const Extent key{range.extent.place && !is_list ? std::optional(CostRange()) : range.extent.key,
-                     {},
-                     {},
-                     nullptr};
-    Extent content = extent_at(content_place(range.extent));
+    Extent key = part_of(range.extent, nullptr);
+    if (!key.size) key.size = range.extent.place && !is_list ? CostRange() : range.extent.key;
+    Extent content = part_of(range.extent, content_place(range.extent));
     if (!content.size) content.size = range.extent.content;
     scope_.push_back({part.name, pairs || !is_list ? key : content});
     if (pairs) scope_.push_back({part.second_name, content});
@@ -276,12 +283,17 @@ class CostEstimate {
     const Loop loop = loop_of(part, parts, part.kind == Part::Kind::filter);
     const CostRange cost = range.cost + loop.around + count * loop.step;
     if (part.kind <= Part::Kind::exists_one) return {cost, {}};
-    const bool same = part.kind == Part::Kind::filter || part.kind == Part::Kind::sort_by;
+    if (part.kind == Part::Kind::sort_by) {  // binds the list to a variable, and sorts by the keys
+      const FunctionCost sort = sort_cost(count, type_of(part.args.back()));
+      return {cost + new_list + one + one + sort.cost, {sort.size, {}, {}, nullptr}};
+    }
+    const bool same = part.kind == Part::Kind::filter;
     const std::optional<CostRange> kept = is_list ? content.size : key.size;
     return {cost, {count, same ? kept : parts.back().extent.size, key.size, nullptr}};
   }
 
   const PartTypes& types_;
+  const JsonType* const root_;  // the schema of `self`
   std::vector<Known> scope_;
 };
 

@@ -70,8 +70,33 @@ FunctionCost containment_cost(std::string_view name, const CostArgument& arg) {
   return {cost, std::nullopt};
 }
 
+// A call that makes a new list, with `factor` steps for each element.
+FunctionCost makes_list(const CostRange& size, double factor = 1) {
+  constexpr CostRange call_and_list = CostRange::fixed(11);
+  return {size * factor + call_and_list, size};
+}
+
+uint64_t literal_or(const CostArgument& arg, uint64_t otherwise) {
+  return arg.number ? static_cast<uint64_t>(std::max<int64_t>(*arg.number, 0)) : otherwise;
+}
+
+std::optional<FunctionCost> list_cost(std::string_view name,
+                                      const std::vector<CostArgument>& args) {
+  const CostRange size = args[0].size;
+  if (name == "reverse") return makes_list(size);
+  if (name == "distinct") return makes_list(size * size, 2);
+  if (name == "sort") return sort_cost(size, args[0].type.content());
+  if (name == "flatten")
+    return makes_list(
+        size, args.size() > 1 ? static_cast<double>(literal_or(args[1], CostRange::unlimited)) : 1);
+  if (name == "slice" && args.size() == 3)
+    return makes_list(CostRange::fixed(literal_or(args[2], size.max) - literal_or(args[1], 0)));
+  return std::nullopt;
+}
+
 FunctionCost member_cost(std::string_view name, const std::vector<CostArgument>& args) {
   const CostArgument& target = args[0];
+  if (const auto cost = list_cost(name, args)) return *cost;
   if (is_named(name, {"isSorted", "sum", "max", "min", "indexOf", "lastIndexOf", "includes"}))
     return search_cost(target);
   if (is_named(name, {"lowerAscii", "upperAscii", "substring", "trim"}))
@@ -101,6 +126,11 @@ FunctionCost function_cost(std::string_view name, bool member,
   if (args.empty()) return {};
   if (member) return member_cost(name, args);
   const CostRange size = args[0].size;
+  if (name == "lists.range")
+    return makes_list(CostRange::fixed(literal_or(args[0], CostRange::unlimited)));
+  if (name.starts_with("sets.") && args.size() == 2)
+    return {size * args[1].size * (name == "sets.equivalent" ? 2.0 : 1.0) + CostRange::fixed(1),
+            std::nullopt};
   if (name == "url") return {size * text_cost, size};
   if (is_named(name,
                {"ip", "cidr", "isIP", "isCIDR", "quantity", "isQuantity", "semver", "isSemver"}))
@@ -113,6 +143,11 @@ FunctionCost function_cost(std::string_view name, bool member,
     return {size * text_cost | CostRange::fixed(1), CostRange{size.min / 4, size.max}};
   if (name == "strings.quote") return {size * text_cost, size * 2.0 + CostRange::fixed(2)};
   return {};
+}
+
+// Kubernetes counts the comparisons as the size of the result, too.
+FunctionCost sort_cost(const CostRange& count, const StaticType& key) {
+  return makes_list(count * count, may_be(key, 's') || may_be(key, 'y') ? 2 + text_cost : 2);
 }
 
 FunctionCost operator_cost(std::string_view symbol, const CostArgument& a, const CostArgument& b) {

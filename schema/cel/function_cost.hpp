@@ -26,6 +26,9 @@ struct FunctionCost {
 FunctionCost function_cost(std::string_view name, bool member,
                            const std::vector<CostArgument>& args);
 
+// The cost of sorting a list of `count` elements by keys of this type.
+FunctionCost sort_cost(const CostRange& count, const StaticType& key);
+
 // The cost of ==, < and other operators with two operands, except for && and ||.
 FunctionCost operator_cost(std::string_view symbol, const CostArgument& a, const CostArgument& b);
 
