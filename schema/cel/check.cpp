@@ -1,6 +1,7 @@
 #include "schema/cel/check.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "schema/cel/field_names.hpp"
 #include "schema/cel/functions.hpp"
@@ -48,7 +49,12 @@ class TypeCheck {
                            found.to_string() + "'");
   }
 
-  std::string take() { return std::move(errors_); }
+  // Returns the errors in the order of their places.
+  std::string take() {
+    std::string all;
+    for (const auto& [position, error] : errors_) (all += all.empty() ? "" : "\n") += error;
+    return all;
+  }
 
  private:
   StaticType infer_part(const Part& part) {
@@ -80,9 +86,8 @@ class TypeCheck {
 
   void report(uint32_t position, const std::string& words) {
     constexpr size_t faults_max_bytes = 10'000;
-    if (errors_.size() > faults_max_bytes) return;
-    if (!errors_.empty()) errors_ += '\n';
-    errors_ += error_at(text_, position, words);
+    if (error_bytes_ > faults_max_bytes) return;
+    error_bytes_ += errors_.emplace(position, error_at(text_, position, words))->second.size();
   }
 
   StaticType variable(const Part& part) {
@@ -144,6 +149,7 @@ class TypeCheck {
       const bool fits = args.size() == 2 && is_one_of(args[0], "o") &&
                         overlap(name == "or" ? args[0] : args[0].content(), args[1]);
       if (!fits) return no_overload(part, name, args);
+      if (args[0].is_any()) return args[1];
       return name == "or" ? args[0] : args[0].content();
     }
     return call_table(part, args);
@@ -338,14 +344,18 @@ class TypeCheck {
 
   std::string_view text_;
   std::vector<Known> known_;
-  std::string errors_;
+  std::multimap<uint32_t, std::string> errors_;  // by position
+  size_t error_bytes_ = 0;
 };
 
 }  // namespace
 
 std::string type_of_result(const Expression& expression, std::span<const Declaration> variables) {
   const StaticType result = TypeCheck(expression.text(), variables).infer(expression.root());
-  return result.is_any() ? "" : result.to_string();
+  if (result.kind == 'n') return "null_type";
+  const Part::Kind root = expression.root().kind;
+  const bool is_declared = root == Part::Kind::variable || root == Part::Kind::field;
+  return result.is_any() && !is_declared ? "" : result.to_string();
 }
 
 PartTypes types_of(const Expression& expression, std::span<const Declaration> variables) {

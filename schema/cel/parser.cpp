@@ -77,15 +77,22 @@ class Parser {
     error_ = std::move(words), fault_position_ = position;
     token_ = {};  // no rule goes on after an error
   }
-  // Reports the next token in the words of cel-go's parser. `expected` is a
-  // list of symbols.
+  // Reports the next token in the words of cel-go's parser. `expected` is a list of symbols. The
+  // token is extraneous if the one after it is among them.
   void unexpected(std::string_view expected) {
     const bool end = token_.kind == Token::Kind::end;
-    const bool missing = end && expected == "')'";
-    std::string words = missing ? "missing ')' at" : end ? "mismatched input" : "extraneous input";
-    words += end ? " '<EOF>'" : " '" + std::string(token_.text) + "'";
-    if (!missing) words.append(" expecting ").append(expected);
-    fail("Syntax error: " + words);
+    if (end && expected == "')'") return fail("Syntax error: missing ')' at '<EOF>'");
+    const bool extraneous = !end && is_among(Lexer(lexer_).next(), expected);
+    fail(std::string("Syntax error: ") + (extraneous ? "extraneous" : "mismatched") + " input '" +
+         std::string(end ? "<EOF>" : token_.text) + "' expecting " + std::string(expected));
+  }
+  static bool is_among(const Token& token, std::string_view symbols) {
+    const std::string symbol = token.kind == Token::Kind::end    ? "<EOF>"
+                               : token.kind == Token::Kind::name ? "IDENTIFIER"
+                               : token.kind == Token::Kind::literal
+                                   ? "STRING"
+                                   : "'" + std::string(token.text) + "'";
+    return symbols.find(symbol) != std::string_view::npos;
   }
   void advance() {
     if (failed()) return;
@@ -232,6 +239,9 @@ class Parser {
       if (accept(".")) {
         const bool optional = accept("?");
         const uint32_t name_position = token_.position;
+        if (token_.kind != Token::Kind::name)
+          fail("Syntax error: no viable alternative at input '." +
+               std::string(optional ? "?" : "") + std::string(token_.text) + "'");
         std::string name = expect_name();
         if (!optional && token_.is("("))
           part = method(std::move(part), std::move(name), token_.position);

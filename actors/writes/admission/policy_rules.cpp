@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <set>
 
-#include "schema/cel/expression.hpp"
+#include "schema/base/text.hpp"
+#include "schema/cel/declared_type.hpp"
+#include "schema/cel/field_names.hpp"
 #include "schema/cel/result_type.hpp"
 #include "schema/kinds/admission/admission.hpp"
-#include "schema/model/walk/names.hpp"
+#include "schema/kinds/admission/expression_variables.hpp"
+#include "schema/kinds/admission/match_conditions.hpp"
 #include "schema/model/walk/validate.hpp"
 
 namespace shoal::api {
@@ -18,7 +21,6 @@ using FieldErrors = std::vector<Cause>;
 using Declarations = std::vector<cel::Declaration>;
 
 constexpr size_t annotations_max = 20;
-constexpr size_t conditions_max = 64;
 
 bool is_blank(std::string_view text) {
   return text.find_first_not_of(" \t\n\r\f\v") == std::string_view::npos;
@@ -37,11 +39,10 @@ bool is_identifier(std::string_view name) {
 
 class PolicyCheck {
  public:
-  PolicyCheck(bool has_parameters, FieldErrors& errors) : errors_(errors) {
-    for (const char* name :
-         {"object", "oldObject", "request", "namespaceObject", "variables", "authorizer"})
-      known_.push_back({name});
+  PolicyCheck(bool has_parameters, FieldErrors& errors)
+      : known_(admission_variables()), errors_(errors) {
     if (has_parameters) known_.push_back({"params"});
+    known_.push_back({"authorizer"});
   }
 
   void allow_objects() {
@@ -49,31 +50,30 @@ class PolicyCheck {
     known_.push_back({"JSONPatch"});
   }
 
-  // `type`: that of the result; empty: any.
-  void expression(const std::string& path, const std::string& text, std::string_view type,
+  // `types`: those that the result may have, separated by spaces; empty: any.
+  void expression(const std::string& path, const std::string& text, std::string_view types,
                   std::string_view if_blank = "expression is not specified") {
     if (is_blank(text)) return require(path, if_blank);
     const auto parsed = cel::Expression::parse(text);
     const std::string wrong = parsed.ok() ? cel::check(*parsed, known_) : parsed.status().message();
     if (!wrong.empty()) return refuse(path, text, "compilation failed: " + wrong);
     const std::string actual = cel::type_of_result(*parsed, known_);
-    if (!type.empty() && !actual.empty() && actual != type)
-      refuse(path, text, "must evaluate to " + std::string(type) + " but got " + actual);
+    const auto allowed = split_at(types, ' ');
+    if (types.empty() || actual.empty() || std::ranges::count(allowed, actual) != 0) return;
+    // The checker does not know the types Object and JSONPatch by name.
+    if (actual == "list(dyn)" && types == "list(JSONPatch)") return;
+    const std::string wanted(types);
+    refuse(path, text,
+           "must evaluate to " + (allowed.size() > 1 ? "one of [" + wanted + "]" : wanted) +
+               " but got " + actual);
   }
 
-  // For results whose right type the checker does not know by name.
-  void refuse_type(const std::string& path, const std::string& text,
-                   std::initializer_list<std::string_view> wrong, const std::string& wanted) {
-    const auto parsed = cel::Expression::parse(text);
-    if (!parsed.ok() || !cel::check(*parsed, known_).empty()) return;
-    const std::string actual = cel::type_of_result(*parsed, known_);
-    if (std::ranges::count(wrong, actual) != 0)
-      refuse(path, text, "must evaluate to " + wanted + " but got " + actual);
-  }
-
-  void patch(const std::string& path, const std::string& text, const std::string& wanted) {
-    expression(path, text, "", "");
-    refuse_type(path, text, {"bool", "int", "uint", "double", "bytes", "string"}, wanted);
+  // A message cannot ask the authorizer.
+  void message(const std::string& path, const std::string& text) {
+    const Declarations all = known_;
+    std::erase_if(known_, [](const cel::Declaration& one) { return one.name == "authorizer"; });
+    expression(path, text, "string");
+    known_ = all;
   }
 
   void common(const auto& spec) {
@@ -81,7 +81,13 @@ class PolicyCheck {
       require("spec.matchConstraints", "");
     else if (spec.matchConstraints->resourceRules.empty())
       require("spec.matchConstraints.resourceRules", "");
-    conditions(spec.matchConditions);
+    // The schema may have found some of the same errors.
+    std::erase_if(errors_, [](const Cause& known) {
+      return known.field.starts_with("spec.matchConditions");
+    });
+    validate_match_conditions(spec.matchConditions, "spec.matchConditions", errors_,
+                              spec.paramKind.has_value());
+    if (!spec.variables.empty()) known_.push_back({"variables", &variables_});
     for (size_t i = 0; i < spec.variables.size(); ++i) {
       const auto& [name, text] = spec.variables[i];
       const std::string path = item("variables", i);
@@ -90,6 +96,10 @@ class PolicyCheck {
       else if (!is_identifier(name))
         refuse(path + ".name", name, "must be a valid CEL identifier");
       expression(path + ".expression", text, "");
+      const auto parsed = cel::Expression::parse(text);
+      variables_.set_field(
+          cel::field_name(name),
+          parsed.ok() ? cel::DeclaredType::of_result(*parsed, known_) : cel::DeclaredType());
     }
   }
 
@@ -107,30 +117,7 @@ class PolicyCheck {
   FieldErrors& errors() { return errors_; }
 
  private:
-  void conditions(const std::vector<admissionregistration::MatchCondition>& list) {
-    if (list.size() > conditions_max)
-      errors_.push_back(schema::too_many("spec.matchConditions", list.size(), conditions_max));
-    std::set<std::string_view> names;
-    for (size_t i = 0; i < list.size(); ++i) {
-      const std::string path = item("matchConditions", i);
-      expression(path + ".expression", list[i].expression, "bool", "");
-      if (list[i].name.empty())
-        require(path + ".name", "");
-      else if (!names.insert(list[i].name).second)
-        add_duplicate(path + ".name", list[i].name);
-      else
-        for (const auto& error : schema::check_qualified_name(list[i].name))
-          refuse(path + ".name", list[i].name, error);
-    }
-  }
-
-  void add_duplicate(const std::string& path, const std::string& name) {
-    std::erase_if(errors_, [&](const Cause& known) {
-      return known.reason == "FieldValueDuplicate" && path.starts_with(known.field);
-    });
-    errors_.push_back(schema::duplicate(path, schema::quoted(name)));
-  }
-
+  cel::DeclaredType variables_{cel::JsonType::Kind::object};  // those that are checked so far
   Declarations known_;
   FieldErrors& errors_;
 };
@@ -143,7 +130,7 @@ void check_validation(const admissionregistration::Validation& validation, const
       check.refuse(path + ".messageExpression", validation.messageExpression,
                    "must be non-empty if specified");
     else
-      check.expression(path + ".messageExpression", validation.messageExpression, "string");
+      check.message(path + ".messageExpression", validation.messageExpression);
   }
   if (!validation.message.empty() && is_blank(validation.message))
     check.refuse(path + ".message", validation.message, "must be non-empty if specified");
@@ -173,12 +160,10 @@ void check_validating(const admissionregistration::ValidatingAdmissionPolicySpec
   for (size_t i = 0; i < spec.auditAnnotations.size(); ++i) {
     const auto& [key, text] = spec.auditAnnotations[i];
     const std::string path = item("auditAnnotations", i);
-
+    check.expression(path + ".valueExpression", text, "string null_type",
+                     "valueExpression is not specified");
     if (!keys.insert(key).second)
       check.errors().push_back(schema::duplicate(path + ".key", schema::quoted(key)));
-    check.expression(path + ".valueExpression", text, "", "valueExpression is not specified");
-    check.refuse_type(path + ".valueExpression", text, {"bool", "int", "uint", "double", "bytes"},
-                      "one of [string null_type]");
   }
 }
 
@@ -197,8 +182,8 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
         check.require(path + ".applyConfiguration",
                       "must be specified when patchType is ApplyConfiguration");
       else
-        check.patch(path + ".applyConfiguration.expression",
-                    mutation.applyConfiguration->expression, "Object");
+        check.expression(path + ".applyConfiguration.expression",
+                         mutation.applyConfiguration->expression, "Object", "");
       if (mutation.jsonPatch)
         check.refuse(path + ".jsonPatch", "{jsonPatch}",
                      "must not be specified when patchType is ApplyConfiguration");
@@ -206,8 +191,8 @@ void check_mutating(const admissionregistration::MutatingAdmissionPolicySpec& sp
       if (!mutation.jsonPatch)
         check.require(path + ".jsonPatch", "must be specified when patchType is JSONPatch");
       else
-        check.patch(path + ".jsonPatch.expression", mutation.jsonPatch->expression,
-                    "list(JSONPatch)");
+        check.expression(path + ".jsonPatch.expression", mutation.jsonPatch->expression,
+                         "list(JSONPatch)", "");
       if (mutation.applyConfiguration)
         check.refuse(path + ".applyConfiguration", "{applyConfiguration}",
                      "must not be specified when patchType is JSONPatch");

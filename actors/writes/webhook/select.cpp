@@ -100,6 +100,7 @@ Result<bool> Selection::conditions_hold(const Hook& hook, const schema::Kind& ve
   const cel::Variable variables[] = {{"object", cel::Value::of(*object)},
                                      {"oldObject", cel::Value::of(*old)},
                                      {"request", cel::Value::of(*request)},
+                                     {"namespaceObject", cel::Value()},  // as in Kubernetes
                                      {"authorizer", authorizer_variable(subject_)}};
   cel::Evaluation evaluation;
   std::vector<std::string> errors;

@@ -4,6 +4,7 @@
 
 #include "schema/cel/check.hpp"
 #include "schema/cel/result_type.hpp"
+#include "schema/kinds/admission/expression_variables.hpp"
 #include "schema/model/walk/names.hpp"
 #include "schema/model/walk/validate.hpp"
 
@@ -12,23 +13,24 @@ namespace {
 
 constexpr size_t match_conditions_max = 64;
 
-// Returns why the expression is not a condition for a webhook, or an empty string.
-std::string match_condition_error(const std::string& text) {
-  static constexpr cel::Declaration variables[] = {
-      {"object"}, {"oldObject"}, {"request"}, {"authorizer"}};
+// Returns why the expression is not a condition, or an empty string.
+std::string match_condition_error(const std::string& text, bool has_parameters) {
+  auto variables = admission_variables();
+  variables.push_back({"authorizer"});
+  if (has_parameters) variables.push_back({"params"});
   const auto parsed = cel::Expression::parse(text);
   const std::string wrong =
       parsed.ok() ? cel::check(*parsed, variables) : parsed.status().message();
   if (!wrong.empty()) return "compilation failed: " + wrong;
-  const bool is_boolean = cel::check(*parsed, variables, cel::Wanted::boolean).empty();
-  return is_boolean ? ""
-                    : "must evaluate to bool but got " + cel::type_of_result(*parsed, variables);
+  const std::string type = cel::type_of_result(*parsed, variables);
+  return type.empty() || type == "bool" ? "" : "must evaluate to bool but got " + type;
 }
 
 }  // namespace
 
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
-                               const std::string& path, std::vector<Cause>& errors) {
+                               const std::string& path, std::vector<Cause>& errors,
+                               bool has_parameters) {
   if (conditions.size() > match_conditions_max)
     errors.push_back(schema::too_many(path, conditions.size(), match_conditions_max));
   std::set<std::string_view> names;
@@ -37,7 +39,7 @@ void validate_match_conditions(const std::vector<admissionregistration::MatchCon
     const std::string place = path + "[" + std::to_string(i) + "]";
     if (expression.find_first_not_of(" \t\n\r\f\v") == std::string::npos)
       errors.push_back(schema::required(place + ".expression"));
-    else if (const auto error = match_condition_error(expression); !error.empty())
+    else if (const auto error = match_condition_error(expression, has_parameters); !error.empty())
       errors.push_back(schema::invalid(place + ".expression", schema::quoted(expression), error));
     if (name.empty()) errors.push_back(schema::required(place + ".name"));
     for (const auto& error : schema::check_qualified_name(name))

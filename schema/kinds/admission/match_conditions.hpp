@@ -1,5 +1,5 @@
 #pragma once
-// Validates the conditions that decide whether a webhook is called. Pure.
+// Validates the conditions that decide whether a webhook or a policy applies. Pure.
 
 #include <string>
 #include <vector>
@@ -10,8 +10,9 @@
 namespace shoal {
 
 // Adds a fault for each mistake in a list of conditions, including those in their expressions.
-// `path` is the place of the list in the object.
+// `path` is the place of the list in the object. A policy can have the variable `params`.
 void validate_match_conditions(const std::vector<admissionregistration::MatchCondition>& conditions,
-                               const std::string& path, std::vector<Cause>& errors);
+                               const std::string& path, std::vector<Cause>& errors,
+                               bool has_parameters = false);
 
 }  // namespace shoal

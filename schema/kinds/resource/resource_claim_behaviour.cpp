@@ -1,4 +1,4 @@
-#include "schema/cel/check.hpp"
+#include "schema/cel/declared_type.hpp"
 #include "schema/cel/result_type.hpp"
 #include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/common/rules_of.hpp"
@@ -27,7 +27,12 @@ void validate_device_count(const Request& request, const std::string& path, Fiel
 void validate_device_selector(const resource::DeviceSelector& selector, const std::string& path,
                               FieldErrors& errors) {
   constexpr size_t expression_bytes_max = 10 << 10;
-  static constexpr cel::Declaration variables[] = {{"device"}};
+  using Type = cel::DeclaredType;
+  static const Type device =
+      Type::object_of({{"driver", Type::Kind::text},
+                       {"allowMultipleAllocations", Type::Kind::boolean},
+                       {"attributes capacity", Type::map_of(Type::map_of({}))}});
+  const cel::Declaration variables[] = {{"device", &device}};
   if (!selector.cel) return errors.push_back(schema::required(path + ".cel"));
   const std::string& text = selector.cel->expression;
   const std::string place = path + ".cel.expression";
