@@ -2,6 +2,7 @@
 
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/continue_token.hpp"
+#include "actors/writes/admission/default_classes.hpp"
 #include "storage/objects/key.hpp"
 #include "storage/objects/read_check.hpp"
 #include "storage/store/held_body.hpp"
@@ -61,6 +62,9 @@ Status ListWriter::step() {
 Status ListWriter::open() {
   SHOAL_ASSIGN(options_, list_options(call_.query, false));
   SHOAL_ASSIGN(filter_, Filter::make(*call_.kind, options_));
+  if (call_.response_format.as == As::table && call_.kind->group == "storage.k8s.io" &&
+      call_.kind->plural == "storageclasses")
+    print_.default_class = default_storage_class(view_);
   prefix_ = objects::prefix_of(*call_.kind, call_.target.namespace_);
   SHOAL_ASSIGN(const auto start, start_of(options_, view_.revision(), prefix_));
   revision_ = start.revision;

@@ -44,7 +44,7 @@ class ListWriter {
   const Call call_;
   const objects::View view_;
   const ListSources sources_;
-  const PrintOptions print_;
+  PrintOptions print_;
   ListOptions options_;
   Filter filter_;
   std::string prefix_;

@@ -228,7 +228,8 @@ std::string print_item(const schema::Kind& kind, const schema::Box& object,
   json::Writer out(4096);
   out.put(',');
   if (format.as == As::table)
-    write_row(kind, object, format.version, options.include, options.now, out);
+    write_row(kind, object, format.version, options.include, options.now, out,
+              options.default_class);
   else
     json_of(kind, object, options, items_have_heads(kind, format), false, out);
   return out.take();

@@ -19,6 +19,7 @@ struct PrintOptions {
   ResponseFormat response_format;
   IncludeObject include = IncludeObject::metadata;
   WallTime now{};  // to compute ages in tables
+  std::string default_class = {};  // a table of a list marks the object with this name
 };
 
 std::string print_object(const schema::Kind& kind, const schema::Box& object,

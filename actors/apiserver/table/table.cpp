@@ -92,11 +92,17 @@ const meta::ObjectMeta& metadata_alone(const schema::Kind& kind, const schema::B
 }
 
 void write_row(const schema::Kind& kind, const schema::Box& row, std::string_view version,
-               IncludeObject include, WallTime now, json::Writer& out) {
+               IncludeObject include, WallTime now, json::Writer& out,
+               std::string_view default_class) {
+  schema::Box marked;
+  if (!default_class.empty() && objects::metadata_of(kind, row).name == default_class) {
+    marked = row.clone();
+    objects::metadata_of(kind, marked).name += " (default)";
+  }
   out.begin_object();
   out.plain_key("cells");
   out.begin_array();
-  write_cells(kind, row, Ages{now}, out);
+  write_cells(kind, marked.get() ? marked : row, Ages{now}, out);
   out.end_array();
   write_conditions(row, out);
   write_object(kind, row, include, version, out);

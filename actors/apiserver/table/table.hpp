@@ -28,9 +28,11 @@ struct TableHead {
 
 void write_table(const schema::Kind& kind, std::span<const schema::Box* const> rows,
                  const TableHead& head, IncludeObject include, WallTime now, json::Writer& out);
-// Writes one element of `rows`. `version` is that of the table.
+// Writes one element of `rows`. `version` is that of the table. The name `default_class` is
+// followed by "(default)".
 void write_row(const schema::Kind& kind, const schema::Box& row, std::string_view version,
-               IncludeObject include, WallTime now, json::Writer& out);
+               IncludeObject include, WallTime now, json::Writer& out,
+               std::string_view default_class = {});
 
 // Returns the metadata for clients that ask for nothing else: that of the object, or `copy` without
 // the annotation that stands for a field of the spec.

@@ -1,6 +1,8 @@
 // The plugins DefaultStorageClass and DefaultIngressClass. New objects that do not choose a class
 // get the one that an annotation marks as the default.
 
+#include "actors/writes/admission/default_classes.hpp"
+
 #include "actors/writes/admission/plugins.hpp"
 #include "schema/kinds/core/persistent_volume.hpp"
 #include "schema/kinds/kinds.hpp"
@@ -34,6 +36,12 @@ std::string name_of_default(const objects::View& view, const schema::Kind& kind,
 
 }  // namespace
 
+std::string default_storage_class(const objects::View& view) {
+  return name_of_default(view, *find_kind("storage.k8s.io", "v1", "storageclasses"),
+                         {"storageclass.kubernetes.io/is-default-class",
+                          "storageclass.beta.kubernetes.io/is-default-class"});
+}
+
 Status set_ingress_class(AdmissionRequest& request) {
   if (!request.creates<networking::Ingress>()) return {};
   auto& ingress = request.object->as<networking::Ingress>();
@@ -54,10 +62,7 @@ Status set_storage_class(AdmissionRequest& request) {
   if (claim.spec.storageClassName ||
       claim.metadata.annotations.contains("volume.beta.kubernetes.io/storage-class"))
     return {};
-  const auto name =
-      name_of_default(request.view, *find_kind("storage.k8s.io", "v1", "storageclasses"),
-                      {"storageclass.kubernetes.io/is-default-class",
-                       "storageclass.beta.kubernetes.io/is-default-class"});
+  const auto name = default_storage_class(request.view);
   if (!name.empty()) claim.spec.storageClassName = name;
   return {};
 }

@@ -8,8 +8,8 @@ template <class Binding>
 void write_parameters(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& reference = object.as<Binding>().spec.paramRef;
   if (!reference) return out.text(cell_unset);
-  out.text((reference->namespace_.empty() ? "*" : reference->namespace_) + "/" +
-           (reference->name.empty() ? "*" : reference->name));
+  if (reference->name.empty()) return out.text(text_at(object, ".spec.paramRef.selector"));
+  out.text((reference->namespace_.empty() ? "*" : reference->namespace_) + "/" + reference->name);
 }
 
 template <class Binding>

@@ -1,5 +1,8 @@
 #include "schema/kinds/common/cells.hpp"
 
+#include <algorithm>
+#include <map>
+
 #include "schema/kinds/common/meta.hpp"
 #include "schema/model/values/int_or_string.hpp"
 #include "schema/model/values/quantity.hpp"
@@ -129,9 +132,22 @@ class CellWriter {
     }
   }
 
+  // Sorted by key. An expression keeps its operator even if it has only one value.
   static std::string selector_text(const meta::LabelSelector& selector) {
-    const auto parsed = schema::label_selector_of(selector);
-    return parsed.ok() ? parsed->to_string() : "<error>";
+    if (!schema::label_selector_of(selector).ok()) return "<error>";
+    std::multimap<std::string_view, std::string> terms;
+    for (const auto& [key, value] : selector.matchLabels) terms.emplace(key, key + "=" + value);
+    for (const auto& one : selector.matchExpressions) {
+      std::vector<std::string> values = one.values;
+      std::ranges::sort(values);
+      std::string term = one.operator_ == "DoesNotExist" ? "!" + one.key : one.key;
+      if (!values.empty())
+        term += (one.operator_ == "In" ? " in (" : " notin (") + joined(values) + ")";
+      terms.emplace(one.key, std::move(term));
+    }
+    std::vector<std::string> words;
+    for (auto& [key, term] : terms) words.push_back(std::move(term));
+    return joined(words);
   }
 
   const schema::Column& column_;

@@ -87,6 +87,7 @@ bool check_init_containers(const core::Pod& pod, Summary& summary, Restarts& of_
 // order and overwrite it.
 void check_containers(const core::Pod& pod, Summary& summary) {
   bool running = false;
+  std::string failure;
   const auto& statuses = pod.status.containerStatuses;
   for (auto status = statuses.rbegin(); status != statuses.rend(); ++status) {
     summary.restarts.add(*status);
@@ -95,14 +96,20 @@ void check_containers(const core::Pod& pod, Summary& summary) {
       summary.word = state.waiting->reason;
     } else if (state.terminated) {
       summary.word = end_of(*state.terminated);
+      if (state.terminated->exitCode != 0) failure = summary.word;
     } else if (status->ready && state.running) {
       running = true;
       ++summary.ready;
     }
   }
-  // If other containers are still running, the pod is not completed.
-  if (summary.word == "Completed" && running)
-    summary.word = is_true(pod, "Ready") ? "Running" : "NotReady";
+  // If other containers are still running or have failed, the pod is not completed.
+  if (summary.word != "Completed") return;
+  if (running && is_true(pod, "Ready"))
+    summary.word = "Running";
+  else if (!failure.empty())
+    summary.word = failure;
+  else if (running)
+    summary.word = "NotReady";
 }
 
 bool has_ended(const core::Pod& pod) {

@@ -22,8 +22,14 @@ void default_policy_types(networking::NetworkPolicySpec& spec) {
 
 void write_ingress_hosts(const schema::Box& object, const Ages& ages, json::Writer& out) {
   ShortList hosts;
-  for (const auto& rule : object.as<networking::Ingress>().spec.rules)
-    if (!rule.host.empty()) hosts.add(rule.host);
+  const auto& rules = object.as<networking::Ingress>().spec.rules;
+  for (const auto& rule : rules) {
+    // The number of further rules includes those without a host.
+    if (hosts.shown.size() == ShortList::shown_max)
+      hosts.count = rules.size();
+    else if (!rule.host.empty())
+      hosts.add(rule.host);
+  }
   out.text(hosts.text("*"));
 }
 

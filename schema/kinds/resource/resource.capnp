@@ -387,7 +387,7 @@ struct ResourceSlice
       selectable = ["spec.nodeName", "spec.driver", "spec.pool.name"],
       columns = [
         (name = "Name", format = "name"),
-        (name = "Node", cell = ".spec.nodeName", none = "<unset>"),
+        (name = "Node", cell = ".spec.nodeName"),
         (name = "Driver", cell = ".spec.driver"),
         (name = "Pool", cell = ".spec.pool.name"),
         (name = "Age")]) {

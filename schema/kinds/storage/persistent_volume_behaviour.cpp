@@ -234,6 +234,12 @@ void write_volume_status(const schema::Box& object, const Ages& ages, json::Writ
   out.text(volume.metadata.deletionTimestamp.is_zero() ? volume.status.phase : "Terminating");
 }
 
+void write_volume_class(const schema::Box& object, const Ages& ages, json::Writer& out) {
+  const auto& volume = object.as<core::PersistentVolume>();
+  const auto* annotated = volume.metadata.annotations.get(class_annotation);
+  out.text(annotated ? *annotated : volume.spec.storageClassName);
+}
+
 void write_claim_status(const schema::Box& object, const Ages& ages, json::Writer& out) {
   const auto& claim = object.as<core::PersistentVolumeClaim>();
   out.text(claim.metadata.deletionTimestamp.is_zero() ? claim.status.phase : "Terminating");
@@ -283,7 +289,9 @@ void warn_of_persistent_volume(const schema::Box& object, std::vector<std::strin
   warn_of_drivers(spec, "spec", warnings);
 }
 
-const Cell volume_cells[] = {{"Access Modes", write_volume_modes}, {"Status", write_volume_status}};
+const Cell volume_cells[] = {{"Access Modes", write_volume_modes},
+                             {"Status", write_volume_status},
+                             {"StorageClass", write_volume_class}};
 const Cell claim_cells[] = {{"Status", write_claim_status},
                             {"Capacity", write_claim_capacity},
                             {"Access Modes", write_claim_modes},
