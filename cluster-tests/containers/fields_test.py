@@ -132,8 +132,6 @@ class Fields(ContainerTest):
         resize(limits={"memory": "64Mi"})
         until("the new limit", lambda: str(64 << 20) in self.cluster.logs("resized"))
         self.cluster.shoal("kill", "n1/pods/default/resized")
-        resize(requests={"cpu": "9999"})
-        self.cluster.wait("resized", lambda status: any(each.get("reason") == "Infeasible" for each in status["conditions"]))
         wait_for("10m", "64Mi", 0)
         resize(requests={"cpu": "20m"})
         wait_for("20m", "64Mi", 1)

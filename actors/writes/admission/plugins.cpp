@@ -30,6 +30,7 @@ constexpr Plugin table[] = {
     {.name = "DefaultIngressClass", .mutate = set_ingress_class},
     {.name = "DenyServiceExternalIPs", .validate = deny_external_ips, .off_by_default = true},
     {.name = "PodTopologyLabels", .mutate = add_topology_labels},
+    {.name = "PodResizeValidator", .validate = check_resize},
     {.name = "LeaseBoundPods", .validate = check_lease_bound},
     {.name = "HostOwnership", .validate = check_host_ownership},
     {.name = "Devices", .validate = check_devices},

@@ -55,6 +55,8 @@ Status check_claim_size(AdmissionRequest& request);
 // runtime_classes.cpp
 Status apply_runtime_class(AdmissionRequest& request);
 Status check_overhead(AdmissionRequest& request);
+// pod_resize.cpp
+Status check_resize(AdmissionRequest& request);
 // topology_labels.cpp
 Status add_topology_labels(AdmissionRequest& request);
 Status check_lease_bound(AdmissionRequest& request);
