@@ -1,5 +1,5 @@
-// The plugin PodTopologyLabels. A pod gets the zone and the region of its node as labels, unless it
-// has its own.
+// The plugin PodTopologyLabels. A pod gets the zone and the region of its node as labels when it
+// is assigned to the node. They replace its own, so that tenants cannot claim another zone.
 
 #include "actors/writes/admission/plugins.hpp"
 #include "schema/kinds/core/core.hpp"
@@ -14,14 +14,13 @@ void copy_labels(const objects::View& view, const std::string& node_name,
   const auto node = view.get<core::Node>("", node_name);
   if (!node) return;
   for (const char* key : {"topology.kubernetes.io/region", "topology.kubernetes.io/zone"})
-    if (const auto* value = node->metadata.labels.get(key); value && !metadata.labels.contains(key))
-      metadata.labels[key] = *value;
+    if (const auto* value = node->metadata.labels.get(key)) metadata.labels[key] = *value;
 }
 
 }  // namespace
 
 Status add_topology_labels(AdmissionRequest& request) {
-  if (request.creates<core::Pod>() || request.updates<core::Pod>()) {
+  if (request.creates<core::Pod>()) {
     auto& pod = request.object->as<core::Pod>();
     if (!pod.spec.nodeName.empty()) copy_labels(request.view, pod.spec.nodeName, pod.metadata);
   } else if (request.action == Action::create && request.subresource == "binding") {
