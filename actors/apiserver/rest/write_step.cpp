@@ -367,10 +367,14 @@ Result<PlannedWrite> WriteStep::create(const objects::View& view, const WriteCon
 }
 
 Result<PlannedWrite> WriteStep::plan_token(const WriteContext& context, const objects::View& view) {
+  PlannedWrite planned;
+  const ResourceAction action{Action::create, *call_.kind, "token", call_.target.namespace_,
+                              call_.target.name};
+  AdmissionRequest request{action, context, view, nullptr, &body_.value, planned};
+  SHOAL_TRY(admit(request));
   SHOAL_ASSIGN(auto issued,
                request_token(context, view, call_,
                              std::move(body_.value.as<authentication::TokenRequest>())));
-  PlannedWrite planned;
   planned.unchanged = true;
   planned.object = schema::Box::of(std::move(issued));
   return planned;

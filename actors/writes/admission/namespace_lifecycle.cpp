@@ -26,7 +26,9 @@ Status check_deletion(const AdmissionRequest& request) {
 Status check_namespace_lifecycle(AdmissionRequest& request) {
   if (request.action == Action::remove) return check_deletion(request);
   if (request.action != Action::create || !request.kind.namespaced) return {};
-  if (!request.subresource.empty()) return {};  // the object exists, so its namespace does, too
+  // Clients cannot evict or bind the pods of a namespace that is being deleted, but controllers
+  // can.
+  if (!request.subresource.empty() && !request.context.by_client) return {};
   const std::string namespace_(request.namespace_);
   const auto found = request.view.get<core::Namespace>("", namespace_);
   if (!found)
