@@ -5,6 +5,7 @@
 #include "actors/access/request/errors.hpp"
 #include "actors/writes/admission/admission.hpp"
 #include "actors/writes/registry/write.hpp"
+#include "schema/kinds/common/cells.hpp"
 #include "schema/kinds/core/container.hpp"
 #include "schema/kinds/core/pod.hpp"
 #include "schema/kinds/core/stream_options.hpp"
@@ -117,13 +118,6 @@ Result<PodSession> locate_session(const Call& call, PodSession session, const ob
   return session;
 }
 
-template <class Containers>
-std::string names_of(const Containers& containers) {
-  std::string names;
-  for (const auto& container : containers) (names += names.empty() ? "" : " ") += container.name;
-  return names;
-}
-
 }  // namespace
 
 bool is_connect(const Call& call) {
@@ -134,11 +128,12 @@ Status check_container(const core::Pod& pod, std::string_view container) {
   const core::PodSpec& spec = pod.spec;
   if (container.empty()) {
     if (spec.containers.size() == 1) return {};
-    std::string why = "a container name must be specified for pod " + pod.metadata.name +
-                      ", choose one of: [" + names_of(spec.containers) + "]";
-    if (!spec.initContainers.empty())
-      why += " or one of the init containers: [" + names_of(spec.initContainers) + "]";
-    return bad_request(std::move(why));
+    std::vector<std::string> names;
+    for (const auto* list : {&spec.initContainers, &spec.containers})
+      for (const auto& each : *list) names.push_back(each.name);
+    for (const auto& each : spec.ephemeralContainers) names.push_back(each.name);
+    return bad_request("a container name must be specified for pod " + pod.metadata.name +
+                       ", choose one of: [" + joined(names, " ") + "]");
   }
   const auto has = [&](const auto& list) {
     return std::ranges::any_of(list, [&](const auto& each) { return each.name == container; });

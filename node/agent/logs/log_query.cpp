@@ -6,6 +6,7 @@
 #include "actors/access/request/errors.hpp"
 #include "actors/apiserver/rest/connect.hpp"
 #include "schema/model/values/time.hpp"
+#include "schema/model/walk/validate.hpp"
 
 namespace shoal::agent {
 namespace {
@@ -31,10 +32,8 @@ Result<LogOptions> log_options(const api::Query& query, WallTime now) {
     options.since = now - std::chrono::seconds(std::clamp<int64_t>(*since, 0, INT32_MAX));
   auto time = api::query_value(query, "sinceTime");
   if (time.empty()) return options;
-  if (options.since)
-    return api::bad_request("at most one of `sinceTime` or `sinceSeconds` may be specified");
   auto since = api::Time::parse(time);
-  if (!since.ok()) return api::bad_request("sinceTime: " + since.status().message());
+  if (!since.ok()) return api::bad_request(since.status().message());
   options.since =
       WallTime(std::chrono::seconds(std::clamp<int64_t>(since->unix_s(), 0, UINT32_MAX)));
   return options;
@@ -50,6 +49,11 @@ bool has_container(const core::Pod& pod, std::string_view name) {
 }
 
 Status check_log_query(const core::Pod& pod, const api::Query& query) {
+  for (const char* name : {"limitBytes", "sinceSeconds", "tailLines"})
+    if (api::query_has(query, name) && !number(query, name))
+      return api::bad_request("strconv.ParseInt: parsing \"" +
+                              std::string(api::query_value(query, name)) + "\": invalid syntax");
+  SHOAL_TRY(log_options(query, {}).status());
   std::vector<Cause> causes;
   const auto check = [&](std::string_view name, int64_t least, const char* why) {
     const auto value = number(query, name);
@@ -58,7 +62,13 @@ Status check_log_query(const core::Pod& pod, const api::Query& query) {
   };
   check("tailLines", 0, "must be greater than or equal to 0");
   check("limitBytes", 1, "must be greater than 0");
-  check("sinceSeconds", 1, "must be greater than 0");
+  if (api::query_has(query, "sinceSeconds") && !api::query_value(query, "sinceTime").empty())
+    causes.push_back(
+        schema::forbidden("[]", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
+  else
+    check("sinceSeconds", 1, "must be greater than 0");
+  if (api::query_has(query, "stream"))
+    causes.push_back(schema::forbidden("stream", "may not be specified"));
   const std::string& name = pod.metadata.name;
   if (!causes.empty()) return api::invalid({"", "", "PodLogOptions"}, name, std::move(causes));
   return api::check_container(pod, api::query_value(query, "container"));

@@ -22,8 +22,6 @@ TEST(LogQuery, starts_at_the_requested_position) {
 TEST(LogQuery, refuses_invalid_parameters) {
   auto refusal = [](const api::Query& query) { return log_options(query, now).status(); };
   EXPECT_EQ(refusal({{"sinceTime", "yesterday"}}).code(), Code::bad_request);
-  EXPECT_EQ(refusal({{"sinceTime", "2027-01-15T08:00:00Z"}, {"sinceSeconds", "1"}}).message(),
-            "at most one of `sinceTime` or `sinceSeconds` may be specified");
 }
 
 TEST(LogQuery, is_checked_before_the_log_is_read) {
