@@ -127,6 +127,9 @@ Status settle_node_ports(const objects::View& view, AllocationSeed seed, const c
     if (port_of.emplace(port.nodePort, port.port).first->second != port.port && !old)
       return refused(service, field, port.nodePort, "provided port is already allocated");
   }
+  if (const int32_t port = service.spec.healthCheckNodePort;
+      has_health_port(service) && port_of.contains(port))
+    return refused(service, "spec.healthCheckNodePort", port, "provided port is already allocated");
   if (has_health_port(service))
     SHOAL_TRY(give(from, service, "spec.healthCheckNodePort", service.spec.healthCheckNodePort));
   else if (old && service.spec.healthCheckNodePort == old->spec.healthCheckNodePort)

@@ -98,12 +98,10 @@ bool has_address(const core::Service& service) {
 Status settle_families(core::Service& service) {
   auto& spec = service.spec;
   bool foreign = spec.clusterIP == "None" && spec.selector.empty();
-  if (foreign && spec.ipFamilies.empty()) {
-    spec.ipFamilies = {"IPv4", "IPv6"};
-    if (!spec.ipFamilyPolicy) spec.ipFamilyPolicy = "RequireDualStack";
-  }
   if (spec.ipFamilies.empty()) spec.ipFamilies = {"IPv4"};
-  if (!spec.ipFamilyPolicy) spec.ipFamilyPolicy = "SingleStack";
+  if (!spec.ipFamilyPolicy) spec.ipFamilyPolicy = foreign ? "RequireDualStack" : "SingleStack";
+  if (foreign && spec.ipFamilies.size() == 1 && spec.ipFamilyPolicy != "SingleStack")
+    spec.ipFamilies.emplace_back(spec.ipFamilies.front() == "IPv4" ? "IPv6" : "IPv4");
   if (foreign) return {};
   Causes causes;
   if (spec.ipFamilyPolicy == "RequireDualStack")
