@@ -9,6 +9,8 @@ void add_kind_warnings(const Call& call, Answer& answer) {
   const auto* custom = custom::as_custom(*call.kind);
   if (custom && !custom->deprecation.empty())
     answer.warnings.insert(answer.warnings.begin(), custom->deprecation);
+  if (call.kind->group.empty() && call.kind->plural == "componentstatuses")
+    answer.warnings.push_back("v1 ComponentStatus is deprecated in v1.19+");
   if (!call.kind->group.empty() || call.kind->plural != "endpoints") return;
   constexpr int unsupported_media_type = 415;  // Kubernetes refuses such a patch before it warns
   if (answer.status == unsupported_media_type && call.method == "PATCH") return;

@@ -57,18 +57,22 @@ Answer discovery(const ApiSetup& setup, const std::vector<std::string_view>& par
   const auto table = setup.view().kinds();
   const KindTable& kinds = *table;
   if (parts.size() == 1 && wants_aggregated(accept)) return aggregated(kinds, core);
-  if (const auto format = negotiate_accept(accept, false); !format.ok())
-    return status_answer(format.status(), {});
-  if (parts.size() == 1)
-    return json_answer(core ? api_versions(setup.advertise) : api_group_list(kinds));
+  const auto format = negotiate_accept(accept, false);
+  if (!format.ok()) return status_answer(format.status(), {});
+  const auto found = [&](std::string body) {
+    Answer answer = json_answer(std::move(body));
+    if (format->media == Media::yaml) answer.content_type = content_type(*format, false);
+    return answer;
+  };
+  if (parts.size() == 1) return found(core ? api_versions(setup.advertise) : api_group_list(kinds));
   if (parts.size() == 2 && !core) {
     auto group = api_group(kinds, parts[1]);
-    return group ? json_answer(*group) : page_not_found();
+    return group ? found(*group) : page_not_found();
   }
   auto group = core ? std::string_view() : parts[1];
   auto version = core ? parts[1] : parts[2];
   auto list = api_resource_list(kinds, group, version);
-  return list ? json_answer(*list) : status_answer(no_such_resource(), {});
+  return list ? found(*list) : status_answer(no_such_resource(), {});
 }
 
 json::Value schema_of(const objects::View& view, const custom::CustomKind& kind) {

@@ -97,6 +97,7 @@ class Bootstrap {
     service.spec.clusterIP = print_ipv4(range.base + 1);
     service.spec.clusterIPs = {service.spec.clusterIP};
     service.spec.type = "ClusterIP";
+    service.spec.ipFamilyPolicy = "SingleStack";
     plan_.units.push_back(
         objects::unit_of(objects::create_of(std::move(service)), "the service of the API"));
   }

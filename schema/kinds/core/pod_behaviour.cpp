@@ -31,6 +31,7 @@ void copy_apparmor_annotation(const core::Pod& pod, core::Container& container) 
   const auto profile = value ? annotated_apparmor_profile(*value) : std::nullopt;
   auto& own = container.securityContext;
   if (!profile || (own && own->appArmorProfile)) return;
+  if (pod.spec.os && pod.spec.os->name == "windows") return;
   const auto& all = pod.spec.securityContext;
   if (all && all->appArmorProfile && *all->appArmorProfile == *profile) return;
   if (!own) own.emplace();
