@@ -24,6 +24,8 @@ GARBAGE_PERCENT = "400"  # Go's default of 100 saves memory, but costs CPU time
 def build():
     """Returns the folder with both programs."""
     folder = suite.cache_folder()
+    if all((folder / name).exists() for name in PACKAGES):
+        return folder  # without the lock, which a build of the suite holds for many minutes
     with suite.locked(folder):
         for name, package in PACKAGES.items():
             if (folder / name).exists():
