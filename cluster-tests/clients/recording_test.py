@@ -25,6 +25,13 @@ def differences(mode, expected, actual, status=200, headers=None):
 
 
 class Masks(unittest.TestCase):
+    def test_only_a_terminating_namespace_has_finalizers_without_order(self):
+        def order(path, **more):
+            return Mask({}, path, NOW).value({"finalizers": ["b", "a"], **more})["finalizers"]
+        self.assertEqual(["a", "b"], order("/api/v1/namespaces/a?dryRun=All", deletionTimestamp=""))
+        self.assertEqual(["b", "a"], order("/api/v1/namespaces/a"))
+        self.assertEqual(["b", "a"], order("/api/v1/namespaces/a/pods", deletionTimestamp=""))
+
     def test_texts(self):
         for text, expected in {
             f"UID in precondition: {UID}": "UID in precondition: <uid>",

@@ -112,7 +112,8 @@ TYPES = {
     "MetricTarget": TARGET, "HPAScalingPolicy": {"type": "Pods", "value": 1, "periodSeconds": 9},
     "DeviceRequest": REQUEST, "DeviceSelector": {"cel": {"expression": "true"}},
     "DeviceAttribute": {"bool": True}, "DeviceConstraint": {"matchAttribute": "example.com/a"},
-    "DeviceTaint": {"key": "a", "effect": "NoSchedule"},
+    # The default of timeAdded would make the answers depend on the second of the request.
+    "DeviceTaint": {"key": "a", "effect": "NoSchedule", "timeAdded": TIME},
     "DeviceToleration": {"key": "a", "operator": "Exists"},
     **{name: {"opaque": {"driver": "example.com", "parameters": {"a": 1}}}
        for name in ("DeviceClaimConfiguration", "DeviceClassConfiguration")},

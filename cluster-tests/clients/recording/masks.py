@@ -14,6 +14,7 @@ LAST_NODE_PORT = 32767
 DAY_S = 86400
 
 TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(\.\d+)?Z")
+NAMESPACES = re.compile(r"/api/v1/namespaces(/[^/?]+(/status|/finalize)?)?(\?.*)?")
 DURATION = re.compile(r"(\d+(\.\d+)?[smhdy])+")
 TEXTS = [(re.compile(pattern), mask) for pattern, mask in (
     (r"\beyJ[\w-]+\.[\w-]+\.[\w-]+", "<token>"),
@@ -78,6 +79,8 @@ class Mask:
                  and not value.isdigit()]
         self.variables = sorted(texts, key=lambda pair: -len(pair[0]))
         self.is_custom_resource = ".example.com" in path
+        # The deletion of a namespace puts its finalizers in a random order.
+        self.is_namespace = bool(NAMESPACES.fullmatch(path))
         self.now = now
 
     def text(self, text):
@@ -135,6 +138,8 @@ class Mask:
             masked["6"] = self.string(masked["6"], "resourceVersion")
             if isinstance(masked.get("17"), list):
                 masked["17"] = in_order(masked["17"])
+            if self.is_namespace and "9" in masked and isinstance(masked.get("14"), list):
+                masked["14"] = in_order(masked["14"])
         return masked
 
     def string(self, text, key):
@@ -149,6 +154,8 @@ class Mask:
         value, prefix = fields[name], fields.get("generateName")
         if name == "name" and isinstance(value, str) and is_generated(value, prefix):
             return self.text(prefix) + "<suffix>"
+        if name == "finalizers" and self.is_namespace and "deletionTimestamp" in fields:
+            return in_order(self.value(value))
         if name == "description" and is_system_priority_class(fields):
             return "<description>"
         if name == "storageVersionHash" and self.is_custom_resource:
