@@ -6,12 +6,14 @@ import tempfile
 import unittest
 
 from generation import schemas, values
-from generation.findings import Judge, known_symptoms, save
+from generation.findings import Judge, known_symptoms, save, symptoms
 from generation.probes import probe_scenarios
 from generation.resources import custom_resource, places_of
 from generation.sequences import Sequence
 from generation.steps import step
 from recording.client import Answer
+from recording.comparison import compare
+from recording.play import Result
 from recording.record import recorded_step
 from recording.scenario import Scenario
 
@@ -95,6 +97,17 @@ class Findings(unittest.TestCase):
             saved = Scenario.read(folder / "differential/widgets.jsonl")
         self.assertEqual([{"one": 1}, {"two": 1}], [one["body"] for one in saved.steps])
         self.assertEqual([422, 422], [one["status"] for one in saved.steps])
+
+    def test_a_lost_event_has_another_symptom_than_one_that_shows_no_change(self):
+        def symptoms_of(expected, actual):
+            events = [[{"type": "MODIFIED", "object": {"a": value}} for value in side]
+                      for side in (expected, actual)]
+            watch = {"path": "/things", "stream": True, "status": 200, "response_events": events[0]}
+            return symptoms(watch, Result("", "", compare(watch, 200, {}, events[1]),
+                                          Answer(200, {}, events[1])))
+        self.assertEqual(["event of a write that changes nothing"], symptoms_of("1122", "12"))
+        for expected, actual in ("123", "13"), ("12", "122"):
+            self.assertEqual(["other number of events of things"], symptoms_of(expected, actual))
 
     def test_messages_with_internals_of_go_are_not_compared(self):
         for message, mode in {"spec: Required value": None, "scheme.go:111": "reason"}.items():

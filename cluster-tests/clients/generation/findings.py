@@ -68,8 +68,25 @@ def cause_symptoms(step, wanted, found):
     if wanted.keys() != found.keys():
         return ([f"missing cause {cause}" for cause in sorted(wanted.keys() - found.keys())]
                 + [f"extra cause {cause}" for cause in sorted(found.keys() - wanted.keys())])
-    return [f"other cause {cause}" for cause in wanted
-            if compared(wanted[cause]) != compared(found[cause])]
+    def without_empty(texts):
+        return {re.sub(r"\[\]|\{\}", "null", text) for text in texts}
+    sides = {cause: (compared(wanted[cause]), compared(found[cause])) for cause in wanted}
+    return ["empty value in a cause" if without_empty(one) == without_empty(other)
+            else f"other cause {cause}" for cause, (one, other) in sides.items() if one != other]
+
+
+def without_repetitions(events):
+    """The events of a watch, except those that show the same object as the one before."""
+    def shown(event):
+        return event["object"].get("rows", event["object"])
+    return [event for before, event in zip([None, *events], events)
+            if not before or event["type"] != "MODIFIED" or shown(event) != shown(before)]
+
+
+def events_symptom(step, expected, actual):
+    if without_repetitions(expected) == actual:
+        return "event of a write that changes nothing"
+    return f"other number of events of {step['path'].rpartition('/')[2]}"
 
 
 def symptoms(step, result):
@@ -81,6 +98,8 @@ def symptoms(step, result):
         return [f"no answer to {result.request}"]
     if step["status"] == 500 and answer.status == 400:
         return []  # see docs/compatibility.md
+    if answer.status == 406 != step["status"] and is_error(answer.body):
+        return ["406 " + general(answer.body["message"])]  # whatever the request would have done
     wanted, found = causes_of(expected), causes_of(answer.body)
     if step["status"] != 500 and (of_causes := cause_symptoms(step, wanted, found)):
         return of_causes
@@ -93,7 +112,7 @@ def symptoms(step, result):
     if any("/details/causes/" in one.path for one in result.differences):
         return ["order of causes"]
     if step.get("stream") and step["status"] == 200 and len(expected) != len(answer.body):
-        return [f"other number of events of {step['path'].rpartition('/')[2]}"]
+        return [events_symptom(step, expected, answer.body)]
     # The items of lists that have different lengths are not related.
     lists = tuple(one.path + "/" for one in result.differences if one.path)
     return list(dict.fromkeys(value_symptom(one, expected, answer.body)
