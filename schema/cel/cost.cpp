@@ -62,6 +62,7 @@ class MetadataType final : public JsonType {
 
 const JsonType* member_of(const JsonType& type, const std::string& name) {
   static const MetadataType metadata;
+  if (type.cel_kind() == JsonType::Kind::dynamic) return nullptr;
   if (const JsonType* member = type.cel_member(name)) return member;
   if (!type.cel_is_resource()) return nullptr;
   return name == "metadata" ? &metadata : metadata.cel_member(name);

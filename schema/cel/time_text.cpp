@@ -1,15 +1,35 @@
 #include "schema/cel/time_text.hpp"
 
+#include <re2/re2.h>
+
+#include <charconv>
 #include <chrono>
 #include <cstdio>
 
 #include "schema/base/json/writer.hpp"
+#include "schema/base/text.hpp"
 #include "schema/model/values/time.hpp"
 
 namespace shoal::cel {
 namespace {
 
 constexpr int64_t day_s = 86'400;
+
+// Returns the nanoseconds of a unit, or 0. A word may continue after its stem.
+uint64_t unit_ns(std::string_view word) {
+  constexpr uint64_t second = 1'000'000'000, day = day_s * second;
+  constexpr struct {
+    std::string_view symbol, other, stem;
+    uint64_t ns;
+  } units[] = {{"ns", "ns", "nano", 1},          {"us", "µs", "micro", 1'000},
+               {"ms", "ms", "milli", 1'000'000}, {"s", "s", "sec", second},
+               {"m", "m", "min", 60 * second},   {"h", "hr", "hour", 3600 * second},
+               {"d", "d", "day", day},           {"w", "wk", "week", 7 * day}};
+  const std::string lower = to_lower(std::string(word));
+  for (const auto& unit : units)
+    if (lower == unit.symbol || lower == unit.other || lower.starts_with(unit.stem)) return unit.ns;
+  return 0;
+}
 
 // Reads `width` digits at `at`, or returns -1.
 int digits_at(std::string_view text, size_t at, size_t width) {
@@ -75,6 +95,21 @@ std::optional<Timestamp> parse_timestamp(std::string_view text) {
 std::optional<Duration> parse_duration(std::string_view text) {
   const auto duration = api::Duration::parse(text);
   return duration ? std::optional(Duration{duration->ns()}) : std::nullopt;
+}
+
+std::optional<Duration> parse_worded_duration(std::string_view text) {
+  if (const auto exact = parse_duration(text)) return exact;
+  static const re2::RE2 amount(R"((\d+)\s*([A-Za-zµ]+))");
+  std::optional<uint64_t> sum_ns;  // overflows as in Go
+  re2::StringPiece rest(text.data(), text.size());
+  for (std::string digits, word; re2::RE2::FindAndConsume(&rest, amount, &digits, &word);) {
+    int64_t count = 0;
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), count).ec != std::errc())
+      return std::nullopt;
+    if (const uint64_t ns = unit_ns(word))
+      sum_ns = sum_ns.value_or(0) + static_cast<uint64_t>(count) * ns;
+  }
+  return sum_ns ? std::optional(Duration{static_cast<int64_t>(*sum_ns)}) : std::nullopt;
 }
 
 std::string to_text(Timestamp time) {

@@ -63,7 +63,7 @@ Value of_text(std::string_view text, JsonType::Kind kind) {
       return time ? Value(*time) : invalid("date-time formatted string");
     }
     case JsonType::Kind::duration: {
-      const auto duration = parse_duration(text);
+      const auto duration = parse_worded_duration(text);
       return duration ? Value(*duration) : invalid("duration");
     }
     default:

@@ -6,9 +6,9 @@
 #include <chrono>
 #include <string>
 
+#include "schema/cel/time_text.hpp"
 #include "schema/cel/url.hpp"
 #include "schema/custom/chars.hpp"
-#include "schema/model/values/time.hpp"
 #include "schema/model/walk/names.hpp"
 
 namespace shoal::custom {
@@ -35,12 +35,8 @@ bool is_date_time(std::string_view text) {
          fits(text.substr(11), time);
 }
 
-// Go's notation (1h30m), or any text with a number and a unit, such as "2 weeks".
 bool is_duration(std::string_view text) {
-  static const re2::RE2 amount(
-      R"((?i)\d\s*(ns|nano|us|µs|micro|ms|milli|s$|s[^a-zµ]|sec|m$|m[^a-zµ]|min|h$|h[^a-zµ]|hr$|hr[^a-zµ]|hour|d$|d[^a-zµ]|day|w$|w[^a-zµ]|wk$|wk[^a-zµ]|week))");
-  return api::Duration::parse(text).ok() ||
-         re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), amount);
+  return cel::parse_worded_duration(text).has_value();
 }
 
 // These formats accept the ambiguous notations that built-in fields refuse ("must not …").
