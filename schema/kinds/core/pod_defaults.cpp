@@ -11,26 +11,46 @@
 namespace shoal {
 namespace {
 
-// Whether the name of an image, without its tag and digest, is well formed. Only the registry may
-// have upper case letters and a port.
-bool is_repository(std::string_view name) {
-  constexpr size_t path_max_bytes = 255;
-  const auto parts = split_at(name, '/');
-  const bool has_registry = parts.size() > 1 && parts.front().find_first_of(".:") != name.npos;
-  const size_t added = parts.size() == 1 ? std::string_view("library/").size() : 0;
-  if (name.size() + added - (has_registry ? parts.front().size() + 1 : 0) > path_max_bytes)
-    return false;
-  for (size_t i = 0; i < parts.size(); ++i) {
-    const std::string_view part = parts[i];
-    if (part.empty()) return false;
-    if (i == 0 && has_registry) {
-      if (!is_alphanumeric(part, ".-:[]")) return false;
-    } else if (!is_alphanumeric(part, "._-") || to_lower(std::string(part)) != part ||
-               !is_alphanumeric(std::string{part.front(), part.back()})) {
+bool has_alphanumeric_ends(std::string_view text) {
+  return !text.empty() && is_alphanumeric(std::string{text.front(), text.back()});
+}
+
+// A host name or an IPv6 address in brackets, and an optional port.
+bool is_registry(std::string_view host) {
+  if (const size_t colon = host.find_last_not_of("0123456789");
+      colon != host.npos && host[colon] == ':' && colon + 1 < host.size())
+    host = host.substr(0, colon);
+  if (host.size() > 2 && host.starts_with('[') && host.ends_with(']'))
+    return host.find_first_not_of("0123456789abcdefABCDEF:", 1) == host.size() - 1;
+  return std::ranges::all_of(split_at(host, '.'), [](std::string_view label) {
+    return is_alphanumeric(label, "-") && has_alphanumeric_ends(label);
+  });
+}
+
+// Words of lower case letters and digits, with ".", "_", "__" or dashes between them.
+bool is_path_part(std::string_view part) {
+  constexpr std::string_view word = "abcdefghijklmnopqrstuvwxyz0123456789";
+  if (!has_alphanumeric_ends(part)) return false;
+  for (size_t at = 0; (at = part.find_first_not_of(word, at)) != part.npos;) {
+    const std::string_view gap = part.substr(at, part.find_first_of(word, at) - at);
+    if (gap != "." && gap != "_" && gap != "__" && gap.find_first_not_of('-') != gap.npos)
       return false;
-    }
+    at += gap.size();
   }
   return true;
+}
+
+// Whether the name of an image, without its tag and digest, is well formed.
+bool is_repository(std::string_view name) {
+  constexpr size_t path_max_bytes = 255;
+  auto parts = split_at(name, '/');
+  size_t path_bytes = name.size() + (parts.size() == 1 ? std::string_view("library/").size() : 0);
+  if (parts.size() > 1 && is_registry(parts.front()) &&
+      (parts.front().find('.') != name.npos || !is_path_part(parts.front()))) {
+    path_bytes -= parts.front().size() + 1;
+    parts.erase(parts.begin());
+  }
+  return !name.empty() && path_bytes <= path_max_bytes && std::ranges::all_of(parts, is_path_part);
 }
 
 // An image with neither a tag nor a digest has the tag "latest". A malformed name has no tag.
